@@ -2,7 +2,7 @@ import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { ACCESS_LOG_EXTENSIONS, ACCESS_LOG_TOKENS, needsArgument } from './access-log-tokens.js';
 import { jsonLine, jsonLineWithUser } from './json-line.js';
 
-/** Makes the line of one exchange, without line end. */
+/** Formats the log line of one exchange, without the line ending. */
 export type AccessLogFormat = (record: ExchangeRecord, time: Date) => string;
 
 const COMMON = '%h %l %u %t "%r" %>s %b';

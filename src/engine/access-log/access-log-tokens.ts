@@ -1,19 +1,19 @@
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { clfTime } from './clf-time.js';
 
-/** Whether the letter makes no sense without something in braces. */
+/** Whether the token requires an argument in braces. */
 export function needsArgument({ argument }: AccessLogToken): boolean {
   return argument !== undefined && !argument.test('');
 }
 
-/** Writes one value of a line; `argument` is what stands in braces. */
+/** Writes one value of a line. `argument` is the text in braces. */
 type Write = (record: ExchangeRecord, time: Date, argument: string) => string;
 
 export interface AccessLogToken {
   /** For docs/reference/access-log.md. */
   readonly meaning: string;
   readonly write: Write;
-  /** What may stand in braces before the letter; absent: nothing. */
+  /** The allowed argument in braces before the letter. If absent, no argument is allowed. */
   readonly argument?: RegExp;
 }
 
@@ -87,7 +87,7 @@ export interface AccessLogExtension {
   readonly write: (record: ExchangeRecord) => string;
 }
 
-/** Trickster's `%{…}x` tokens, and what this engine knows besides. */
+/** Trickster's `%{…}x` tokens, plus this engine's additions. */
 export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = new Map(
   Object.entries<AccessLogExtension>({
     'cache-status': {

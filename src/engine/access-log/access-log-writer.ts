@@ -8,7 +8,7 @@ export interface AccessLogOptions {
   readonly format: string;
   /** 0 to 1. */
   readonly sampleRate: number;
-  /** Names of users stand in the formats that have a name. */
+  /** Whether the named formats include user names. */
   readonly users?: boolean;
 }
 
@@ -18,12 +18,12 @@ interface Sink {
 
 let output: ReturnType<typeof standardOutput> | undefined;
 
-/** A thread has one, however often the settings of its log change. */
+/** Each thread has one sink, which survives changes to the log settings. */
 const SHARED: Sink = {
   write: (line) => (output ??= standardOutput({ sync: false, minLength: 4096 })).write(line),
 };
 
-/** Resolves when the lines of this thread have been written: they wait for others, and end with the thread. */
+/** Resolves when this thread's lines have been written. Lines are buffered, and would be lost when the thread exits. */
 export async function endAccessLog(): Promise<void> {
   const ended = output;
   output = undefined;
@@ -35,7 +35,7 @@ export class AccessLogWriter {
   readonly #format: AccessLogFormat;
   readonly #sampleRate: number;
   readonly #sink: Sink;
-  /** Grows by the rate with each request: a line is written whenever it reaches one. */
+  /** Increases by the sample rate with each request. A line is written whenever it reaches 1. */
   #due = 0;
 
   constructor({ format, sampleRate, users }: AccessLogOptions, sink: Sink = SHARED) {

@@ -27,7 +27,7 @@ export const JSON_FIELDS = {
   userAgent: 'The `User-Agent` request header',
 } as const;
 
-/** A line of the format `json`; what is not known is left out. */
+/** Formats a line in the `json` format. Unknown values are omitted. */
 export function jsonLine(record: ExchangeRecord, time: Date): string {
   return lineOf(record, time, undefined);
 }

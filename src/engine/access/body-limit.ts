@@ -3,7 +3,7 @@ import type { Exchange } from '../exchange/exchange.js';
 import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from './compiled-control.js';
 
-/** Refuses bodies that are too large: at once where their length is known, else when they are. */
+/** Rejects oversized bodies: immediately if the length is known, and otherwise once the limit is exceeded. */
 export class BodyGuard implements CompiledControl {
   readonly #maxBytes: number;
 

@@ -14,7 +14,10 @@ export interface CompiledControl {
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: Exchange): StepOutcome;
-  /** Called when all controls that have it have let the request in: takes out what they needed and the backend must not see. */
+  /**
+   * Called once all controls have allowed the request. Removes data that the control needed and the backend must not
+   * see.
+   */
   release?(exchange: Exchange): void;
   /** Changes the response to an allowed request. */
   respond?(exchange: Exchange, head: ResponseHead): void;

@@ -18,12 +18,12 @@ export function createControlMemory(control: PlainControl): SharedArrayBuffer | 
   return control.type === 'rate-limit' ? createCountMemory(control.keys.length > 0) : undefined;
 }
 
-/** From now on this thread counts for the control in `memory`. */
+/** Makes this thread keep the control's counts in `memory`. */
 export function joinControlMemory(control: PlainControl, memory: SharedArrayBuffer): void {
   joined.set(control, memory);
 }
 
-/** Its own when no other thread knows it. */
+/** Returns private memory if no other thread knows the control. */
 export function memoryOfControl(control: PlainControl): SharedArrayBuffer {
   return joined.get(control) ?? createControlMemory(control) ?? new SharedArrayBuffer(0);
 }

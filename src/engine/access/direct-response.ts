@@ -20,7 +20,7 @@ export class DirectResponseStep implements CompiledControl {
     const { length } = this.#body;
     const fields = new FieldList([
       ...(length > 0 ? ['content-type', contentType] : []),
-      // RFC 9110 section 8.6: it has none.
+      // RFC 9110 section 8.6: a 204 response has no Content-Length.
       ...(status === 204 ? [] : ['content-length', String(length)]),
     ]);
     const head = new PlainResponseHead(status, fields, length);

@@ -84,7 +84,7 @@ export class ErrorPageService implements PageService {
       'x-request-id': request.fields.get('x-request-id') ?? newRequestId(),
     };
     for (const [name, value] of Object.entries(published)) {
-      // What is not known the client must not say either.
+      // If the value is unknown, the client must not be able to supply it.
       if (value === undefined) fields.remove(name);
       else fields.set(name, value);
     }

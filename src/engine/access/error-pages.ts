@@ -11,7 +11,7 @@ import { ErrorPageService, type PageServices } from './error-page-service.js';
  */
 export class ErrorPageStep implements CompiledControl {
   readonly #given: readonly GivenPage[];
-  /** Mostly the same ones are above. */
+  /** The more general page sets are usually the same from request to request. */
   #above: ErrorPages | undefined = undefined;
   #pages: ErrorPages;
 

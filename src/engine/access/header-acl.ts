@@ -4,7 +4,7 @@ import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/ste
 import { compilePatternSet, type PatternSet } from '../routing/pattern.js';
 import type { CompiledControl } from './compiled-control.js';
 
-/** Keeps requests out by their headers. */
+/** Denies requests by their headers. */
 export class HeaderGuard implements CompiledControl {
   readonly #key: string;
   readonly #denied: readonly (readonly [name: string, patterns: PatternSet])[];

@@ -7,10 +7,10 @@ import { LONGEST, NetworkTable, type Precedence } from '../../formats/network/ne
 const ALLOW = 1;
 const DENY = 2;
 
-/** No network that is allowed is an exception of one that is denied. */
+/** An allowed network is never an exception to a denied one. */
 const DENY_FIRST: Precedence = (_inner, outer) => outer !== DENY;
 
-/** Lets addresses in or keeps them out. */
+/** Allows or denies requests by IP address. */
 export class AddressGuard implements CompiledControl {
   readonly #acl: IpAcl;
   readonly #table: NetworkTable;

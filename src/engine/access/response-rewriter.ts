@@ -5,7 +5,7 @@ import type { ResponseHead } from '../exchange/message/heads.js';
 import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { CompiledControl } from './compiled-control.js';
 
-/** Changes where redirects of backends lead, and where their cookies hold. */
+/** Rewrites the redirect targets and cookie scopes in backend responses. */
 export class LocationRewriter implements CompiledControl {
   readonly #locations: readonly ResponseChange[];
   readonly #domains: readonly ResponseChange[];
@@ -43,7 +43,7 @@ export class LocationRewriter implements CompiledControl {
     for (const cookie of cookies) fields.add('set-cookie', this.#changed(cookie));
   }
 
-  /** The value of a cookie may look like an attribute; it stands first. */
+  /** The cookie's value comes first, and may look like an attribute. */
   #changed(cookie: string): string {
     const [pair = '', ...attributes] = cookie.split(';');
     const changed = attributes.map((attribute) => {
@@ -58,13 +58,13 @@ export class LocationRewriter implements CompiledControl {
   }
 }
 
-/** The first change that fits. */
+/** Applies the first change that matches. */
 function begun(text: string, changes: readonly ResponseChange[]): string {
   const change = changes.find(({ from }) => text.startsWith(from));
   return change ? change.to + text.slice(change.from.length) : text;
 }
 
-/** A dot at the beginning means nothing (RFC 6265 section 5.2.3). */
+/** A leading dot is ignored (RFC 6265 section 5.2.3). */
 function domainOf(text: string): string {
   return text.replace(/^\./, '').toLowerCase();
 }

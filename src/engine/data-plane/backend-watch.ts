@@ -14,7 +14,7 @@ export interface BackendEvent {
   readonly backend: string;
   /** `address:port`. */
   readonly endpoint: string;
-  /** Undefined: the failure is over. */
+  /** Undefined when the endpoint has recovered. */
   readonly failure: EndpointFailure | undefined;
 }
 

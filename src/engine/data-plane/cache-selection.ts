@@ -2,7 +2,9 @@ import type { Exchange } from '../exchange/exchange.js';
 import { type CacheVerdict, PASS, type ResponseCache } from '../exchange/contracts/response-cache.js';
 import type { DeltaCache } from '../time-series/delta-cache.js';
 
-/** Range queries are for the time series cache where the policy names a provider, everything else for the object cache. */
+/**
+ * Sends range queries to the time series cache if the policy names a provider, and everything else to the object cache.
+ */
 export class CacheSelection implements ResponseCache {
   readonly #objects: ResponseCache;
   readonly #series: DeltaCache;

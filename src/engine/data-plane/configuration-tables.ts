@@ -11,7 +11,9 @@ import type { ConfigurationDelta, PlainCertificate } from './configuration-delta
 import type { SectionDelta } from './section-delta.js';
 import { type ServerChange, withServerChanges } from './server-changes.js';
 
-/** A worker's copy of the configuration of one revision, by key. Immutable: the next revision is another one. */
+/**
+ * A worker's copy of the configuration of one revision, by key. It is immutable, so each revision has a new instance.
+ */
 export class ConfigurationTables {
   readonly listeners: ReadonlyMap<string, Listener>;
   readonly virtualHosts: ReadonlyMap<string, VirtualHost>;
@@ -62,7 +64,7 @@ function withServers(
   return amendMap(listeners, changed);
 }
 
-/** The table itself when nothing in it changed. */
+/** Returns the same table if nothing in it changed. */
 function updated<T extends { readonly key: string }>(
   before: ReadonlyMap<string, T> = new Map(),
   delta: SectionDelta<T> | undefined,
@@ -81,7 +83,7 @@ function mapped<T>(
   return delta && { removals: delta.removals, upserts: delta.upserts.map(change) };
 }
 
-/** A message has as many copies of a key as there are references: one is enough, and is found faster. */
+/** A message has one copy of a key for each reference. Sharing a single string saves memory and speeds up lookups. */
 function namedKeys(keys: readonly string[], table: ReadonlyMap<string, { readonly key: string }>): string[] {
   return keys.map((key) => table.get(key)?.key ?? key);
 }

@@ -6,7 +6,7 @@ import type { EndpointTable } from '../upstream/endpoint-table.js';
 import type { Transport } from '../transport/transport.js';
 import type { DataPlaneOptions } from './data-plane-options.js';
 
-/** What a thread gives its data plane. */
+/** The inputs that a thread passes to its data plane. */
 export interface DataPlaneInit {
   readonly transport: Transport;
   readonly options: DataPlaneOptions;
@@ -20,7 +20,7 @@ export interface DataPlaneInit {
   readonly share?: CacheShare;
   /** The endpoint state that all workers share. */
   readonly endpoints?: EndpointTable;
-  /** Of the process; absent: unlimited. */
+  /** The descriptor limit of the process. If absent, there is no limit. */
   readonly descriptorLimit?: number;
   /** See `SessionTable`. */
   readonly sessions?: SharedArrayBuffer;

@@ -20,6 +20,6 @@ export interface DataPlaneOptions extends LiveOptions {
   readonly reusePort: boolean;
   /** Named caches of the configuration file. */
   readonly caches: NamedCaches;
-  /** Response fields that have tags, in lower case; absent: the usual ones. */
+  /** The response headers that carry tags, in lower case. If absent, the default headers are used. */
   readonly tagFields?: readonly string[];
 }

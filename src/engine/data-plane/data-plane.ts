@@ -132,10 +132,11 @@ export class DataPlane {
   }
 
   /**
-   * Compiles a revision, with turns for requests in between; what is served stays. Rejects when it cannot be served.
+   * Compiles a revision, yielding to requests in between. The served revision is unchanged. Rejects if the new one
+   * cannot be served.
    *
-   * @param parts of the delta, see `splitDelta`.
-   * @param rows where listeners, routes and upstreams that are new are counted.
+   * @param parts the parts of the delta, see `splitDelta`.
+   * @param rows the counter rows for new listeners, routes and upstreams.
    */
   prepare(
     number: number,
@@ -155,7 +156,9 @@ export class DataPlane {
     this.#revisions.discard();
   }
 
-  /** Stops accepting; resolves when every connection has ended, or after `timeoutMs` when they were ended. */
+  /**
+   * Stops accepting. Resolves when every connection has ended, or after `timeoutMs`, when the rest are closed by force.
+   */
   async drain(timeoutMs: number): Promise<void> {
     const deadline = performance.now() + timeoutMs;
     const { protocols } = this.#http;

@@ -20,7 +20,7 @@ const RECOUNT_MS = 250;
 const RELEASE_SHARE = 0.9;
 const LOG_INTERVAL_MS = 10_000;
 
-/** What holds the descriptors of a worker. */
+/** The owners of a worker's descriptors. */
 export interface DescriptorHolders {
   /** Closes up to `count` idle connections, longest idle first. Returns how many it closed. */
   closeIdle(count: number): number;
@@ -31,7 +31,7 @@ export interface DescriptorHolders {
 }
 
 export interface DescriptorGuardOptions {
-  /** Of the process (`RLIMIT_NOFILE`). */
+  /** The limit of the process (`RLIMIT_NOFILE`). */
   readonly limit: number;
   readonly workers: number;
   readonly holders: DescriptorHolders;

@@ -50,7 +50,7 @@ interface HttpPlaneServices {
   readonly descriptors: number;
 }
 
-/** HTTP from its connections to its upstreams, with the rules between them. */
+/** The HTTP data path, from client connections through the rules to the upstreams. */
 export class HttpPlane {
   readonly protocols: ProtocolServer;
   readonly #services: HttpPlaneServices;
@@ -88,7 +88,7 @@ export class HttpPlane {
     this.protocols = new ProtocolServer({ runner: this.#createRunner(init), wheel, buffers }, counts);
   }
 
-  /** Rules of the tables; their upstreams must be there. */
+  /** Compiles the rules of the tables. Their upstreams must already exist. */
   compile(tables: ConfigurationTables): Steps<RoutingTables<RuleEntry>> {
     this.#compiling = tables;
     return this.#routing.compileInSteps(tables);
@@ -100,12 +100,12 @@ export class HttpPlane {
     this.#router.swap(routing);
   }
 
-  /** Upstreams of streams are left alone. */
+  /** Ignores the upstreams of TCP, TLS and UDP routes. */
   apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
     this.#upstreams.apply(upstreams.filter(isHttp), certificates);
   }
 
-  /** Likewise; all others stay as they are. */
+  /** Like `apply`, but leaves all other upstreams unchanged. */
   amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
     this.#upstreams.amend({ upserts: upserts.filter(isHttp), removals }, certificates);
   }

@@ -33,7 +33,7 @@ export class Http3Plane {
     this.#init = init;
   }
 
-  /** Connections that are open. */
+  /** The number of open connections. */
   get size(): number {
     return [...this.#open.values()].reduce((sum, { endpoint }) => sum + endpoint.size, 0);
   }
@@ -43,7 +43,10 @@ export class Http3Plane {
     return this.#advertised.get(listener);
   }
 
-  /** Updates `sockets`, and follows them: UDP is given up before they open, and opened only where TCP is served. */
+  /**
+   * Updates `sockets` and the UDP sockets with them. UDP is closed before they open, and opened only where TCP is
+   * served.
+   */
   async update(
     listeners: Iterable<Listener>,
     sockets: ListenerManager,

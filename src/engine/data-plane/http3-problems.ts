@@ -1,7 +1,7 @@
 import type { Logger } from '../../telemetry/logger.js';
 import { type MessageBus, Topic } from '../threads/message-bus.js';
 
-/** Why a listener that should offer HTTP/3 does not. Every worker says so with every revision. */
+/** Why a listener that should offer HTTP/3 does not. Every worker publishes this for every revision. */
 export const HTTP3_UNAVAILABLE = new Topic<{ readonly listener: string; readonly problem: string }>(
   'HTTP/3 unavailable',
 );

@@ -11,7 +11,7 @@ import type { Connection } from '../transport/transport.js';
 const WRITE_MS = 60_000;
 const QUIET_MS = 60_000;
 
-/** HTTP/1.1 and HTTP/2 towards clients, side by side. */
+/** Serves HTTP/1.1 and HTTP/2 clients side by side. */
 export class ProtocolServer implements ProtocolServers {
   readonly runner: Http1ServerOptions['runner'];
   readonly #http1: Http1Server;
@@ -56,7 +56,7 @@ export class ProtocolServer implements ProtocolServers {
     if (this.#draining) served.drain();
   }
 
-  /** Connections that are open. */
+  /** The number of open connections. */
   get size(): number {
     return this.#http1.size + this.#http2.size;
   }
@@ -72,7 +72,7 @@ export class ProtocolServer implements ProtocolServers {
     return held;
   }
 
-  /** Idle connections close now, the others when what they carry has ended. */
+  /** Closes idle connections now, and the others when their requests have ended. */
   drain(): void {
     this.#draining = true;
     this.#http1.drain();

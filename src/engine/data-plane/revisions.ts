@@ -25,7 +25,7 @@ interface PreparedRevision extends Revision {
   readonly routing: RoutingTables<RuleEntry>;
 }
 
-/** What a revision is served by. */
+/** The services needed to serve a revision. */
 interface RevisionServices {
   readonly http: HttpPlane;
   readonly streams: StreamPlane;
@@ -54,7 +54,7 @@ export class Revisions {
     return this.#serving.tables.policies.values();
   }
 
-  /** Compiles a revision; what is served stays. Throws when it cannot be served. */
+  /** Compiles a revision without changing the served one. Throws if the new one cannot be served. */
   *prepare(number: number, parts: readonly ConfigurationDelta[]): Steps<void> {
     const before = this.#serving.tables;
     let tables = before;
@@ -78,7 +78,9 @@ export class Revisions {
     };
   }
 
-  /** Rules hold their upstreams, so new ones must be there; those that exist keep their state until the commit. */
+  /**
+   * Rules reference their upstreams, so new upstreams are added first. Existing ones keep their state until the commit.
+   */
   #addUpstreams(upserts: readonly Upstream[], { certificates }: ConfigurationTables): void {
     const before = this.#serving.tables;
     const added = upserts.filter(({ key }) => !before.upstreams.has(key));

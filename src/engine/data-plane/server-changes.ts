@@ -38,7 +38,7 @@ export function listenersDelta(
   };
 }
 
-/** Undefined when something else differs. */
+/** Returns undefined if anything other than the servers differs. */
 function onlyServers(before: Listener, after: Listener): readonly ServerChange[] | undefined {
   const { servers: were, ...was } = before;
   const { servers: are, ...is } = after;
@@ -64,7 +64,7 @@ function hostsOfServer(before: Server, after: Server): ListDifference<string> | 
     : undefined;
 }
 
-/** By identity. */
+/** Compares the fields by identity. */
 function sameFields(a: object, b: object): boolean {
   const [fields, others] = [Object.entries(a), new Map(Object.entries(b))];
   return fields.length === others.size && fields.every(([name, value]) => others.get(name) === value);

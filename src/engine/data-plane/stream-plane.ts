@@ -16,7 +16,7 @@ type StreamPlaneInit = Omit<RelayServices, 'upstreams'> &
     readonly endpoints: EndpointStates;
   };
 
-/** TCP, TLS that carries no HTTP, and UDP, side by side, with the upstreams they share. */
+/** Serves TCP, non-HTTP TLS and UDP, with the upstreams that they share. */
 export class StreamPlane implements RelayServer {
   readonly #services: RelayServices & DatagramServices;
   readonly #relays: StreamRelays;
@@ -32,7 +32,7 @@ export class StreamPlane implements RelayServer {
     this.#relays = new StreamRelays(this.#services);
   }
 
-  /** Upstreams of other protocols are left alone. */
+  /** Ignores the upstreams of other protocols. */
   apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
     this.#services.upstreams.apply(
       upstreams.filter(({ protocol }) => protocol === 'stream'),
@@ -40,7 +40,7 @@ export class StreamPlane implements RelayServer {
     );
   }
 
-  /** Likewise; all others stay as they are. */
+  /** Like `apply`, but leaves all other upstreams unchanged. */
   amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
     const own = upserts.filter(({ protocol }) => protocol === 'stream');
     this.#services.upstreams.amend({ upserts: own, removals }, certificates);
@@ -62,7 +62,7 @@ export class StreamPlane implements RelayServer {
     return DatagramListener.open(listener, this.#services);
   }
 
-  /** Relays that are open. Sessions end with their sockets. */
+  /** The number of open relays. UDP sessions end with their sockets. */
   get size(): number {
     return this.#relays.size;
   }

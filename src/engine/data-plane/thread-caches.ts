@@ -29,10 +29,10 @@ export class ThreadCaches {
   readonly #opened: OpenStores;
   readonly #negative: NegativeCaches = new Map();
   readonly #misses = new MissReasons();
-  /** As published last, by cache. */
+  /** The last published usage, by cache. */
   readonly #usages = new Map<string, TierState['usage']>();
 
-  /** @param policies those that are served now. */
+  /** @param policies returns the policies that are currently served. */
   constructor(init: DataPlaneInit, policies: () => Iterable<CachePolicy>) {
     this.#init = init;
     this.#opened = openStores(init.options.caches, init.share);
@@ -43,7 +43,7 @@ export class ThreadCaches {
     });
   }
 
-  /** @param background fetches what is to be stored and no client waits for. */
+  /** @param background runs the fetches that fill the cache without a waiting client. */
   responses(background: HttpExchangeRunner, timers: TimerWheel, entryPointOf: EntryPointOf): ResponseCache {
     const { share, bus, counters } = this.#init;
     const options = {

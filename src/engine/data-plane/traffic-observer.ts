@@ -49,8 +49,8 @@ export class TrafficObserver implements ExchangeObserver {
   }
 
   /**
-   * Forgets routes and upstreams that go; a listener keeps its row, for the connections that it still has.
-   * @param rows of what is new, by the key of the listener, route or upstream.
+   * Drops removed routes and upstreams. A listener keeps its row for its remaining connections.
+   * @param rows the rows of new listeners, routes and upstreams, by key.
    */
   follow(parts: readonly ConfigurationDelta[], rows: readonly (readonly [string, number])[]): void {
     for (const section of parts.flatMap(({ routes, upstreams }) => [routes, upstreams]))

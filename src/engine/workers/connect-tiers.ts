@@ -12,7 +12,10 @@ interface TierConnecting {
   readonly patienceMs?: number;
 }
 
-/** Connects a worker with the tiers below its caches. Those that take too long are connected later; it serves without them. */
+/**
+ * Connects a worker to the second tiers of its caches. A slow tier is connected later, and the worker serves without it
+ * meanwhile.
+ */
 export async function connectTiers({
   caches,
   connect,

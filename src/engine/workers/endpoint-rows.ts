@@ -5,12 +5,12 @@ import { type EndpointTable, MAX_ENDPOINTS } from '../upstream/endpoint-table.js
 import { EndpointState } from '../upstream/endpoint-state.js';
 import type { List } from '../../util/collections/list.js';
 
-/** Rows of the endpoints of an upstream, in their order; -1: there was none left. */
+/** The rows of each upstream's endpoints, in order. -1 means that no row was free. */
 export type RowsOfUpstreams = readonly (readonly [upstream: string, rows: readonly number[]])[];
 
 const NONE = -1;
 
-/** Gives endpoints of watched upstreams their rows on the shared table; one that stays keeps its own. */
+/** Assigns rows in the shared table to the endpoints of watched upstreams. A remaining endpoint keeps its row. */
 export class EndpointRows {
   readonly #sharedTable: EndpointTable;
   readonly #states = new Map<string, ReadonlyMap<string, EndpointState>>();
@@ -21,7 +21,7 @@ export class EndpointRows {
     this.#sharedTable = sharedTable;
   }
 
-  /** For the upstreams of a revision that is about to be served. */
+  /** Assigns rows for the upstreams of a revision that is about to be served. */
   assign({ upstreams }: ConfigurationDelta): RowsOfUpstreams {
     const watched = (upstreams?.upserts ?? []).filter(isWatched);
     for (const upstream of watched) {
@@ -31,7 +31,7 @@ export class EndpointRows {
         const name = addressOf(endpoint);
         const state = states.get(name) ?? this.#take();
         if (!state || states.has(name)) continue;
-        // Of an upstream that is new no endpoint is newer than the others.
+        // In a new upstream all endpoints are equally new, so none needs slow start.
         state.reset(before === undefined);
         states.set(name, state);
       }
@@ -47,7 +47,7 @@ export class EndpointRows {
     });
   }
 
-  /** These are served: the rows of all others are free. */
+  /** Called once these upstreams are served. Frees the rows of all other endpoints. */
   settle({ upstreams }: ConfigurationDelta): void {
     for (const { key, endpoints } of upstreams?.upserts ?? []) {
       const names = new Set(endpoints.map(addressOf));
@@ -61,7 +61,7 @@ export class EndpointRows {
     }
   }
 
-  /** The revision was refused: `serving` goes on. */
+  /** Called when the revision was rejected and `serving` stays in effect. */
   discard({ upstreams }: ConfigurationDelta, serving: List<Upstream>): void {
     const refused = new Set(upstreams?.upserts.map(({ key }) => key));
     const upserts = serving.filter(({ key }) => refused.delete(key));

@@ -51,7 +51,7 @@ export class EndpointWatch implements WatchedBackends {
     this.rows = new EndpointRows(this.sharedTable);
   }
 
-  /** What is served now. */
+  /** Applies the configuration that is now served. */
   apply(upstreams: List<Upstream>, certificates: readonly Certificate[]): void {
     this.#follow(upstreams);
     if (this.#checks || this.#watched.some(({ health }) => health)) {
@@ -63,7 +63,7 @@ export class EndpointWatch implements WatchedBackends {
       this.#timer = undefined;
       return;
     }
-    // One that runs goes on: changes may come faster than it.
+    // A running timer is not restarted, because changes may arrive faster than it fires.
     this.#timer ??= setInterval(() => {
       this.#look();
     }, CHECK_INTERVAL_MS).unref();
@@ -82,7 +82,7 @@ export class EndpointWatch implements WatchedBackends {
     this.#wheel?.stop();
   }
 
-  /** Of each endpoint that is watched. */
+  /** The health of each watched endpoint. */
   get endpoints(): readonly EndpointHealth[] {
     return this.#watched.flatMap(({ key }) =>
       [...this.rows.statesOf(key)].map(([endpoint, state]) => this.#healthOf(key, endpoint, state)),

@@ -1,15 +1,16 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * A request runs through some sixty small methods. By V8's own limits (920 bytes of bytecode in all, 460 for one) its compiler
- * stops halfway and leaves calls in between; with these it makes a request 5 to 9 % cheaper, in JavaScript (`make bench-engine`).
+ * A request runs through about sixty small methods. With V8's default limits (920 bytes of bytecode in total, 460 for
+ * one function), the compiler stops inlining halfway. These limits make the JavaScript part of a request 5 to 9 %
+ * cheaper (`make bench-engine`).
  */
 export const INLINING_LIMITS = [
   '--max-inlined-bytecode-size-cumulative=3000',
   '--max-inlined-bytecode-size=1000',
 ];
 
-/** Has V8 inline more, in all threads, from now on. */
+/** Raises V8's inlining limits for all threads. */
 export function inlineMore(): void {
   for (const flag of INLINING_LIMITS) setFlagsFromString(flag);
 }

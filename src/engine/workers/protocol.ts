@@ -20,9 +20,9 @@ export interface PreparedRevision {
   readonly delta: ConfigurationDelta;
   /** Rows of the shared counters for listeners that are new. */
   readonly rows: readonly (readonly [listener: string, row: number])[];
-  /** Where the changed routes and access controls count, when they do. */
+  /** The shared memory for the changed routes and access controls that keep counts. */
   readonly counts: CountMemories;
-  /** Where endpoints of the changed upstreams are known, when they are watched. */
+  /** The shared table rows for the endpoints of the changed upstreams that are watched. */
   readonly endpoints: RowsOfUpstreams;
 }
 
@@ -44,13 +44,13 @@ export const ADJUST = new ThreadMethod<LiveOptions, undefined>('adjust');
  * none is served any more.
  */
 export const PURGE = new ThreadMethod<PurgeRequest, number>('purge');
-/** Likewise. */
+/** Also called on only one worker. */
 export const SURVEY = new ThreadMethod<SurveyRequest, CacheSurvey>('survey');
-/** Of one address; each worker knows of its own requests only. */
+/** Inspects one URL. Each worker knows only its own requests. */
 export const INSPECT = new ThreadMethod<string, AddressReport>('inspect');
 /** Why this worker's recent requests missed the cache. */
 export const MISSES = new ThreadMethod<undefined, readonly MissCount[]>('misses');
-/** A way to the tier below the memory of a cache. */
+/** Passes a connection to the second tier of a cache. */
 export const CONNECT_TIER = new ThreadMethod<TierConnection & { readonly cache: string }, undefined>(
   'connect tier',
 );
@@ -59,7 +59,7 @@ export const DRAIN = new ThreadMethod<{ readonly timeoutMs: number }, undefined>
 /** Handed to a worker when it is started. */
 export interface WorkerStart {
   readonly counters: SharedArrayBuffer;
-  /** Counters of the other workers: limits hold for all of them together. */
+  /** The counters of the other workers, because limits apply to all workers together. */
   readonly peers: readonly SharedArrayBuffer[];
   readonly options: DataPlaneOptions;
   /** See `shareTransport`. */
@@ -72,11 +72,11 @@ export interface WorkerStart {
 }
 
 export interface WorkerData extends WorkerStart {
-  /** The memory of its `DescriptorSet`. */
+  /** The memory of the worker's `DescriptorSet`. */
   readonly descriptors: SharedArrayBuffer;
-  /** That of its `TerminationLock`. */
+  /** The memory of the worker's `TerminationLock`. */
   readonly lock: SharedArrayBuffer;
-  /** The memory of its `Heartbeat`. */
+  /** The memory of the worker's `Heartbeat`. */
   readonly heartbeat: SharedArrayBuffer;
   readonly descriptorLimit: number;
   readonly budget: BudgetShare;

@@ -9,11 +9,11 @@ import type { List } from '../../util/collections/list.js';
 
 /** How long a replica counts locally before it publishes its counts, in ms. */
 const TURN_MS = 200;
-/** How often it is made sure that all replicas make the same keys. */
+/** How often replicas verify that they all derive the same keys. */
 const AGREE_MS = 10_000;
-/** Keys that are exchanged at a time: more of them would keep Redis and the process busy. */
+/** The maximum number of keys in one exchange. More would overload Redis and the process. */
 const MAX_KEYS = 5_000;
-/** Without a connection for so long, it is worth a word. */
+/** A connection outage is logged after this long. */
 const PATIENCE_MS = 5_000;
 
 interface Shared {
@@ -31,7 +31,7 @@ export class ReplicaCounts {
   #limits: readonly Shared[] = [];
   #client: RedisClient | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** What all replicas make their keys with. */
+  /** The hash seeds from which all replicas derive their keys. */
   #seeds: readonly [number, number] | undefined;
   #agreedAt = -Infinity;
   #connectedAt = 0;
@@ -43,7 +43,10 @@ export class ReplicaCounts {
     this.#problems = new ProblemLog(logger);
   }
 
-  /** From now on these are exchanged; `memoryOf` is where the workers count for a control. */
+  /**
+   * Sets the controls whose counts are exchanged. `memoryOf` returns the memory in which the workers count for a
+   * control.
+   */
   follow(controls: List<AccessControl>, memoryOf: (control: string) => SharedArrayBuffer | undefined): void {
     this.#limits = controls.flatMap((limit) => {
       if (limit.type !== 'rate-limit' || limit.requests === 0) return [];
@@ -95,7 +98,7 @@ export class ReplicaCounts {
       if (this.#closed) return undefined;
       this.#client = createClient(this.#options);
       this.#connectedAt = performance.now();
-      // It connects again by itself.
+      // The client reconnects by itself.
       this.#client.on('error', (error) => (this.#lastError = messageOf(error)));
     }
     const now = performance.now();
@@ -103,13 +106,13 @@ export class ReplicaCounts {
       this.#connectedAt = now;
       return this.#client;
     }
-    // Another server, or one that has lost everything, may be next.
+    // The next connection may reach another server, or one that has lost its data.
     this.#agreedAt = -Infinity;
     if (now - this.#connectedAt > PATIENCE_MS) this.#report(this.#lastError);
     return undefined;
   }
 
-  /** The first replica says what keys are made with. */
+  /** The first replica chooses the seeds from which keys are derived. */
   async #agree(client: RedisClient): Promise<void> {
     const key = `${this.#options.keyPrefix}:limits:seeds`;
     const own = this.#seeds ?? this.#limits[0]?.counts.seeds ?? [0, 0];
@@ -126,7 +129,7 @@ export class ReplicaCounts {
     for (const { counts } of this.#limits) counts.seeds = this.#seeds;
   }
 
-  /** What is lost on the way is known to this replica alone. */
+  /** Counts that are lost in transit remain known only to this replica. */
   async #exchange(client: RedisClient, { limit, counts }: Shared): Promise<void> {
     const now = Math.floor(Date.now() / limit.windowMs) | 0;
     const unpublished = counts.take(now, MAX_KEYS);
@@ -147,7 +150,7 @@ export class ReplicaCounts {
     window: number,
     published: readonly UnpublishedCount[],
   ) {
-    // The braces keep the keys of a limit at one server of a cluster.
+    // The braces are a hash tag, which keeps the keys of a limit on one node of a Redis cluster.
     const keyOf = (of: number): string =>
       `${this.#options.keyPrefix}:limits:{${limit.key}}:${String(limit.windowMs)}:${String(of)}`;
     const pipeline = client.pipeline();

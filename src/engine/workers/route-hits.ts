@@ -2,7 +2,9 @@ import type { RouteHits } from '../../ir/cache-survey.js';
 import { CACHE_HITS, CACHE_STATUSES } from '../../telemetry/traffic-counters.js';
 import type { TrafficSource } from '../../telemetry/traffic-metrics.js';
 
-/** How well each route that caches does since this process began, behind all its Gateways; the busiest first. */
+/**
+ * Returns the cache results of each caching route since the process started, summed over its Gateways, busiest first.
+ */
 export function routeHitsOf(source: TrafficSource): readonly RouteHits[] {
   const routes = new Map<string, { requests: number; hits: number }>();
   for (const [name, row] of source.rows('routes')) {

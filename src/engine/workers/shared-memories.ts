@@ -8,7 +8,8 @@ import { joinCounts, memoryOfCounts } from '../exchange/shared-counts.js';
 export type CountMemories = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
 
 /**
- * What the workers count in together, for those that start later. A route or control that changes begins to count anew.
+ * The shared memory in which workers count, kept for workers that start later. A changed route or control starts from
+ * zero.
  */
 export class SharedMemories {
   readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
@@ -16,12 +17,12 @@ export class SharedMemories {
   /** Only rate limits count requests in progress. */
   readonly #limits = new Set<string>();
 
-  /** For the routes and controls of a revision that is about to be served. */
+  /** Allocates memory for the routes and controls of a revision that is about to be served. */
   static of({ routes, accessControls }: ConfigurationDelta): CountMemories {
     return [...create(routes, memoryOfCounts), ...create(accessControls, createControlMemory)];
   }
 
-  /** The revision is served. */
+  /** Called once the revision is served. */
   keep({ routes, accessControls }: ConfigurationDelta, memories: CountMemories): void {
     const created = new Map(memories);
     replace(this.#ofRoutes, routes, created);
@@ -45,7 +46,7 @@ export class SharedMemories {
   }
 }
 
-/** In a worker: what a revision brings counts in these from now on. */
+/** In a worker, attaches the routes and controls of a revision to the memory that they count in. */
 export function joinMemories(parts: readonly ConfigurationDelta[], memories: CountMemories): void {
   const byKey = new Map(memories);
   for (const route of parts.flatMap(({ routes }) => routes?.upserts ?? [])) {

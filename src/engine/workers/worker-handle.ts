@@ -28,13 +28,13 @@ import { Heartbeat } from '../threads/heartbeat.js';
 import type { WatchedWorker } from './watchdog.js';
 import { descriptorLimit } from '../../util/process/process-limits.js';
 
-// The entry is TypeScript when the sources run as they are, all its modules in one when they were built.
+// The entry is a TypeScript file when running from source, and a single bundle after a build.
 const ENTRY = new URL(
   import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.bundle.js',
   import.meta.url,
 );
 
-/** Of the threads that live: `process.exit` terminates them. */
+/** The locks of the running threads, which `process.exit` terminates. */
 const locks = new Set<TerminationLock>();
 process.on('exit', () => {
   for (const lock of locks) lock.seize();
@@ -70,7 +70,7 @@ export class WorkerHandle implements WatchedWorker {
     locks.add(this.#lock);
     this.channel = new ThreadChannel(this.#worker);
     this.started = this.#require(START, undefined);
-    this.started.catch(() => undefined); // reported through onLost
+    this.started.catch(() => undefined); // The fault is reported through onLost.
     let fault: unknown;
     this.#worker.on('error', (error) => {
       fault = error;

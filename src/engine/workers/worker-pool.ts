@@ -33,7 +33,7 @@ import { WorkerHandle } from './worker-handle.js';
 import { Watchdog, WATCHDOG_TICK_MS } from './watchdog.js';
 import { logHttp3Problems } from '../data-plane/http3-problems.js';
 
-/** A worker that dies within this time of its start is started again later and later, at most after the other. */
+/** A worker that dies within this time of its start is restarted with increasing backoff, up to the maximum below. */
 const SHORT_LIFE_MS = 5_000;
 const RESTART_PAUSE = { initialMs: 50, maxMs: 5_000 };
 
@@ -42,13 +42,13 @@ export interface WorkerPoolOptions {
   readonly dataPlane: DataPlaneOptions;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  /** Starts a worker thread; given by tests that end one. */
+  /** Starts a worker thread. Tests that terminate a worker provide their own function. */
   readonly spawn?: StartWorker;
   /** Tests make the watchdog's time pass faster. */
   readonly watchdogTickMs?: number;
 }
 
-/** Draining that takes longer is explained, in ms. */
+/** If draining takes longer than this many ms, the reason is logged. */
 const WAITING_MS = 1_000;
 
 /**
@@ -63,10 +63,10 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   readonly #cacheStates = new Map<string, TierState>();
   readonly #rows = new CounterRows();
   readonly #memories = new SharedMemories();
-  /** Absent: limits hold for this process. */
+  /** If absent, rate limits apply to this process alone. */
   readonly #replicas: ReplicaCounts | undefined;
   readonly #sessions = SessionTable.allocate();
-  /** How the endpoints are that have settings of their own. */
+  /** The health of the endpoints of upstreams that have their own settings. */
   readonly endpoints: EndpointWatch;
   readonly #transportChoice = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #bus = new BusNode();
@@ -119,7 +119,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#watchdog.problem;
   }
 
-  /** To every worker and from each of them; one worker's updates reaches the others through it. */
+  /** Carries messages to and from every worker. It also relays one worker's updates to the others. */
   get bus(): MessageBus {
     return this.#bus;
   }
@@ -128,13 +128,13 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return this.#exclusive(() => this.#apply(configuration));
   }
 
-  /** For the workers that there are, and for those that replace them. */
+  /** Applies to the current workers and to their replacements. */
   async adjust(options: LiveOptions): Promise<void> {
     this.#dataPlane = { ...this.#dataPlane, ...options };
     await Promise.allSettled(this.#liveWorkers().map((worker) => worker.adjust(options)));
   }
 
-  /** In the caches of all workers. */
+  /** Purges the caches of all workers. */
   async purge(request: PurgeRequest): Promise<PurgeResult> {
     return { objects: await this.#callOneWorker(PURGE, request) };
   }
@@ -186,7 +186,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     await Promise.all([this.#tiers.close(), ...this.#liveWorkers().map((worker) => worker.terminate())]);
   }
 
-  /** The memory of each cache, and the tiers below. */
+  /** Returns the state of each cache's memory and second tier. */
   caches(): readonly TierState[] {
     return [...this.#cacheStates.values(), ...this.#tiers.states()];
   }
@@ -259,7 +259,9 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     throw new OperatorError('ERR_WORKER_LOST', 'no worker thread is alive');
   }
 
-  /** Otherwise the same configuration is worth another try: a port that was taken may be free now. */
+  /**
+   * If this is false, the same configuration is worth applying again, because a port that was in use may be free now.
+   */
   #isServed(): boolean {
     const { revision, listeners } = this.#result;
     return (
@@ -307,7 +309,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     void this.#exclusive(() => this.#catchUp(worker));
   }
 
-  /** At once after a long life; a worker that cannot live must not keep the process busy. */
+  /** Restarts at once after a long life. A worker that keeps crashing must not keep the process busy. */
   #startLater(slot: Slot): void {
     const isShortLived = Date.now() - slot.startedAt < SHORT_LIFE_MS;
     slot.shortLives = isShortLived ? slot.shortLives + 1 : 0;
@@ -338,7 +340,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     }
   }
 
-  /** Without a tier a worker serves as well. */
+  /** A worker can serve without a tier. */
   #connect(worker: WorkerHandle, caches: readonly string[]): Promise<void> {
     return connectTiers({
       caches,
@@ -357,7 +359,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     }
   }
 
-  /** A worker that could not follow must not serve an older revision than the others: its successor starts anew. */
+  /** A worker that failed to apply a revision must not serve an older one than the others, so it is replaced. */
   async #replace(worker: WorkerHandle, error: unknown): Promise<void> {
     if (isLoss(error)) return;
     this.#options.logger.error({ err: error }, 'worker thread could not be configured');
@@ -372,7 +374,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   }
 }
 
-/** The Redis of a cache is there for what replicas count together as well. */
+/** The Redis of a cache is also used for the counts that replicas share. */
 function redisOf(caches: DataPlaneOptions['caches']): RedisOptions | undefined {
   for (const { tier } of Object.values(caches)) if (tier?.provider === 'redis') return tier;
   return undefined;
@@ -389,12 +391,12 @@ interface Slot {
   readonly counters: TrafficCounters;
   worker?: WorkerHandle | undefined;
   startedAt: number;
-  /** Deaths in a row that came soon after a start. */
+  /** The number of consecutive exits that occurred soon after a start. */
   shortLives: number;
   restart?: NodeJS.Timeout;
 }
 
-/** A worker that was lost does not count: its replacement starts with what is served by then. */
+/** A lost worker does not count, because its replacement starts with the revision that is served by then. */
 function isRefusal(result: PromiseSettledResult<unknown>): result is PromiseRejectedResult {
   return result.status === 'rejected' && !isLoss(result.reason);
 }

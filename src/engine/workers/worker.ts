@@ -73,7 +73,7 @@ channel.respond(START, () => transport.name);
 const staged: ConfigurationDelta[] = [];
 channel.respond(STAGE, async (part) => {
   staged.push(part);
-  // Node would read the next message, when it has come meanwhile, before any socket.
+  // Otherwise Node would read the next message, if it has already arrived, before any socket.
   await setImmediate();
 });
 channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endpointRows }) => {
@@ -91,7 +91,7 @@ channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endp
 });
 let hasServed = false;
 channel.respond(COMMIT, (revision) => {
-  // Its sockets are not open yet.
+  // The worker's sockets are not open yet.
   if (!hasServed) compactHeap();
   hasServed = true;
   return dataPlane.commit(revision);
@@ -115,7 +115,7 @@ channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {
 });
 channel.respond(DRAIN, async ({ timeoutMs }) => {
   await dataPlane.drain(timeoutMs);
-  // Exchanges that were cut short end, and are logged, in the next turn.
+  // Aborted exchanges end, and are logged, in the next event loop iteration.
   await setImmediate();
   await endAccessLog();
 });

@@ -44,7 +44,7 @@ export class AuthenticationGuard implements CompiledControl {
     addAll(head.fields, this.#responseFields.get(exchange) ?? NOTHING);
   }
 
-  /** Whether the request goes on. */
+  /** Returns whether the request may continue. */
   #settle(exchange: Exchange, verdict: Verdict): boolean {
     if (!verdict.allowed && !this.#isObserver) {
       refuse(exchange, verdict);
@@ -73,7 +73,7 @@ function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
 }
 
 function refuse(exchange: Exchange, { status, detail, challenges, response: reply }: Denial): void {
-  // A client of gRPC neither signs in nor reads what is no gRPC.
+  // A gRPC client can neither sign in nor read a non-gRPC response.
   if (reply && !isGrpc(exchange.request)) {
     const { fields, body } = reply;
     fields.set('content-length', String(body.length));

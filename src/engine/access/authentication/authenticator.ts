@@ -11,7 +11,9 @@ export interface Authenticator {
    * removed first.
    */
   readonly identityFields: IdentityFields;
-  /** Leaves the request as it is. A promise is for what cannot be known at once, and never rejects. */
+  /**
+   * Does not modify the request. Returns a promise only if the verdict is not known at once. The promise never rejects.
+   */
   authenticate(exchange: Exchange): Verdict | Promise<Verdict>;
   /** Removes the credentials once no method needs them any more. If absent, the backend receives them. */
   readonly strip?: ((request: RequestHead) => void) | undefined;
@@ -21,7 +23,7 @@ export type Verdict = Admission | Denial;
 
 export interface Admission extends Caller {
   readonly allowed: true;
-  /** name, value, …: what the client is sent with the response. */
+  /** Headers to add to the client's response, as alternating names and values. */
   readonly response?: readonly string[];
   /** Replaces the request's `Authorization` header. */
   readonly authorization?: string | undefined;
@@ -30,7 +32,7 @@ export interface Admission extends Caller {
 export interface Denial {
   readonly allowed: false;
   readonly status: number;
-  /** For the log, and `grpc-message`: must not help to guess. */
+  /** Used for the log and `grpc-message`. It must not help an attacker to guess credentials. */
   readonly detail: string;
   /** `WWW-Authenticate`, with 401. */
   readonly challenges: readonly string[];

@@ -26,7 +26,7 @@ export interface BasicOptions {
   /** The header that passes the user name to the backend. */
   readonly userHeader?: string | undefined;
   readonly verifier: PasswordVerifier;
-  /** In ms since any moment. */
+  /** Returns a time in ms from an arbitrary origin. */
   readonly now: () => number;
 }
 
@@ -64,7 +64,7 @@ export class BasicAuthenticator implements Authenticator {
   authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
     const given = onlyValue(exchange.request.fields, 'authorization');
     if (given === undefined) return this.#denial;
-    // Neither the credentials nor anything that can be tried out on another machine stays in memory.
+    // Neither the credentials nor a hash that could be brute-forced on another machine stays in memory.
     const key = hash('sha256', this.#key + given, 'base64');
     const now = this.#options.now();
     const known = this.#right.get(key, now) ?? this.#wrong.get(key, now);
@@ -126,7 +126,7 @@ export class BasicAuthenticator implements Authenticator {
   }
 }
 
-/** Others may have put something else there. */
+/** Other controls may have replaced the header's value. */
 function stripCredentials({ fields }: RequestHead): void {
   if (/^basic /i.test(fields.get('authorization') ?? '')) fields.remove('authorization');
 }
@@ -148,5 +148,5 @@ function credentialsOf(given: string): { readonly user: string; readonly passwor
     : { user: text.slice(0, colon), password };
 }
 
-/** Some formats take the square of the length. */
+/** Some hash formats take time that is quadratic in the password length. */
 const MAX_PASSWORD_LENGTH = 1_024;

@@ -20,17 +20,20 @@ export type CertificatePart =
   | 'fingerprint'
   | 'certificate';
 
-/** Without authorities the handshake has to have verified the certificate. */
+/** If no CAs are given, the TLS handshake must have verified the certificate. */
 export interface ClientCertificateOptions extends Trust {
-  /** Requests without a certificate that verifies are refused. */
+  /** Rejects requests without a valid certificate. */
   readonly isRequired: boolean;
   /** Rejects a client whose certificate fails verification, even if a certificate is optional. */
   readonly refusesInvalid: boolean;
-  /** Of refusals because there is no certificate that verifies. */
+  /** The status for requests that are rejected for lack of a valid certificate. */
   readonly unverifiedStatus: number;
-  /** One of these alternative names has to be in it; `*.a.test` is any name below. Empty: any. */
+  /**
+   * The certificate must have one of these alternative names. `*.a.test` matches any subdomain. If empty, any name is
+   * allowed.
+   */
   readonly names: readonly string[];
-  /** What the subject has to look like, as RFC 4514 writes it. */
+  /** The pattern that the subject, in RFC 4514 form, must match. */
   readonly subject?: Pattern | undefined;
   readonly headers: readonly { readonly part: CertificatePart; readonly header: string }[];
   /** The URL that rejected clients are redirected to. Default: respond with 403. */
@@ -39,7 +42,7 @@ export interface ClientCertificateOptions extends Trust {
   readonly now: () => number;
 }
 
-/** The certificate of the client's TLS connection. It is looked at once for each connection. */
+/** Authenticates by the certificate of the client's TLS connection. It is checked once per connection. */
 export class ClientCertificateAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly #options: ClientCertificateOptions;
@@ -139,7 +142,7 @@ function partOf(
     case 'fingerprint':
       return certificate.fingerprint256.replaceAll(':', '').toLowerCase();
     case 'certificate':
-      // RFC 9440 section 2.2 says what is in the field of this name; everywhere else it is what nginx sends.
+      // RFC 9440 section 2.2 defines the format for the header of this name. Any other header uses nginx's format.
       return header.toLowerCase() === 'client-cert'
         ? `:${certificate.raw.toString('base64')}:`
         : encodeURIComponent(certificate.toString());

@@ -32,18 +32,18 @@ import type { PasswordVerifier } from './passwords/password-verifier.js';
 export interface AuthenticationServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   readonly wheel: TimerWheel;
-  /** With the keys that replicas share. */
+  /** Signs with the keys that replicas share. */
   readonly signer: Signer;
   readonly passwords: PasswordVerifier;
   readonly refreshes: SharedRefreshes;
-  /** Something does not work now that may work later. */
+  /** Reports a failure that may be temporary. */
   readonly onTrouble: (control: string, problem: string) => void;
 }
 
 type AuthenticationMethod = PlainAuthentication['ways'][number];
 type Jwt = Extract<AuthenticationMethod, { type: 'jwt' }>;
 
-/** Makes the guard of an authentication. Throws when it cannot be supported. */
+/** Compiles the guard for an authentication. Throws if it is not supported. */
 export function compileAuthentication(
   control: PlainAuthentication,
   services: AuthenticationServices,

@@ -6,7 +6,9 @@ import { CountTable } from '../rate-limit/count-table.js';
 const LIFETIME_MS = 60_000;
 const PURPOSE = 'digest nonce';
 
-/** Nonces that every replica takes for a minute, and a process once with each count (RFC 7616 section 5.5). */
+/**
+ * Nonces that every replica accepts for a minute. A process accepts each nonce count only once (RFC 7616 section 5.5).
+ */
 export class Nonces {
   readonly #signer: Signer;
   readonly #used: CountTable;
@@ -23,7 +25,7 @@ export class Nonces {
     return this.#signer.sign(`${this.#now()}-${randomBytes(9).toString('base64url')}`, PURPOSE);
   }
 
-  /** False when it is not ours, too old, or was used with this count. */
+  /** Returns false if the nonce was not issued by the gateway, has expired, or was already used with this count. */
   use(nonce: string, count: string): boolean {
     const content = this.#signer.verify(nonce, PURPOSE)?.content;
     const now = this.#now();

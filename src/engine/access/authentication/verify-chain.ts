@@ -2,12 +2,15 @@ import { X509Certificate } from 'node:crypto';
 
 import { detailsOf, type RevocationList } from '../../../formats/tls/x509-details.js';
 
-/** Whose certificates count. */
+/** The settings that determine which certificates are trusted. */
 export interface Trust {
   readonly authorities: readonly X509Certificate[];
   /** The maximum number of intermediate certificates between the client's and a CA. Default: 0. */
   readonly intermediates?: number;
-  /** Where there are lists, every issuer has to have a current one. They are believed like the authorities beside them. */
+  /**
+   * If revocation lists are given, every issuer must have a current one. They are trusted like the CAs configured with
+   * them.
+   */
   readonly revocations?: readonly RevocationList[] | undefined;
 }
 
@@ -17,8 +20,8 @@ const REVOKED = 'certificate revoked';
 const UNVERIFIED = 'unable to verify the first certificate';
 
 /**
- * Why what a client has shown does not lead to an authority (RFC 5280 section 6.1); undefined when it does.
- * @param shown DER, its own first, then the issuer of each.
+ * Returns why a client's chain does not lead to a trusted CA (RFC 5280 section 6.1), or undefined if it does.
+ * @param shown DER certificates: the client's own first, each followed by its issuer.
  */
 export function chainProblem(shown: readonly Buffer[], trust: Trust, nowMs: number): string | undefined {
   const chain = shown.slice(0, 1 + (trust.intermediates ?? 0)).map((der) => new X509Certificate(der));
@@ -28,7 +31,7 @@ export function chainProblem(shown: readonly Buffer[], trust: Trust, nowMs: numb
     const problems = path
       .slice(0, -1)
       .map((one) => ownProblem(one, nowMs) ?? revocationProblem(one, trust, nowMs));
-    // Of the authorities one may have issued another, and revoked it since.
+    // One configured CA may have issued another, and revoked it since.
     if (path.slice(-1).some((one) => revocationProblem(one, trust, nowMs) === REVOKED)) return REVOKED;
     return problems.find((problem) => problem !== undefined) ?? constraintProblem(path.slice(1));
   } catch {
@@ -36,7 +39,7 @@ export function chainProblem(shown: readonly Buffer[], trust: Trust, nowMs: numb
   }
 }
 
-/** From the client's own certificate to an authority, each signed by the next. */
+/** Builds the path from the client's certificate to a CA, in which each certificate is signed by the next. */
 function pathOf(
   chain: readonly X509Certificate[],
   { authorities }: Trust,
@@ -60,7 +63,7 @@ function isIssuer(issuer: X509Certificate, certificate: X509Certificate): boolea
 function ownProblem(certificate: X509Certificate, nowMs: number): string | undefined {
   if (nowMs < Date.parse(certificate.validFrom)) return 'certificate is not yet valid';
   if (nowMs > Date.parse(certificate.validTo)) return 'certificate has expired';
-  // A server must not pass for a client of the same CA.
+  // A server certificate must not be accepted as a client certificate of the same CA.
   const uses = certificate.keyUsage as readonly string[] | undefined;
   return uses && !uses.includes(FOR_CLIENTS) ? 'unsupported certificate purpose' : undefined;
 }
@@ -78,7 +81,9 @@ function revocationProblem(
   return lists.every(({ nextUpdateMs }) => nextUpdateMs < nowMs) ? 'CRL has expired' : undefined;
 }
 
-/** What authorities allow to those below them. One that stands alone was chosen by the owner of the policy. */
+/**
+ * Checks the constraints that CAs place on the certificates below them. A single CA was chosen by the policy's owner.
+ */
 function constraintProblem(issuers: readonly X509Certificate[]): string | undefined {
   if (issuers.length === 1) return undefined;
   const details = issuers.map(({ raw }) => detailsOf(raw));

@@ -1,10 +1,13 @@
 /** The memory layout of a {@link CountTable}: a few header cells, then entries in buckets. */
 
-/** Cells of 32 bits at the beginning of the memory. */
+/** The 32-bit header cells at the start of the memory. */
 export const EPOCH = 0;
 export const SEED_A = 1;
 export const SEED_B = 2;
-/** Something was counted since it was cleared. In a line of its own: what all requests read is never written. */
+/**
+ * Set if anything was counted since it was cleared. It has its own cache line, so that the line that all requests read
+ * is never written.
+ */
 export const TOUCHED = 16;
 export const HEADER = 32;
 
@@ -16,16 +19,16 @@ export const CURRENT = 3;
 export const PREVIOUS = 4;
 /** Counted by other replicas in this window. */
 export const ELSEWHERE = 5;
-/** What of `CURRENT` they know. */
+/** The part of `CURRENT` that was published to other replicas. */
 export const PUBLISHED = 6;
 export const ACTIVE = 7;
 export const ENTRY = 8;
 
-/** Entries that a key can be in. */
+/** The number of entries that a key may occupy. */
 export const WAYS = 4;
 const MAX_BUCKETS = 16_384;
 
-/** Memory for a table; the system gives it page by page as it is used. */
+/** Allocates the memory for a table. The system commits it page by page as it is used. */
 export function createCountMemory(isKeyed: boolean): SharedArrayBuffer {
   const buckets = isKeyed ? MAX_BUCKETS : 1;
   const memory = new SharedArrayBuffer((HEADER + buckets * WAYS * ENTRY) * Int32Array.BYTES_PER_ELEMENT);

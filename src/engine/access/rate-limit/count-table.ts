@@ -33,7 +33,7 @@ export class CountTable {
     this.startKey();
   }
 
-  /** A key is made of texts: `startKey`, `addToKey` for each, `find`. */
+  /** To look up a key, call `startKey`, then `addToKey` for each of its strings, then `find`. */
   startKey(): void {
     this.#a = this.#cells[SEED_A] ?? 0;
     this.#b = this.#cells[SEED_B] ?? 0;
@@ -67,7 +67,7 @@ export class CountTable {
     return this.#claim(first, window);
   }
 
-  /** Counts one more; {@link count} with it. */
+  /** Counts one more request, and returns {@link count} including it. */
   take(at: number, share: number): number {
     if (this.#cells[TOUCHED] === 0) this.#cells[TOUCHED] = 1;
     const before = this.count(at, share) - (this.#cells[at + CURRENT] ?? 0);
@@ -92,12 +92,12 @@ export class CountTable {
     return this.#cells[at + PREVIOUS] ?? 0;
   }
 
-  /** How many are in progress with this one. */
+  /** Returns the number of active requests, including this one. */
   enter(at: number): number {
     return Atomics.add(this.#cells, at + ACTIVE, 1) + 1;
   }
 
-  /** @param epoch what it was with `enter` */
+  /** @param epoch the epoch at the time of `enter` */
   leave(at: number, epoch: number): void {
     if (epoch === this.epoch) Atomics.sub(this.#cells, at + ACTIVE, 1);
   }

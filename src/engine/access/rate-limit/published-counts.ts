@@ -21,7 +21,7 @@ export interface UnpublishedCount {
   readonly requests: number;
 }
 
-/** What of a table's counts other replicas know, and what it knows of theirs. */
+/** Tracks which of a table's counts were published to other replicas, and merges in their counts. */
 export class PublishedCounts {
   readonly #cells: Int32Array;
   /** The position at which the next scan continues, so that every entry is reached. */
@@ -77,10 +77,10 @@ export class PublishedCounts {
    */
   learn({ at, key, window }: UnpublishedCount, total: number, previous: number): void {
     const cells = this.#cells;
-    // Meanwhile another key, or another window, has the entry.
+    // The entry has been taken by another key or window meanwhile.
     if (this.#keyAt(at) !== key || cells[at + WINDOW] !== window) return;
     Atomics.store(cells, at + ELSEWHERE, Math.max(0, total - (cells[at + PUBLISHED] ?? 0)));
-    // What was counted at the very end of a window may be known here alone.
+    // Requests counted at the very end of a window may be known only to this replica.
     if (previous > (cells[at + PREVIOUS] ?? 0)) Atomics.store(cells, at + PREVIOUS, previous);
   }
 

@@ -86,7 +86,7 @@ export class RateGuard implements CompiledControl {
     return table.find(window);
   }
 
-  /** Of several limits each is an element of the list. */
+  /** With several limits, each adds an element to the list. */
   #note(exchange: Exchange, left: number, seconds: number): void {
     if (seconds !== this.#endSeconds) {
       this.#endSeconds = seconds;
@@ -96,12 +96,12 @@ export class RateGuard implements CompiledControl {
     exchange.rateLimit = exchange.rateLimit === '' ? own : `${exchange.rateLimit}, ${own}`;
   }
 
-  /** In windows, until one more request has room in the sliding window. */
+  /** Returns the time, in windows, until the sliding window has room for one more request. */
   #waitOf(at: number, share: number): number {
     const most = this.#limit.requests - 1;
     const previous = this.#table.previous(at);
     const current = this.#table.count(at, 1);
-    // What is of this window alone too much goes away only when it has become the one before.
+    // An excess in the current window alone decays only after it has become the previous window.
     return current > most ? 2 - share - most / current : 1 - share - (most - current) / previous;
   }
 
@@ -130,10 +130,10 @@ export class RateGuard implements CompiledControl {
   }
 }
 
-/** The first of several limits has said what is left of all of them. */
+/** Marks that the first of several limits has already reported the remaining quota of all of them. */
 const PUBLISHED = ' ';
 
-/** Rounded up, but not because a fraction of a window has no exact number. */
+/** Rounds up, but ignores the floating-point error in a fraction of a window. */
 function secondsOf(ms: number): number {
   return Math.ceil(Math.round(ms) / 1000);
 }

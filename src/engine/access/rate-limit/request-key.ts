@@ -45,13 +45,13 @@ function headerKey(name: string): RequestKey {
   return ({ request }) => request.fields.get(name) ?? '';
 }
 
-/** A subscriber has 64 bits of IPv6 for himself (RFC 6177): he must not be as many clients as he likes. */
+/** A subscriber controls 64 bits of an IPv6 address (RFC 6177), and must not be able to pose as unlimited clients. */
 function clientNetwork(exchange: Exchange): string {
   const address = exchange.client.address;
   return address.includes(':') ? firstGroups(address) : address;
 }
 
-/** The first four groups, in one spelling. */
+/** Returns the first four groups in a canonical form. */
 function firstGroups(address: string): string {
   const [before = '', after] = address.split('::');
   const first = before === '' ? [] : before.split(':');

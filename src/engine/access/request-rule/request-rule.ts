@@ -20,7 +20,7 @@ interface CompiledCase extends CompiledOutcome {
   readonly matches: readonly RuleMatch[];
 }
 
-/** Changes requests, or sends clients elsewhere, by something that the requests say. */
+/** Rewrites or redirects requests based on their contents. */
 export class RuleEvaluator implements CompiledControl {
   readonly #before: RequestRewriter;
   readonly #read: InputReader;
@@ -57,7 +57,7 @@ function compileOutcome({ instructions, redirectUrl }: RuleOutcome): CompiledOut
   };
 }
 
-/** @param captures of the input */
+/** @param captures the groups captured from the input */
 function settle(
   exchange: Exchange,
   { rewriter, redirectUrl }: CompiledOutcome,
@@ -66,7 +66,7 @@ function settle(
   rewriter.rewrite(exchange, captures);
   if (!redirectUrl) return CONTINUE;
   const location = redirectUrl.expand(exchange, captures) ?? '/';
-  // What was caught of a request may be anything.
+  // Text captured from a request may contain any character.
   const literal = location.replace(/[^!-~]+/g, (part) => encodeURIComponent(part.toWellFormed()));
   const fields = new FieldList(['location', literal, 'content-length', '0']);
   exchange.sendResponse(new PlainResponseHead(302, fields, 0));

@@ -3,7 +3,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
 import { queryParam } from '../../routing/query-string.js';
 
-/** What a rule looks at; undefined where the request does not have it. */
+/** Reads the input of a rule. Returns undefined if the request lacks it. */
 export type InputReader = (exchange: Pick<Exchange, 'request' | 'caller'>) => string | undefined;
 
 export function compileInput({ source, name, isBase64, part }: RuleInput): InputReader {
@@ -16,7 +16,7 @@ export function compileInput({ source, name, isBase64, part }: RuleInput): Input
   };
 }
 
-/** Credentials have been taken out by now. */
+/** The credentials have already been removed from the request. */
 const userOf: InputReader = ({ caller }) => caller?.user;
 
 function fromHead(read: (request: RequestHead) => string | undefined): InputReader {

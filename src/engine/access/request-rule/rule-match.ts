@@ -4,7 +4,7 @@ import type { RequestRuleContent, RuleInput } from '../../../ir/request-rule.js'
 import type { PathCaptures } from '../../exchange/contracts/path-captures.js';
 import { compilePattern, PathPattern } from '../../routing/pattern.js';
 
-/** Whether an input is a match, and what the groups of a pattern have caught. */
+/** Tests whether an input matches, and provides the groups that a pattern captured. */
 export interface RuleMatch {
   readonly test: (input: string) => boolean;
   readonly captures?: PathCaptures;
@@ -49,7 +49,7 @@ const COMPARISONS = {
   ge: (input: number, match: number) => input >= match,
 };
 
-/** Makes texts equal that mean the same; NaN equals nothing. */
+/** Normalizes texts so that equivalent ones compare equal. NaN equals nothing. */
 function normalizerOf(type: RuleInput['type']): (text: string) => string | number | boolean {
   if (type === 'num') return numberOf;
   if (type === 'bool') return (text) => /^(1|t|true)$/i.test(text);

@@ -7,7 +7,7 @@ export class QueryEdit {
     this.#parts = query === '' ? [] : query.split('&');
   }
 
-  /** One parameter of the name is left, where the first one was. */
+  /** Leaves one parameter with this name, at the position of the first. */
   set(name: string, value: string): void {
     const at = this.#parts.findIndex((part) => nameOf(part) === name);
     const pair = `${encode(name)}=${encode(value)}`;
@@ -54,7 +54,7 @@ function decode(text: string): string {
   try {
     return decodeURIComponent(spaced);
   } catch {
-    // No UTF-8 or no escape: compared as it was sent.
+    // Invalid UTF-8 or an invalid escape is compared as it was sent.
     return spaced;
   }
 }

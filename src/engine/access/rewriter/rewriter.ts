@@ -25,7 +25,7 @@ export class RequestRewriter implements CompiledControl {
     return CONTINUE;
   }
 
-  /** Templates get `captures`, or else what the path of the rule has caught. */
+  /** Templates use `captures`, or else the groups captured by the rule's path. */
   rewrite(exchange: Exchange, captures?: Captures): void {
     for (const edit of this.#edits) edit(exchange.request, exchange, captures);
   }
@@ -60,14 +60,14 @@ function compile(instruction: RewriteInstruction): Edit {
   }
 }
 
-/** `set` gives the first word, `replace` exchanges the first one for the second, `delete` leaves nothing. */
+/** `set` returns the first word, `replace` replaces the first word with the second, and `delete` leaves nothing. */
 function changed(text: string, how: string, [first = '', second = '']: readonly string[]): string {
   if (how === 'delete') return '';
-  // A function, for `$&` in a text means something.
+  // Uses a function, because `$&` has a special meaning in a replacement string.
   return how === 'set' ? first : text.replaceAll(first, () => second);
 }
 
-/** What frames a message, or belongs to a connection, is not for rewriters to say. */
+/** Rewriters must not change framing or connection-specific headers. */
 const UNTOUCHED = new Set(['connection', 'content-length', 'te', 'trailer', 'transfer-encoding', 'upgrade']);
 
 function headerEdit(how: string, [header = '', ...words]: readonly string[]): Edit {
@@ -100,7 +100,7 @@ function expandHeader(name: string, text: string): Edit {
   };
 }
 
-/** The query stays, behind that of the template. */
+/** The request's query string is kept, after that of the template. */
 function expandPath(text: string): Edit {
   const [path = '', ...query] = text.split('?');
   const [paths, queries] = [new Template(path), new Template(query.join('?'))];
@@ -153,7 +153,7 @@ function setQuery(request: RequestHead, query: string): void {
   request.path = query === '' ? path : `${path}?${toQueryLiteral(query)}`;
 }
 
-/** Of `host` with its port, `hostname` or `port`. */
+/** Edits `host` (with its port), `hostname` or `port`. */
 function authorityEdit(what: string, how: string, words: readonly string[]): Edit {
   return (request) => {
     const [, name = '', port = ''] = /^(.*?)(?::(\d*))?$/.exec(request.authority) ?? [];

@@ -2,7 +2,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { Captures } from '../../exchange/contracts/path-captures.js';
 import { newRequestId } from '../../exchange/message/request-id.js';
 
-/** What a template may name of a request; a group of the same name comes first. */
+/** The request variables that a template may use. A capture group of the same name takes precedence. */
 const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
   client_ip: ({ client }) => client.address,
   host: ({ request }) => request.authority,
@@ -18,7 +18,7 @@ type Part = (exchange: Exchange, captures: Captures | undefined) => string;
 /** A text with parts of requests in it: `$1`, `${1}`, `${name}`. */
 export class Template {
   readonly #parts: readonly Part[];
-  /** Whether it names what only a regular expression catches. */
+  /** Whether the template refers to capture groups, which require a regular expression. */
   readonly #needsCaptures: boolean;
 
   constructor(text: string) {

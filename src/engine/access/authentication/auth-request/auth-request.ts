@@ -24,22 +24,22 @@ export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
   readonly wheel: TimerWheel;
   readonly scheme: 'http' | 'https';
-  /** `Host` of the query; absent: that of the request. */
+  /** The `Host` of the authentication request. Default: that of the client's request. */
   readonly authority?: string | undefined;
-  /** Path and query of the query. */
+  /** The path and query string of the authentication request. */
   readonly path: string;
-  /** Absent: that of the request. */
+  /** Default: the method of the client's request. */
   readonly method?: string | undefined;
   readonly timeoutMs: number;
   /** The request headers that are forwarded to the service. Default: all. */
   readonly requestHeaders?: readonly string[] | undefined;
   /** Additional headers sent to the service. */
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
-  /** Fields of its response that the backend gets. */
+  /** The headers of the service's response that are passed to the backend. */
   readonly responseHeaders: readonly string[];
-  /** Fields of its response that the client gets with the backend's response. */
+  /** The headers of the service's response that are added to the backend's response for the client. */
   readonly clientHeaders: readonly string[];
-  /** Field of its response that names the user. */
+  /** The header of the service's response that names the user. */
   readonly userHeader?: string | undefined;
   readonly signIn?: SignIn | undefined;
   readonly snippet?: Block | undefined;
@@ -51,13 +51,13 @@ export interface AuthRequestOptions {
 
 export interface ResponseMemory {
   readonly key: readonly RequestPart[];
-  /** How long a response counts, by its status. */
+  /** How long a response is cached, by its status. */
   readonly durations: ReadonlyMap<number, number>;
 }
 
 type Outcome = ServiceResponse | ServiceFault;
 
-/** What of a denial's body the client is sent. */
+/** The maximum size of a denial's body that is sent to the client. */
 const MAX_DENIAL_BYTES = 64 * 1024;
 const MAX_REMEMBERED = 20_000;
 
@@ -72,7 +72,7 @@ export class AuthRequest implements Authenticator {
   readonly #pending = new Map<string, Promise<Outcome>>();
   readonly #responseHeaders: readonly string[];
   readonly #clientHeaders: readonly string[];
-  /** Undefined: all. */
+  /** Undefined means all headers. */
   readonly #requestHeaders: ReadonlySet<string> | undefined;
 
   constructor(options: AuthRequestOptions) {
@@ -114,7 +114,7 @@ export class AuthRequest implements Authenticator {
     const learnt = response.then((outcome) => {
       this.#pending.delete(key);
       const durationMs = durations.get(outcome.status) ?? 0;
-      // A cookie is for the one response that it came with.
+      // A response that sets a cookie is not cached, because the cookie is meant for one response only.
       if (durationMs > 0 && 'fields' in outcome && !setsCookie(outcome))
         this.#known.set(key, outcome, this.#options.now() + durationMs);
       return outcome;
@@ -210,7 +210,7 @@ export class AuthRequest implements Authenticator {
   }
 }
 
-/** The service's own response; 304 would have the client look into its cache. */
+/** Relays the service's own response, except for a 304, which would make the client use its cache. */
 function refusal({ status, fields, body }: ServiceResponse): Verdict {
   return {
     ...denial(status === 304 ? 403 : status, DENIED, ...fields.getAll('www-authenticate')),

@@ -6,11 +6,11 @@ import { queryParam } from '../../../routing/query-string.js';
 /** A part of a request that a response depends on. */
 export interface RequestPart {
   readonly type: 'address' | 'host' | 'method' | 'path' | 'header' | 'cookie' | 'query';
-  /** Of header, cookie or parameter. */
+  /** The name of the header, cookie or parameter. */
   readonly name: string;
 }
 
-/** One key for all requests that have these parts in common. Nothing of them can be read from it. */
+/** Returns the same key for all requests that have these parts in common. The key reveals nothing about them. */
 export function requestKey(parts: readonly RequestPart[], exchange: Exchange): string {
   return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
 }

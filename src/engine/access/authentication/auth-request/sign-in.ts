@@ -7,7 +7,7 @@ export interface SignIn {
    * string.
    */
   readonly url: string;
-  /** Parameter that is given the address to come back to, unless `url` has it already. */
+  /** The query parameter that receives the return URL, unless `url` already has it. */
   readonly parameter: string;
 }
 

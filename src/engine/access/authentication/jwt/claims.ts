@@ -5,10 +5,10 @@ import { fieldValueOf } from '../identity-fields.js';
 /** A claim, or a member of one: `email`, `realm_access.roles`. */
 export type ClaimName = string;
 
-/** What a token must say. */
+/** A claim that a token must have. */
 export interface RequiredClaim {
   readonly claim: ClaimName;
-  /** One of them has to be the claim, or in it when it is a list. Empty: any value will do. */
+  /** The claim must equal one of these values, or contain one if it is a list. If empty, any value is accepted. */
   readonly values: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export function exactClaimsOf(token: string): JWTPayload {
   return isRecord(claims) ? claims : {};
 }
 
-/** Names with dots in them exist as they are: `https://a.test/roles`. */
+/** A claim name may itself contain dots, as in `https://a.test/roles`. */
 export function claimOf(claims: JWTPayload, name: ClaimName): unknown {
   if (Object.hasOwn(claims, name)) return claims[name];
   let value: unknown = claims;
@@ -58,7 +58,7 @@ export function missingScopes(claims: JWTPayload, wanted: readonly string[]): re
   return wanted.filter((scope) => !given.includes(scope));
 }
 
-/** A claim as the value of a field; lists with commas, everything else that is no text as JSON. */
+/** Formats a claim as a header value. Lists are joined with commas, and other non-string values become JSON. */
 export function claimText(claims: JWTPayload, name: ClaimName): string | undefined {
   const value = claimOf(claims, name);
   return value === undefined || value === null ? undefined : textsOf(value).join(',');

@@ -10,9 +10,9 @@ import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
 import { headerOf, removeToken, tokenAt, type TokenLocation, withoutParameter } from './token-places.js';
 
 export interface TrustedIssuer {
-  /** Undefined: any. */
+  /** If undefined, any issuer is accepted. */
   readonly issuer: string | undefined;
-  /** The token must name one of them; empty: any. */
+  /** The token must name one of these audiences. If empty, any audience is accepted. */
   readonly audiences: readonly string[];
   readonly keys: SigningKeys;
 }
@@ -22,7 +22,7 @@ export interface JwtOptions extends TrustedIssuer, ClaimRules {
   readonly additionalIssuers?: readonly TrustedIssuer[] | undefined;
   readonly algorithms: readonly string[];
   readonly leewaySeconds: number;
-  /** The first that has a token counts. */
+  /** The first location that has a token is used. */
   readonly places: readonly TokenLocation[];
   readonly scopes: readonly string[];
   readonly forwardToken: boolean;
@@ -37,7 +37,10 @@ const LONGEST_KEY = 1_500;
 /** For tokens that never expire. */
 const LONGEST_MS = 3_600_000;
 
-/** JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). A good one is verified once, then known until it expires. */
+/**
+ * Authenticates JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). A valid token is verified once, then cached
+ * until it expires.
+ */
 export class JwtAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip: ((request: RequestHead) => void) | undefined;
@@ -67,7 +70,7 @@ export class JwtAuthenticator implements Authenticator {
     for (const place of places) {
       const token = tokenAt(place, request);
       if (token === undefined) continue;
-      // The access log has the path as it came, and a token is a secret.
+      // The access log records the original path, which must not reveal the token.
       if (place.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, place.name);
       const key = keyOf(token);
       return this.#known.get(key, now()) ?? this.#verify(token, key, place);
@@ -109,7 +112,7 @@ export class JwtAuthenticator implements Authenticator {
       const { payload } = await this.#verified(token);
       const verdict = this.#evaluate(token, place);
       const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
-      // Keys that came meanwhile have vouched for it, or the next request clears what is known.
+      // If the keys changed meanwhile, either the new keys verified the token or the next request clears the cache.
       this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
       return verdict;
     } catch (error) {
@@ -146,8 +149,8 @@ export class JwtAuthenticator implements Authenticator {
 }
 
 /**
- * A token is its own key, as a digest costs more than the rest of the lookup. Long ones would fill the memory; one that is no
- * longer than a digest could pass for it.
+ * A token is its own cache key, because hashing costs more than the rest of the lookup. Long tokens are hashed to save
+ * memory, and very short ones so that they cannot be mistaken for a digest.
  */
 function keyOf(token: string): string {
   return token.length > LONGEST_DIGEST && token.length <= LONGEST_KEY
@@ -168,7 +171,7 @@ async function verified(
   }
 }
 
-/** The token names no key: it may be any that fits. */
+/** The token names no key, so every suitable key is tried. */
 async function verifiedByAny(
   token: string,
   keys: errors.JWKSMultipleMatchingKeys,
@@ -184,7 +187,7 @@ async function verifiedByAny(
   throw new errors.JWSSignatureVerificationFailed();
 }
 
-/** For the client: what is wrong, without what would have been right. */
+/** Tells the client what is wrong, without revealing the expected value. */
 function reasonOf(error: unknown): string {
   if (error instanceof errors.JWTExpired) return 'the token has expired';
   if (error instanceof errors.JWTClaimValidationFailed)

@@ -4,9 +4,9 @@ import { publicKeysOf, type PublicKey } from '../../../../formats/credentials/pu
 
 /** The keys that tokens are signed with. */
 export interface SigningKeys {
-  /** Another number when the keys are others: what they have vouched for has to be looked at again. */
+  /** Changes when the keys change. Tokens that were verified with earlier keys must then be verified again. */
   readonly revision: number;
-  /** Called with each request: looks for new keys in the background when it is time. */
+  /** Called for each request. Fetches new keys in the background when a refresh is due. */
   refresh(): void;
   /** Throws {@link KeysUnavailable} when there are no keys. */
   readonly find: JWTVerifyGetKey;
@@ -48,17 +48,17 @@ export interface RemoteKeysOptions {
   readonly now: () => number;
 }
 
-/** How old keys may become before new ones are looked for, in ms. */
+/** The age in ms at which keys are refreshed. */
 const REFRESH_MS = 5 * 60_000;
 /**
  * The minimum time between fetches from the issuer, because forged tokens can name any number of unknown
  * keys.
  */
 const PAUSE_MS = 10_000;
-/** The same after a fault. */
+/** The minimum time between fetches after a failure. */
 const RETRY_MS = 1_000;
 
-/** Keys that an issuer publishes. While it cannot be reached, those that are known count on. */
+/** The keys that an issuer publishes. While the issuer is unreachable, the known keys stay in use. */
 export class RemoteKeys implements SigningKeys {
   revision = 0;
   readonly find: JWTVerifyGetKey;
@@ -76,7 +76,7 @@ export class RemoteKeys implements SigningKeys {
       try {
         return await this.#finder()(header, token);
       } catch (error) {
-        // The issuer may sign with a new one.
+        // The issuer may have started signing with a new key.
         if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
         await this.#load();
         return this.#finder()(header, token);

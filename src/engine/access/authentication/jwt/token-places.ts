@@ -36,7 +36,7 @@ function withoutPrefix(value: string | undefined, prefix: string): string | unde
   return isThere ? value.slice(length) : undefined;
 }
 
-/** Takes a token out of what is forwarded. */
+/** Removes a token from the forwarded request. */
 export function removeToken({ type, name }: TokenLocation, request: RequestHead): void {
   const { fields } = request;
   if (type === 'header') fields.remove(name);
@@ -48,7 +48,7 @@ export function removeToken({ type, name }: TokenLocation, request: RequestHead)
   }
 }
 
-/** A path without a parameter of its query, however that is written. */
+/** Removes a query parameter from a path, however its name is encoded. */
 export function withoutParameter(path: string, name: string): string {
   const [before = '', ...queries] = path.split('?');
   const kept = queries

@@ -13,7 +13,7 @@ export function crypt64(digest: Buffer, groups: readonly (readonly number[])[]):
   return text;
 }
 
-/** `bytes` again and again, `length` bytes of it. */
+/** Repeats `bytes` to a total of `length` bytes. */
 export function repeated(bytes: Buffer, length: number): Buffer {
   return Buffer.alloc(length, bytes);
 }

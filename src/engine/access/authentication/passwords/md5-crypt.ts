@@ -22,7 +22,7 @@ export function md5Crypt(password: Buffer, salt: Buffer, magic: '$apr1$' | '$1$'
 function first(password: Buffer, salt: Buffer, magic: string): readonly Buffer[] {
   const parts = [password, Buffer.from(magic), salt];
   if (password.length > 0) parts.push(repeated(md5([password, salt, password]), password.length));
-  // A zero byte for each bit that is set, the password's first for each that is not.
+  // Appends a zero byte for each set bit, and the first byte of the password for each clear bit.
   for (let bits = password.length; bits > 0; bits >>= 1)
     parts.push(bits % 2 === 1 ? Buffer.alloc(1) : password.subarray(0, 1));
   return parts;

@@ -6,7 +6,7 @@ interface Variant {
   readonly groups: readonly (readonly number[])[];
 }
 
-/** Three bytes a third of the digest apart, turned by one place from group to group. */
+/** Groups three bytes that are a third of the digest apart, rotated by one position from group to group. */
 function groupsOf(third: number, turn: 1 | 2): number[][] {
   return Array.from({ length: third }, (_, at) => {
     const group = [at, at + third, at + 2 * third];

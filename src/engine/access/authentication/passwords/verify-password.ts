@@ -4,11 +4,14 @@ import { passwordFormatOf } from '../../../../formats/credentials/htpasswd.js';
 import { md5Crypt } from './md5-crypt.js';
 import { SHA256, SHA512, shaCrypt } from './sha-crypt.js';
 
-/** What `crypt(3)` takes at least and most. */
+/** The minimum and maximum number of rounds that `crypt(3)` accepts. */
 const LEAST_ROUNDS = 1_000;
 const USUAL_ROUNDS = 5_000;
 
-/** Whether a password is the stored one. Takes as long for a wrong one. Some formats take a tenth of a second. */
+/**
+ * Whether a password matches the stored one. A wrong password takes equally long. Some formats take a tenth of a
+ * second.
+ */
 export function verifyPassword(password: string, stored: string): boolean {
   const bytes = Buffer.from(password);
   const [, , salt = '', digest = ''] = stored.split('$');
@@ -45,7 +48,7 @@ function isShaCrypt(password: Buffer, stored: string): boolean {
   return isSame(shaCrypt(password, Buffer.from(salt), variant === '5' ? SHA256 : SHA512, count), digest);
 }
 
-/** Digests of both have the same length, so the time says nothing about either. */
+/** The digests of both have the same length, so the comparison time reveals nothing about either. */
 function isSame(one: string, other: string): boolean {
   return timingSafeEqual(hash('sha256', one, 'buffer'), hash('sha256', other, 'buffer'));
 }
