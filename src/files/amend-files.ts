@@ -33,7 +33,7 @@ export function amendFiles(
     changes.map(({ key, after }) => [key, after]),
   );
   const derived = amendDerived(before.derived, objects, changes, now) ?? derive(before.derived, objects, now);
-  // The problems of Services have lines.
+  // Problems of Services carry line numbers.
   if (derived.problems.length > 0 || before.derived.problems.length > 0) return undefined;
   const touched = [...changes.map(({ key }) => key), ...changedKeys(before.derived.objects, derived.objects)];
   const after = { ...before, files, objects, derived };
@@ -41,9 +41,9 @@ export function amendFiles(
 }
 
 interface Edit {
-  /** What the files that changed describe now. */
+  /** The objects that the changed files describe now. */
   readonly described: Map<string, Found>;
-  /** Keys of what they do not describe any more. */
+  /** The keys of the objects that the changed files no longer describe. */
   readonly dropped: Set<string>;
 }
 
@@ -58,7 +58,7 @@ function readEdit(before: FilesState, files: ReadonlyMap<string, FileReading>): 
   return edit;
 }
 
-/** False when an object is described elsewhere as well. */
+/** Returns false if an object is also described elsewhere. */
 function describeAll(
   { described }: Edit,
   reading: FileReading | undefined,

@@ -27,7 +27,7 @@ function mayRestrict(field: string): boolean {
   );
 }
 
-/** Each target that has a kind and a name. The rest of it may be what is wrong with the policy. */
+/** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */
 function usableTargets(given: unknown): readonly object[] {
   const targets: readonly unknown[] = Array.isArray(given) ? given : [given];
   return targets

@@ -9,9 +9,9 @@ import { follow, lineOf, type TrackedObject } from './tracked-object.js';
 export interface Derived {
   readonly objects: ReadonlyMap<string, TrackedObject>;
   readonly problems: readonly FileProblem[];
-  /** What came of each annotated Service, so that it need not be made again. */
+  /** The result for each annotated Service, cached so that it need not be derived again. */
   readonly endpoints: ReadonlyMap<AnyObject, ServiceEndpoints>;
-  /** By name; kept for the same reason. */
+  /** The namespaces by name, cached for the same reason. */
   readonly namespaces: ReadonlyMap<string, ReadObject>;
 }
 
@@ -46,7 +46,7 @@ export function derive(before: Derived, objects: ReadonlyMap<string, TrackedObje
   return { objects: derived, problems, endpoints, namespaces };
 }
 
-/** An object of the files before and after; undefined where it is not there. */
+/** An object before and after a change. Either side is undefined if the object does not exist there. */
 export interface ObjectChange {
   readonly key: string;
   readonly before: TrackedObject | undefined;
@@ -96,7 +96,7 @@ function isService(tracked: TrackedObject | undefined): tracked is TrackedObject
   return tracked !== undefined && isOfKind('Service', tracked.object);
 }
 
-/** What is new is in a namespace that is known, and is nothing that was derived so far. */
+/** Whether a new object is in a known namespace and does not replace a derived object. */
 function isLocal({ key, before, after }: ObjectChange, { namespaces, objects }: Derived): boolean {
   if (!after) return false;
   return before !== undefined || (!objects.has(key) && isKnownPlace(after, namespaces));

@@ -1,7 +1,7 @@
 import { statfsSync, statSync, watch, type FSWatcher } from 'node:fs';
 import { join } from 'node:path';
 
-/** Types of Linux whose changes all pass this kernel: ext4, XFS, Btrfs, ZFS, tmpfs, overlay. */
+/** The Linux file system types whose changes all pass through this kernel: ext4, XFS, Btrfs, ZFS, tmpfs, overlay. */
 const LOCAL_FILE_SYSTEMS = new Set([0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0x01021994, 0x794c7630]);
 
 interface Watch {
@@ -10,7 +10,7 @@ interface Watch {
   readonly isLocal: boolean;
 }
 
-/** One watch for each directory: those of Node for whole trees miss what happens in new directories. */
+/** Keeps one watch for each directory, because Node's recursive watches miss changes in new directories. */
 export class DirectoryWatches {
   readonly #watchers = new Map<string, Watch>();
   readonly #notify: (path: string | undefined) => void;
@@ -36,13 +36,13 @@ export class DirectoryWatches {
       });
       this.#watchers.set(directory, { identity, watcher, isLocal });
     } catch {
-      // Gone already, or the system has no watches left: the poll finds what changes.
+      // The directory is already gone, or the system has no watches left. Polling detects the changes instead.
     }
   }
 
   /**
-   * Returns whether every change in them is notified. Network file systems do not report changes from other
-   * machines.
+   * Watches the directories, and returns whether every change in them will be notified. Network file systems do not
+   * report changes from other machines.
    */
   cover(directories: ReadonlySet<string>): boolean {
     return [...directories].every((directory) => this.#watchers.get(directory)?.isLocal === true);

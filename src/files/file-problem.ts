@@ -3,12 +3,12 @@ import { compareText } from '../util/collections/collections.js';
 
 /** What is wrong with a file or with an object in it. */
 export interface FileProblem {
-  /** `warning`: may be right in a cluster, or once something is filled in. `note`: right, and good to know. */
+  /** A `warning` may be valid in a cluster, or once a value is filled in. A `note` is information about valid input. */
   readonly severity: 'error' | 'warning' | 'note';
   readonly file: string;
-  /** From 1; absent for the file as a whole. */
+  /** Starts at 1. Absent if the problem concerns the whole file. */
   readonly line?: number;
-  /** As far as it could be read. */
+  /** Identifies the object, as far as it could be read. */
   readonly object?: { readonly kind: string; readonly namespace?: string; readonly name?: string };
   /** The field at fault, such as `spec.rules[0].name`; `''` for the object as a whole. */
   readonly path: string;
@@ -34,7 +34,7 @@ function nameOf({ kind, namespace, name }: NonNullable<FileProblem['object']>): 
   return namespace === undefined ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
 }
 
-/** By file and line; of objects that stand on one line, by name. */
+/** Sorts by file and line, and by name for objects on the same line. */
 export function sortProblems(problems: readonly FileProblem[]): readonly FileProblem[] {
   return [...problems].sort(
     (a, b) =>

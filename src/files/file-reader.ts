@@ -19,11 +19,11 @@ import { readDocument, type DocumentReading } from './read-document.js';
 import { splitDocuments } from './split-documents.js';
 
 export interface ReaderOptions {
-  /** Called before a directory is listed: what changes from then on must be noticed. */
+  /** Called before a directory is listed, so that later changes in it are noticed. */
   readonly onDirectory?: (directory: string) => void;
-  /** Ms since 1970. */
+  /** Returns the time in ms since the Unix epoch. */
   readonly now?: () => number;
-  /** For how long an emptied or vanished file is believed to be in the middle of being written. */
+  /** How long an emptied or missing file is assumed to be in the middle of being written. */
   readonly graceMs?: number;
   readonly readDocument?: typeof readDocument;
 }
@@ -34,14 +34,14 @@ export type Hints = readonly (string | undefined)[];
 export interface Contents {
   readonly files: ReadonlyMap<string, FileReading>;
   readonly directories: ReadonlySet<string>;
-  /** A root that is not there. What was read under it before is still in `files`. */
+  /** A root path is missing. The files that were read under it earlier are still in `files`. */
   readonly missing: boolean;
   /**
    * Some files are reached through symbolic links. The links or their targets may change outside the watched
    * directories.
    */
   readonly hasLinks: boolean;
-  /** Files to look at again soon: they have been emptied, or are gone. */
+  /** Files to check again soon, because they were emptied or are missing. */
   readonly leaving: readonly string[];
 }
 
@@ -51,13 +51,13 @@ interface KnownFile {
   readonly reading: FileReading;
   readonly documents: readonly PlacedDocument[];
   readonly byText: ReadonlyMap<string, DocumentReading>;
-  /** Since when it has been empty or gone; its last reading still stands. */
+  /** The time since which the file has been empty or missing. Its last contents still apply. */
   readonly leavingSince?: number;
 }
 
 const NOTHING_KNOWN = { stamp: '', documents: [], byText: new Map<string, DocumentReading>() };
 
-/** What a step may do, a few ms, and what counts towards it: a document that is parsed, a file that is looked at. */
+/** The work budget of one step, a few ms, and the cost of parsing a document and of checking a file. */
 const EFFORT = { step: 256, document: 32, file: 1 } as const;
 
 const EXTENSIONS = new Set(['.yaml', '.yml', '.json']);
@@ -84,12 +84,12 @@ export class FileReader {
     this.#options = { onDirectory: () => undefined, now: Date.now, graceMs: 250, readDocument, ...options };
   }
 
-  /** `hints` are paths that may have changed; with one that may be more than a file, everything is looked at. */
+  /** `hints` are paths that may have changed. If a hint may refer to more than one file, everything is scanned. */
   read(hints: Hints = [undefined]): Contents {
     return doAtOnce(this.readInSteps(hints));
   }
 
-  /** The same. No other reading may begin before the last step is done. */
+  /** Like `read`, but in steps. No other read may begin before the last step is done. */
   *readInSteps(hints: Hints): Steps<Contents> {
     const paths: string[] = [];
     let isAll = false;
@@ -110,7 +110,7 @@ export class FileReader {
     return true;
   }
 
-  /** The file that a hint means, if any; undefined: it may mean many. */
+  /** Returns the file that a hint refers to, if any, or undefined if it may refer to many. */
   #filesAt(hint: string | undefined): readonly string[] | undefined {
     if (hint === undefined) return undefined;
     if (this.#known.has(hint)) return [hint];
@@ -153,7 +153,7 @@ export class FileReader {
 
   *#readAll(hinted: ReadonlySet<string>): Steps<Contents> {
     const walk = this.#walk();
-    // Under a root that is missing everything stays as it was.
+    // If a root is missing, the files under it keep their previous state.
     const next = new Map(walk.missing ? this.#known : []);
     for (const file of walk.files) {
       const known = (yield* this.#readFile(file, hinted.has(file))) ?? this.#leaving(file);
@@ -164,7 +164,7 @@ export class FileReader {
     return this.#remember(next, walk);
   }
 
-  /** The files that were not found any more. */
+  /** Handles the files that were no longer found. */
   #keepLeaving(next: Map<string, KnownFile>): void {
     for (const file of this.#known.keys()) {
       const known = next.has(file) ? undefined : this.#leaving(file);
@@ -224,7 +224,7 @@ export class FileReader {
   }
 
   #list(directory: string, walk: Walk): void {
-    // A link to a directory above would never end.
+    // A link to a parent directory would cause an endless loop.
     const real = realPathOf(directory);
     if (real === undefined || walk.seen.has(real)) return;
     walk.seen.add(real);
@@ -343,7 +343,7 @@ function isSame(a: readonly PlacedDocument[], b: readonly PlacedDocument[]): boo
   );
 }
 
-/** Of what a link leads to; undefined when there is nothing or it may not be seen. */
+/** Returns the stats of a link's target, or undefined if it is missing or inaccessible. */
 function statOf(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
@@ -352,7 +352,7 @@ function statOf(path: string): Stats | undefined {
   }
 }
 
-/** Of a link itself; undefined when there is nothing. */
+/** Returns the stats of the link itself, or undefined if it is missing. */
 function entryOf(path: string): Stats | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false });
@@ -370,7 +370,7 @@ function realPathOf(directory: string): string | undefined {
   }
 }
 
-/** Empty for a directory that is gone or not ours to read. */
+/** Returns an empty list for a missing or unreadable directory. */
 function entriesOf(directory: string): readonly Dirent[] {
   try {
     return readdirSync(directory, { withFileTypes: true });

@@ -3,22 +3,22 @@ import type { DocumentReading, ForeignObject } from './read-document.js';
 import { TEMPLATE } from './templates.js';
 import type { Found } from './tracked-object.js';
 
-/** What all documents of one file say, with lines of the file. */
+/** The combined contents of all documents in one file. Line numbers refer to the file. */
 export interface FileReading {
   readonly objects: readonly Found[];
   /** Keys of objects whose last good version stays in service. */
   readonly faulty: readonly string[];
-  /** There is something in it, or the whole of it, that may be any object. */
+  /** Part or all of the file could not be identified, so it may describe any object. */
   readonly unclear: boolean;
-  /** What is left alone, with lines of the file. */
+  /** The ignored objects. Line numbers refer to the file. */
   readonly foreign: readonly ForeignObject[];
   readonly problems: readonly FileProblem[];
-  /** The file seems to be gone: what it describes counts unless another file describes it too. */
+  /** The file appears to be deleted. Its objects still apply unless another file also describes them. */
   readonly leaving: boolean;
 }
 
 export interface PlacedDocument {
-  /** From 1. */
+  /** Starts at 1. */
   readonly firstLine: number;
   readonly reading: DocumentReading;
 }
@@ -28,7 +28,7 @@ export function unreadableFile(file: string, message: string): FileReading {
   return { objects: [], faulty: [], unclear: true, foreign: [], problems: [problem], leaving: false };
 }
 
-/** Of a file that was read before, what stands where it stood is the same object. */
+/** When a file is read again, content at an unchanged position keeps its object identity. */
 export function joinDocuments(
   file: string,
   documents: readonly PlacedDocument[],

@@ -10,15 +10,15 @@ import type { FilesState } from './files-state.js';
 import { DEFAULT_TIMING, watchFiles, type WatchTiming } from './watch-files.js';
 
 /*
- * Files in place of an API server. In: a directory of YAML and JSON, watched. Out: a snapshot for each kind, as a
- * Reflector gives, of objects that were defaulted, validated and numbered as the API server would have done; and what
- * is wrong with the files. A fault costs the object its change, never its last good version, and no other object
- * anything. It must not decide what objects mean: that is the graph's.
+ * Replaces the API server with files. It watches a directory of YAML and JSON, and emits a snapshot for each kind, as a
+ * Reflector does, together with the problems of the files. Objects are defaulted, validated and versioned as by the API
+ * server. An error rejects only the change to that object: its last valid version stays, and other objects are
+ * unaffected. Interpreting the objects is left to the graph.
  */
 
 export interface FileSourceOptions {
   readonly timing?: WatchTiming;
-  /** Ms since 1970. */
+  /** Returns the time in ms since the Unix epoch. */
   readonly now?: () => number;
 }
 

@@ -9,9 +9,9 @@ export interface FilesState {
   /** Keys of objects with more than one description, or with a faulty one. */
   readonly disputed: ReadonlySet<string>;
   readonly cluster: ClusterSnapshot;
-  /** Of all files, by file and line. */
+  /** The problems of all files, sorted by file and line. */
   readonly problems: readonly FileProblem[];
-  /** What is served, by `kind/namespace/name`. */
+  /** The served objects, by `kind/namespace/name`. */
   readonly objects: ReadonlyMap<string, TrackedObject>;
   /** The objects derived from them: slices of annotated Services, and undeclared namespaces. */
   readonly derived: Derived;

@@ -21,11 +21,11 @@ export const NO_FILES: FilesState = {
 };
 
 /**
- * The state after a look at all files, from the state before. Whatever did not change is the same object; an object
- * whose document became faulty stays as it was, and so do the objects of a file that has a document of which
- * nothing can be told. Mostly few files changed and nothing is wrong with them: then only their objects are looked at.
+ * Computes the next state from a scan of all files. Unchanged objects keep their identity. An object whose document
+ * became invalid keeps its previous version, as do the objects of a file with an unidentifiable document. In the usual
+ * case of a few valid changed files, only their objects are examined.
  *
- * @param now time of first appearance for what has no creationTimestamp, RFC 3339
+ * @param now the time of first appearance for objects without a creationTimestamp, in RFC 3339 format
  */
 export function foldFiles(
   before: FilesState,
@@ -35,7 +35,7 @@ export function foldFiles(
   return amendFiles(before, files, now) ?? foldAllFiles(before, files, now);
 }
 
-/** The same, from what all files say. */
+/** The full pass, which examines the contents of all files. */
 export function foldAllFiles(
   before: FilesState,
   files: ReadonlyMap<string, FileReading>,
@@ -92,14 +92,16 @@ function kindOf({ object }: TrackedObject): Kind {
   return object.kind;
 }
 
-/** By file name, because the first description of an object counts; those that are leaving come last. */
+/** Sorts by file name, because the first description of an object wins. Files that appear deleted come last. */
 function inOrder(files: ReadonlyMap<string, FileReading>): readonly FileReading[] {
   return [...files]
     .sort(([a, x], [b, y]) => Number(x.leaving) - Number(y.leaving) || compareText(a, b))
     .map(([, reading]) => reading);
 }
 
-/** The same text twice means the same, as for `kubectl apply`: a Namespace often stands beside each of its parts. */
+/**
+ * An identical duplicate is allowed, as with `kubectl apply`. A Namespace is often repeated beside each of its objects.
+ */
 function isRepetition({ read }: Found, earlier: TrackedObject): boolean {
   return shareStructure<unknown>(earlier.read, read.object) === earlier.read;
 }
@@ -132,7 +134,7 @@ function toCluster(
   return clusterOf((kind) => snapshotOf(kind, cluster[kind], byKind.get(kind) ?? []));
 }
 
-/** The objects of a kind; the map before when they are all the same. */
+/** Returns the objects of a kind. The previous map is reused if they are all unchanged. */
 function snapshotOf<K extends Kind>(
   kind: K,
   before: ReadonlyMap<string, ObjectsByKind[K]>,

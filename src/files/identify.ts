@@ -12,17 +12,17 @@ export type Identity =
    * routes.
    */
   | { readonly foreign: string }
-  /** `meant`: kinds that it may have been, or is becoming. */
+  /** `meant` lists the kinds that the author may have intended. */
   | { readonly problem: FieldProblem; readonly meant: readonly KindDescription[] };
 
-/** What such a document is called in a count. */
+/** The label for such documents in a count. */
 export const NO_OBJECT = 'files that are not Kubernetes objects';
 
-/** Which of our kinds an object is, by its apiVersion and kind. */
+/** Identifies the supported kind of an object by its apiVersion and kind. */
 export function identify(raw: RawObject): Identity {
   const { apiVersion, kind } = raw;
   if (typeof kind !== 'string') return withoutKind(raw);
-  // What SOPS has encrypted is decrypted on its way into a cluster.
+  // An object encrypted with SOPS is decrypted only when it is applied to a cluster.
   if (isRecord(raw['sops'])) return { foreign: `encrypted ${kind}` };
   if (typeof apiVersion !== 'string') return withoutVersion(kind);
 
@@ -39,7 +39,7 @@ export function identify(raw: RawObject): Identity {
   return { problem: { path: 'apiVersion', message }, meant: [description] };
 }
 
-/** `kustomization.yaml` may leave it out, and the values of a chart have none. */
+/** `kustomization.yaml` may omit the kind, and the values of a chart have none. */
 function withoutKind({ apiVersion, metadata }: RawObject): Identity {
   const group = typeof apiVersion === 'string' ? groupOf(apiVersion) : undefined;
   const meant = KINDS.filter((description) => group === undefined || description.group === group);
@@ -58,7 +58,7 @@ function withoutVersion(kind: string): Identity {
   return { problem: { path: 'apiVersion', message: `is required: ${known} for ${kind}` }, meant };
 }
 
-/** The same kind in another group may be another API (`Gateway` of Istio) or a slip of the pen. */
+/** The same kind in another group may be another API (Istio's `Gateway`) or a typo. */
 function foreignGroup(group: string, kind: string): Identity {
   const sameKind = KINDS.filter((description) => description.kind === kind);
   const intended = nearest(
@@ -75,7 +75,7 @@ function foreignGroup(group: string, kind: string): Identity {
   };
 }
 
-/** Kinds of the Gateway API that have another name by now. */
+/** Gateway API kinds that have been renamed. */
 const RENAMED: ReadonlyMap<string, string> = new Map([
   ['XListenerSet', 'ListenerSet'],
   ['ReferencePolicy', 'ReferenceGrant'],

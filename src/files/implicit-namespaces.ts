@@ -4,8 +4,8 @@ import type { ReadObject } from './read-document.js';
 import type { TrackedObject } from './tracked-object.js';
 
 /**
- * The namespaces that objects live in, by name in its order; those of `before` are the same objects. The caller prefers
- * those that a file describes.
+ * Returns the namespaces that contain objects, sorted by name. Those in `before` keep their identity. The caller
+ * prefers namespaces that a file declares.
  */
 export function implicitNamespaces(
   objects: Iterable<TrackedObject>,
@@ -22,7 +22,7 @@ export function implicitNamespaces(
   return namespaces;
 }
 
-/** Undefined when no namespace can have the name. */
+/** Returns undefined if the name is not a valid namespace name. */
 function readNamespace(name: string): ReadObject | undefined {
   const parsed = parseObject('Namespace', { metadata: { name } });
   if ('problems' in parsed) return undefined;

@@ -23,7 +23,7 @@ export function inertPolicies({
   return sortProblems(problems);
 }
 
-/** The same for one state after the other: mostly no file has such a policy. */
+/** The incremental form. Usually no file has such a policy. */
 export function watchInertPolicies(): (state: FilesState) => readonly FileProblem[] {
   let last: FilesState['files'] = new Map();
   const withForeign = new Map<string, FileReading>();

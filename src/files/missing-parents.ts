@@ -6,7 +6,7 @@ import { lineOf, type TrackedObject } from './tracked-object.js';
 import { describeMissing, isDescribed } from './near-miss.js';
 
 /**
- * What is wrong with references upwards: to Gateways, ListenerSets and GatewayClasses. What many objects name is
+ * Finds broken parent references to Gateways, ListenerSets and GatewayClasses. A parent that many objects name is
  * reported once.
  */
 export function missingParents(state: FilesState): readonly FileProblem[] {
@@ -76,7 +76,7 @@ interface Parent {
   readonly path: string;
 }
 
-/** Undefined for objects that need none. */
+/** Returns undefined for objects that need no parent. */
 function parentsOf({ object, namespace: own }: TrackedObject): readonly Parent[] | undefined {
   if (isOfKind('Gateway', object))
     return [{ kind: 'GatewayClass', key: object.spec.gatewayClassName, path: 'spec.gatewayClassName' }];

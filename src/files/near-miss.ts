@@ -3,15 +3,15 @@ import type { FilesState } from './files-state.js';
 import { keyOf } from '../apis/meta.js';
 import { nearestKey, type NearestKey } from '../util/text/nearest-key.js';
 
-/** Whether the files hold an object, although maybe a faulty one: that is said where it stands. */
+/** Whether the files contain an object, even an invalid one. An invalid object is reported at its own location. */
 export function isDescribed(kind: string, key: string, { files, objects }: FilesState): boolean {
   const full = `${kind}/${key}`;
   return objects.has(full) || [...files.values()].some(({ faulty }) => faulty.includes(full));
 }
 
 /**
- * An object that is named and is not in the files. A cluster may have it, so this is a warning; with a similar name
- * beside it, it is a slip.
+ * Describes a referenced object that is not in the files. A cluster may have it, so this is a warning. If a similar
+ * name exists, it is probably a typo.
  */
 export function describeMissing(
   kind: string,

@@ -1,4 +1,4 @@
-/** Where a client puts an object that names no namespace. */
+/** The namespace that a client uses for an object that names none. */
 export const DEFAULT_NAMESPACE = 'default';
 
 /** `kind/namespace/name`, or `kind/name` for cluster-scoped kinds. */

@@ -12,15 +12,17 @@ import {
 /** A document as YAML reads it. */
 export interface ParsedDocument {
   readonly value: unknown;
-  /** Why it is no YAML, with the line from 1 within the document's text. */
+  /** The YAML syntax errors. Lines start at 1 within the document's text. */
   readonly errors: readonly { readonly line: number; readonly message: string }[];
-  /** Line from 1, within the document's text, of the field that a path leads to or of the nearest before it. */
+  /**
+   * Returns the line, starting at 1 within the document, of the field at a path or of its nearest existing ancestor.
+   */
   readonly lineOf: (path: string) => number;
 }
 
 /**
- * Keys are texts, as in JSON. No message shows a chunk of the text, and none is written to the console by the
- * library: it may be of a Secret.
+ * Keys are strings, as in JSON. The text may belong to a Secret, so messages never quote it and the library logs
+ * nothing to the console.
  */
 const OPTIONS = { merge: true, stringKeys: true, prettyErrors: false, logLevel: 'error' } as const;
 
@@ -61,7 +63,7 @@ class Places {
     this.#text = text;
   }
 
-  /** Refers to nothing but this: a closure made where the tree is at hand would keep it. */
+  /** The closure refers only to this object. A closure created where the tree is in scope would keep the tree alive. */
   ofDocument(index: number): (path: string) => number {
     return (path) => this.#lineOf(index, path);
   }
@@ -81,7 +83,7 @@ class Places {
   }
 }
 
-/** Nothing, or nothing between two `---`. */
+/** Whether the document is empty, as between two `---`. */
 function isEmpty(contents: Document.Parsed['contents']): boolean {
   return contents === null || (isScalar(contents) && contents.value === null);
 }
@@ -94,12 +96,12 @@ function contentOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDo
   return errors.length > 0 ? { value: undefined, errors } : valueOf(document, lines);
 }
 
-/** The library quotes what it did not expect, and that may be of a Secret. */
+/** The library quotes the unexpected text, which may belong to a Secret. */
 function withoutSource(message: string): string {
   return message.replace(/(: | ")[^]*$/, '');
 }
 
-/** Aliases may multiply (the "billion laughs"): the library bounds them by throwing. */
+/** Aliases can expand exponentially (the "billion laughs" attack). The library limits them by throwing. */
 function valueOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDocument, 'value' | 'errors'> {
   try {
     const value: unknown = document.toJS();
@@ -110,7 +112,7 @@ function valueOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDocu
   }
 }
 
-/** Where the last part of the path that is there begins: the key for a field, the element for an index. */
+/** Returns the offset of the last existing part of the path: the key for a field, or the element for an index. */
 function offsetOf(document: Document.Parsed, path: string): number {
   let node: unknown = document.contents;
   let offset = document.contents?.range[0] ?? document.range[0];

@@ -10,11 +10,11 @@ const FLOOD = 4_096;
 export interface Poll {
   readonly begunMs: number;
   readonly endedMs: number;
-  /** Of what changes from now on. */
+  /** Whether future changes will be notified. */
   readonly isNotified: boolean;
 }
 
-/** When it is time to look at all files again. */
+/** Decides when to scan all files again. */
 export class PollPace {
   #restUntilMs = 0;
 
@@ -27,7 +27,7 @@ export class PollPace {
     this.#restUntilMs = endedMs + Math.min((endedMs - begunMs) * rest, longestMs);
   }
 
-  /** So many notifications came together. */
+  /** Records how many notifications arrived together. */
   notified(count: number): void {
     if (count >= FLOOD) this.#restUntilMs = 0;
   }

@@ -14,14 +14,14 @@ import { isTemplate, TEMPLATE_VALUE } from './templates.js';
 import { knownCause } from './yaml-causes.js';
 import { isRecord } from '../util/is-record.js';
 
-/** What a document says, whether or not it is right. Lines are within the document. */
+/** The contents of a document, valid or not. Line numbers refer to the document. */
 export interface DocumentReading {
   readonly objects: readonly ReadObject[];
-  /** Keys of objects that are named by it but faulty: their last good version stays in service. */
+  /** The keys of invalid objects that the document names. Their last valid version stays in service. */
   readonly faulty: ReadonlySet<string>;
-  /** Part of it may be any object: it is no YAML, or has no name. */
+  /** Part of the document is invalid YAML or has no name, so it may describe any object. */
   readonly unclear: boolean;
-  /** What is left alone. */
+  /** The ignored objects. */
   readonly foreign: readonly ForeignObject[];
   readonly problems: readonly Omit<FileProblem, 'file'>[];
 }
@@ -30,7 +30,7 @@ export interface ReadObject {
   /** `kind/namespace/name`, or `kind/name` for cluster-scoped kinds. */
   readonly key: string;
   readonly object: AnyObject;
-  /** The document is faulty: this counts where no version was good before. */
+  /** The document is invalid. This substitute applies if the object has no earlier valid version. */
   readonly standsIn?: true;
   /** Line within the document of a field of the object, or of the object for `''`. */
   readonly lineOf: (path: string) => number;
@@ -42,11 +42,11 @@ export interface ForeignObject {
   readonly namespace?: string;
   readonly name?: string;
   readonly line: number;
-  /** Keys of the objects of ours that it is a policy for. */
+  /** The keys of this gateway's objects that it targets as a policy. */
   readonly targets: readonly string[];
 }
 
-/** Reads the objects in the text of a document. Never throws: what cannot be used is a problem. */
+/** Reads the objects in the text of a document. Never throws: unusable input is reported as a problem. */
 export function readDocument(text: string): DocumentReading {
   const builder = new ReadingBuilder();
   for (const document of parseDocuments(text)) {
@@ -57,7 +57,7 @@ export function readDocument(text: string): DocumentReading {
   return builder.finished();
 }
 
-/** Of nearly all documents: there are as many of them as objects. */
+/** Shared by nearly all documents, of which there are as many as objects. */
 const NONE_FAULTY: ReadonlySet<string> = new Set();
 const NO_PROBLEMS: DocumentReading['problems'] = [];
 const NONE_FOREIGN: DocumentReading['foreign'] = [];
@@ -147,7 +147,7 @@ function readValue(
   readObject(value, lineOf, builder);
 }
 
-/** Of a List, and of one that the API gives for a kind (`HTTPRouteList`), whose elements leave out what they are. */
+/** Returns the items of a List, or of a typed list from the API (`HTTPRouteList`), whose items omit their kind. */
 function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknown[] | undefined {
   if (!Array.isArray(given) || typeof kind !== 'string' || !kind.endsWith('List')) return undefined;
   const items: readonly unknown[] = given;
@@ -200,7 +200,9 @@ function addFaulty(
   else builder.faulty.add(objectKey(kind, namespaced ? (namespace ?? DEFAULT_NAMESPACE) : undefined, name));
 }
 
-/** What a client and the API server put right before validation: the namespace, and a Secret's `stringData`. */
+/**
+ * Applies what a client and the API server do before validation: the default namespace, and a Secret's `stringData`.
+ */
 function completed(raw: RawObject, { kind, namespaced }: KindDescription): RawObject {
   const complete = isRecord(raw['metadata'])
     ? { ...raw, metadata: placed(raw['metadata'], namespaced) }
