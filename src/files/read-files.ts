@@ -9,14 +9,14 @@ import { readDocument } from './read-document.js';
 import { splitDocuments } from './split-documents.js';
 import { messageOf } from '../util/errors.js';
 
-/** As a path: what comes through a pipe. */
+/** The path that stands for standard input. */
 export const STANDARD_INPUT = '-';
 
 const EPOCH = '1970-01-01T00:00:00Z';
 
 /**
- * What a client of `validate` and `translate` needs: everything under some paths, once. The same for any order.
- * `standardInput` is what the path `-` stands for.
+ * Reads everything under some paths once, for `validate` and `translate`. The order of the paths does not matter.
+ * `standardInput` is the content of the path `-`.
  */
 export function readFiles(
   paths: readonly string[],
@@ -35,7 +35,7 @@ export function readFiles(
   return foldFiles(NO_FILES, all, EPOCH);
 }
 
-/** `/dev/stdin`, or what a shell makes of `<(kustomize build)`. */
+/** Whether a path is a stream, such as `/dev/stdin` or the result of the shell's `<(kustomize build)`. */
 function isStream(path: string): boolean {
   const stats = statSync(path, { throwIfNoEntry: false });
   return stats !== undefined && (stats.isFIFO() || stats.isCharacterDevice() || stats.isSocket());

@@ -15,7 +15,7 @@ export interface ServiceEndpoints {
 }
 
 interface AnnotatedEndpoint {
-  /** Of the Service; absent: all of its ports. */
+  /** The name of a port of the Service. If absent, the endpoint applies to all ports. */
   readonly portName?: string;
   readonly version: 4 | 6;
   readonly address: string;
@@ -45,7 +45,9 @@ export function serviceEndpoints(service: Service): ServiceEndpoints {
   };
 }
 
-/** Names are not resolved: a response that changes would have to change the slice. `localhost` is known. */
+/**
+ * Host names other than `localhost` are not resolved, because a changed DNS response would have to change the slice.
+ */
 function parseEndpoint(item: string, { spec }: Service): AnnotatedEndpoint | undefined {
   const [, portName, bracketed, plain = '', port] =
     /^(?:([a-z0-9-]+)=)?(?:\[([^\]]+)\]|([^[\]:]+)):(\d{1,5})$/.exec(item) ?? [];
@@ -67,7 +69,7 @@ function problemOf(item: string, { spec }: Service): FieldProblem {
   };
 }
 
-/** All addresses of a slice have its ports and its family. */
+/** All addresses in a slice share its ports and its address family. */
 function toSlices(service: Service, endpoints: readonly AnnotatedEndpoint[]): readonly ReadObject[] {
   const groups = groupBy(
     endpoints,

@@ -1,12 +1,12 @@
-/** The text of one YAML document (rarely of several) and the line of its file that it begins on, from 1. */
+/** The text of one YAML document (rarely several), and its first line in the file, starting at 1. */
 export interface DocumentText {
   readonly text: string;
   readonly firstLine: number;
 }
 
 /**
- * Cuts a file at its `---` lines, without parsing it: YAML allows such a line nowhere but between documents
- * (YAML 1.2 §9.1.2), so the documents that an edit has not touched need not be parsed again.
+ * Splits a file at its `---` lines without parsing it, so that unchanged documents need not be parsed again. YAML
+ * allows such a line only between documents (YAML 1.2 §9.1.2).
  */
 export function splitDocuments(text: string): readonly DocumentText[] {
   const documents: DocumentText[] = [];

@@ -5,10 +5,10 @@ import { isOfKind, type AnyObject } from '../apis/objects.js';
 import type { ReadObject } from './read-document.js';
 import { shareStructure } from '../util/collections/share-structure.js';
 
-/** An object as a file has it now. */
+/** An object as a file currently describes it. */
 export interface Found {
   readonly file: string;
-  /** Of the document in its file. */
+  /** The first line of the document in its file. */
   readonly firstLine: number;
   readonly read: ReadObject;
 }
@@ -21,9 +21,9 @@ export interface TrackedObject {
   readonly id: string;
   /** Empty for cluster-scoped kinds. */
   readonly namespace: string;
-  /** As the document has it. */
+  /** The object as written in the document. */
   readonly read: AnyObject;
-  /** With uid, generation and creation time. */
+  /** The object with its uid, generation and creation time. */
   readonly object: AnyObject;
   readonly found: Found;
 }
@@ -33,7 +33,10 @@ export function lineOf({ firstLine, read }: Found, path = ''): number {
   return firstLine - 1 + read.lineOf(path);
 }
 
-/** The object as it is now, given as it was: the same while nothing changed, the next generation when its spec did. */
+/**
+ * Returns the next version of an object. It keeps its identity if nothing changed, and gets the next generation if its
+ * spec changed.
+ */
 export function follow(before: TrackedObject | undefined, found: Found, now: string): TrackedObject {
   if (before?.found === found) return before;
   const { key, object } = found.read;
@@ -79,7 +82,7 @@ function isSameSpec(a: KubernetesObject, b: KubernetesObject): boolean {
   return shareStructure<unknown>(before, { ...b, metadata: undefined }) === before;
 }
 
-/** An object that is removed and comes back is another one, as for an API server. */
+/** As with an API server, an object that is deleted and recreated gets a new UID. */
 function uidOf(key: string, createdAt: string): string {
   const hex = createHash('sha256').update(`${key} ${createdAt}`).digest('hex');
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join(

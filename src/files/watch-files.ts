@@ -23,9 +23,9 @@ import { observeSteps } from '../util/async/observe-steps.js';
 import type { Steps } from '../util/async/steps.js';
 
 export interface WatchTiming extends BurstTimes {
-  /** How often everything is looked at even without a notification (network file systems send none). */
+  /** The interval of full scans, which run even without a notification. Network file systems send none. */
   readonly pollMs: number;
-  /** How soon a missing root, or a file that may be in the middle of being written, is looked at again. */
+  /** The delay before checking a missing root again, or a file that may be in the middle of being written. */
   readonly againMs: number;
 }
 
@@ -60,7 +60,7 @@ export function watchFiles(
       ),
     );
     let again: NodeJS.Timeout | undefined;
-    /** Another set after each look at everything. */
+    /** Replaced by a new set after each full scan. */
     let walked: ReadonlySet<string> | undefined;
     const lookAgain = ({ missing, leaving }: Contents): void => {
       clearTimeout(again);
@@ -91,7 +91,7 @@ export function watchFiles(
   });
 }
 
-/** One reading at a time. What is hinted at meanwhile is read together. */
+/** Runs one read at a time. Hints that arrive meanwhile are batched into the next read. */
 function inSuccession<T>(read: (batch: Hints) => Steps<T>): OperatorFunction<Hints, T> {
   const waiting: Hints[] = [];
   return pipe(

@@ -2,7 +2,7 @@ import type { FileProblem } from './file-problem.js';
 import type { ParsedDocument } from './parse-document.js';
 import { isTemplate, TEMPLATE } from './templates.js';
 
-/** Ordinary reasons why a text is no YAML, which the messages of a parser do not name. */
+/** Detects common causes of invalid YAML that the parser's messages do not name. */
 export function knownCause(
   text: string,
   errors: ParsedDocument['errors'],

@@ -1,4 +1,4 @@
-/** Whether a value of JSON or YAML is an object with members, no list and not null. */
+/** Whether a JSON or YAML value is an object, rather than an array or null. */
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

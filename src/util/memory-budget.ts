@@ -6,7 +6,7 @@
  */
 import { isWithinFairShare } from './fair-share.js';
 
-/** What a copy is for; the label `use` of the metrics. */
+/** The purposes of a copy, which are the values of the `use` label in the metrics. */
 export const MEMORY_USES = [
   'compression',
   'ranges',
@@ -38,7 +38,7 @@ const HEADER = 2;
 const TOTAL = 0;
 const BY_USE = 1;
 const BY_NAMESPACE = BY_USE + MEMORY_USES.length;
-/** Counters, not levels: they survive the thread. */
+/** These cells are counters, not gauges, so they survive the thread. */
 const REFUSALS = BY_NAMESPACE + NAMESPACE_CELLS;
 const ROW = REFUSALS + MEMORY_USES.length;
 

@@ -1,6 +1,6 @@
 import { SecretBytes } from './secret-bytes.js';
 
-/** The same data with the text of its secrets. */
+/** The same data with its secrets as plain text. */
 export type Revealed<T> = T extends SecretBytes
   ? string
   : T extends object

@@ -1,4 +1,4 @@
-/** Time as it is injected into everything that waits. */
+/** The clock that is injected into all code that waits. */
 export interface Clock {
   /** Milliseconds since 1970. */
   now(): number;

@@ -1,6 +1,6 @@
 import { isWithinFairShare } from '../fair-share.js';
 
-/** Who waits for a job. */
+/** The party that waits for a job. */
 export interface Requester {
   readonly namespace: string;
   /** Returns false once every client that waited for the result has left. */
@@ -8,7 +8,7 @@ export interface Requester {
 }
 
 export interface FairQueueLimits {
-  /** Jobs that wait, of all namespaces. */
+  /** The maximum number of queued jobs across all namespaces. */
   readonly capacity: number;
   /** Longest wait before a job starts. */
   readonly maxWaitMs: number;

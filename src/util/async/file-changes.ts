@@ -3,8 +3,8 @@ import { unwatchFile, watchFile } from 'node:fs';
 import { Observable } from 'rxjs';
 
 /**
- * Emits when a file was written, replaced or removed. It is looked at every `pollMs`, through links: that finds what
- * notifications miss, such as a mounted ConfigMap, whose directory is swapped by a link above it.
+ * Emits when a file is written, replaced or removed. The file is polled every `pollMs`, following links. Polling finds
+ * changes that notifications miss, as in a mounted ConfigMap, whose directory is swapped through a symbolic link.
  */
 export function fileChanges(path: string, pollMs: number): Observable<void> {
   return new Observable((subscriber) => {

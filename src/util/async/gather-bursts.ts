@@ -8,13 +8,13 @@ import {
 } from 'rxjs';
 
 export interface BurstTimes {
-  /** A burst is over when nothing came for this long; 0: when what is running now has run. */
+  /** A burst ends after this long without a value. With 0, it ends when the current synchronous work has finished. */
   readonly quietMs: number;
-  /** A burst that does not end is cut after this long, so that constant change cannot hold everything up. */
+  /** A burst is ended after this long at the latest, so that constant change cannot delay everything. */
   readonly maxMs: number;
 }
 
-/** Gives the values of a burst together when it is over, or when the source completes. */
+/** Emits the values of a burst together when it ends, or when the source completes. */
 export function gatherBursts<T>(
   { quietMs, maxMs }: BurstTimes,
   scheduler: SchedulerLike = asyncScheduler,

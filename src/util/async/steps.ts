@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 /** Long-running work that may pause between its steps. It returns its result after the last step. */
 export type Steps<T> = Generator<undefined, T>;
 
-/** Does all at once. */
+/** Runs all steps synchronously. */
 export function doAtOnce<T>(steps: Steps<T>): T {
   let step = steps.next();
   while (step.done !== true) step = steps.next();

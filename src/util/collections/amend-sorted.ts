@@ -3,7 +3,7 @@ import { type ListDifference, noteDifference } from './differences.js';
 import { areFewSplices, firstPlace, type List, spliceList, toArray, toList } from './list.js';
 import type { MapChanges } from './versioned-map.js';
 
-/** Of a whole array: together they take less time than going through it once. */
+/** This many copies of a whole array take less time than iterating over it once. */
 const FEW_COPIES = 4;
 
 interface Amended<V> {
@@ -12,8 +12,8 @@ interface Amended<V> {
 }
 
 /**
- * A list that is sorted by a key that its elements have alone, with some of them replaced, added or taken out (undefined).
- * Nothing else is looked at.
+ * Replaces, adds or removes (undefined) elements of a list that is sorted by a unique key. Other elements are not
+ * examined.
  */
 export function amendSorted<V extends object | string>(
   list: List<V>,
@@ -29,7 +29,9 @@ export function amendSorted<V extends object | string>(
   return withDerivation(list, toList(toArray(merged)), removed, byKey);
 }
 
-/** The same for what has to stay an array, such as a part of a message to another thread; all of it is copied. */
+/**
+ * The variant for data that must stay an array, such as part of a message to another thread. It copies the whole array.
+ */
 export function amendSortedArray<V extends object | string>(
   list: readonly V[],
   changes: MapChanges<V>,

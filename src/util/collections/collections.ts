@@ -20,7 +20,10 @@ export function sortedBy<V>(values: Iterable<V>, keyOf: (value: V) => string): V
   return [...values].sort((a, b) => compareText(keyOf(a), keyOf(b)));
 }
 
-/** The list for keeping: one that was pushed to, filtered or flattened has room for 17 elements and more. */
+/**
+ * Trims a list for long-term storage. An array that was pushed to, filtered or flattened has room for 17 or more
+ * elements.
+ */
 export function toExactLength<V>(values: readonly V[]): readonly V[] {
   return values.slice();
 }

@@ -2,8 +2,8 @@ import { chunksIn, joinLists, type List, toArray } from './list.js';
 import { VersionedMap } from './versioned-map.js';
 
 /*
- * What differs between two versions of a collection of thousands, of which mostly one element changed. By identity:
- * an element that is the same object (`===`) is not looked into.
+ * The difference between two versions of a large collection, in which usually one element changed. Elements are
+ * compared by identity (`===`), not by content.
  */
 
 export interface ListDifference<V> {
@@ -13,13 +13,14 @@ export interface ListDifference<V> {
 
 interface Derivation {
   readonly version: number;
-  /** What the list was made of. */
+  /** The list from which this one was derived. */
   readonly before?: { readonly version: number; readonly difference: ListDifference<unknown> };
 }
 
 /**
- * What lists were made of: several look for the difference, one after the other. A predecessor is known by its number, not
- * by a WeakRef: to collections of young objects that is a reference like any other, so each list would keep all before it.
+ * Records how lists were derived, because several consumers ask for the same difference. A predecessor is identified by
+ * number, not by a WeakRef: young-generation collections treat that as a strong reference, so each list would keep all
+ * its predecessors alive.
  */
 const derivations = new WeakMap<List<unknown>, Derivation>();
 let lastVersion = 0;
@@ -42,7 +43,10 @@ function versionOf(list: List<unknown>): number {
   return lastVersion;
 }
 
-/** What is in one list only. No list may hold an element twice; an element that only moved does not count. */
+/**
+ * Returns the elements that are in only one of the lists. Neither list may have duplicates. An element that only moved
+ * is not a difference.
+ */
 export function listDifference<V>(before: List<V>, after: List<V>): ListDifference<V> {
   if (before === after) return NO_DIFFERENCE;
   const known = derivations.get(after)?.before;
@@ -53,7 +57,7 @@ export function listDifference<V>(before: List<V>, after: List<V>): ListDifferen
   return difference;
 }
 
-/** The elements of its chunks that the other list does not have. */
+/** Returns the elements of the chunks that `list` does not share with `other`. */
 function unshared<V>(list: List<V>, other: List<V>): readonly V[] {
   const shared = new Set(chunksIn(other));
   return toArray(joinLists(chunksIn(list).filter((chunk) => !shared.has(chunk))));
@@ -72,9 +76,9 @@ function findDifference<V>(before: readonly V[], after: readonly V[]): ListDiffe
 }
 
 /**
- * Keys whose value is not the same, or that are in one map only. Of versions of one map only what they do not share is
- * looked at. Plain maps that were made from each other have their keys in the same order: then arrays are walked, and only
- * what differs is looked up.
+ * Returns the keys whose values differ, or that are in only one map. For versions of one map, only the unshared parts
+ * are examined. Plain maps that were derived from each other have the same key order, so they are walked as arrays and
+ * only differences are looked up.
  */
 export function changedKeys<V>(
   before: ReadonlyMap<string, V>,
@@ -87,7 +91,7 @@ export function changedKeys<V>(
   const values = [...before.values()];
   let place = 0;
   const compare = (key: string, value: V): void => {
-    // What is gone stands in the way.
+    // Skips the keys that were removed.
     for (; place < keys.length && keys[place] !== key && !after.has(keys[place] ?? ''); place++) {
       changed.add(keys[place] ?? '');
     }

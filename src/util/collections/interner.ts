@@ -1,4 +1,4 @@
-/** Texts are kept as well as values, so what is long is not remembered, only its parts. */
+/** The text of each value is retained too, so long values are not interned as a whole. Only their parts are. */
 const LONGEST_TEXT = 4096;
 const MAX_KEPT = 1024;
 
@@ -18,7 +18,7 @@ export class Interner {
     return typeof value === 'object' && value !== null ? this.#share(value) : value;
   }
 
-  /** The object with its fields interned, for one that is itself like no other. */
+  /** Interns the fields of an object that is itself unique. */
   parts<T extends object>(value: T): T;
   parts(value: object): object {
     return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, this.of<unknown>(part)]));
@@ -35,7 +35,7 @@ export class Interner {
   }
 
   #withSharedParts(value: object): object {
-    // Mapping also makes lists as short as they can be: what was pushed into has room for more.
+    // Mapping also trims arrays to their exact length, whereas an array that was pushed to has spare capacity.
     return Array.isArray(value) ? value.map((item: unknown) => this.of(item)) : this.parts(value);
   }
 

@@ -1,7 +1,7 @@
 import { changedKeys } from './differences.js';
 import { amendMap } from './versioned-map.js';
 
-/** Two maps without a key in common as one, version after version: a change of either costs what it changes. */
+/** Joins successive versions of two maps with disjoint keys. The cost of an update is proportional to the change. */
 export class JoinedMaps<V> {
   #one: ReadonlyMap<string, V> = new Map();
   #other: ReadonlyMap<string, V> = new Map();

@@ -28,7 +28,7 @@ export class KeptOrder<V extends object> {
     return (this.#sorted = amended ?? toList(toArray(elements).toSorted(this.#compare)));
   }
 
-  /** Undefined when an element is not where the comparison leads. */
+  /** Returns undefined if an element is not at the position that the comparison predicts. */
   #amend({ removed, added }: ListDifference<V>): List<V> | undefined {
     const leaving = new Set(removed);
     let amended = this.#sorted;

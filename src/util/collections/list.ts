@@ -18,12 +18,12 @@ export interface List<V> extends Iterable<V> {
 
 type Chunks<V> = readonly (readonly V[])[];
 
-/** A longer array is cut into chunks of half as many. */
+/** A longer array is split into chunks of half this length. */
 const LONGEST = 256;
 
 class ChunkedList<V> implements List<V> {
   readonly length: number;
-  /** None is empty. */
+  /** No chunk is empty. */
   readonly chunks: Chunks<V>;
   /**
    * The end index of each chunk. Derived from the indexes of other lists, because reading every chunk would
@@ -110,7 +110,7 @@ export function toList<V>(elements: readonly V[]): List<V> {
   return elements.length > LONGEST ? joinLists(chunksOf(elements, LONGEST / 2)) : elements;
 }
 
-/** A copy, unless it is an array. */
+/** Returns a copy, unless the list is already an array. */
 export function toArray<V>(list: List<V>): readonly V[] {
   if (!isChunked(list)) return list as readonly V[];
   const elements: V[] = [];
@@ -128,7 +128,7 @@ function endsIn(list: List<unknown>): readonly number[] {
   return list.length === 0 ? [] : [list.length];
 }
 
-/** One after the other. */
+/** Concatenates the lists. */
 export function joinLists<V>(lists: readonly List<V>[]): List<V> {
   const chunks: (readonly V[])[] = [];
   const ends: number[] = [];
@@ -140,7 +140,7 @@ export function joinLists<V>(lists: readonly List<V>[]): List<V> {
   return fromChunks(chunks, ends);
 }
 
-/** As `toSpliced` of an array. */
+/** Works like `toSpliced` of an array. */
 export function spliceList<V>(list: List<V>, place: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
   return isChunked(list)
     ? list.spliced(place, removed, added)
@@ -159,7 +159,7 @@ export function firstPlace<V>(sorted: List<V>, isBefore: (element: V) => boolean
   return low;
 }
 
-/** Whether so many splices cost less than a new list. */
+/** Whether `count` splices cost less than building a new list. */
 export function areFewSplices(count: number, list: List<unknown>): boolean {
   return count <= 8 + list.length / 100;
 }

@@ -1,11 +1,12 @@
 export interface RosterMember {
-  /** The roster's own note; -1 outside of it. */
+  /** The member's index, maintained by the roster. -1 while it is not in the roster. */
   rosterPlace: number;
 }
 
 /**
- * A set for members that come and go thousands of times a second. A `Set` makes a new table every few changes, and each old one
- * points to its successor: once one has grown old, no member is collected young any more.
+ * A set for members that are added and removed thousands of times a second. A `Set` allocates a new table every few
+ * changes, and each old table points to its successor. Once one is promoted to the old generation, no member can be
+ * collected young any more.
  */
 export class Roster<M extends RosterMember> {
   readonly #members: M[] = [];
@@ -27,7 +28,7 @@ export class Roster<M extends RosterMember> {
     member.rosterPlace = -1;
   }
 
-  /** A copy: members may leave while it is gone through. */
+  /** Returns a copy, because members may be removed during iteration. */
   list(): readonly M[] {
     return [...this.#members];
   }

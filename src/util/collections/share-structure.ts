@@ -15,7 +15,7 @@ export function shareStructure(previous: unknown, next: unknown): unknown {
 }
 
 function shareList(previous: readonly unknown[], next: readonly unknown[]): readonly unknown[] {
-  // Parts that are in both lists stay as they are wherever they moved, and nothing else takes anything from them.
+  // Parts that are in both lists are kept as they are, wherever they moved, and are not used to share with other parts.
   const [held, wanted] = [new Set(previous), new Set(next)];
   let same = previous.length === next.length;
   const shared = next.map((item: unknown, index) => {
@@ -28,7 +28,7 @@ function shareList(previous: readonly unknown[], next: readonly unknown[]): read
 }
 
 function shareObject(previous: PlainObject, next: PlainObject): PlainObject {
-  // A copy has every name of its own: assigning `__proto__` to an empty object would change what it inherits from.
+  // The copy has every key as an own property. Assigning `__proto__` to an empty object would change its prototype.
   const shared: Record<string, unknown> = { ...next };
   const names = Object.keys(next);
   let same = Object.keys(previous).length === names.length;

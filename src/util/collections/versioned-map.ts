@@ -1,4 +1,4 @@
-/** Elements of a bucket on average, at most: what a change copies. */
+/** The maximum average number of elements in a bucket, which is how many a change copies. */
 const BUCKET_SIZE = 24;
 const LARGE = 1_000;
 
@@ -6,7 +6,7 @@ type Bucket<V> = ReadonlyMap<string, V>;
 
 const NOTHING: Bucket<never> = new Map<string, never>();
 
-/** New values by key; undefined: the key goes. */
+/** New values by key. Undefined removes the key. */
 export type MapChanges<V> = Iterable<readonly [string, V | undefined]>;
 
 /**
@@ -27,7 +27,7 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
     return new VersionedMap(distribute(entries), entries.size);
   }
 
-  /** The next version; this one when nothing changes. */
+  /** Returns the next version, or this one if nothing changes. */
   with(changes: MapChanges<V>): VersionedMap<V> {
     const buckets = [...this.#buckets];
     const copied = new Set<Map<string, V>>();
@@ -97,12 +97,14 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
   }
 }
 
-/** A map with some changes. Of a plain one the first change makes one whose versions share what they have in common. */
+/**
+ * Applies changes to a map. The first change converts a plain map into one whose versions share their unchanged parts.
+ */
 export function amendMap<V>(map: ReadonlyMap<string, V>, changes: MapChanges<V>): ReadonlyMap<string, V> {
   return (map instanceof VersionedMap ? (map as VersionedMap<V>) : VersionedMap.of(map)).with(changes);
 }
 
-/** A large map that will be amended: otherwise the first change would take as long as making it. */
+/** Converts a large map that will be amended. Otherwise its first change would take as long as building it. */
 export function toAmendable<V>(map: ReadonlyMap<string, V>): ReadonlyMap<string, V> {
   return map.size > LARGE ? amendMap(map, []) : map;
 }
@@ -125,7 +127,7 @@ function distribute<V>(entries: ReadonlyMap<string, V>): readonly Bucket<V>[] {
   return buckets;
 }
 
-/** It takes about half of the elements of the bucket that stood in for it. */
+/** The new bucket takes about half of the elements of the bucket that held its keys so far. */
 function addBucket<V>(buckets: Bucket<V>[]): void {
   const added = buckets.length;
   const divided = added - highestBit(added);
@@ -136,7 +138,7 @@ function addBucket<V>(buckets: Bucket<V>[]): void {
   buckets.push(moving);
 }
 
-/** By the lowest bits of the key's hash; by one less where there is no such bucket yet. */
+/** Selects the bucket by the lowest bits of the key's hash, or by one bit fewer if that bucket does not exist yet. */
 function placeOf(key: string, buckets: number): number {
   if (buckets === 1) return 0;
   let hash = 0;

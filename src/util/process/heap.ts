@@ -1,4 +1,4 @@
-/** How V8 keeps its heaps. Whatever is set here only changes when it collects, so it may be set while it runs. */
+/** V8 heap settings. They change only when V8 collects garbage, so they can be set at run time. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -7,18 +7,20 @@ export const HEAP_FLAGS = [
   // collection. This limits the growth to 30 %. V8 marks concurrently, so more frequent collections cause no
   // stalls, and memory stays close to what is in use.
   '--heap-growing-percent=30',
-  // The space for young objects keeps its first size, in threads that start later 4 MB. Collecting it holds the thread for
-  // as long as it takes to copy what lives, and in a large change all of it does. With 2 MB streams of HTTP/2 grow old in flight.
+  // The young generation keeps its initial size, which is 4 MB in threads that start later. A collection pauses the
+  // thread for as long as it takes to copy the live objects, and during a large change all of them are live. With 2 MB,
+  // HTTP/2 streams are promoted while in flight.
   '--semi-space-growth-factor=1',
   '--min-semi-space-size=4',
-  // So little is copied before a helper has woken up, and one that is not given a core would be waited for.
+  // The little that is copied is done before a helper thread wakes up, and a helper without a free core would delay the
+  // collection.
   '--no-parallel-scavenge',
 ];
 
-/** What a start leaves behind in a smaller heap is not worth a pause. */
+/** In a smaller heap, the garbage from startup is not worth a pause. */
 const LARGE_BYTES = 32e6;
 
-/** For all threads, from now on. */
+/** Applies the settings to all threads from now on. */
 export function limitHeaps(): void {
   for (const flag of HEAP_FLAGS) setFlagsFromString(flag);
 }

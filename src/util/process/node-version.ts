@@ -1,4 +1,4 @@
-/** As `engines` of package.json says it. */
+/** Must match `engines` in package.json. */
 export const OLDEST_NODE = 24;
 
 /** The error message if this Node version is unsupported, otherwise undefined. */

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism, totalmem } from 'node:os';
 
-/** What the machine, or the container, lets the process have. */
+/** The resources that the machine or container allows the process. */
 export interface ProcessLimits {
-  /** Whole cores that it can keep busy, at least 1. */
+  /** The number of whole cores that the process can use, at least 1. */
   readonly cores: number;
   readonly memoryBytes: number;
 }
@@ -16,7 +16,10 @@ export function processLimits(constrainedBytes = process.constrainedMemory()): P
   };
 }
 
-/** Cores of cgroup v1, which Node does not find; it knows those of v2, and the memory of both. */
+/**
+ * Reads the CPU quota of cgroup v1, which Node does not detect. Node does detect that of v2, and the memory limit of
+ * both.
+ */
 export function quotaOf(directory: string): number {
   try {
     const [quota = 0, period = 0] = ['quota', 'period'].map((name) =>

@@ -1,4 +1,4 @@
-/** A text of at most so many bytes of UTF-8; one that was cut ends in `…`. No character is split. */
+/** Truncates a text to at most `maxBytes` bytes of UTF-8, ending it with `…`. No character is split. */
 export function cutText(text: string, maxBytes: number): string {
   const bytes = Buffer.from(text);
   if (bytes.length <= maxBytes) return text;

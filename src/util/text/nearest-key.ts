@@ -2,11 +2,14 @@ import { nearest } from './nearest.js';
 
 export interface NearestKey {
   readonly key: string;
-  /** It is in the same namespace and called differently. */
+  /** The match is in the same namespace and has a different name. */
   readonly isNeighbour: boolean;
 }
 
-/** What was probably meant by a `namespace/name`: the name in another namespace, else a similar one in the same. */
+/**
+ * Finds the key that was probably meant by a `namespace/name`: the same name in another namespace, or else a similar
+ * name in the same one.
+ */
 export function nearestKey(wanted: string, keys: Iterable<string>): NearestKey | undefined {
   const [namespace, name] = split(wanted);
   const neighbours: string[] = [];
@@ -19,7 +22,7 @@ export function nearestKey(wanted: string, keys: Iterable<string>): NearestKey |
   return similar === undefined ? undefined : { key: `${namespace}${similar}`, isNeighbour: true };
 }
 
-/** The namespace with its slash, `''` for objects of the cluster, and the name. */
+/** Splits a key into the namespace with its slash (`''` for cluster-scoped objects) and the name. */
 function split(key: string): readonly [string, string] {
   const start = key.indexOf('/') + 1;
   return [key.slice(0, start), key.slice(start)];

@@ -1,4 +1,4 @@
-/** The known word that is most like the given one, when it is like it at all: for "did you mean". */
+/** Returns the known word that is most similar to the given one, if any is similar enough for a "did you mean" hint. */
 export function nearest(word: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;
   let bestDistance = Math.max(2, Math.floor(word.length / 3)) + 1;
