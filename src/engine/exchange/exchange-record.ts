@@ -30,7 +30,7 @@ export interface ExchangeRecord {
   readonly attempts: number;
   /** The status sent to the client. 0 if the client disconnected first, and 101 for a tunnel. */
   readonly status: number;
-  /** Payload of the bodies; in a tunnel its bytes. */
+  /** The payload bytes of the bodies, or the relayed bytes of a tunnel. */
   readonly requestBytes: number;
   readonly responseBytes: number;
   readonly startedAt: number;

@@ -5,14 +5,14 @@ import type { ResponseCache } from './contracts/response-cache.js';
 import type { Router } from './contracts/router.js';
 import type { Exchange } from './exchange.js';
 
-/** What the exchanges of a worker share. */
+/** The services that the exchanges of a worker share. */
 export interface ExchangeServices {
   /**
    * The routing tables of the newest revision, replaced as a whole. An exchange reads them once, when it
    * begins.
    */
   router: Router;
-  /** Undefined: nothing is cached. */
+  /** If undefined, nothing is cached. */
   readonly cache: ResponseCache | undefined;
   readonly sampler?: ExchangeSampler;
   readonly observer: ExchangeObserver;

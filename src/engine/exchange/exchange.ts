@@ -27,7 +27,7 @@ import type { PathCaptures } from './contracts/path-captures.js';
 import type { NO_ROUTE } from './contracts/route-status.js';
 import type { TapVerdict } from './contracts/tap-verdict.js';
 
-/** What steps, the cache and other layers may do with an exchange. */
+/** The operations that steps, the cache and other layers may perform on an exchange. */
 export interface Exchange extends ExchangeRecord {
   readonly context: DownstreamContext;
   /** Changed only to remove a secret from it. */
@@ -82,8 +82,8 @@ export interface Exchange extends ExchangeRecord {
   /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
   sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
   /**
-   * The gateway's own error: small, uniform, as gRPC trailers when the request is gRPC. `detail` is logged only. `fields`
-   * (name, value, …) are added to it.
+   * Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` is only logged.
+   * `fields` (name, value, …) are added to the response.
    */
   refuse(status: number, detail: string, fields?: readonly string[]): void;
 
@@ -131,14 +131,17 @@ export interface StoredBody {
   firstChunk(): BodyChunk;
 }
 
-/** Mirrors. Must copy what it keeps; slow ones must drop, not block. */
+/**
+ * Receives the request body, for mirrors. It must copy what it keeps, and must drop data rather than block if it is
+ * slow.
+ */
 export interface RequestBodyTap {
   /** `chunk.last` ends the body. */
   onBody(chunk: BodyChunk): void;
   onBodyAbort(): void;
 }
 
-/** What a downstream codec calls on the exchange that it began. */
+/** The methods that a downstream codec calls on the exchange that it began. */
 export interface InboundExchange {
   readonly rule?: { readonly namespace: string } | undefined;
   /** More of the request body. After `PENDING`, the codec pauses until `resumeBody`. */
@@ -239,7 +242,7 @@ export interface ResponseTap {
    * head.
    */
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict;
-  /** Must copy what it keeps. Never delays. `chunk.last` is followed by `onEnd`. */
+  /** Must copy the bytes that it keeps, and cannot delay the response. `chunk.last` is followed by `onEnd`. */
   onData(chunk: BodyChunk): void;
   /** The response is complete. */
   onEnd(trailers: Fields | undefined): void;

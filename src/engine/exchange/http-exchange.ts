@@ -46,7 +46,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   /** The codec received `PENDING` and must be resumed. */
   #owesResume = false;
   #beginning = false;
-  /** A dead connection was replaced, and how often that cost an attempt that does not count. */
+  /** Whether a dead connection was replaced, and the number of such attempts, which do not count towards the limit. */
   #replaced = false;
   #replacements = 0;
 

@@ -55,11 +55,11 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
    * ignored.
    */
   protected awaitsPage = false;
-  /** Set with 101: what follows has two ends. */
+  /** Set after a 101, when the exchange becomes a tunnel. */
   protected tunnel: Tunnel | undefined = undefined;
-  /** What the stream is when the response may not be as fast as it can. */
+  /** The pacing wrapper of the stream, if the response's bandwidth is limited. */
   protected paced: PacedStream | undefined = undefined;
-  /** Likewise when it is compressed; that comes first. */
+  /** The compressing wrapper, if the response is compressed. Compression comes before pacing. */
   protected compressed: CompressedStream | undefined = undefined;
   #paces: readonly ResponsePace[] = NO_PACES;
   /** The response of the backend is for the tap alone. */
@@ -73,7 +73,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   abstract forward(): void;
   abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
   abstract tapBody(tap: RequestBodyTap): void;
-  /** The client has left. */
+  /** Called when the client disconnects. */
   abstract onRequestAbort(detail: string): void;
   abstract onResponseDrain(): void;
   /** Abandons the backend request. */
@@ -167,7 +167,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     else this.finish(termination, detail, this.responseHeadAt);
   }
 
-  // — a response of another layer —
+  // — a response from another layer —
 
   respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
     if (this.closed || this.responded) return FAILED;
@@ -205,7 +205,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
   // — the response of a backend —
 
-  /** A response was begun, to whomever: there is no other attempt. */
+  /** Whether a response has started, for any recipient, so that no further attempt is possible. */
   protected get isCommitted(): boolean {
     return this.responded || this.#swallowing;
   }
@@ -238,7 +238,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     if (!this.#swallowing) this.respondTrailers(trailers);
   }
 
-  /** No attempt gave a response. */
+  /** Called when no attempt produced a response. */
   protected giveUp(status: number, detail: string, failure?: UpstreamFailure): void {
     const { tap } = this;
     this.tap = undefined;

@@ -6,7 +6,7 @@
 import type { HttpFilter } from '../../ir/http-filter.js';
 import type { HttpRoute } from '../../ir/http.js';
 
-/** Of 32 bits, for each part. */
+/** The number of 32-bit cells for each part. */
 const CELLS = 16;
 const PART_BYTES = CELLS * Int32Array.BYTES_PER_ELEMENT;
 
@@ -18,19 +18,19 @@ export function memoryOfCounts(route: HttpRoute): SharedArrayBuffer | undefined 
   return length === 0 ? undefined : new SharedArrayBuffer(length * PART_BYTES);
 }
 
-/** From now on this thread counts for the route in `memory`. */
+/** Makes this thread keep the route's counts in `memory`. */
 export function joinCounts(route: HttpRoute, memory: SharedArrayBuffer): void {
   for (const [index, part] of countingParts(route).entries()) {
     joined.set(part, new Int32Array(memory, index * PART_BYTES, CELLS));
   }
 }
 
-/** Where a part of a route counts; for itself when no other thread knows it. */
+/** Returns the counters of a part of a route. They are private if no other thread knows the route. */
 export function countsOf(part: object): Int32Array {
   return joined.get(part) ?? new Int32Array(CELLS);
 }
 
-/** In an order that is the same in every thread. */
+/** Returns the parts in an order that is the same in every thread. */
 function countingParts({ rules }: HttpRoute): readonly object[] {
   return rules.flatMap(({ retry, filters, backends }) => [
     ...(retry?.budget ? [retry] : []),

@@ -16,17 +16,17 @@ const BACKEND_STEPS = 1;
 /** The cache was consulted, or does not apply. */
 const ADMITTED = 2;
 
-/** The way of a request from its route to its backend: steps, choice of the backend, cache. */
+/** Takes a request from its route to its backend: request steps, backend selection and the cache. */
 export abstract class StagedExchange extends RespondingExchange {
   /** The endpoint that session persistence or a retry prefers. */
   protected preferred: string | undefined = undefined;
   #stage = RULE_STEPS;
   #step = 0;
-  /** A step is running: what it calls is not to go on under it. */
+  /** A step is running, so the methods that it calls must not advance the exchange re-entrantly. */
   #stepping = false;
   #proceeded = false;
 
-  /** The body of the request waits. */
+  /** Pauses the request body. */
   protected abstract hold(): void;
 
   tapBody(tap: RequestBodyTap): void {
@@ -140,7 +140,7 @@ export abstract class StagedExchange extends RespondingExchange {
     }
   }
 
-  /** Runs steps from where it stands; then the cache; then the backend. */
+  /** Runs the remaining steps, then the cache, then the backend request. */
   #advance(): void {
     if (this.#stage === RULE_STEPS) {
       if (this.rule && !this.#runSteps(this.rule.requestSteps)) return;

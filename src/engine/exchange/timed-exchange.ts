@@ -18,7 +18,7 @@ import type { BackendEntry, RouteEntry, RuleEntry } from './exchange.js';
 import { budgetOf } from './attempts/retry-budget.js';
 import type { TraceContext } from './message/trace-context.js';
 
-/** The record of an exchange while it is written, and the points in time that it waits for. */
+/** Maintains the record of an exchange and the deadlines that it waits for. */
 export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Carrier {
   readonly context: DownstreamContext;
   client: Client;
@@ -46,20 +46,20 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   caller: Caller | undefined = undefined;
   termination: Termination = 'complete';
   detail = '';
-  /** Nothing that is sent arrives any more. */
+  /** Nothing more can be delivered to the client. */
   closed = false;
 
   protected readonly services: ExchangeServices;
-  /** The client, or what stands for it once it has left. */
+  /** The client's stream, or a substitute once the client has disconnected. */
   protected stream: DownstreamStream;
   protected readonly body: InboundBody;
-  /** Negative: no limit. */
+  /** A negative value means no limit. */
   protected maxBodyBytes: number;
-  /** The record was taken, though a fetch may go on. */
+  /** The record was reported, although a fetch may continue. */
   protected recorded = false;
   #deadlines: Deadlines | undefined = undefined;
   #idleWatch: IdleWatch | undefined = undefined;
-  /** A call of gRPC: its caller says how long it may take. */
+  /** The request is a gRPC call, whose caller sets the deadline. */
   #mayBeQuiet = false;
 
   constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: BodyChunk) {
@@ -84,11 +84,11 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
 
   abstract readonly carried: number;
   abstract onIdle(): void;
-  /** The time of the whole request is over. */
+  /** Called when the timeout of the whole request expires. */
   protected abstract requestTimedOut(): void;
-  /** The time of the attempt is over, or its head did not come. */
+  /** Called when the attempt times out, or its response head does not arrive in time. */
   protected abstract attemptTimedOut(detail: string): void;
-  /** The pause before a retry is over. */
+  /** Called when the backoff before a retry has elapsed. */
   protected abstract retry(): void;
 
   protected record(termination: Termination, detail: string, now: number): void {
@@ -100,7 +100,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.services.observer.onExchangeEnd(this);
   }
 
-  /** Adds bytes that went past the exchange. */
+  /** Adds the bytes that bypassed the exchange. */
   protected noteForwarded(received: number, sent: number): void {
     this.body.bytes += received;
     this.responseBytes += sent;
@@ -117,7 +117,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.#awaitAttempt(now);
   }
 
-  /** Whether there is time and budget for a retry; it is taken from the budget then. */
+  /** Whether there is time and budget for a retry. If so, the retry is charged to the budget. */
   protected takeRetry(): boolean {
     const policy = this.rule?.retry;
     if (performance.now() - this.startedAt > (policy?.withinMs ?? Infinity)) return false;
@@ -141,11 +141,11 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.services.deadlines.arm(deadlines, now);
   }
 
-  /** The clock of the whole request begins to count. */
+  /** Starts the timeout of the whole request. */
   protected awaitRequest({ requestMs }: RuleEntry): void {
     let ms = requestMs;
     if (this.request.acceptsTrailers && isGrpc(this.request)) {
-      // A stream may be quiet for long before its first message, and servers send no head before that one.
+      // A stream may be quiet for a long time before its first message, and servers send no head before that message.
       this.#mayBeQuiet = true;
       const callMs = grpcTimeoutOf(this.request);
       if (callMs > 0) ms = ms === 0 ? callMs : Math.min(ms, callMs);
@@ -165,14 +165,14 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.services.deadlines.arm(deadlines, now);
   }
 
-  /** A head is awaited from the last byte of the request on. */
+  /** Starts the response head timeout, which runs from the last byte of the request. */
   protected requestSent(): void {
     this.drainReceived();
     const deadlines = this.#deadlines;
     if (deadlines && deadlines.head > 0) deadlines.head = performance.now() + this.#headMs();
   }
 
-  /** The backend takes no more of the body for now. */
+  /** Called when the backend stops accepting the request body. */
   protected awaitDrain(): void {
     const ms = this.backend?.upstream?.sendTimeoutMs ?? 0;
     if (ms === 0) return;
@@ -219,7 +219,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     else if (isDue(deadlines.head, now) && this.body.done)
       this.attemptTimedOut("timed out waiting for the backend's response");
     else {
-      // The request is still on its way.
+      // The request is still being sent.
       if (isDue(deadlines.head, now)) deadlines.head = now + this.#headMs();
       this.services.deadlines.arm(deadlines, now);
     }

@@ -1,32 +1,32 @@
 import { Forwarder, RECEIVED, SENT, type Direction, type ForwardedBytes } from '../transport/forwarder.js';
 import type { Connection, ConnectionHandler, TransportError } from '../transport/transport.js';
 
-/** What of a codec's stream a tunnel needs: both kinds have it. */
+/** The part of a codec's stream that a tunnel needs. Both downstream and upstream streams provide it. */
 interface TunnelStream {
   tunnelEnd(): TunnelEnd | undefined;
 }
 
-/** What follows a 101: two directions, each of which ends by itself. */
+/** The tunnel after a 101. Its two directions end independently. */
 export class Tunnel {
   #openDirections = 2;
   #bytes: ForwardedBytes | undefined;
 
-  /** The bytes go past the codecs and the exchange. */
+  /** Whether the bytes bypass the codecs and the exchange. */
   get joined(): boolean {
     return this.#bytes !== undefined;
   }
 
-  /** Bytes that went past, from the client. */
+  /** The bytes from the client that bypassed the exchange. */
   get received(): number {
     return this.#bytes?.[RECEIVED] ?? 0;
   }
 
-  /** The same to the client. */
+  /** The bytes to the client that bypassed the exchange. */
   get sent(): number {
     return this.#bytes?.[SENT] ?? 0;
   }
 
-  /** Joins the ends once no byte waits at either of them. */
+  /** Joins the ends once neither has buffered bytes. */
   join(client: TunnelStream, backend: TunnelStream | undefined): void {
     if (this.joined) return;
     const clientEnd = client.tunnelEnd();
@@ -34,26 +34,26 @@ export class Tunnel {
     if (clientEnd && backendEnd) this.#bytes = joinEnds(clientEnd, backendEnd);
   }
 
-  /** A direction has ended; true: it was the second one. */
+  /** Records the end of one direction. Returns true if both have now ended. */
   endDirection(): boolean {
     return --this.#openDirections === 0;
   }
 }
 
-/** An end of a tunnel that has a connection to itself and at which no byte waits: what follows needs no codec. */
+/** A tunnel end with a dedicated connection and no buffered bytes, so further data needs no codec. */
 export interface TunnelEnd {
   readonly connection: Connection;
   readonly codec: TunnelCodec;
 }
 
-/** Goes on hearing of ends, drains and failures of the connection, and its limits hold. */
+/** The codec still receives the connection's end, drain and failure events, and its limits still apply. */
 export interface TunnelCodec extends ConnectionHandler {
   /**
    * Pauses reading until the exchange resumes it, because the other end has not accepted the bytes read so
    * far.
    */
   holdReading(): void;
-  /** Bytes for the connection wait in it: `onDrain` is awaited. */
+  /** Called when the connection has unsent bytes, so `onDrain` is expected. */
   awaitDrain(): void;
 }
 
@@ -83,11 +83,11 @@ class TunnelForwarder extends Forwarder {
   }
 
   override onConnect(): void {
-    // A tunnel is connected.
+    // A tunnel is already connected.
   }
 
   override onSecure(): void {
-    // A tunnel is connected.
+    // A tunnel is already connected.
   }
 
   override onEnd(): void {

@@ -1,7 +1,7 @@
 import { isExhaustion } from '../../transport/transport-faults.js';
 import type { TransportError } from '../../transport/transport.js';
 
-/** Why a connection could not be made, as a kind of `UpstreamFailure`. */
+/** Classifies the error of a failed connection attempt as a kind of `UpstreamFailure`. */
 export function connectFailureOf(
   error: TransportError | undefined,
   hasTls: boolean,

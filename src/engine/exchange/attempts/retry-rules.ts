@@ -2,7 +2,7 @@ import type { RetryPolicy } from '../../../ir/http.js';
 import type { UpstreamFailure } from '../contracts/upstream.js';
 import { LOOP_DETECTED } from '../message/cdn-loop.js';
 
-/** Pause before a retry where the policy gives none. */
+/** The delay before a retry if the policy specifies none. */
 export const DEFAULT_BACKOFF_MS = 25;
 /**
  * How many other endpoints are tried immediately after a connection failure, unless a policy says otherwise.
@@ -14,7 +14,7 @@ const MAX_REPLAY_BYTES = 64 * 1024;
 /** Methods that may be sent twice (RFC 9110 section 9.2.2). */
 const IDEMPOTENT: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS', 'TRACE']);
 
-/** What is known when an attempt has failed. */
+/** The facts about a failed attempt. */
 export interface AttemptOutcome {
   readonly failure: UpstreamFailure;
   readonly method: string;
@@ -31,9 +31,9 @@ export interface AttemptOutcome {
 
 /**
  * - `give-up`: the client gets an error.
- * - `replace`: again at once, on a fresh connection to the same endpoint: the old one was dead already.
- * - `failover`: again at once, at another endpoint: nothing was sent yet.
- * - `retry`: again after the policy's pause.
+ * - `replace`: retry at once on a new connection to the same endpoint, because the old one was already dead.
+ * - `failover`: retry at once at another endpoint, because nothing was sent yet.
+ * - `retry`: retry after the policy's backoff.
  */
 export type RetryDecision = 'give-up' | 'replace' | 'failover' | 'retry';
 

@@ -100,7 +100,7 @@ export interface ServiceFault {
 
 export interface BufferedCallOptions extends ServiceCallOptions {
   readonly maxBytes: number;
-  /** Whose share of the memory budget the response counts towards. */
+  /** The namespace whose share of the memory budget the response counts towards. */
   readonly namespace?: string | undefined;
   /** Whether the caller needs the body of a response with this status. */
   readonly needsBody: (status: number) => boolean;

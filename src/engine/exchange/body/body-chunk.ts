@@ -1,18 +1,17 @@
 import type { PooledBuffer } from '../../transport/buffer-pool.js';
 
 /**
- * A run of body bytes on its way through an exchange: decoded payload, never chunk framing or DATA frame heads.
+ * A run of body bytes passing through an exchange. It is decoded payload, never chunk framing or DATA frame headers.
  *
- * A chunk is a view that its producer owns and fills again for the next run; never retain one. Its bytes may be
- * read during the call it is passed to, and:
- * - when the callee returns `WRITTEN`, it is done with them;
- * - when the callee returns `PENDING`, they belong to the callee until it requests more (`resume`, `resumeBody`,
- *   `onUpstreamDrain`): the producer neither changes the buffer nor produces another chunk until then;
- * - when the callee returns `FAILED`, it accepts no more data.
+ * A chunk is a view that its producer owns and reuses for the next run, so it must never be retained. Its bytes may be
+ * read during the call that it is passed to. After that:
+ * - If the callee returns `WRITTEN`, it has finished with the bytes.
+ * - If the callee returns `PENDING`, the bytes belong to it until it requests more (`resume`, `resumeBody`,
+ * `onUpstreamDrain`). Until then, the producer neither changes the buffer nor produces another chunk.
+ * - If the callee returns `FAILED`, it accepts no more data.
  *
- * `roomBefore` and `roomAfter` bytes on either side of the run may be overwritten by the callee, so that a codec
- * can put its framing around the payload without copying it. A producer whose buffer holds something else there
- * says 0.
+ * The callee may overwrite `roomBefore` and `roomAfter` bytes on either side of the run, so that a codec can frame the
+ * payload without copying it. A producer whose buffer holds other data there sets them to 0.
  */
 export class BodyChunk {
   buffer: Buffer = EMPTY;
@@ -20,7 +19,7 @@ export class BodyChunk {
   end = 0;
   roomBefore = 0;
   roomAfter = 0;
-  /** Nothing follows: no byte and no trailer section. */
+  /** No further bytes and no trailer section follow. */
   last = false;
   /**
    * The pooled buffer that holds the bytes of a last chunk. A consumer that returns `PENDING` for the chunk

@@ -84,7 +84,7 @@ export class CompressedStream implements DownstreamStream {
     if (this.#working === 0 && !this.#isHeldUp && this.#send()) this.#exchange.onResponseDrain();
   };
 
-  /** Whether the exchange may go on. */
+  /** Returns whether the exchange may continue. */
   #send(): boolean {
     const [head, trailers] = [this.#head, this.#trailers];
     const bytes = Buffer.concat(this.#output.splice(0));

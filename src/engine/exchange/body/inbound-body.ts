@@ -21,9 +21,9 @@ export type Retention = 'required' | 'for-retry' | 'none';
  * retry, and any other listeners. It never buffers more than its limits plus one read.
  */
 export class InboundBody {
-  /** Payload received. */
+  /** The number of payload bytes received. */
   bytes = 0;
-  /** The last byte, and the trailers, have come. */
+  /** The last byte and any trailers have arrived. */
   done = false;
   trailers: Fields | undefined = undefined;
   /** First part, valid within `begin` only. */
@@ -59,13 +59,13 @@ export class InboundBody {
     this.#keep(this.#first);
   }
 
-  /** Gives up sending it again, and returns its memory to the budget. */
+  /** Gives up the ability to resend the body, and returns its memory to the budget. */
   forget(): void {
     this.#dropStore();
     this.#first = undefined;
   }
 
-  /** Makes `chunk` everything that was received so far. */
+  /** Points `chunk` at everything received so far. */
   fill(chunk: BodyChunk): void {
     const last = this.done && !this.trailers;
     if (this.#first) {
@@ -77,7 +77,9 @@ export class InboundBody {
     } else chunk.clear(last);
   }
 
-  /** Notes a chunk that came after `begin`. Without room in the memory budget, a retry or a collection is given up. */
+  /**
+   * Records a chunk that arrived after `begin`. If the memory budget has no room, a retry or collection is abandoned.
+   */
   receive(chunk: BodyChunk, retention: Retention): void {
     const wasComplete = this.isComplete;
     this.bytes += chunk.length;

@@ -20,7 +20,7 @@ export class PacedStream extends Timer implements DownstreamStream {
   readonly #wheel: TimerWheel;
   readonly #allowances: readonly ByteAllowance[];
   readonly #part = new BodyChunk();
-  /** What is still to be sent. */
+  /** The data that remains to be sent. */
   readonly #rest = new BodyChunk();
   #isHolding = false;
   #trailers: Fields | undefined;

@@ -23,7 +23,10 @@ const SCHEMES: ReadonlyMap<string, Client['scheme']> = new Map([
   ['wss', 'https'],
 ]);
 
-/** The client behind a trusted proxy. `peer` is what the connection and `Host` say; it fills in missing and invalid values. */
+/**
+ * Resolves the client behind a trusted proxy. `peer` comes from the connection and `Host`, and fills in missing and
+ * invalid values.
+ */
 export function forwardedClient(peer: Client, fields: Fields, trust: ProxyTrust): Client {
   const elements = forwardedElements(fields);
   const origin = originOf(peer, fields, elements[0]);
@@ -99,7 +102,7 @@ function portOf(text: string): number | undefined {
   return port >= 1 && port <= 65_535 ? port : undefined;
 }
 
-/** `Forwarded` reaches the backend unchanged, so whatever it says against the resolved origin counts as well. */
+/** `Forwarded` reaches the backend unchanged, so any values in it that differ from the resolved origin are included. */
 function describeOrigin(
   { scheme, authority, port }: Origin,
   peer: Client,

@@ -20,7 +20,7 @@ const ofSharedHeads = new WeakMap<
 
 /** The head of a response that is compressed for clients that accept it, in each of its forms. */
 export class CompressibleHead {
-  /** For clients that get the body as it is. */
+  /** The head for clients that receive the body uncompressed. */
   readonly plain: ResponseHead;
   readonly #encoded: Partial<Record<ContentCoding, ResponseHead>> = {};
 
@@ -81,7 +81,7 @@ function holdsStrongTag(request: Fields, etag: string | undefined): boolean {
   return request.getAll('if-none-match').some((line) => line.split(',').some((tag) => tag.trim() === etag));
 }
 
-/** RFC 9110 §8.8.3.3: other bytes must not have the same strong validator. */
+/** RFC 9110 §8.8.3.3: a different representation must not have the same strong validator. */
 export function describeOtherBytes(fields: Fields): void {
   for (const name of BYTE_FIELDS) fields.remove(name);
   const etag = fields.get('etag');

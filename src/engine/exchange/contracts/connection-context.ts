@@ -67,8 +67,8 @@ export class ConnectionContext implements DownstreamContext {
 
   addForwarded(fields: Fields, authority: string): void {
     if (this.trusted) mergeForwarded(fields, this.#forwarded(authority));
-    // Only on a repeat, because this costs more. A first use is usually the only one, or comes from a client
-    // that addresses many hosts.
+    // Prepared only for a repeated authority, because preparing costs more. A first use is usually the only one, or
+    // comes from a client that addresses many hosts.
     else if (authority === this.#lastAuthority) fields.addBlock(this.#preparedFor(authority));
     else {
       this.#lastAuthority = authority;
@@ -90,7 +90,7 @@ export class ConnectionContext implements DownstreamContext {
       if (authority !== '') flat.push('x-forwarded-host', authority);
     }
     if (this.#form === 'standard' || this.#form === 'both') {
-      // RFC 7239 section 6: IPv6 in brackets, and what is not a token in quotes.
+      // RFC 7239 section 6: IPv6 addresses are bracketed, and values that are not tokens are quoted.
       const client = isIPv6(this.remoteAddress) ? `"[${this.remoteAddress}]"` : this.remoteAddress;
       const host = authority === '' ? '' : `;host="${authority}"`;
       flat.push('forwarded', `for=${client}${host};proto=${proto}`);

@@ -5,7 +5,7 @@ import type { ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
 
-/** What is the same for every request of one client connection. */
+/** The properties that all requests of one client connection share. */
 export interface DownstreamContext {
   /** `Listener.key`. */
   readonly listener: string;
@@ -18,7 +18,7 @@ export interface DownstreamContext {
   readonly remoteAddress: string;
   readonly remotePort: number;
   readonly localAddress: string;
-  /** Port that the client connected to; the bound one may be another. */
+  /** The port that the client connected to, which may differ from the bound port. */
   readonly publicPort: number;
   /** The peer is in `trustedProxies`, so its `Forwarded` and `X-Forwarded-*` headers are trusted. */
   readonly trusted: boolean;
@@ -41,7 +41,10 @@ export interface DownstreamContext {
  */
 export interface DownstreamStream {
   readonly context: DownstreamContext;
-  /** 103 and other interim responses except 100 and 101. A codec or client that cannot take them ignores them. */
+  /**
+   * Sends 103 and other interim responses except 100 and 101. A codec or client that does not support them ignores
+   * them.
+   */
   sendInformational(head: ResponseHead): void;
   /**
    * The final head with the first part of the body, in one write where possible. The codec adds its own framing
@@ -49,7 +52,7 @@ export interface DownstreamStream {
    */
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
   sendData(chunk: BodyChunk): WriteOutcome;
-  /** Ends the response. Trailers that the client cannot take are dropped and the response ends normally. */
+  /** Ends the response. If the client does not support trailers, they are dropped and the response ends normally. */
   sendTrailers(fields: Fields): void;
   /** The response cannot be completed: the client must notice (connection closed, RST_STREAM). */
   abort(): void;
@@ -63,8 +66,8 @@ export interface DownstreamStream {
    */
   tunnelEnd(): TunnelEnd | undefined;
   /**
-   * The last call of every exchange that `begin` returned for, after its record was taken: the head may be used
-   * for something else, and the next request of the connection may begin.
+   * The last call of every exchange for which `begin` returned, made after its record was taken. The head may then be
+   * reused, and the connection's next request may begin.
    */
   release(): void;
 }

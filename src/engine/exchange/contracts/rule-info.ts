@@ -1,7 +1,7 @@
 import type { CachePolicy } from '../../../ir/cache-policy.js';
 import type { UpstreamTarget } from './upstream.js';
 
-/** What logs, metrics and traces know of a rule. */
+/** The information about a rule for logs, metrics and traces. */
 export interface RuleInfo {
   /** `HttpRoute.key`. */
   readonly route: string;
@@ -12,7 +12,7 @@ export interface RuleInfo {
   readonly isUnlogged?: boolean | undefined;
 }
 
-/** What logs, metrics and traces know of a backend. */
+/** The information about a backend for logs, metrics and traces. */
 export interface BackendInfo {
   /** Undefined exactly when `refusal` is given. */
   readonly upstream: UpstreamTarget | undefined;

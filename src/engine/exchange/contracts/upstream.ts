@@ -17,7 +17,7 @@ export interface EndpointConnector {
    * copied during it.
    */
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream;
-  /** No new requests: idle connections are closed, busy ones when their last request has ended. */
+  /** Stops accepting requests. Idle connections close now, and busy ones when their last request has ended. */
   retire(): void;
   /** Ends everything at once; open requests fail. */
   close(): void;
@@ -44,7 +44,7 @@ export interface RequestSender {
 /** One attempt. The object may be reused by its owner after `open` returned. */
 export interface OutboundRequest {
   readonly head: RequestHead;
-  /** First part of the body; `last` when it is the whole. */
+  /** The first part of the body. `last` is set if it is the whole body. */
   readonly chunk: BodyChunk;
   readonly reuse: Reuse;
   /** Absent if the gateway itself originates the request. */
@@ -121,7 +121,7 @@ export type BalancingSubject =
 /** A backend as rules refer to it; the same object through every revision of its endpoints. */
 export interface UpstreamTarget {
   readonly key: string;
-  /** As in its `BackendSettings`. */
+  /** The value from the backend's `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
   /**
    * Returns the next endpoint, or a substitute for one. `preferred` is the `address:port` from session
@@ -135,7 +135,7 @@ export interface UpstreamTarget {
   ): EndpointConnector | Unavailable;
 }
 
-/** No endpoint (503) or no request may be sent (its refusal's status). */
+/** There is no endpoint (503), or no request may be sent (the status of the refusal). */
 export interface Unavailable {
   readonly status: number;
   readonly reason: string;

@@ -119,7 +119,7 @@ export class FieldBlock {
  * while they are untouched.
  */
 export class FieldList implements Fields {
-  /** Prepared beginning; undefined once something in it was changed. */
+  /** The prepared leading fields. Undefined once any of them was changed. */
   #base: FieldBlock | undefined;
   readonly #flat: string[];
   #tail: FieldBlock[] | undefined = undefined;
@@ -137,12 +137,12 @@ export class FieldList implements Fields {
     return this.#base;
   }
 
-  /** name, value, …: what comes after {@link base}. */
+  /** The fields after {@link base}, as alternating names and values. */
   get own(): readonly string[] {
     return this.#flat;
   }
 
-  /** Prepared fields: what comes after {@link own}. */
+  /** The prepared blocks that follow {@link own}. */
   get tail(): readonly FieldBlock[] {
     return this.#tail ?? NO_BLOCKS;
   }
@@ -260,7 +260,7 @@ export class FieldList implements Fields {
     return undefined;
   }
 
-  /** The blocks at the end become fields like the others. */
+  /** Converts the trailing blocks into ordinary fields. */
   #melt(): void {
     const tail = this.#tail;
     if (!tail) return;

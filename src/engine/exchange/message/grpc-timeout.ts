@@ -10,11 +10,11 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 };
 
 /**
- * How long the caller waits for the end of its call, in ms; 0: it does not say, or what it says is no timeout. At most
- * eight digits and a unit (gRPC over HTTP/2, Timeout).
+ * Returns the caller's deadline in ms, or 0 if it is absent or invalid. The value has at most eight digits and a unit
+ * (gRPC over HTTP/2, Timeout).
  */
 export function grpcTimeoutOf({ fields }: RequestHead): number {
   const [, digits = '', unit = ''] = /^(\d{1,8})([HMSmun])$/.exec(fields.get('grpc-timeout') ?? '') ?? [];
-  // A call without any time left is over at the next tick, not never.
+  // A call with no time left must expire at the next tick, whereas 0 would mean no timeout.
   return digits === '' ? 0 : Math.max(Number(digits) * (UNIT_MS[unit] ?? 0), 1);
 }

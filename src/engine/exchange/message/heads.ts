@@ -13,7 +13,7 @@ export interface RequestHead {
   /** Case matters; `GET`, `POST`, … */
   method: string;
   scheme: 'http' | 'https';
-  /** `host` or `host:port` as received; it is forwarded so. Setting it changes `Host` or `:authority` upstream. */
+  /** `host` or `host:port`, forwarded as received. Setting it changes `Host` or `:authority` upstream. */
   authority: string;
   /**
    * Normalised path and query in origin form, or `*`. Matching and forwarding use this one form. Setting it
@@ -25,17 +25,17 @@ export interface RequestHead {
   /** `authority` without port, in lower case, without a trailing dot; IPv6 in brackets. */
   readonly hostname: string;
   readonly fields: Fields;
-  /** Bytes of the body; 0: none follows. -1: unknown until it ends. */
+  /** The length of the body in bytes: 0 if there is none, and -1 if it is unknown until the body ends. */
   readonly contentLength: number;
-  /** `1.0`, `1.1` or `2.0`: what the client spoke. */
+  /** The client's HTTP version: `1.0`, `1.1` or `2.0`. */
   readonly protocol: string;
   /** The requested upgrade protocol in lower case (`websocket`), or `''`. */
   readonly upgrade: string;
   /** The client waits for `100 Continue` before it sends the body. */
   readonly expectContinue: boolean;
-  /** The client said `te: trailers`. */
+  /** The client sent `te: trailers`. */
   readonly acceptsTrailers: boolean;
-  /** Bytes that it took, before any compression; 0: no client sent it. */
+  /** The uncompressed size of the head in bytes, or 0 if no client sent it. */
   readonly bytes: number;
   /** Makes the head independent of the buffer that it was read from. Codecs do it before they read again. */
   retain(): void;
@@ -45,11 +45,11 @@ export interface RequestHead {
 export interface ResponseHead {
   status: number;
   readonly fields: Fields;
-  /** Bytes of the body if one were sent (HEAD, 304); -1: unknown until it ends. */
+  /** The length of the body, even if none is sent (HEAD, 304). -1 if it is unknown until the body ends. */
   readonly contentLength: number;
   /** The HTTP version of the server. The gateway's own responses have `1.1`. */
   readonly protocol: string;
-  /** Set when other exchanges send the same head: what codecs keep of it. */
+  /** The codecs' cached encoding of the head. Set if other exchanges send the same head. */
   readonly shared: SharedForm | undefined;
 }
 
@@ -57,7 +57,7 @@ export interface RequestHeadInit {
   readonly method: string;
   readonly scheme: 'http' | 'https';
   readonly authority: string;
-  /** Of the authority, where it is known already. */
+  /** The hostname of the authority, if it is already known. */
   readonly hostname?: string;
   readonly path: string;
   readonly fields?: Fields;
@@ -141,7 +141,7 @@ export class PlainRequestHead implements RequestHead {
 
 /** The form in which a codec encoded a response, cached for the next sender of that response. */
 class SharedForm {
-  /** The head as HTTP/1.1 has it on a connection that stays open, with the body behind it when that is small. */
+  /** The HTTP/1.1 encoding of the head for a persistent connection, followed by the body if that is small. */
   http1: Buffer | undefined = undefined;
 }
 
@@ -163,8 +163,8 @@ export class PlainResponseHead implements ResponseHead {
 }
 
 /**
- * The head of a response with a body that many requests get as it is: never changed, complete with what the gateway adds,
- * and sent with the whole body or, to HEAD, with none.
+ * The head of a response that many requests receive unchanged. It is immutable, already includes the gateway's own
+ * headers, and is sent with the whole body, or with none for HEAD.
  */
 export class SharedResponseHead extends PlainResponseHead {
   override readonly shared = new SharedForm();

@@ -2,10 +2,10 @@ import type { DownstreamContext } from '../contracts/downstream.js';
 import { FieldBlock } from './fields.js';
 import type { RequestHead, ResponseHead } from './heads.js';
 
-/** How the gateway calls itself in `Via` (RFC 9110 section 7.6.3). */
+/** The gateway's name in `Via` (RFC 9110 section 7.6.3). */
 export const PSEUDONYM = 'trickster-gateway';
 
-/** What says that a message came through here, by the protocol that it came with. */
+/** The headers that mark a message as having passed through the gateway, for the protocol that it arrived with. */
 interface OwnNames {
   readonly via: FieldBlock;
   /** With `Server`: to its clients a gateway is the origin (RFC 9110 sections 3.7 and 10.2.4). */
@@ -32,7 +32,7 @@ function namesOf(protocol: string): OwnNames {
 let dateSecond = 0;
 let dateBlock = new FieldBlock([]);
 
-/** `Date` of this second, prepared. */
+/** Returns the prepared `Date` header for the current second. */
 export function dateNow(): FieldBlock {
   const second = Math.floor(Date.now() / 1000);
   if (second !== dateSecond) {
@@ -42,13 +42,13 @@ export function dateNow(): FieldBlock {
   return dateBlock;
 }
 
-/** Adds `Via` and what says where the request came from; the codec has removed what an untrusted client said of it. */
+/** Adds `Via` and the forwarding headers. The codec has already removed any that an untrusted client sent. */
 export function addRequestFields(head: RequestHead, context: DownstreamContext): void {
   context.addForwarded(head.fields, head.authority);
   head.fields.addBlock(namesOf(head.protocol).via);
 }
 
-/** Adds `Via`; `Server` where the backend does not name itself, and `Date` where it had no clock (RFC 9110 section 6.6.1). */
+/** Adds `Via`, plus `Server` and `Date` if the backend omitted them (RFC 9110 section 6.6.1). */
 export function addResponseFields({ status, protocol, fields }: ResponseHead): void {
   const { via, serverAndVia } = namesOf(protocol);
   if (status < 200) {

@@ -2,16 +2,16 @@
 export interface TraceContext {
   readonly tracer: string;
   readonly traceId: string;
-  /** Of the client, when it sent one. */
+  /** The client's span ID, if it sent one. */
   readonly parentId: string | undefined;
-  /** Of the request as a whole. */
+  /** The span ID of the request as a whole. */
   readonly spanId: string;
   /** The span of the backend request, which is the parent of the backend's own span. */
   readonly backendSpanId: string;
   /** The client's `tracestate`, or `''`. */
   readonly state: string;
-  /** The path of the match that the request met. */
+  /** The path of the match that selected the request's rule. */
   readonly route: string;
-  /** Of the last response of a backend. */
+  /** The status of the last backend response. */
   backendStatus: number | undefined;
 }

@@ -4,16 +4,16 @@ import { FieldBlock, FieldList } from '../message/fields.js';
 import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 
-/** What went wrong. */
+/** The cause of an error. */
 export interface PageCause {
   readonly status: number;
   /** No backend could be reached. */
   readonly isUnavailable: boolean;
 }
 
-/** Has pages for errors. */
+/** A service that provides error pages. */
 export interface PageService {
-  /** Undefined when it gives none. Never rejects, and never calls back at once. */
+  /** Resolves with undefined if the service provides no page. Never rejects, and never completes synchronously. */
   ask(exchange: ExchangeRecord, cause: PageCause): Promise<GatewayResponse | undefined>;
 }
 
@@ -34,7 +34,7 @@ interface PreparedPage {
   readonly replacesBackends: boolean;
 }
 
-/** Pages for errors, by status. Where these have none, those `above` may. */
+/** Error pages by status. For a status without a page, the more general pages in `above` are consulted. */
 export class ErrorPages {
   readonly #pages: ReadonlyMap<string, PreparedPage>;
   readonly #above: ErrorPages | undefined;
@@ -51,7 +51,7 @@ export class ErrorPages {
     this.#above = above;
   }
 
-  /** For an error of the gateway. */
+  /** Returns the page for an error that the gateway generates. */
   pageFor(cause: PageCause): ErrorResponse | undefined {
     const page = this.#find(cause);
     if (!page) return undefined;
@@ -63,7 +63,7 @@ export class ErrorPages {
     return { head, body: text.body, service };
   }
 
-  /** For an error of a backend, whose other fields stay. */
+  /** Replaces the body of a backend's error, and keeps its other headers. */
   replace({ status, fields, protocol }: ResponseHead): ErrorResponse | undefined {
     if (status < 400) return undefined;
     const page = this.#find({ status, isUnavailable: false });
@@ -87,7 +87,7 @@ export class ErrorPages {
   }
 }
 
-/** What a response says of a content that is not sent. */
+/** The headers that describe the replaced content. */
 const OF_THE_CONTENT = [
   'accept-ranges',
   'content-disposition',

@@ -14,7 +14,7 @@ interface Prepared {
 
 const prepared: (Prepared | undefined)[] = [];
 
-/** The gateway's own error: the status in words as plain text, the same whatever went wrong, and never stored. */
+/** The gateway's own error response: the status text as plain text, identical for every cause, and never cached. */
 export function gatewayResponse(status: number): GatewayResponse {
   const { block, body } = (prepared[status] ??= prepare(status));
   return { head: new PlainResponseHead(status, new FieldList([], block), body.length), body };

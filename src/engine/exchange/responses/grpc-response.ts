@@ -1,7 +1,7 @@
 import { FieldList } from '../message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../message/heads.js';
 
-/** gRPC status for what the gateway would say in HTTP: 12 unimplemented, 14 unavailable, 4 deadline exceeded, … */
+/** Maps the gateway's HTTP statuses to gRPC statuses: 12 unimplemented, 14 unavailable, 4 deadline exceeded, … */
 const GRPC_STATUS: ReadonlyMap<number, number> = new Map([
   [400, 13],
   [401, 16],

@@ -1,7 +1,7 @@
 import type { Exchange, BackendEntry, ResponseStep, RuleEntry } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
 
-/** An exchange whose way is known. */
+/** An exchange that has been routed. */
 interface RoutedExchange extends Exchange {
   readonly rule: RuleEntry | undefined;
   readonly backend: BackendEntry | undefined;
@@ -41,7 +41,7 @@ export function applyOwnResponseSteps(exchange: RoutedExchange, head: ResponseHe
   }
 }
 
-/** Steps may change everything except for what frames the message: that is not for filters to say. */
+/** Steps may change any header except those that frame the message. */
 function run(steps: readonly ResponseStep[], exchange: Exchange, head: ResponseHead): void {
   if (steps.length === 0) return;
   for (const step of steps) step.run(exchange, head);
