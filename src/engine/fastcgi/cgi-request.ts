@@ -9,7 +9,10 @@ import { MemoryLease } from '../../util/memory-budget.js';
 
 const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
-/** Writes a request as records. CGI says the length of a body first, so one that comes without is held until its end. */
+/**
+ * Encodes a request as records. CGI needs the body length up front, so a body of unknown length is buffered until it
+ * ends.
+ */
 export class CgiRequest {
   readonly #head: PlainRequestHead;
   readonly #sender: RequestSender | undefined;
@@ -28,7 +31,7 @@ export class CgiRequest {
     this.#unsent = new MemoryLease('request-body', sender?.rule?.namespace);
   }
 
-  /** The status for a body without a length that cannot be held; undefined while it can. */
+  /** The status for a body of unknown length that cannot be buffered. Undefined while it can be. */
   get refusal(): number | undefined {
     if ((this.#held?.bytes ?? 0) > MAX_HELD_BYTES) return 411;
     return this.#isOverBudget ? 503 : undefined;
@@ -40,7 +43,7 @@ export class CgiRequest {
     this.#unsent.release();
   }
 
-  /** What can be sent with this chunk, in memory of its own. */
+  /** Returns the records that can be sent with this chunk, in a new buffer. */
   encode(chunk: BodyChunk): Buffer {
     const [head, held] = [this.#head, this.#held];
     if (!held) return encodeBody(chunk.view(), chunk.last);

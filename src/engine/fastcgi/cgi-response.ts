@@ -14,9 +14,9 @@ const NOT_FOR_CLIENTS = [
   ...NEVER_FORWARDED_NAMES,
 ];
 
-/** What has come of a response. */
+/** A received part of a response. */
 export interface ResponsePart {
-  /** Only of the first part. */
+  /** Set only on the first part. */
   readonly head: PlainResponseHead | undefined;
   readonly body: Buffer;
   readonly isLast: boolean;
@@ -24,13 +24,13 @@ export interface ResponsePart {
 
 /** Reads what a FastCGI application writes as a response (RFC 3875 section 6). */
 export class CgiResponse {
-  /** Some byte has come. */
+  /** At least one byte has arrived. */
   isBegun = false;
   readonly #records = new RecordReader();
   readonly #method: string;
-  /** What there is of the head; undefined once it is whole. */
+  /** The part of the head received so far. Undefined once it is complete. */
   #head: Buffer | undefined = Buffer.alloc(0);
-  /** Bytes of the body that were announced and have not come. */
+  /** The number of announced body bytes that have not arrived yet. */
   #left = Infinity;
 
   constructor(method: string) {
@@ -38,7 +38,7 @@ export class CgiResponse {
   }
 
   /**
-   * Undefined while the head is not whole.
+   * Returns undefined while the head is incomplete.
    * @throws BadResponse
    */
   read(bytes: Buffer): ResponsePart | undefined {

@@ -5,7 +5,10 @@ import type { RequestSender } from '../exchange/contracts/upstream.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { PSEUDONYM } from '../exchange/message/own-fields.js';
 
-/** A request as the meta-variables of RFC 3875 section 4.1, and those that applications know from web servers. */
+/**
+ * Converts a request to the meta-variables of RFC 3875 section 4.1, plus those that applications expect from web
+ * servers.
+ */
 export function cgiVariables(
   head: RequestHead,
   sender: RequestSender | undefined,
@@ -49,7 +52,9 @@ export function cgiVariables(
   ]);
 }
 
-/** It may name a file, so it has the segments that routes and access controls saw, and none that leads upwards. */
+/**
+ * The path may name a file, so it must have the segments that routes and access controls saw, and no parent segment.
+ */
 function decodePath(path: string): string {
   const decoded = path.replace(/%(?!2f|00)([0-9a-f]{2})/gi, (_all, hex: string) =>
     String.fromCharCode(parseInt(hex, 16)),
@@ -60,7 +65,7 @@ function decodePath(path: string): string {
 function fieldVariables({ fields }: RequestHead): ReadonlyMap<string, string> {
   const variables = new Map<string, string>();
   fields.forEach((name, value) => {
-    // `x_user` would pass for `x-user`, and libraries take HTTP_PROXY for a setting (CVE-2016-5385).
+    // `x_user` would be mistaken for `x-user`, and libraries treat HTTP_PROXY as a setting (CVE-2016-5385).
     if (/[^a-z0-9-]/.test(name) || name === 'proxy') return;
     const variable = `HTTP_${name.toUpperCase().replaceAll('-', '_')}`;
     const before = variables.get(variable);

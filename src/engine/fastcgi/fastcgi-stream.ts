@@ -24,7 +24,7 @@ import { CgiRequest } from './cgi-request.js';
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
 import { BadResponse } from './records.js';
 
-/** How an application is reached. */
+/** The options for connecting to an application. */
 export interface FastCgiOptions {
   readonly transport: Transport;
   readonly counters: counter.Counters;
@@ -34,7 +34,7 @@ export interface FastCgiOptions {
   readonly settings: FastCgi;
 }
 
-/** Where all connections of a thread read: what lands there is copied at once. */
+/** The read buffer for all connections of a thread. Its contents are copied at once. */
 const LANDING = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** One request to a FastCGI application, on a connection of its own. */
@@ -48,7 +48,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   readonly #onOver: () => void;
   /** Undefined after the last callback. */
   #handler: UpstreamHandler | undefined;
-  /** Made when there is something to send: it occupies a process of the application. */
+  /** Opened only when there is something to send, because a connection occupies an application process. */
   #connection: Connection | undefined;
   #isConnected = false;
 
@@ -114,7 +114,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   }
 
   onSecure(): void {
-    // Only connections that were accepted have it.
+    // This is called only for accepted connections.
   }
 
   onRead(buffer: Buffer, length: number): void {

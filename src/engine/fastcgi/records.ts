@@ -14,7 +14,7 @@ export const STDERR = 7;
 /** The responder role and no flags, so the application closes the connection after its response. */
 const RESPONDER = Buffer.from([0, 1, 0, 0, 0, 0, 0, 0]);
 
-/** What an application sends is no FastCGI, or no response of CGI. */
+/** The application's output is not valid FastCGI, or not a valid CGI response. */
 export class BadResponse extends Error {}
 
 /** Everything before the body. Texts are latin-1, a character for each byte. */
@@ -31,7 +31,7 @@ export function encodeBody(bytes: Buffer, isLast: boolean): Buffer {
   return Buffer.concat([...recordsOf(STDIN, bytes), ...(isLast ? [headerOf(STDIN, 0)] : [])]);
 }
 
-/** None for no bytes: an empty record ends its stream. */
+/** Returns no records for empty input, because an empty record would end its stream. */
 function recordsOf(type: number, bytes: Buffer): readonly Buffer[] {
   const parts: Buffer[] = [];
   for (let at = 0; at < bytes.length; at += MAX_CONTENT_BYTES) {
@@ -58,12 +58,12 @@ export interface FastCgiRecord {
   readonly content: Buffer;
 }
 
-/** Finds records in bytes that are cut anywhere. */
+/** Parses records from bytes that may be split anywhere. */
 export class RecordReader {
   #rest = Buffer.alloc(0);
 
   /**
-   * The records that are whole with these bytes, in memory of their own.
+   * Returns copies of the records that these bytes complete.
    * @throws BadResponse
    */
   read(bytes: Buffer): readonly FastCgiRecord[] {

@@ -27,7 +27,7 @@ import { compileUrlRewrite } from './url-rewrite.js';
 export interface CompiledFilters {
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
-  /** Of guards: steps that belong after the last ExternalAuth filter. */
+  /** For guards, the steps that run after the last ExternalAuth filter. */
   readonly authorizedSteps?: readonly RequestStep[];
 }
 
@@ -140,7 +140,7 @@ export function compilePolicyHeaders(policy: CachePolicy): CompiledFilters {
   };
 }
 
-/** What a policy changes in responses that the gateway generates. */
+/** Compiles a policy's header changes for responses that the gateway generates. */
 export function compileOwnResponseHeaders(policy: CachePolicy | undefined): readonly ResponseStep[] {
   const changes = policy && responseChangesOf(policy);
   if (!changes) return NO_FILTERS.responseSteps;

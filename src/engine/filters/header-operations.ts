@@ -8,8 +8,8 @@ import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.j
 import { toFieldValue } from './literal.js';
 
 /**
- * Operations on fields, in order, as what they come to: fields that go, and then fields that come. Names in lower case,
- * values ready for the transport.
+ * A sequence of header operations, reduced to the headers to remove and then the headers to add. Names are in lower
+ * case, and values are ready for the transport.
  */
 export class HeaderOperations implements ResponseStep {
   readonly #gone: readonly string[];
@@ -40,7 +40,7 @@ export class HeaderOperations implements ResponseStep {
     if (this.#added) fields.addBlock(this.#added);
   }
 
-  /** As a step on requests. */
+  /** Returns the operations as a request step. */
   asRequestStep(): RequestStep {
     return {
       run: ({ request }): StepOutcome => {
@@ -52,13 +52,13 @@ export class HeaderOperations implements ResponseStep {
     };
   }
 
-  /** As a step on responses. */
+  /** Applies the operations as a response step. */
   run(_exchange: Exchange, head: ResponseHead): void {
     this.apply(head.fields);
   }
 }
 
-/** `set`, then `add`, then `remove`; a name stands in one of them only. */
+/** Applies `set`, then `add`, then `remove`. A name appears in only one of them. */
 export function modifierOperations({ set, add, remove }: HeaderModifier): HeaderOperations {
   return new HeaderOperations([
     ...set.map(({ name, value }) => ({ operation: 'set' as const, name, value })),

@@ -7,13 +7,16 @@ export function toFieldValue(text: string): string {
   return isAscii(text) ? text : Buffer.from(text, 'utf8').toString('latin1');
 }
 
-/** A configured path as it may stand in a request target: what no path can hold is escaped, `?` and `#` included. */
+/**
+ * Escapes a configured path for use in a request target. Characters that a path cannot hold are escaped, including `?`
+ * and `#`.
+ */
 export function toPathLiteral(text: string): string {
   const path = toQueryLiteral(text).replaceAll('?', '%3F');
   return path.startsWith('/') || path === '' ? path : `/${path}`;
 }
 
-/** A configured query or fragment, likewise: both may hold `?`. */
+/** Escapes a configured query or fragment in the same way, except that both may contain `?`. */
 export function toQueryLiteral(text: string): string {
   return text.replace(NOT_IN_A_TARGET, (part) =>
     part === '#' ? '%23' : encodeURIComponent(part.toWellFormed()),

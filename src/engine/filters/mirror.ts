@@ -10,7 +10,7 @@ export interface MirrorSender {
   send(exchange: Exchange, upstream: UpstreamTarget, change?: MirrorChange): void;
 }
 
-/** What is different in a copy. */
+/** The changes that apply to a mirrored request. */
 export interface MirrorChange {
   readonly authority: string | undefined;
   readonly path: string;

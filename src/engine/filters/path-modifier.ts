@@ -4,8 +4,8 @@ import { toPathLiteral, toQueryLiteral } from './literal.js';
 import { trimEnd } from '../../util/text/trim-end.js';
 
 /**
- * A path with its query, changed. The replacement is literal and the query stays, behind the one of the replacement; after a
- * full replacement that ends with `?` nothing of it is left.
+ * Rewrites a path with its query. The replacement is literal. The original query is kept after the replacement's own,
+ * unless a full replacement ends with `?`.
  */
 export type PathRewrite = (target: string, queryStart: number, matchedPrefix: string | undefined) => string;
 
@@ -13,7 +13,7 @@ export function compilePathModifier({ type, value }: PathModifier): PathRewrite 
   return type === 'full' ? replaceFull(value) : replacePrefix(toPathLiteral(value));
 }
 
-/** `#part`, or `''`: what a full replacement says beyond the request target. */
+/** Returns the fragment of a full replacement as `#part`, or `''`. */
 export function fragmentOf({ type, value }: PathModifier): string {
   const start = value.indexOf('#');
   return type === 'full' && start >= 0 ? `#${toQueryLiteral(value.slice(start + 1))}` : '';
@@ -35,7 +35,10 @@ function replaceFull(value: string): PathRewrite {
   };
 }
 
-/** Element by element, with one slash at the seam and never an empty path (HTTPPathModifier.replacePrefixMatch). */
+/**
+ * Replaces whole path elements, with one slash at the join and never an empty path
+ * (HTTPPathModifier.replacePrefixMatch).
+ */
 function replacePrefix(literal: string): PathRewrite {
   const replacement = trimEnd(literal, '/');
   return (given, givenQueryStart, matchedPrefix) => {

@@ -6,12 +6,12 @@ import { HeaderOperations } from './header-operations.js';
 
 type HeaderPolicy = Pick<CachePolicy, 'responseHeaders' | 'corsMode' | 'corsHeaders'>;
 
-/** What a policy changes in the head of a response. */
+/** A policy's changes to the head of a response. */
 export interface ResponseChanges extends ResponseStep {
   apply(fields: Fields): void;
 }
 
-/** Undefined: nothing. */
+/** Returns undefined if the policy changes nothing. */
 export function responseChangesOf(policy: HeaderPolicy): ResponseChanges | undefined {
   const { responseHeaders, corsMode, corsHeaders = [] } = policy;
   const own = corsMode === 'merge' || corsMode === 'replace' ? corsHeaders : [];
@@ -21,7 +21,7 @@ export function responseChangesOf(policy: HeaderPolicy): ResponseChanges | undef
   return isCorsOurs ? new CorsReplacement(headers) : headers;
 }
 
-/** Takes the backend's own CORS fields away first. */
+/** Removes the backend's own CORS headers first. */
 class CorsReplacement implements ResponseChanges {
   readonly #then: HeaderOperations | undefined;
 

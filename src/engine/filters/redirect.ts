@@ -30,7 +30,7 @@ export class Redirect implements RequestStep {
 
   #location(exchange: Exchange): string {
     const path = this.#path(exchange);
-    // Browsers take what follows two slashes for a host.
+    // Browsers treat the text after two slashes as a host.
     const isRelative = this.#filter.isRelative === true && !/^\/[/\\]/.test(path);
     return `${isRelative ? '' : this.#origin(exchange)}${path}${this.#fragment}`;
   }

@@ -15,7 +15,7 @@ export interface AffinityOptions {
   readonly now: () => number;
 }
 
-/** A token is renewed when this share of the idle timeout has passed since it was last. */
+/** A token is renewed when this share of the idle timeout has passed since it was issued. */
 const RENEWAL_SHARE = 0.1;
 
 /** Keeps a client's requests on one endpoint by a signed token in a cookie or header (GEP-1619). */
@@ -26,7 +26,7 @@ export class SessionAffinity implements Affinity {
     this.#options = options;
   }
 
-  /** An existing session comes before weights; a backend of weight 0 keeps the ones it has. */
+  /** An existing session takes precedence over weights, so a backend with weight 0 keeps its sessions. */
   find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
     const session = this.#sessionOf(exchange);
     if (!session) return undefined;

@@ -4,7 +4,7 @@ import { Signer } from './signer.js';
 export interface Session {
   /** Sessions are per rule and not shared with others (GEP-1619). */
   readonly rule: string;
-  /** Name of the backend, whatever its settings. */
+  /** The name of the backend, independent of its settings. */
   readonly upstream: string;
   /** `address:port`. */
   readonly endpoint: string;
@@ -13,13 +13,16 @@ export interface Session {
 }
 
 export interface OpenedSession extends Session {
-  /** Its key goes one day: the client should get another token for the same session. */
+  /**
+   * The token was signed with an older key that will be retired, so the client should get a new token for the same
+   * session.
+   */
   readonly isAging: boolean;
 }
 
 /**
- * Sessions as tokens that clients carry: readable, but not to be forged or moved to another rule. Every replica with
- * the same keys understands them.
+ * Encodes sessions as tokens that clients carry. A token is readable, but cannot be forged or used for another rule.
+ * Every replica with the same keys accepts it.
  */
 export class SessionTokens extends Signer {
   seal({ rule, upstream, endpoint, createdAtMs, usedAtMs }: Session): string {
@@ -28,7 +31,7 @@ export class SessionTokens extends Signer {
     return this.sign(content, rule);
   }
 
-  /** Undefined when it was not made here, for this rule. */
+  /** Returns undefined unless the gateway issued the token for this rule. */
   open(token: string, rule: string): OpenedSession | undefined {
     const signed = this.verify(token, rule);
     const session = signed && parseContent(Buffer.from(signed.content, 'base64url').toString(), rule);

@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
-/** Texts that clients carry: readable, but not to be forged or used for another purpose. */
+/** Signs texts that clients carry. They are readable, but cannot be forged or used for another purpose. */
 export class Signer {
   #current: Buffer;
   #earlier: readonly Buffer[] = [];
@@ -10,7 +10,7 @@ export class Signer {
     this.#current = key;
   }
 
-  /** From now on the first signs; tokens of the others stay good. */
+  /** The first key signs from now on. Tokens signed with the other keys stay valid. */
   setKeys([current, ...earlier]: readonly [Buffer, ...Buffer[]]): void {
     this.#current = current;
     this.#earlier = earlier;
@@ -21,7 +21,9 @@ export class Signer {
     return `${content}.${signatureOf(this.#current, purpose, content).toString('base64url')}`;
   }
 
-  /** Undefined when it was not made with these keys, for this purpose. `isAging`: by an earlier one. */
+  /**
+   * Returns undefined unless the text was signed with one of the keys for this purpose. `isAging` means an older key.
+   */
   verify(
     token: string,
     purpose: string,

@@ -29,7 +29,7 @@ export interface HealthCheckServices {
   readonly http: UpstreamRegistry;
   readonly streams: UpstreamRegistry<StreamEndpoint>;
   readonly onResult: (probed: ProbedEndpoint, result: ProbeResult) => void;
-  /** Undefined: it is back. */
+  /** `problem` is undefined when the endpoint has recovered. */
   readonly onVerdict: (probed: ProbedEndpoint, problem: string | undefined) => void;
 }
 
@@ -77,7 +77,7 @@ export class HealthChecks {
     this.#services.streams.close();
   }
 
-  /** The same endpoints, reached as the probe needs it, all of them whatever their state. */
+  /** Returns the upstream with the connection settings for probes, and with all endpoints regardless of their state. */
   #targetOf(upstream: Upstream): Upstream {
     const known = this.#targets.get(upstream);
     if (known) return known;
@@ -133,7 +133,7 @@ function protocolOf({ protocol, health }: Upstream): Upstream['protocol'] {
   }
 }
 
-/** What leads to the endpoint; throws what stands against it. */
+/** Returns the connector to the endpoint. Throws the reason if there is none. */
 function reach<C extends Connector>(
   registry: UpstreamRegistry<C>,
   { upstream, endpoint }: ProbedEndpoint,

@@ -33,7 +33,7 @@ export async function callEndpoint(
   try {
     return await new ProbeCall().ask(connector, { ...request, reuse: ANY }, timeoutMs);
   } catch (error) {
-    // A connection that was kept too long says nothing of the endpoint.
+    // A failure on a stale connection says nothing about the endpoint.
     if (!(error instanceof StaleConnection)) throw error;
     return new ProbeCall().ask(connector, { ...request, reuse: FRESH }, deadline - performance.now());
   }

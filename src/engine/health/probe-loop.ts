@@ -13,7 +13,7 @@ export interface ProbeResult {
 
 export interface ProbeLoopInit {
   readonly check: HealthCheck;
-  /** A new one for each time: how an endpoint is reached may change. */
+  /** Creates a new probe each time, because the way to reach an endpoint may change. */
   readonly probe: () => Probe;
   readonly onResult: (result: ProbeResult) => void;
   /** Called with the problem when the endpoint becomes unhealthy, and with undefined when it recovers. */

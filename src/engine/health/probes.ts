@@ -9,7 +9,7 @@ import { addressOf } from '../upstream/balanced-upstream.js';
 import type { ConnectionHandler, Transport } from '../transport/transport.js';
 import { callEndpoint, type ProbeResponse } from './probe-call.js';
 
-/** One query to one endpoint. Rejects with what is wrong. */
+/** Checks one endpoint once. Rejects with the problem. */
 export type Probe = () => Promise<void>;
 
 export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { timeoutMs }: HealthCheck): Probe {
@@ -43,7 +43,7 @@ function check({ status, fields, body }: ProbeResponse, probe: HttpProbe): void 
     throw new Error('the body does not contain the expected text');
 }
 
-/** Flag and length before each message of gRPC. */
+/** The length of the flag and size prefix before each gRPC message. */
 const PREFIX_BYTES = 5;
 /** `ServingStatus.SERVING` of grpc.health.v1. */
 const SERVING = 1;
@@ -78,7 +78,7 @@ export function grpcProbe(
   };
 }
 
-/** A connection can be made; with TLS where the traffic has it. */
+/** Checks that a connection can be established, with TLS if real traffic uses it. */
 export function tcpProbe(
   transport: Transport,
   { endpoint, tls }: StreamEndpoint,
@@ -104,5 +104,5 @@ export function tcpProbe(
 }
 
 function ignore(): void {
-  // Nothing is said on this connection.
+  // No data is exchanged on this connection.
 }

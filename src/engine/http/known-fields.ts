@@ -10,9 +10,9 @@ export const UPGRADE = 5;
 export const TE = 6;
 export const EXPECT = 7;
 export const KEEP_ALIVE = 8;
-/** Hop by hop, or the gateway's own: never passed on. */
+/** Hop-by-hop headers and the gateway's own headers, which are never forwarded. */
 export const NEVER_FORWARDED = 9;
-/** Says where a request came from: passed on for trusted peers only. */
+/** Headers that describe the origin of a request. They are forwarded only for trusted peers. */
 export const FORWARDED = 10;
 export const DATE = 11;
 export const CACHE_CONTROL = 12;
@@ -60,7 +60,7 @@ const SINGLE: readonly (readonly [string, number])[] = [
   ['if-range', IF_RANGE],
   ['if-unmodified-since', IF_UNMODIFIED_SINCE],
   ['pragma', PRAGMA],
-  // What most responses vary by.
+  // The header that most responses vary by.
   ['accept-encoding', ACCEPT_ENCODING],
   ['accept-language', ACCEPT_LANGUAGE],
   ['accept', ACCEPT],
@@ -95,7 +95,7 @@ export const NEVER_FORWARDED_NAMES: ReadonlySet<string> = new Set([
   'http2-settings',
 ]);
 
-/** What a client may not say, since it is the gateway that says it. */
+/** Headers that only the gateway may set, so a client must not send them. */
 export const RESULT_NAMES: ReadonlySet<string> = new Set(['x-trickster-result', 'cache-status']);
 
 interface KnownName {
@@ -104,10 +104,10 @@ interface KnownName {
   readonly next: KnownName | undefined;
 }
 
-/** Index: length in the upper, first letter in the lower five bits. */
+/** The index has the name's length in the upper five bits, and its first letter in the lower five. */
 const DISPATCH: (KnownName | undefined)[] = Array.from({ length: 1024 }, () => undefined);
 const ID_BY_NAME = new Map<string, number>(SINGLE);
-/** A number of its own for what only requests lose. */
+/** A separate ID for the headers that are removed only from requests. */
 export const RESULT = 25;
 
 function register(name: string, id: number): void {
@@ -120,7 +120,7 @@ for (const name of FORWARDED_NAMES) register(name, FORWARDED);
 for (const name of NEVER_FORWARDED_NAMES) register(name, NEVER_FORWARDED);
 for (const name of RESULT_NAMES) register(name, RESULT);
 
-/** Number of the token at `view[start, start + length)`, or 0. */
+/** Returns the ID of the token at `view[start, start + length)`, or 0. */
 export function knownId(view: DataView, start: number, length: number): number {
   if (length > 31) return 0;
   let known = DISPATCH[(length << 5) | (view.getUint8(start) & 31)];
@@ -136,7 +136,7 @@ export function knownId(view: DataView, start: number, length: number): number {
   return 0;
 }
 
-/** The mask that stands for names. All of them must have a number, which only adding them above gives. */
+/** Returns the bit mask for some names. Each must have an ID, which requires listing it above. */
 export function maskOf(names: Iterable<string>): number {
   let mask = 0;
   for (const name of names) {
@@ -147,7 +147,7 @@ export function maskOf(names: Iterable<string>): number {
   return mask;
 }
 
-/** Number of a name that has one of its own, or 0. */
+/** Returns the ID of a name that has its own, or 0. */
 export function idOf(name: string): number {
   return ID_BY_NAME.get(name) ?? 0;
 }

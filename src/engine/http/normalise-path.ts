@@ -31,7 +31,7 @@ export function normalisePath(target: string): { readonly path: string } | { rea
   return { path: (path.includes('/.') ? resolveDotSegments(path) : path) + query };
 }
 
-/** Undefined: an escape is not two hexadecimal digits, or stands for NUL. */
+/** Returns undefined if an escape is not two hexadecimal digits, or encodes NUL. */
 function decodeUnreserved(path: string): string | undefined {
   let out = '';
   let from = 0;

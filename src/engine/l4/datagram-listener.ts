@@ -21,13 +21,16 @@ import { DatagramSession } from './datagram-session.js';
 import type { RelayServices } from './relay-services.js';
 import type { StreamDestination } from './stream-destination.js';
 
-/** Busy sessions that are passed over to find a quiet one: the search must not take longer with many. */
+/**
+ * The maximum number of busy sessions skipped in the search for an idle one, so that its cost does not grow with their
+ * number.
+ */
 const SECOND_CHANCES = 64;
 
-/** What a listener serves with now. */
+/** The current configuration of a listener. */
 export interface DatagramRuntime {
   readonly listener: { readonly settings: Pick<ListenerSettings, 'udpSessionsLimit' | 'udpIdleTimeoutMs'> };
-  /** Where new sessions go; undefined: nowhere. */
+  /** The destination of new sessions, or undefined if there is none. */
   readonly stream: StreamDestination | undefined;
 }
 
@@ -45,9 +48,9 @@ export class DatagramListener implements DatagramHandler {
   readonly #services: DatagramServices;
   readonly #socket: DatagramSocket;
   readonly #bytes: Float64Array;
-  /** Those that were looked at the longest ago come first. */
+  /** Ordered by the time of their last check, oldest first. */
   readonly #sessions = new Map<string, DatagramSession>();
-  /** Of all clients. */
+  /** The number of datagrams from all clients. */
   #datagrams = 0;
 
   private constructor(listener: string, services: DatagramServices) {
@@ -64,7 +67,7 @@ export class DatagramListener implements DatagramHandler {
     return opened;
   }
 
-  /** Ends the sessions too: without the socket their replies have no way back. */
+  /** Also ends the sessions, because their replies cannot be delivered without the socket. */
   close(): Promise<void> {
     for (const session of [...this.#sessions.values()]) session.end();
     return this.#socket.close();

@@ -6,11 +6,11 @@ import type { StreamDestination } from './stream-destination.js';
 import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
 
 export interface DatagramSessionInit {
-  /** Key of the upstream that the endpoint is of. */
+  /** The key of the upstream that the endpoint belongs to. */
   readonly upstream: string;
   readonly endpoint: StreamEndpoint;
   readonly destination: StreamDestination;
-  /** Time in ms without a datagram in either direction after which it is over. */
+  /** The session ends after this many ms without a datagram in either direction. */
   readonly idleMs: number;
   readonly transport: Transport;
   readonly wheel: TimerWheel;
@@ -21,17 +21,17 @@ export interface DatagramSessionInit {
 /** One client address and port with the endpoint that all its datagrams go to. */
 export class DatagramSession extends Timer implements EndpointUser, DatagramHandler {
   readonly upstream: string;
-  /** What sent it here; replaced when the configuration was and still sends it here. */
+  /** The destination that selected the endpoint. It is replaced if a new configuration still allows this endpoint. */
   destination: StreamDestination;
-  /** Number of the last datagram of the client among all of the listener. */
+  /** The sequence number of the client's last datagram among all datagrams of the listener. */
   lastDatagram = 0;
-  /** The same when a quiet session was searched for. */
+  /** The value of `lastDatagram` at the last search for an idle session. */
   seenDatagram = 0;
   readonly #init: DatagramSessionInit;
   readonly #socket: DatagramSocket;
   readonly #startedAt = performance.now();
   #hasResponse = false;
-  /** Nothing is sent any more. It may be so from the start, when there is no socket left. */
+  /** Nothing more is sent. This is true from the start if no socket was available. */
   over = false;
 
   constructor(init: DatagramSessionInit) {
@@ -87,7 +87,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   }
 
   onEndpointBack(): void {
-    // It has ended when the endpoint went.
+    // The session already ended when the endpoint was removed.
   }
 
   override expire(): void {

@@ -19,14 +19,14 @@ export interface ConnectionWatch {
   noteConnection(upstream: string, endpoint: UpstreamEndpoint, problem: string | undefined): void;
 }
 
-/** What all relays and sessions of a worker share. */
+/** The services that all relays and sessions of a worker share. */
 export interface RelayServices {
   readonly transport: Transport;
   readonly wheel: TimerWheel;
   readonly buffers: BufferPool;
   readonly counters: Counters;
   readonly counts: StreamCounts;
-  /** Hears how each attempt to connect has ended. */
+  /** Receives the outcome of each connection attempt. */
   readonly backends?: ConnectionWatch;
   readonly upstreams: UpstreamRegistry<StreamEndpoint>;
 }

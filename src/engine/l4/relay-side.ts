@@ -36,7 +36,7 @@ export class RelaySide extends Forwarder {
     this.connection = connect(this);
   }
 
-  /** Bytes may flow to `other` from now on; they do once the connection is resumed. */
+  /** Sets `other` as the destination. Bytes flow once the connection is resumed. */
   joinTo(other: Connection, buffers: BufferPool): void {
     this.forwardTo(other);
     this.#buffer = buffers.acquire();
@@ -53,7 +53,7 @@ export class RelaySide extends Forwarder {
     this.connection.pause();
   }
 
-  /** What was read from the other side has been taken here. */
+  /** This connection has accepted the bytes that were read from the other side. */
   override onDrain(): void {
     this.to?.resume();
   }
@@ -63,7 +63,7 @@ export class RelaySide extends Forwarder {
   }
 
   override onSecure(): void {
-    // Handshakes with clients have ended before they get here.
+    // Client handshakes complete before a connection is relayed.
   }
 
   override onEnd(): void {

@@ -12,24 +12,24 @@ import type { RelayServices } from './relay-services.js';
 import { RelaySide, type RelayOwner } from './relay-side.js';
 import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
 
-/** Endpoints that are tried for one connection. */
+/** The maximum number of endpoints tried for one connection. */
 const MAX_ATTEMPTS = 3;
-/** Time in ms that a relay goes on after its endpoint was removed, so that long sessions can end by themselves. */
+/** How long a relay continues after its endpoint was removed, in ms, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;
 
 /** The origin of a connection, and the bytes already received on it. */
 export interface Arrival {
   /** Both ends of the client's connection. */
   readonly ends: ProxyEnds;
-  /** What was read already; it stays as it is. */
+  /** The bytes already read. The buffer is not modified afterwards. */
   readonly received: Buffer;
 }
 
 export interface RelayInit {
   readonly listener: string;
-  /** It ends after so long without a byte, in ms; 0: never. */
+  /** The idle timeout in ms. 0 means none. */
   readonly idleMs: number;
-  /** Undefined: the client is turned away. */
+  /** If undefined, the client is rejected. */
   readonly upstream: BalancedUpstream<StreamEndpoint> | undefined;
   readonly onOver: (relay: Relay) => void;
 }
@@ -46,7 +46,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   readonly #bytes: ForwardedBytes;
   readonly #client: RelaySide;
   readonly #subject: BalancingSubject;
-  /** What the client has sent before it came here. */
+  /** The bytes that the client sent before the relay started. */
   #received: Buffer;
   readonly #ends: ProxyEnds;
   #upstream: RelaySide | undefined;
@@ -153,7 +153,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     const choice = this.#init.upstream?.choose(undefined, failed, this.#subject);
     const isHopeless = !choice || isUnavailable(choice) || choice.endpoint === failed;
     if (isHopeless || this.#attempts === MAX_ATTEMPTS) {
-      // Not an orderly end, which might be taken for an empty response.
+      // Resets the connection, because an orderly close might be mistaken for an empty response.
       this.#client.connection.reset();
       return;
     }
@@ -180,7 +180,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   #connectFailed(error: TransportError | undefined): void {
     count(this.#services.counters, counter.UPSTREAM_CONNECT_FAILURES, 1);
     const failed = this.#endpoint;
-    // A client that leaves meanwhile ends the attempt, too.
+    // A client that disconnects meanwhile also ends the attempt.
     if (!this.#client.closed && !(error && isExhaustion(error))) {
       failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
       this.#noteConnection(error?.message ?? 'connection failed');

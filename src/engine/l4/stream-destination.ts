@@ -5,10 +5,10 @@ import { hashText } from '../upstream/hash.js';
 import { MaglevTable } from '../upstream/maglev.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 
-/** Where the connections or sessions of a stream server go: one backend for each of them, by weight. */
+/** Chooses a backend by weight for each connection or session of a stream server. */
 export class StreamDestination {
   readonly #backends: WeightedBackends<WeightedBackend>;
-  /** Where a client keeps its backend. */
+  /** Set if a client keeps the same backend. */
   readonly #table: MaglevTable<NamedBackend> | undefined;
 
   constructor({ backends, isByClient = false }: StreamApplication) {
@@ -17,8 +17,8 @@ export class StreamDestination {
   }
 
   /**
-   * Key of the upstream of the next connection of a client, by its address; undefined: close it. Refusals take their share
-   * (GEP-1364).
+   * Returns the upstream key for the next connection from a client address, or undefined if it must be closed. Invalid
+   * backends keep their share (GEP-1364).
    */
   next(client: string): string | undefined {
     const backend = this.#table ? this.#table.find(hashText(client))?.backend : this.#backends.next();

@@ -6,7 +6,7 @@ import type { ClientTlsOptions } from '../transport/transport.js';
 /** A relay or a session. It is notified when its endpoint is removed. */
 export interface EndpointUser {
   onEndpointGone(): void;
-  /** Gone and come back, as an endpoint does that was not ready for a moment. */
+  /** Called when a removed endpoint returns, for example after being briefly not ready. */
   onEndpointBack(): void;
 }
 
@@ -78,7 +78,7 @@ export class StreamEndpoint implements Connector {
   }
 }
 
-/** The endpoints of a worker; one that is used while it is away is the same when it comes back. */
+/** The endpoints of a worker. A removed endpoint that is still in use keeps its identity if it returns. */
 export class StreamEndpoints {
   readonly #leaving = new Map<string, StreamEndpoint>();
 
@@ -90,7 +90,7 @@ export class StreamEndpoints {
   ): StreamEndpoint {
     const name = `${key}|${addressOf(endpoint)}`;
     const leaving = this.#leaving.get(name);
-    // With other TLS it is not the same: what is connected was verified by other rules.
+    // An endpoint with different TLS settings is not reused, because its connections were verified under other rules.
     if (leaving?.tls === tls && leaving) {
       this.#leaving.delete(name);
       leaving.connectTimeoutMs = connectTimeoutMs;

@@ -10,10 +10,12 @@ import type { RelayServices } from './relay-services.js';
 import { Relay, type Arrival } from './relay.js';
 import type { StreamDestination } from './stream-destination.js';
 
-/** The relays of a worker. A new configuration does not touch them; endpoints that go do, see {@link Relay}. */
+/**
+ * The relays of a worker. A new configuration does not affect them, but removing an endpoint does. See {@link Relay}.
+ */
 export class StreamRelays {
   readonly #services: RelayServices;
-  /** With the namespace of the backend. */
+  /** Maps each relay to the namespace of its backend. */
   readonly #relays = new Map<Relay, string | undefined>();
   /** New connections to backends of these namespaces are closed. */
   throttled: ReadonlySet<string> = new Set();
@@ -22,7 +24,7 @@ export class StreamRelays {
     this.#services = services;
   }
 
-  /** Relays that are open. */
+  /** The number of open relays. */
   get size(): number {
     return this.#relays.size;
   }

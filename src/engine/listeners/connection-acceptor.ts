@@ -15,26 +15,26 @@ import type { HandshakeGate } from '../transport/tls/handshake-gate.js';
 import type { Connection, ConnectionHandler, ServerTlsOptions } from '../transport/transport.js';
 import { type Evictable, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
-/** A server of a TLS socket with what its handshakes need; undefined `tls` when its certificates cannot be used. */
+/** A server of a TLS socket with its handshake settings. `tls` is undefined if its certificates are unusable. */
 export interface TlsServer {
   readonly server: Server;
   readonly tls: Pick<CertificateChoice<ServerTlsOptions>, 'find'> | undefined;
-  /** Set when it carries bytes: as they come without `server.tls`, else what is within TLS. */
+  /** Set if the server relays bytes: unchanged without `server.tls`, and otherwise decrypted. */
   readonly stream: StreamDestination | undefined;
 }
 
-/** What connections of one socket are accepted with; replaced as a whole by the next revision. */
+/** The state used to accept the connections of one socket. The next revision replaces it as a whole. */
 export interface ListenerRuntime {
   readonly listener: Listener;
   readonly trusted: TrustedProxies;
   /** By SNI; empty on sockets without TLS. */
   readonly tlsServers: HostTable<TlsServer>;
   /**
-   * For clients that send no SNI, such as those of `https://127.0.0.1`: a response says more than a handshake that is
-   * cut. Only requests for this server's own hosts are served.
+   * The server for clients that send no SNI, such as those of `https://127.0.0.1`, because a response is more
+   * informative than an aborted handshake. Only requests for this server's own hosts are served.
    */
   readonly tlsWithoutName: TlsServer | undefined;
-  /** Where connections or sessions of a `tcp` or `udp` socket go; undefined: nowhere. */
+  /** The destination for the connections or sessions of a `tcp` or `udp` socket, or undefined if there is none. */
   readonly stream: StreamDestination | undefined;
 }
 
@@ -59,7 +59,7 @@ export interface ConnectionCounts {
   /** A connection was accepted. Its final owner reports when it closes. */
   opened(listener: string): void;
   closed(listener: string): void;
-  /** A connection that was said to have closed goes on with another protocol. */
+  /** A connection that was reported as closed continues with another protocol. */
   passedOn(listener: string): void;
   refused(listener: string): void;
   handshakeFailed(listener: string): void;
@@ -187,7 +187,7 @@ function contextOf(
     remotePort: peer.remotePort,
     localAddress: peer.localAddress,
     publicPort: listener.publicPort ?? peer.localPort,
-    // A trusted proxy is one that sent the bytes, not one that is named in them.
+    // Trust depends on the peer that sent the bytes, not on an address named in them.
     trusted: trusted.has(connection.remoteAddress),
     forwarded: 'x',
     connection,
@@ -260,7 +260,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   #choose(serverName: string, received: Buffer): void {
     const server = tlsServerFor(this.#runtime, serverName);
     if (server?.tls) this.#secure(server, server.tls.find(serverName), received);
-    // Not when TLS should end here and cannot.
+    // A server that should terminate TLS but cannot must not pass it through.
     else if (server?.stream && !server.server.tls) this.#passThrough(server.stream, Buffer.from(received));
     else this.#fail();
   }
@@ -295,7 +295,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
   }
 
   onConnect(): void {
-    // Accepted connections are connected.
+    // Accepted connections are already connected.
   }
 
   evict(): void {
@@ -320,7 +320,7 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
     this.#chosen = server;
     this.#received = NOTHING;
     this.#services.wheel.arm(this, HANDSHAKE_TIMEOUT_MS);
-    // The gate pauses a connection whose turn has not come, and resumes it.
+    // The gate pauses a connection whose handshake has to wait, and resumes it later.
     this.#services.handshakes.secure(this.#connection, tls, received);
   }
 

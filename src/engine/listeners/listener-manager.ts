@@ -10,7 +10,7 @@ export interface ListenerManagerOptions {
   readonly reusePort: boolean;
   /** Gets every connection with the key of its listener. */
   readonly accept: (listener: string, connection: Connection) => void;
-  /** Opens the socket of a UDP listener, which sees to its datagrams itself. */
+  /** Opens the socket of a UDP listener, which handles its own datagrams. */
   readonly openDatagrams: (listener: Listener) => Promise<OpenSocket>;
 }
 
@@ -29,7 +29,7 @@ export class ListenerManager {
     this.#options = options;
   }
 
-  /** Closes what is gone, opens what is new or could not be opened before. Never rejects. */
+  /** Closes the sockets of removed listeners, and opens those that are new or failed earlier. Never rejects. */
   async update(listeners: Iterable<Listener>): Promise<(readonly [string, ListenerOutcome])[]> {
     const wanted = [...listeners];
     const keys = new Set(wanted.map(({ key }) => key));
@@ -45,7 +45,7 @@ export class ListenerManager {
     return Promise.all(wanted.map(async (listener) => [listener.key, await this.#ensure(listener)] as const));
   }
 
-  /** Stops accepting everywhere; connections that were accepted stay. */
+  /** Stops accepting on all sockets. Connections that were already accepted stay open. */
   async close(): Promise<void> {
     await this.update([]);
   }
@@ -90,7 +90,7 @@ function mayAcceptLate({ protocol, settings: { connectionsLimit, readHeaderTimeo
   return (protocol === 'http' || protocol === 'tls') && connectionsLimit === 0 && isPatient;
 }
 
-/** `::` is every address of both families, also where there is only one: a kernel may have no IPv6. */
+/** `::` means every address of both families, even if the kernel has no IPv6. */
 export async function openEverywhere<T>(
   listener: Listener,
   open: (listener: Listener) => Promise<T>,

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 
-/** What a PROXY header says; addresses are absent for connections of the proxy itself (health checks). */
+/** The contents of a PROXY header. Addresses are absent for the proxy's own connections (health checks). */
 export interface ProxyHeader {
-  /** Bytes that the header takes. */
+  /** The length of the header in bytes. */
   readonly length: number;
   readonly source: ProxyAddress | undefined;
   readonly destination: ProxyAddress | undefined;
@@ -13,7 +13,7 @@ export interface ProxyAddress {
   readonly port: number;
 }
 
-/** More bytes are needed, or a sentence saying what is wrong. */
+/** Either more bytes are needed, or the header is invalid for the given reason. */
 export type NoProxyHeader =
   { readonly state: 'incomplete' } | { readonly state: 'refused'; readonly problem: string };
 
@@ -33,7 +33,7 @@ export function parseProxyHeader(bytes: Buffer): ProxyHeader | NoProxyHeader {
   return refused('the connection does not start with a PROXY header');
 }
 
-/** What is there of `bytes` agrees with the start of `prefix`. */
+/** Whether the bytes received so far match the start of `prefix`. */
 function beginsAs(bytes: Buffer, prefix: Buffer): boolean {
   const length = Math.min(bytes.length, prefix.length);
   return length > 0 && bytes.subarray(0, length).equals(prefix.subarray(0, length));

@@ -3,14 +3,14 @@ import type { Connection, ConnectionHandler } from '../transport/transport.js';
 import { parseProxyHeader, type ProxyHeader } from './parse-proxy-header.js';
 import { type Evictable, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
-/** A header is read in one go nearly always; this is more than the largest. */
+/** Larger than the largest header, which nearly always arrives in one read. */
 const LANDING_BYTES = 8 * 1024;
 
 export interface ProxyHeaderOptions {
   readonly wheel: TimerWheel;
   /** Time in ms for the header to arrive. */
   readonly timeoutMs: number;
-  /** The connection is paused; `rest` are the bytes behind the header. */
+  /** Called with the connection paused. `rest` holds the bytes after the header. */
   readonly done: (header: ProxyHeader, rest: Buffer) => void;
   /** The connection is closed already. */
   readonly refused: (problem: string) => void;
@@ -43,11 +43,11 @@ export class ProxyHeaderReader extends Timer implements ConnectionHandler, Evict
   }
 
   onConnect(): void {
-    // Accepted connections are connected.
+    // Accepted connections are already connected.
   }
 
   onSecure(): void {
-    // TLS begins behind the header.
+    // TLS begins after the header.
   }
 
   onRead(buffer: Buffer, length: number): void {

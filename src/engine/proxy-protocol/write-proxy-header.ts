@@ -22,7 +22,7 @@ export function writeProxyHeader(version: 1 | 2, ends: ProxyEnds): Buffer {
 
 function lineOf({ source, destination }: ProxyEnds): string {
   const family = isIP(source.address);
-  // A proxy in front may have named addresses of two families: then nothing true can be said.
+  // A proxy in front may have reported addresses of two different families, which the header cannot express.
   if (family === 0 || family !== isIP(destination.address)) return 'PROXY UNKNOWN\r\n';
   return `PROXY TCP${family} ${source.address} ${destination.address} ${source.port} ${destination.port}\r\n`;
 }

@@ -7,14 +7,14 @@ import { isPreflight } from '../filters/cors.js';
 import { compilePattern, PathPattern } from './pattern.js';
 import { queryParam } from './query-string.js';
 
-/** One match of one rule. `R` is what the engine makes of a rule; with `RuleEntry` this is a `RouteEntry`. */
+/** One match of one rule. `R` is the engine's compiled form of a rule. With `RuleEntry`, this is a `RouteEntry`. */
 export interface Candidate<R> {
   readonly rule: R;
   /** Value of the prefix match (`''` for `/`); undefined for exact and regex matches. */
   readonly matchedPrefix: string | undefined;
-  /** Of a regex match. */
+  /** The pattern of a regex match. */
   readonly pattern: PathPattern | undefined;
-  /** Everything but the path; undefined when there is nothing else to hold. */
+  /** The conditions other than the path, or undefined if there are none. */
   readonly predicate: Predicate | undefined;
   readonly source: MatchSource;
 }

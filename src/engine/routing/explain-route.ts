@@ -1,7 +1,7 @@
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type RoutingTables, serverBySni, type ServerTable } from './routing-tables.js';
 
-/** What a request meets, by name; what is absent was not reached. */
+/** The objects that a request passes through, by name. An absent field means that routing did not get that far. */
 interface RouteExplanation {
   /**
    * `misdirected` results in 421. The other outcomes except `found` result in 404, but with TLS `no-server`

@@ -9,13 +9,13 @@ import type { VirtualHostTable } from './virtual-host-table.js';
  */
 export interface HostLayout<R> {
   readonly rows: HostTable<number>;
-  /** By row, like the two after it. */
+  /** Indexed by row, like the next two fields. */
   readonly tables: VirtualHostTable<R>[];
   readonly prefixes: PrefixSet[];
-  /** Where the leaves of its prefixes begin. */
+  /** The index at which the leaves of each row's prefixes begin. */
   readonly begins: number[];
   readonly leaves: Leaf<R>[];
-  /** By row; most have none. */
+  /** Indexed by row. Most rows have none. */
   readonly special: Map<number, PathMatcher<R>>;
   /** Number of rows and leaves that this version finds. */
   readonly used: number;
@@ -40,7 +40,7 @@ export function layOut<R>(tables: readonly VirtualHostTable<R>[]): HostLayout<R>
   };
 }
 
-/** The next version. `changes` are by hostname; undefined: it goes. */
+/** Returns the next version. `changes` are keyed by hostname, and undefined removes the host. */
 export function amendLayout<R>(
   before: HostLayout<R>,
   changes: ReadonlyMap<string, VirtualHostTable<R> | undefined>,

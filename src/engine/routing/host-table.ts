@@ -4,7 +4,7 @@
  */
 const MAX_RECENT = 256;
 
-/** Stands for a hostname that is gone. */
+/** Marks a removed hostname. */
 const GONE = Symbol('gone');
 
 type Names<T> = ReadonlyMap<string, T>;
@@ -17,7 +17,7 @@ export class HostTable<T> {
   #exact: Names<T>;
   /** The exact names that differ from `#exact`, which is shared with earlier versions. */
   #recent: ReadonlyMap<string, T | typeof GONE> | undefined;
-  /** By what follows `*.`. */
+  /** Keyed by the suffix after `*.`. */
   #wildcards: Names<T>;
   #any: T | undefined;
 
@@ -32,7 +32,7 @@ export class HostTable<T> {
     this.#wildcards = wildcards;
   }
 
-  /** Another table with some values changed, new or gone (undefined). */
+  /** Returns a new table with some values changed, added or removed (undefined). */
   with(changes: Iterable<readonly [hostname: string, value: T | undefined]>): HostTable<T> {
     const wildcards = new Map(this.#wildcards);
     const recent = new Map(this.#recent);

@@ -5,12 +5,12 @@ import { compilePatternSet, type PatternSet } from './pattern.js';
 import { type PrefixSet, PrefixSets } from './prefix-set.js';
 
 /**
- * The matches of one virtual host by path: exact, then regular expressions (longest pattern first), then the
- * longest prefix; within equal paths in the order of {@link compareCandidates}. A path whose candidates all
- * refuse the request yields to the next less specific one, as if every match were sorted in one list.
+ * The matches of one virtual host by path: exact, then regular expressions (longest pattern first), then the longest
+ * prefix. Equal paths are ordered by {@link compareCandidates}. If no candidate of a path matches the request, the next
+ * less specific path is tried, as if all matches were sorted in one list.
  */
 export class PathTable<R> {
-  /** What comes before prefixes; most hosts have none. */
+  /** The matches that take precedence over prefixes. Most hosts have none. */
   readonly special: PathMatcher<R> | undefined;
   readonly prefixes: PrefixSet;
   /** By position in the prefixes. */
@@ -47,7 +47,7 @@ export class PathTable<R> {
   }
 }
 
-/** `leaves` are those of many tables: the ones of these prefixes begin at `begin`. */
+/** `leaves` holds the leaves of many tables. Those of these prefixes start at `begin`. */
 export function matchPrefixes<R>(
   prefixes: PrefixSet,
   leaves: readonly Leaf<R>[],

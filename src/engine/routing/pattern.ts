@@ -10,7 +10,7 @@ export interface Pattern {
   test(text: string): boolean;
 }
 
-/** Translation refuses patterns that do not compile; one that gets here all the same matches nothing. */
+/** Translation rejects patterns that do not compile. If one gets here anyway, it matches nothing. */
 export function compilePattern(source: string): Pattern {
   try {
     return compileWholeText(source);
@@ -48,7 +48,7 @@ export function compilePatternSet(sources: readonly string[]): PatternSet {
     try {
       return combined(sources);
     } catch {
-      // One does not compile, or together they are too large for one automaton: test them one by one.
+      // A pattern does not compile, or together they are too large for one automaton, so they are tested one by one.
     }
   }
   const patterns = sources.map(compilePattern);

@@ -4,7 +4,7 @@
  */
 const MAX_COMPARED = 8;
 
-/** Position of a prefix that is not there. */
+/** The position that means no prefix. */
 const NONE = -1;
 
 /**
@@ -35,7 +35,7 @@ export class PrefixSet {
     return NONE;
   }
 
-  /** The next shorter one that matches whatever the one at the position matches. */
+  /** Returns the next shorter prefix that matches every path that the prefix at `position` matches. */
   shorter(position: number): number {
     return this.#shorter[position] ?? NONE;
   }
@@ -80,7 +80,7 @@ interface Node {
 function buildTrie(longestFirst: readonly string[]): { root: Node; shorter: readonly number[] } {
   const root: Node = { found: NONE, children: new Map() };
   const shorter = longestFirst.map(() => NONE);
-  // Shorter ones first, so that each finds what is above it.
+  // Shorter prefixes are inserted first, so that each finds its ancestors.
   for (const [position, prefix] of [...longestFirst.entries()].reverse()) {
     const node = nodeOf(root, prefix);
     shorter[position] = node.found;

@@ -22,7 +22,7 @@ function isNamed(query: string, start: number, end: number, name: string): boole
 
 const NEEDS_DECODING = /[%+]/;
 
-/** Escapes that are malformed, or no UTF-8, stay as they are. */
+/** Escapes that are malformed or invalid UTF-8 are left unchanged. */
 function decodeComponent(raw: string): string {
   if (!NEEDS_DECODING.test(raw)) return raw;
   const spaced = raw.replaceAll('+', ' ');

@@ -23,16 +23,16 @@ interface CompiledPaths<R> {
   readonly paths: PathTable<R>;
 }
 
-/** What is kept of a virtual host's last compilation. */
+/** The retained result of a virtual host's last compilation. */
 interface CompiledHost<R> {
   readonly table: VirtualHostTable<R>;
   readonly compiled: CompiledPaths<R>;
 }
 
-/** An element that was changed, by key; undefined when it is gone. */
+/** The changed elements by key. Undefined means that the element was removed. */
 type Changes<V> = ReadonlyMap<string, V | undefined>;
 
-/** The sections by key. Versions of a map are compared by what they do not share. */
+/** The sections by key. Two versions of a map are compared by their unshared parts. */
 export interface RoutingSections {
   readonly listeners: ReadonlyMap<string, Listener>;
   readonly virtualHosts: ReadonlyMap<string, VirtualHost>;
@@ -43,7 +43,7 @@ export function sectionsOf({ listeners, virtualHosts, routes }: RoutingConfigura
   return { listeners: byKey(listeners), virtualHosts: byKey(virtualHosts), routes: byKey(routes) };
 }
 
-/** Compiled within a ms or two. */
+/** This many hosts compile within a ms or two. */
 const FEW_HOSTS = 20;
 
 const NO_HOSTS: readonly string[] = [];
@@ -80,7 +80,7 @@ export class RoutingCompiler<R> {
     return doAtOnce(this.compileInSteps(sections));
   }
 
-  /** The same with pauses, in which nothing else may be compiled. */
+  /** Like `compile`, but in steps. Nothing else may be compiled between the steps. */
   *compileInSteps(sections: RoutingSections): Steps<RoutingTables<R>> {
     const hosts = yield* this.#compileHosts(sections);
     const listeners = new Map<string, ListenerTable<R>>();
@@ -101,7 +101,7 @@ export class RoutingCompiler<R> {
     else this.#hosts.delete(key);
   }
 
-  /** Those that are other tables than before. */
+  /** Returns the virtual hosts whose tables changed. */
   *#compileHosts({ virtualHosts, routes }: RoutingSections): Steps<Changes<CompiledHost<R>>> {
     const outdated = new Set(changedKeys(this.#last.virtualHosts, virtualHosts));
     for (const route of changedKeys(this.#last.routes, routes))
@@ -168,7 +168,7 @@ export class RoutingCompiler<R> {
     return { listener, servers: (last?.servers ?? new HostTable<ServerTable<R>>([])).with(tables) };
   }
 
-  /** Those that are other tables than before, by hostname. */
+  /** Returns the servers whose tables changed, by hostname. */
   #compileServers(
     servers: readonly Server[],
     last: ListenerTable<R> | undefined,
@@ -202,7 +202,7 @@ export class RoutingCompiler<R> {
     const { removed, added } = listDifference(virtualHostsOf(before.server), keys);
     const own = new Set([...added, ...touched]);
     if (own.size + removed.length === 0) return { server, hosts: before.hosts };
-    // What is listed still may be gone all the same.
+    // A host that is still listed may nevertheless have been removed.
     const gone = [...removed, ...own].flatMap((key) => {
       const isGone = !own.has(key) || !tableOf(key);
       return isGone ? (this.#hosts.get(key)?.table.virtualHost.hostname ?? []) : [];

@@ -17,9 +17,9 @@ export interface ListenerTable<R> {
 }
 
 /**
- * The compiled routing of one revision: listener → server by hostname → virtual host by hostname → path →
- * predicates. In: the IR, through `RoutingCompiler`. Out: the target of a request. Immutable, swapped by
- * reference; a request that holds one is not touched by the next. It knows no codec and does no I/O.
+ * The compiled routing of one revision: listener → server by hostname → virtual host by hostname → path → predicates.
+ * `RoutingCompiler` builds it from the IR, and it yields the target of a request. It is immutable and swapped by
+ * reference, so a request that holds one is unaffected by the next. It depends on no codec and does no I/O.
  */
 export class RoutingTables<R> {
   readonly #listeners: ReadonlyMap<string, ListenerTable<R>>;
@@ -38,7 +38,7 @@ export class RoutingTables<R> {
   }
 }
 
-/** The server a ClientHello is for; without SNI only a server for any hostname is. */
+/** Returns the server for a ClientHello. Without SNI, only a server for any hostname matches. */
 export function serverBySni<R>(table: ListenerTable<R>, sni: string | undefined): ServerTable<R> | undefined {
   return table.servers.find(sni === undefined ? '' : hostnameOf(sni));
 }

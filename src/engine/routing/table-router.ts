@@ -18,7 +18,7 @@ export class TableRouter implements Router {
     this.#tables = tables;
   }
 
-  /** Requests that come from now on are routed with these. */
+  /** Routes all later requests with these tables. */
   swap(tables: RoutingTables<RuleEntry>): void {
     this.#tables = tables;
   }
@@ -54,7 +54,7 @@ export class TableRouter implements Router {
     return { rule: filters, matchedPrefix: undefined, next };
   }
 
-  /** The listeners of the Gateway API that a host is served by on a socket, in one name. */
+  /** Returns one name for the Gateway API listeners that serve a host on a socket. */
   entryPointOf({ listener }: DownstreamContext, hostname: string): string {
     const server = this.#tables.listener(listener)?.servers.find(hostname)?.server;
     return server ? server.listeners.join() : listener;

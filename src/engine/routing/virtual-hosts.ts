@@ -24,7 +24,7 @@ export class VirtualHosts<R> {
     return new VirtualHosts(layOut(tables), tables.some(hasFilters));
   }
 
-  /** The same hosts but for some that have another table, are new, or are gone. */
+  /** Returns a new version in which some hosts are changed, added or removed. */
   with(changed: readonly VirtualHostTable<R>[], left: readonly string[] = []): VirtualHosts<R> {
     const changes = new Map<string, VirtualHostTable<R> | undefined>();
     for (const hostname of left) changes.set(hostname, undefined);
@@ -63,7 +63,7 @@ export class VirtualHosts<R> {
     return moreSpecific(found, this.#matchAt(row, withPath(request, merged)));
   }
 
-  /** The matches of the other paths that a backend may take this one for. */
+  /** Returns the matches for the other paths that a backend may interpret this one as. */
   matchReadings(request: RequestHead): readonly Candidate<R>[] {
     const row = this.#layout.rows.find(request.hostname) ?? -1;
     const readings = readingsOf(request.path.slice(0, request.queryStart));

@@ -16,7 +16,7 @@ export class SnippetFailure extends Error {}
 
 const states = new WeakMap<Exchange, SnippetState>();
 
-/** What snippets know of one request. It survives a `rewrite` that leads to another rule. */
+/** The snippet state of one request. It survives a `rewrite` that leads to another rule. */
 export class SnippetState implements VariableSources {
   readonly exchange: Exchange;
   readonly authority: string;

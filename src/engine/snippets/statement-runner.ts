@@ -11,7 +11,7 @@ export interface Reply {
 
 /** Runs the statements of one block for one request, as nginx's rewrite module does. */
 export class StatementRunner {
-  /** Those of the block, or of the last `if` whose condition held. */
+  /** The settings of the block, or of the last `if` whose condition was true. */
   settings: BlockSettings;
   reply: Reply | undefined = undefined;
   /** Whether the path has changed and has to be routed again. `break` keeps the request where it is. */

@@ -1,7 +1,7 @@
-/** The bits of a word in which the first 0 to 3 bytes lie. */
+/** The bit masks for the first 0 to 3 bytes of a word. */
 const TAILS = [0, 0xff, 0xffff, 0xff_ffff] as const;
 
-/** Bytes behind those that are read or compared which must be readable, whatever they are. */
+/** The number of bytes after the compared range that must be readable. Their values do not matter. */
 export const KNOWN_BYTES_SPARE = 3;
 
 /** A copy of some bytes, to be compared with others four at a time: see {@link KNOWN_BYTES_SPARE}. */
@@ -26,7 +26,7 @@ export class KnownBytes {
   }
 }
 
-/** A number for the bytes; equal for equal ones. */
+/** Returns a hash of the bytes. */
 export function hashAt(view: DataView, start: number, length: number): number {
   const end = start + (length & ~3);
   let hash = length;

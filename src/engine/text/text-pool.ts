@@ -3,7 +3,7 @@ import { hashAt, KnownBytes } from './known-bytes.js';
 
 /** A power of two. Strings that share a slot evict each other. */
 const SLOTS = 1024;
-/** What is kept: longest text, and all of them together, in bytes. */
+/** The limits for the longest pooled text and for all texts together, in bytes. */
 const LONGEST = 4096;
 const MOST = 524_288;
 

@@ -1,6 +1,6 @@
 const views = new WeakMap<Buffer, DataView>();
 
-/** For reading several bytes at a time. Buffers that are read into live long, and keep theirs. */
+/** Returns a view for reading several bytes at a time. Read buffers are long-lived, so their views are cached. */
 export function viewOf(bytes: Buffer): DataView {
   let view = views.get(bytes);
   if (view === undefined)

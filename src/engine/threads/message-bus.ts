@@ -9,7 +9,7 @@ export class Topic<T> {
     readonly options: { readonly keepsLast: boolean } = { keepsLast: false },
   ) {}
 
-  /** Both ends are this program, so the name vouches for the type. */
+  /** Both ends run this program, so the name guarantees the type. */
   read(value: unknown): T {
     return value as T;
   }
@@ -24,14 +24,14 @@ export interface MessageBus {
   subscribe<T>(topic: Topic<T>, subscriber: (value: T) => void): void;
 }
 
-/** A published value on its way. */
+/** A published value in transit. */
 export interface BusMessage {
   readonly topic: string;
   readonly value: unknown;
   readonly keepsLast: boolean;
 }
 
-/** The end of a way to another thread. */
+/** One end of a link to another thread. */
 export interface BusLink {
   notify(notice: BusMessage): void;
   onBusMessage(listener: (notice: BusMessage) => void): void;

@@ -12,7 +12,7 @@ export class TerminationLock {
     this.#state = new Int32Array(memory);
   }
 
-  /** In the thread. When its end has been decided, it waits for that instead. */
+  /** Called in the thread itself. If its termination has already been decided, it waits for that instead. */
   hold<T>(work: () => T): T {
     while (Atomics.compareExchange(this.#state, 0, FREE, HELD) === ENDING)
       Atomics.wait(this.#state, 0, ENDING);
@@ -24,7 +24,7 @@ export class TerminationLock {
     }
   }
 
-  /** Blocks until the thread may be terminated, which it must be then. */
+  /** Blocks until the thread may be terminated. The caller must then terminate it. */
   seize(): void {
     while (Atomics.compareExchange(this.#state, 0, FREE, ENDING) === HELD)
       if (Atomics.wait(this.#state, 0, HELD, PATIENCE_MS) === 'timed-out') return;

@@ -14,7 +14,7 @@ import type { BusMessage, BusLink } from './message-bus.js';
 export class ThreadMethod<Argument, Response> {
   constructor(readonly name: string) {}
 
-  /** Both ends are this program, so the name vouches for the types. */
+  /** Both ends run this program, so the name guarantees the types. */
   readRequest(value: unknown): Argument {
     return value as Argument;
   }
@@ -49,7 +49,10 @@ export class ThreadChannel implements BusLink {
   #lastId = 0;
   #closed: Error | undefined;
 
-  /** What came before waits in the port until this turn ends: responders that are named within it miss nothing. */
+  /**
+   * Earlier messages wait in the port until this event loop iteration ends, so handlers registered during it miss
+   * nothing.
+   */
   constructor(port: ThreadPort) {
     this.#port = port;
     port.on('message', (message) => {
@@ -59,8 +62,8 @@ export class ThreadChannel implements BusLink {
   }
 
   /**
-   * Rejects with the text of what the other thread threw, or with the reason that `close` was given. `transfer`: what is in the value
-   * and belongs to the other thread from then on.
+   * Rejects with the message of the other thread's error, or with the reason passed to `close`. `transfer` lists the
+   * objects in the value whose ownership moves to the other thread.
    */
   ask<Argument, Response>(
     query: ThreadMethod<Argument, Response>,

@@ -3,18 +3,18 @@ import { Timer, type TimerWheel } from './timer-wheel.js';
 
 /** The object that waits for the deadlines. */
 export interface DeadlineOwner {
-  /** One of them may be over: the owner looks which, and arms again. */
+  /** A deadline may have passed. The owner checks which one, and arms the timer again. */
   onDeadline(deadlines: Deadlines, now: number): void;
 }
 
-/** The points in time that an exchange waits for, in ms of `performance.now()`; 0: not awaited. */
+/** The deadlines of an exchange, in ms of `performance.now()`. 0 means unset. */
 export class Deadlines extends Timer {
-  /** Of the whole request. */
+  /** The deadline of the whole request. */
   request = 0;
   attempt = 0;
-  /** Of the attempt's response head. */
+  /** The deadline for the attempt's response head. */
   head = 0;
-  /** By when the backend has to take more of the body. */
+  /** The deadline for the backend to accept more of the body. */
   drain = 0;
   /** End of the pause before a retry. */
   retry = 0;
@@ -31,12 +31,12 @@ export class Deadlines extends Timer {
   }
 }
 
-/** More than these wait at the same time only in a burst. */
+/** Only a burst has more deadlines than this pending at once. */
 const MAX_KEPT = 1024;
 
 /**
- * Lends deadlines to exchanges, one after the other: in the wheel they stay where they are, so that the next exchange
- * arms them by writing a number.
+ * Lends deadline objects to one exchange after another. They stay in place in the wheel, so the next exchange arms them
+ * by writing a number.
  */
 export class DeadlinePool {
   readonly wheel: TimerWheel;
@@ -52,7 +52,7 @@ export class DeadlinePool {
     return deadlines;
   }
 
-  /** Waits for the earliest. */
+  /** Arms the timer for the earliest deadline. */
   arm(deadlines: Deadlines, now: number): void {
     const { request, attempt, head, drain, retry } = deadlines;
     const due = earlier(earlier(request, attempt), earlier(earlier(head, drain), retry));
@@ -63,7 +63,7 @@ export class DeadlinePool {
     return new IdleWatch(carrier, this.wheel, idleMs);
   }
 
-  /** Nothing is awaited any more. */
+  /** Returns the object to the pool when no deadline is pending. */
   give(deadlines: Deadlines): void {
     deadlines.owner = undefined;
     deadlines.request = 0;

@@ -1,19 +1,19 @@
 import { Timer, type TimerWheel } from './timer-wheel.js';
 
-/** What may be idle. */
+/** An object that can become idle. */
 export interface Carrier {
-  /** Counts what it carries, in any unit: a change is a sign of life. */
+  /** Counts its traffic, in any unit. A change indicates activity. */
   readonly carried: number;
-  /** Nothing was carried for the whole time. */
+  /** Called when there was no traffic for the whole timeout. */
   onIdle(): void;
 }
 
-/** Looks so often within the time that is allowed. */
+/** The number of checks within one timeout period. */
 const LOOKS = 4;
 
 /**
- * Ends what carries nothing for too long: streams that last, relays, tunnels. It looks now and then, so that carrying costs
- * nothing; the end comes at most a quarter of the time late.
+ * Ends long-lived streams, relays and tunnels that are idle for too long. It checks periodically, so traffic costs
+ * nothing, and the timeout fires at most a quarter late.
  */
 export class IdleWatch extends Timer {
   readonly #carrier: Carrier;

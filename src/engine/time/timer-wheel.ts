@@ -9,7 +9,7 @@ export abstract class Timer {
   previousTimer: Timer | undefined = undefined;
   nextTimer: Timer | undefined = undefined;
 
-  /** The time has come; the timer is no longer armed. */
+  /** Called when the timer expires. It is no longer armed. */
   abstract expire(): void;
 }
 
@@ -23,9 +23,9 @@ class Ring extends Timer {
 const SLOTS = 512;
 /** After this many ticks without a newly armed timer, empty ticks are skipped. */
 const QUIET_TICKS = 5;
-/** So late is every tick: timers of the runtime are not more exact. */
+/** Every tick may be this late, because the runtime's timers are no more precise. */
 const TOLERANCE_MS = 2;
-/** Late ticks that are remembered: for as long as most timers wait. */
+/** The number of late ticks that are remembered, which covers the duration of most timers. */
 const MAX_STALLS = 1024;
 
 /**
@@ -42,13 +42,13 @@ export class TimerWheel {
   /** Ticks since something was armed. */
   #quietTicks = 0;
   #isAsleep = false;
-  /** Of the slot that it sleeps until. */
+  /** The tick of the slot that the wheel sleeps until. */
   #wakeTick = 0;
   /** When the next tick is due. */
   #dueMs = Infinity;
   #dueTick = 0;
   #longestDelayMs = 0;
-  /** By how much a tick was late, by the one before it. */
+  /** The delay of each late tick, keyed by the preceding tick. */
   readonly #stalls = new Map<number, number>();
   /** Monotonic, in ms. */
   readonly now: () => number;
@@ -97,20 +97,20 @@ export class TimerWheel {
     this.#clock = tick === Infinity ? undefined : setTimeout(onTick, ms, this).unref();
   }
 
-  /** Its time has come. */
+  /** Called when the next tick is due. */
   turn(): void {
     const now = this.now();
     this.#longestDelayMs = Math.max(this.#longestDelayMs, now - this.#dueMs);
     this.#isAsleep = false;
     this.#noteStall(now - this.#originMs - this.#dueTick * this.#tickMs);
     this.advance();
-    // What expired may have stopped the wheel.
+    // An expired timer may have stopped the wheel.
     if (!this.#clock) return;
     if (this.#quietTicks++ < QUIET_TICKS) this.#awaitTick(this.#tick + 1);
     else this.#sleep();
   }
 
-  /** The thread was busy for long, and what it armed meanwhile was counted from the tick before. */
+  /** Records a long stall of the thread. Timers armed during it were counted from the preceding tick. */
   #noteStall(ms: number): void {
     if (ms <= TOLERANCE_MS) return;
     this.#stalls.set(this.#tick, Math.ceil(ms / this.#tickMs));
@@ -145,7 +145,10 @@ export class TimerWheel {
     return Math.floor((this.now() - this.#originMs) / this.#tickMs);
   }
 
-  /** Expires in `ms`, at most two ticks late and never early, but for {@link TOLERANCE_MS}; an earlier arming is replaced. */
+  /**
+   * Arms the timer to expire in `ms`, replacing any earlier deadline. It fires at most two ticks late, and never early
+   * by more than {@link TOLERANCE_MS}.
+   */
   arm(timer: Timer, ms: number): void {
     if (this.#isAsleep) this.#wake();
     this.#quietTicks = 0;
@@ -165,7 +168,7 @@ export class TimerWheel {
     timer.dueTick = 0;
   }
 
-  /** For timers that are thrown away: nothing refers to it any more. */
+  /** For timers that are discarded. Afterwards the wheel holds no reference to the timer. */
   remove(timer: Timer): void {
     timer.dueTick = 0;
     if (timer.slotTick !== 0) unlink(timer);
@@ -199,7 +202,7 @@ export class TimerWheel {
     if (!ring) return;
     let timer = ring.nextTimer;
     if (timer === ring) return;
-    // Taken out as a chain first: what expires may arm others, in this slot too.
+    // The timers are unlinked first, because an expiring timer may arm others, including in this slot.
     const first = timer;
     if (ring.previousTimer) ring.previousTimer.nextTimer = undefined;
     ring.previousTimer = ring;
@@ -216,7 +219,7 @@ export class TimerWheel {
   }
 
   #fire(timer: Timer): void {
-    // Removed or armed anew by one that expired before it.
+    // The timer was removed or rearmed by one that expired before it.
     if (timer.dueTick === 0 || timer.slotTick !== 0) return;
     if (timer.dueTick <= this.#tick) this.#postpone(timer);
     if (timer.dueTick > this.#tick) {
@@ -227,7 +230,7 @@ export class TimerWheel {
     timer.expire();
   }
 
-  /** By the stall in which it was armed, once. */
+  /** Postpones a timer, once, by the stall during which it was armed. */
   #postpone(timer: Timer): void {
     timer.dueTick += this.#stalls.get(timer.armedTick) ?? 0;
     timer.armedTick = 0;
@@ -250,7 +253,7 @@ function onTick(wheel: TimerWheel): void {
   wheel.turn();
 }
 
-/** Scratch of the visit in progress. */
+/** Scratch space for the slot that is being processed. */
 const pending: Timer[] = [];
 
 function unlink(timer: Timer): void {

@@ -17,7 +17,7 @@ export interface SpanBatch {
 /** Finished spans in transit to the exporter. */
 export const SPANS = new Topic<SpanBatch>('spans');
 
-/** What of a tracer counts where requests are served. */
+/** The tracer settings that the workers need. */
 export interface Sampling {
   readonly sampleRate: number;
 }
@@ -25,7 +25,7 @@ export interface Sampling {
 const INTERVAL_MS = 500;
 const BATCH = 256;
 
-/** Follows the requests of rules with a tracer; others never come here. */
+/** Traces the requests of rules that have a tracer. Other requests never reach this class. */
 export class RequestTracing {
   readonly #bus: MessageBus;
   readonly #random: () => number;
@@ -44,7 +44,10 @@ export class RequestTracing {
     this.#tracers = tracers;
   }
 
-  /** Decides with the first request that it sees of a trace; a client's decision holds (parent-based sampling), unless `isRoot`. */
+  /**
+   * Makes the sampling decision at the first request of a trace. A client's decision applies (parent-based sampling),
+   * unless `isRoot`.
+   */
   stepOf(tracer: string, isRoot = false): RequestStep {
     return this.#step(tracer, isRoot, (parent) => parent?.isSampled ?? this.#isChosen(tracer));
   }
@@ -97,7 +100,7 @@ export class RequestTracing {
     return this.#random() < (this.#tracers[tracer]?.sampleRate ?? 0);
   }
 
-  /** An exchange with a trace is over. */
+  /** Called when a traced exchange has ended. */
   add(record: ExchangeRecord): void {
     if (!record.trace) return;
     const { tracer } = record.trace;

@@ -2,7 +2,7 @@ import { newSpanId, newTraceId } from '../../telemetry/tracing/trace-ids.js';
 import type { TraceContext } from '../exchange/message/trace-context.js';
 import type { Exchange } from '../exchange/exchange.js';
 
-/** What a client says of its trace. */
+/** The trace context that a client sent. */
 export interface TraceParent {
   readonly traceId: string;
   readonly parentId: string;
@@ -15,7 +15,7 @@ export interface TraceParent {
 const MAX_STATE_LENGTH = 512;
 const SAMPLED = 1;
 const RANDOM = 2;
-/** A version after 00 may add parts; what is known of it stands where it stood. */
+/** A version after 00 may append parts, but the known parts keep their positions. */
 const TRACE_PARENT =
   /^(?!ff)([0-9a-f]{2})-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
 

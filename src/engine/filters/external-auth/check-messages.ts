@@ -17,7 +17,7 @@ export interface AuthorizedHeader {
   readonly action: HeaderAction;
 }
 
-/** What becomes of values that are there already. */
+/** How existing values of the header are handled. */
 export type HeaderAction = 'append' | 'add-if-absent' | 'overwrite' | 'overwrite-if-exists';
 
 export interface AuthorizedChanges {
@@ -48,7 +48,7 @@ export function encodeCheckRequest(
   http.text(4, request.path).text(5, request.authority).text(6, request.scheme);
   // -1 if unknown, as the protocol requires.
   http.number(9, request.contentLength).text(10, `HTTP/${shortVersion(request.protocol)}`);
-  // A protobuf string is UTF-8; anything else has a field of its own.
+  // A protobuf string must be UTF-8. Any other body goes in a separate field.
   if (body) http.bytes(isUtf8(body) ? 11 : 12, body);
   const attributes = new ProtoWriter()
     .message(1, peer(client.address, client.address === context.remoteAddress ? context.remotePort : 0))
@@ -63,7 +63,7 @@ function peer(address: string, port: number): ProtoWriter {
   return new ProtoWriter().message(1, new ProtoWriter().message(1, socket));
 }
 
-/** Values of fields are latin-1 text; most of what is not ASCII in them was UTF-8. */
+/** Header values are latin-1 text, but most non-ASCII values were originally UTF-8. */
 function utf8Of(value: string): Buffer {
   const bytes = Buffer.from(value, 'latin1');
   return isUtf8(bytes) ? bytes : Buffer.from(value, 'utf8');
@@ -85,7 +85,7 @@ export function decodeCheckResponse(bytes: Buffer): AuthorizedChanges | Denial |
 }
 
 function allowance(ok: readonly ProtoField[]): AuthorizedChanges | undefined {
-  // Changes of the query are not made: a request that should have been narrowed must not go on as it was.
+  // Query changes are unsupported. A request that should have been restricted must not continue unchanged.
   if (ok.some(({ field }) => field === 7 || field === 8)) return undefined;
   const requestHeaders = changesIn(ok, 2, 'overwrite');
   const responseHeaders = changesIn(ok, 6, 'append');
@@ -103,14 +103,14 @@ function denial(denied: readonly ProtoField[]): Denial | undefined {
   const code = numberIn(status ?? [], 1);
   return {
     allowed: false,
-    // What denies must not look like a response that the client hoped for.
+    // A denial must not look like a successful response.
     status: code >= 300 && code <= 599 && code !== 304 ? code : 403,
     headers,
     body: bytesIn(denied, 3) ?? EMPTY,
   };
 }
 
-/** `repeated core.v3.HeaderValueOption`. The definition of each list says what is done when an option does not. */
+/** Reads `repeated core.v3.HeaderValueOption`. Each list defines the default action for options that specify none. */
 function changesIn(
   fields: readonly ProtoField[],
   field: number,

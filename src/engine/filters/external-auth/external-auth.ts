@@ -7,11 +7,11 @@ import { HttpAuthorization } from './http-authorization.js';
 
 export interface CompiledAuthorization {
   readonly requestStep: RequestStep;
-  /** What the service may add to the response. */
+  /** Adds the service's headers to the response. */
   readonly responseStep?: ResponseStep;
 }
 
-/** The steps of an ExternalAuth filter (GEP-1494). Whatever goes wrong denies. */
+/** Compiles the steps of an ExternalAuth filter (GEP-1494). Any failure denies the request. */
 export function compileExternalAuth(
   filter: ExternalAuth,
   upstream: UpstreamTarget,

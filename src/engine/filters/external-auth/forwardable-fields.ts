@@ -10,7 +10,7 @@ const FRAMING: ReadonlySet<string> = new Set([
   'trailer',
 ]);
 
-/** Framing is the codecs', and `host` is the authority, which is always passed. */
+/** Framing headers belong to the codecs, and `host` is the authority, which is always passed. */
 export function isForwardable(name: string): boolean {
   return !FRAMING.has(name);
 }

@@ -21,7 +21,7 @@ import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
-/** Flag and length before each message of gRPC. */
+/** The length of the flag and size prefix before each gRPC message. */
 const PREFIX_BYTES = 5;
 const MAX_RESPONSE_BYTES = 256 * 1024;
 
@@ -39,7 +39,7 @@ export class GrpcAuthorization implements RequestStep {
   readonly #filter: ExternalAuth;
   readonly #upstream: UpstreamTarget;
   readonly #wheel: TimerWheel;
-  /** Empty: all. */
+  /** If empty, all headers are sent. */
   readonly #requestHeaders: ReadonlySet<string>;
   readonly #responseHeaders = new WeakMap<Exchange, readonly AuthorizedHeader[]>();
 

@@ -17,7 +17,7 @@ import { checkWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 
-/** What of a denial's body the client is sent. */
+/** The maximum size of a denial's body that is sent to the client. */
 const MAX_DENIAL_BYTES = 64 * 1024;
 
 /** Calls an HTTP service. 200 allows the request, and any other response goes to the client. */
@@ -56,7 +56,7 @@ export class HttpAuthorization implements RequestStep {
       contentLength: body?.length ?? 0,
     });
     writeCdnLoop(head.fields, exchange.cdnLoop);
-    // What the backend takes for the service's word must not come from the client.
+    // The backend trusts these headers as coming from the service, so the client must not supply them.
     for (const name of this.#responseHeaders) removeEverySpelling(request.fields, name);
     // HTTPAuthConfig.AllowedResponseHeaders: an empty list is all of them.
     const isAll = this.#filter.allowedResponseHeaders.length === 0;
@@ -85,7 +85,7 @@ export class HttpAuthorization implements RequestStep {
   }
 }
 
-/** Undefined names: every header of the response is copied. */
+/** If the names are undefined, every header of the response is copied. */
 function settle(
   exchange: Exchange,
   outcome: ServiceResponse | ServiceFault,
@@ -119,7 +119,7 @@ function describing(fields: Fields): readonly string[] {
   return [...names];
 }
 
-/** A status that is no response by itself is a plain denial. */
+/** A status that is not valid as a standalone response becomes a plain denial. */
 function denialStatus(status: number): number {
   return status >= 300 && status !== 304 ? status : 403;
 }

@@ -36,7 +36,7 @@ export class ProtoWriter {
     return value === '' ? this : this.bytes(field, Buffer.from(value, 'utf8'));
   }
 
-  /** Written even when it is empty: a message without fields is there all the same. */
+  /** Written even when empty, because a message without fields is still present. */
   bytes(field: number, value: Buffer): this {
     this.#parts.push(varint(field * 8 + LENGTH_DELIMITED), varint(value.length), value);
     return this;
@@ -87,7 +87,7 @@ export function readMessage(bytes: Buffer): readonly ProtoField[] | undefined {
   return fields;
 }
 
-/** The last value of a field that may stand there once, as protobuf has it. */
+/** Returns the last value of a non-repeated field, as protobuf specifies. */
 export function lastOf(fields: readonly ProtoField[], field: number): ProtoField | undefined {
   return fields.findLast((one) => one.field === field);
 }
