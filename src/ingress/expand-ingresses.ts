@@ -1,8 +1,8 @@
 /**
- * Expresses Ingresses as Gateway API objects, so that both take the same way through the product.
+ * Expresses Ingresses as Gateway API objects, so that both are processed by the same code.
  *
- * In: a snapshot. Out: the snapshot with a class, a Gateway, ListenerSets, routes and policies that mean the same as the
- * Ingresses, under names that no other object can have. What did not change is the same object as in the previous pass.
+ * It takes a snapshot, and adds a class, a Gateway, ListenerSets, routes and policies that are equivalent to the
+ * Ingresses, under names that no other object can have. Unchanged objects keep their identity from the previous pass.
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { ConfigMap } from '../apis/core/config-map.js';

@@ -36,7 +36,7 @@ function saidOf(
     if (!isImplied(event.object)) return [event];
     if (kind === 'ListenerSet')
       return certificateEvents(event, (certified ??= certifiedIngresses([...byKey.values()]))).filter(
-        // A missing Secret has an Event of its own. That its stand-in is for another name adds nothing.
+        // A missing Secret has its own Event. Reporting that its substitute is for another name adds nothing.
         ({ reason, object }) =>
           reason !== 'TLSSecret' || !byKey.get(`${object.namespace}/${object.name}`)?.missingSecrets,
       );

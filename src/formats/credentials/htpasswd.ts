@@ -5,12 +5,12 @@ export type PasswordFormat =
 export interface PasswordList {
   /** User → stored password. */
   readonly users: ReadonlyMap<string, string>;
-  /** What cannot be used, by line or user; never with a password or hash in it. */
+  /** The unusable entries, by line or user. They never contain a password or hash. */
   readonly problems: readonly string[];
 }
 
 export interface PasswordRules {
-  /** A text that is no hash is the password itself. */
+  /** Treats a text that is not a hash as a plaintext password. */
   readonly allowPlain: boolean;
 }
 
@@ -28,7 +28,7 @@ const FORMATS: readonly (readonly [RegExp, PasswordFormat])[] = [
   [/^\$6\$(rounds=\d+\$)?[^$]{1,16}\$[./0-9A-Za-z]{86}$/, 'sha512-crypt'],
 ];
 
-/** Undefined for what is no hash that can be verified. */
+/** Returns undefined if the text is not a supported hash. */
 export function passwordFormatOf(stored: string): PasswordFormat | undefined {
   return FORMATS.find(([pattern]) => pattern.test(stored))?.[1];
 }
@@ -81,7 +81,7 @@ function listOf(entries: readonly PasswordEntry[], rules: PasswordRules): Passwo
   for (const { user, stored, place } of entries) {
     const problem = entryProblem(user, stored, rules);
     if (problem !== undefined) problems.push(`${place}: ${problem}`);
-    // As the tools that write such files: the first entry of a user counts.
+    // As in the tools that write such files, the first entry of a user wins.
     else if (stored !== undefined && !users.has(user)) users.set(user, stored);
   }
   return { users, problems };

@@ -17,7 +17,7 @@ function maskSegment(segment: string): string {
   return at < 0 ? segment : `${segment.slice(0, at + 1)}${maskParameter(segment.slice(at + 1))}`;
 }
 
-/** A parameter without a name is all value, and so is base64 text that ends with its padding. */
+/** A parameter without a name is masked entirely, as is base64 text that ends with padding. */
 function maskParameter(parameter: string): string {
   const at = parameter.indexOf('=');
   const isAllValue = at < 0 || ['', '='].includes(parameter.slice(at + 1));

@@ -6,14 +6,14 @@ export class AddressValue {
   readonly parts = new Uint32Array(4);
   isIpv6 = false;
 
-  /** False when the text is no address; the value is of no use then. */
+  /** Returns false if the text is not an address. The value is then invalid. */
   read(text: string): boolean {
     this.isIpv6 = text.includes(':');
     if (!this.isIpv6) return this.#readIpv4(text, 0, 3);
     const zone = text.indexOf('%');
     if (!this.#readIpv6(zone < 0 ? text : text.slice(0, zone))) return false;
     const [first, second, third] = this.parts;
-    // RFC 4291 section 2.5.5.2: an IPv4 address in the clothes of IPv6.
+    // RFC 4291 section 2.5.5.2: an IPv4-mapped IPv6 address.
     if (first === 0 && second === 0 && third === 0xffff) this.isIpv6 = false;
     return true;
   }
@@ -49,7 +49,7 @@ export class AddressValue {
     return this.#readAllGroups(text, end, 6) && this.#readIpv4(text, dotted, 3);
   }
 
-  /** Reads `count` groups, those that `::` stands for included. */
+  /** Reads `count` groups, including those that `::` stands for. */
   #readAllGroups(text: string, end: number, count: number): boolean {
     const gap = text.indexOf('::');
     if (gap < 0) return this.#readGroups(text, 0, end, 0) === count;
@@ -58,7 +58,7 @@ export class AddressValue {
     return before >= 0 && before + after < count && this.#readGroups(text, gap + 2, end, count - after) >= 0;
   }
 
-  /** How many groups there were; -1 when something else was. */
+  /** Returns the number of groups, or -1 if the text contains anything else. */
   #readGroups(text: string, from: number, to: number, first: number): number {
     if (from >= to) return 0;
     let index = first;

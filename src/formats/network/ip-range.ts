@@ -21,7 +21,7 @@ export function parseIp(text: string): IpAddress | undefined {
   return { version, value: bytesToNumber(ipaddr.parse(text).toByteArray()) };
 }
 
-/** Reads `192.0.2.0/28`, `192.0.2.10-192.0.2.19` or a single address; of a CIDR all addresses count. */
+/** Reads `192.0.2.0/28`, `192.0.2.10-192.0.2.19` or a single address. A CIDR includes all of its addresses. */
 export function parseIpRange(text: string): IpRange | undefined {
   if (text.includes('/')) return parseCidr(text);
   const [from = '', to = from, ...rest] = text.split('-');

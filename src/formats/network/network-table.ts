@@ -1,21 +1,21 @@
 import { AddressValue } from './address-value.js';
 
-/** A network and what it says of its addresses. */
+/** A network and the verdict for its addresses. */
 export interface NetworkRow {
   /** An address or a CIDR. */
   readonly network: string;
-  /** 1, 2 or 3; where a network is there several times, the greatest one counts as the inner one. */
+  /** 1, 2 or 3. If a network is listed several times, the greatest verdict is treated as the inner one. */
   readonly verdict: number;
 }
 
-/** Whether what a network says replaces what a larger one around it says. */
+/** Whether a network's verdict overrides that of a larger network that contains it. */
 export type Precedence = (inner: number, outer: number) => boolean;
 
 /** The smallest network decides. */
 export const LONGEST: Precedence = () => true;
 
 /**
- * What networks say of an address. They are laid side by side once, so that each address is in one interval: a search among
+ * Looks up the verdict for an address. The networks are flattened once into disjoint intervals, so a search among
  * 100,000 takes 17 comparisons.
  */
 export class NetworkTable {
@@ -23,7 +23,7 @@ export class NetworkTable {
   readonly #ipv6: Intervals;
   readonly #address = new AddressValue();
 
-  /** What is no network matches nothing. */
+  /** An invalid network matches nothing. */
   constructor(rows: readonly NetworkRow[], precedence: Precedence = LONGEST) {
     const ipv4 = new Networks(1, rows.length);
     const ipv6 = new Networks(4, rows.length);
@@ -43,7 +43,7 @@ export class NetworkTable {
     this.#ipv6 = layOut(ipv6, precedence);
   }
 
-  /** 0 for an address in no network. -1: the text is no address. */
+  /** Returns 0 for an address in no network, and -1 if the text is not an address. */
   find(address: string): number {
     const value = this.#address;
     if (!value.read(address)) return -1;
@@ -51,7 +51,7 @@ export class NetworkTable {
   }
 }
 
-/** Where each interval begins, one or four parts each, and what holds from there to the next. */
+/** The start of each interval, in one or four parts, and the verdict that applies up to the next one. */
 interface Intervals {
   readonly starts: Uint32Array;
   readonly verdicts: Uint8Array;
@@ -139,12 +139,12 @@ class Networks {
   }
 }
 
-/** CIDRs are apart or within each other, never half. */
+/** CIDRs are either disjoint or nested, and never overlap partly. */
 function layOut(networks: Networks, precedence: Precedence): Intervals {
   const { width, firsts, lasts, verdicts } = networks;
   const compare = comparisonOf(width);
   const list = new IntervalList(width, networks.count * 2);
-  /** Those around the next one, and what holds in each. */
+  /** The networks that enclose the next one, and the verdict of each. */
   const around: number[] = [];
   const holding = [0];
   const leave = (): void => {
@@ -181,7 +181,7 @@ class IntervalList {
     this.#compare = comparisonOf(width);
   }
 
-  /** From an address on another verdict holds; what began there before was empty. */
+  /** Starts a new verdict at an address. An interval that already began there was empty. */
   begin(addresses: Uint32Array, at: number, verdict: number): void {
     const width = this.#width;
     const last = this.#length - 1;
@@ -193,7 +193,7 @@ class IntervalList {
     this.#length++;
   }
 
-  /** From the address behind this one on; behind the last one there is nothing. */
+  /** Starts a new verdict after this address. Nothing follows the highest address. */
   beginBehind(addresses: Uint32Array, at: number, verdict: number): void {
     const next = this.#next;
     let carry = 1;

@@ -54,7 +54,7 @@ class MatchMeter {
   }
 }
 
-/** Of this thread. Matching is synchronous, so one request uses it at a time. */
+/** The meter of this thread. Matching is synchronous, so one request uses it at a time. */
 export const matchMeter = new MatchMeter();
 
 /** Not a subclass of String: that makes V8 keep `String.prototype` as a dictionary, which slows every string method. */

@@ -1,18 +1,18 @@
 import { createSecureContext } from 'node:tls';
 
-/** What a handshake may agree on. Absent: TLS 1.2 or 1.3 with the ciphers of Node. */
+/** The parameters that a handshake may negotiate. Default: TLS 1.2 or 1.3 with Node's ciphers. */
 export interface TlsParameters {
   /** A cipher list of OpenSSL. */
   readonly ciphers?: string;
   readonly minVersion?: 'TLSv1.2' | 'TLSv1.3';
   readonly maxVersion?: 'TLSv1.2' | 'TLSv1.3';
-  /** Of servers: their order of ciphers counts, not the client's. True when absent. */
+  /** For servers: prefer the server's cipher order to the client's. Default: true. */
   readonly honorCipherOrder?: boolean;
-  /** Of servers. True when absent. */
+  /** For servers only. Default: true. */
   readonly resumesSessions?: boolean;
 }
 
-/** Whether OpenSSL finds a cipher in it. */
+/** Whether OpenSSL finds at least one cipher in the list. */
 export function isCipherList(ciphers: string): boolean {
   if (!/^[\w!+@=.:-]+$/.test(ciphers)) return false;
   try {

@@ -15,7 +15,7 @@ export interface CertificateDetails {
   /** In the forms that a {@link RevocationList} has. */
   readonly issuer: string;
   readonly serialNumber: string;
-  /** How many authorities may stand below it. */
+  /** The maximum number of CAs below this certificate in a chain. */
   readonly pathLength: number;
   /** It has name constraints, or another critical extension that is not checked here. */
   readonly hasOtherConstraints: boolean;
@@ -83,7 +83,7 @@ function toList(der: Buffer): RevocationList {
   };
 }
 
-/** The same for all types of strings that a name can be written in. */
+/** Returns the same text regardless of the string types that the name is encoded with. */
 function nameOf(name: X509.Name): string {
   return JSON.stringify(
     [...name].map((part) => [...part].map(({ type, value }) => [type, value.toString()])),

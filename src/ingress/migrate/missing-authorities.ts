@@ -8,7 +8,7 @@ import type { Finding } from './finding.js';
 
 const ANNOTATION = 'nginx.ingress.kubernetes.io/auth-tls-secret';
 
-/** Key of the Secret with the CAs of the clients of an Ingress. */
+/** The key of the Secret with the client CAs of an Ingress. */
 export function authorityKeyOf({ metadata: { namespace, annotations } }: Ingress): string | undefined {
   const [name = '', from = namespace] = (annotations?.[ANNOTATION] ?? '').trim().split('/').reverse();
   return name === '' ? undefined : `${from}/${name}`;

@@ -5,7 +5,7 @@ import { groupBy } from '../../util/collections/collections.js';
 
 type Modifier = NonNullable<HttpRouteFilter['responseHeaderModifier']>;
 
-/** A change of one header: whether existing values go, and which value comes. */
+/** A change to one header: whether existing values are removed, and which value is added. */
 interface Change {
   readonly edit: HeaderEdit;
   readonly replaces: boolean;

@@ -16,7 +16,7 @@ export function readNextUpstream(annotations: AnnotationReader): IngressTraits {
   const statuses = conditions.flatMap((word) => (word.startsWith('http_') ? [Number(word.slice(5))] : []));
   const attempts = conditions.includes('off')
     ? 0
-    : // Without a limit there a request goes on until every endpoint has had it.
+    : // Without a limit, nginx retries a request until every endpoint has been tried.
       Math.min((tries ?? DEFAULT_TRIES) || Infinity, MAX_ATTEMPTS + 1) - 1;
   return {
     traffic: {
