@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 
-/** Holds secret text. Every way of printing it says `redacted`; only {@link SecretBytes.reveal} gives it away. */
+/** Holds secret text. It always prints as `redacted`, and only {@link SecretBytes.reveal} returns the text. */
 export class SecretBytes {
   readonly #text: string;
 

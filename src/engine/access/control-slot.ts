@@ -3,7 +3,7 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/ste
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { CompiledControl } from './compiled-control.js';
 
-/** What rules hold instead of a control, so that its content can be replaced. An empty slot fails closed. */
+/** Rules reference this slot instead of a control, so that the control can be replaced. An empty slot fails closed. */
 export class ControlSlot implements RequestStep {
   readonly responseStep: ResponseStep = {
     run: (exchange: Exchange, head: ResponseHead) => {

@@ -7,9 +7,9 @@ const DESCRIPTOR_PRESSURE = new Topic<undefined>('descriptor pressure');
 
 /** Descriptors that traffic never gets: for probes, the API server, files and Redis. */
 const RESERVE = { share: 1 / 16, min: 32, max: 1024 };
-/** Of the rest, the share that may be in use before idle connections are closed. */
+/** The share of the remaining descriptors that may be in use before idle connections are closed. */
 const SOFT_SHARE = 7 / 8;
-/** Of the soft limit, the share that one pass closes. */
+/** The share of the soft limit that one pass closes. */
 const BATCH_SHARE = 1 / 16;
 /** A pass looks at every connection, so passes take at most a tenth of the worker's time. */
 const PAUSE = { minMs: 20, timesCost: 10 };

@@ -73,7 +73,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.originalPath = request.path;
     this.maxBodyBytes = stream.context.settings.maxRequestBodyBytes;
     this.startedAt = performance.now();
-    // What follows an upgrade is counted as the body.
+    // The bytes after an upgrade are counted as the body.
     const hasNone = first.last && first.length === 0 && request.upgrade === '';
     this.body = hasNone ? NO_BODY : new InboundBody(first, this);
   }

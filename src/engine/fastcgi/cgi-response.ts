@@ -68,7 +68,7 @@ export class CgiResponse {
     return { head, body, isLast: isOver || this.#left === 0 };
   }
 
-  /** What the application writes to standard error is for its own log. */
+  /** The application's standard error output is meant for its own log. */
   #outputOf(bytes: Buffer): { readonly output: Buffer; readonly isOver: boolean } {
     const parts: Buffer[] = [];
     for (const { type, content } of this.#records.read(bytes)) {

@@ -97,7 +97,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     return this.#nextId;
   }
 
-  /** The watch closes draining connections. Upstream connections never drain, and only finish their streams. */
+  /** True once the connection accepts no more streams. The watch then closes it when it is idle. */
   get isDraining(): boolean {
     return !this.#usable;
   }

@@ -2,7 +2,7 @@ import type { Block, BlockSettings, Condition, RewriteStatement, Statement } fro
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
 
-/** What `return`, or a `rewrite` that redirects, responds. */
+/** The response of `return`, or of a `rewrite` that redirects. */
 export interface Reply {
   readonly status: number;
   /** The target of a redirect, otherwise the body. */

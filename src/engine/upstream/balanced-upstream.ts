@@ -101,7 +101,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
   }
 
   #chooseOther(avoided: UpstreamEndpoint): C | Unavailable {
-    // What made one near endpoint fail may affect its whole zone.
+    // The cause of one nearby endpoint's failure may affect its whole zone.
     if (this.#remote.length > 0 && this.#remote.every(({ endpoint }) => endpoint !== avoided))
       return this.#nextRemote();
     const next = this.#next();

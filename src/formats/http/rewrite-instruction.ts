@@ -41,7 +41,7 @@ const FORMS: ReadonlyMap<string, readonly Place[]> = new Map([
   ['chain exec', [TEXT]],
 ]);
 
-/** What is wrong with an instruction; undefined when it can be carried out. */
+/** Returns the problem with an instruction, or undefined if it is valid. */
 export function instructionProblem([what = '', how = '', ...words]: RewriteInstruction): string | undefined {
   const kind = `${what} ${how}`;
   const places = FORMS.get(kind);

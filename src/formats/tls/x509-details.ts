@@ -17,7 +17,7 @@ export interface CertificateDetails {
   readonly serialNumber: string;
   /** The maximum number of CAs below this certificate in a chain. */
   readonly pathLength: number;
-  /** It has name constraints, or another critical extension that is not checked here. */
+  /** The certificate has name constraints, or another critical extension that is not checked here. */
   readonly hasOtherConstraints: boolean;
 }
 

@@ -82,7 +82,8 @@ function revocationProblem(
 }
 
 /**
- * Checks the constraints that CAs place on the certificates below them. A single CA was chosen by the policy's owner.
+ * Checks the constraints that CAs place on the certificates below them. A lone CA is exempt, because the policy's owner
+ * chose it.
  */
 function constraintProblem(issuers: readonly X509Certificate[]): string | undefined {
   if (issuers.length === 1) return undefined;

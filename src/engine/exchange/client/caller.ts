@@ -29,7 +29,7 @@ export function joinCallers(earlier: Caller | undefined, later: Caller): Caller 
   };
 }
 
-/** Many users may share the credentials that carry a name, so if one part has no principal, the result has none. */
+/** Many users may share the credentials that carry a name, so one unnamed part makes the joint principal unnamed. */
 function jointPrincipal(authenticated: readonly Caller[]): string | undefined {
   const principals = authenticated.map(({ principal }) => principal);
   if (principals.length < 2) return principals[0];

@@ -25,7 +25,7 @@ export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead)
 /** A header modifier that is meant for content must not make an error cacheable or unreadable. */
 const KEPT_ON_ERRORS = ['cache-control', 'content-encoding', 'content-type', 'expires'];
 
-/** The same for a response that the gateway generates. No endpoint served it, so it starts no session. */
+/** Applies the steps to a response that the gateway generates. No endpoint served it, so it starts no session. */
 export function applyOwnResponseSteps(exchange: RoutedExchange, head: ResponseHead, isError: boolean): void {
   const { rule } = exchange;
   if (!rule) return;

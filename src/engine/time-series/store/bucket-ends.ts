@@ -26,7 +26,7 @@ export interface BucketWindow {
 export interface AlignedWindow extends BucketWindow {
   /** Its ends differ from the requested ones. */
   readonly isRealigned: boolean;
-  /** It starts earlier than requested. */
+  /** The window starts earlier than requested. */
   readonly isWidened: boolean;
 }
 

@@ -267,7 +267,7 @@ export class SystemCalls {
     return new Int32Array(this.#koffi.view(BigInt(address), count * Int32Array.BYTES_PER_ELEMENT));
   }
 
-  /** This call takes tens of milliseconds. */
+  /** This call takes on the order of 10 ms. */
   destroyIoContext(context: number): void {
     this.#c.ioDestroy(IO_CALLS.destroy, context);
   }

@@ -3,7 +3,7 @@ import type { Region, SlabSpace } from './slab-space.js';
 import type { SlotLeases } from './slot-leases.js';
 import { EVICTIONS, LIVE, STATE_BITS, type StoreMemory } from './store-memory.js';
 
-/** A growing body that exceeds this share of the slab is extended in place if possible, rather than moved. */
+/** For a growing body above this share of the slab, neighbours are evicted so that it need not be moved. */
 const LARGE_SHARE = 1 / 128;
 /** Evicted objects are scattered. After this many evictions, contiguous room is cleared for a large body. */
 const MAX_EVICTIONS = 64;

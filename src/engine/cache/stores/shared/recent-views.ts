@@ -6,7 +6,7 @@ export interface KeyView {
   readonly objects: readonly SharedObject[];
 }
 
-/** The number of keys in each half of the cache. */
+/** The number of keys in each of the cache's two generations. */
 const HALF = 8192;
 
 /** Caches a thread's recent lookups in a shared store, so that they need not be decoded again. */
