@@ -165,7 +165,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.services.deadlines.arm(deadlines, now);
   }
 
-  /** Starts the response head timeout, which runs from the last byte of the request. */
+  /** Restarts the response head timeout, which runs from the last byte of the request. */
   protected requestSent(): void {
     this.drainReceived();
     const deadlines = this.#deadlines;

@@ -140,7 +140,7 @@ export class FieldParser {
     const end = fields.lastValueEnd;
     switch (id) {
       case known.CONTENT_LENGTH:
-        // A repeated header is rejected, even if the values are equal (RFC 9112 section 6.3).
+        // A repeated Content-Length is rejected, even if the values are equal (RFC 9112 section 6.3).
         if (this.contentLength >= 0 || this.chunked)
           return this.#framing('Content-Length is repeated or conflicts with Transfer-Encoding');
         this.contentLength = lengthAt(buffer, start, end);

@@ -63,7 +63,7 @@ export class DeadlinePool {
     return new IdleWatch(carrier, this.wheel, idleMs);
   }
 
-  /** Returns the object to the pool when no deadline is pending. */
+  /** Clears all deadlines and returns the object to the pool. */
   give(deadlines: Deadlines): void {
     deadlines.owner = undefined;
     deadlines.request = 0;

@@ -24,7 +24,7 @@ export const EJECTED_UNTIL = 6;
 export const STREAK = 7;
 /** The total number of ejections. */
 export const EJECTIONS = 8;
-/** When the endpoint was added. 0 means long ago. */
+/** When the endpoint was added or returned to service. 0 means long ago. */
 export const WARM_SINCE = 9;
 /** Status or {@link ERROR_KINDS} of the last error. */
 export const LAST_ERROR = 10;

@@ -1,4 +1,4 @@
-/** V8 heap settings. They change only when V8 collects garbage, so they can be set at run time. */
+/** V8 heap settings. They affect only the timing of garbage collection, so they can be set at run time. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 

@@ -126,7 +126,7 @@ export class BasicAuthenticator implements Authenticator {
   }
 }
 
-/** Other controls may have replaced the header's value. */
+/** The header may have been replaced meanwhile with a value of another scheme. */
 function stripCredentials({ fields }: RequestHead): void {
   if (/^basic /i.test(fields.get('authorization') ?? '')) fields.remove('authorization');
 }

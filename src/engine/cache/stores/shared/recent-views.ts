@@ -1,6 +1,6 @@
 import type { SharedObject } from './shared-object.js';
 
-/** The objects that a thread found under a key, and the time of that lookup. */
+/** The objects that a thread found under a key, and the version at the time of that lookup. */
 export interface KeyView {
   readonly version: number;
   readonly objects: readonly SharedObject[];
