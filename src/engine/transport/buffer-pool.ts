@@ -2,13 +2,13 @@
  * The ownership rules for the buffers that connections read into.
  *
  * - The pool owns a buffer until `acquire` hands it to a backend connection, or to a client connection that is reading
- * a body or a tunnel.
+ *   a body or a tunnel.
  * - The connection owns the buffer while it reads into it and while the chunks that it has passed on are `WRITTEN`.
  * - A chunk whose write is `PENDING` pins the whole buffer, which then belongs to that write. If the chunk is not the
- * last of its message, the connection waits for the write to finish and continues with the same buffer.
+ *   last of its message, the connection waits for the write to finish and continues with the same buffer.
  * - If the chunk is the last (`Chunk.pooled`), the connection continues immediately with another buffer. The pinned
- * buffer belongs to the writer, which returns it to the pool once drained. A writer that cannot detect the drain, or
- * whose connection breaks first, leaves the buffer to the garbage collector.
+ *   buffer belongs to the writer, which returns it to the pool once drained. A writer that cannot detect the drain, or
+ *   whose connection breaks first, leaves the buffer to the garbage collector.
  * - No code may keep a view of a buffer that it has released.
  *
  * In debug mode, released buffers are filled with 0xDB and checked before reuse. A retained view then shows as garbage

@@ -7,10 +7,10 @@
  *
  * Buffer ownership, in all implementations:
  * - The handler keeps ownership of the buffer given to {@link Connection.readInto}. The transport writes into it
- * between {@link Connection.resume} and {@link Connection.pause}. Bytes are valid only during `onRead`, unless the
- * handler owns the buffer alone. A buffer that several connections share must be consumed within `onRead`.
+ *   between {@link Connection.resume} and {@link Connection.pause}. Bytes are valid only during `onRead`, unless the
+ *   handler owns the buffer alone. A buffer that several connections share must be consumed within `onRead`.
  * - Buffers given to {@link Connection.write} may be reused at once if the result is `WRITTEN`. If it is `PENDING`,
- * they belong to the transport until `onDrain`.
+ *   they belong to the transport until `onDrain`.
  *
  * Order of calls, in all implementations:
  * - No callback runs within a call of a {@link Connection}'s method. `onClose` follows later, exactly once, and last.

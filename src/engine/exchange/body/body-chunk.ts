@@ -7,7 +7,7 @@ import type { PooledBuffer } from '../../transport/buffer-pool.js';
  * read during the call that it is passed to. After that:
  * - If the callee returns `WRITTEN`, it has finished with the bytes.
  * - If the callee returns `PENDING`, the bytes belong to it until it requests more (`resume`, `resumeBody`,
- * `onUpstreamDrain`). Until then, the producer neither changes the buffer nor produces another chunk.
+ *   `onUpstreamDrain`). Until then, the producer neither changes the buffer nor produces another chunk.
  * - If the callee returns `FAILED`, it accepts no more data.
  *
  * The callee may overwrite `roomBefore` and `roomAfter` bytes on either side of the run, so that a codec can frame the

@@ -2,7 +2,7 @@
  * The layout of a response's description in shared memory. The layout is private to one process.
  *
  * 1. The nodes of {@link TagChains}. The first holds the number of tags, the number of strings, and the time of a soft
- * purge.
+ *   purge.
  * 2. The numbers, as 64-bit floats. NaN stands for undefined.
  * 3. The length of each string, as a 32-bit integer. -1 stands for undefined.
  * 4. All strings, concatenated, in UTF-8.
