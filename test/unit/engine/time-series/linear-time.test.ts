@@ -7,9 +7,10 @@ import { rangeQueryOf, readSample, SAMPLE_QUERIES } from '../../../support/engin
 
 /** Characters of the smaller input. Ten times as many still fit into a form. */
 const SIZE = 6_000;
-/** A quadratic reader needs a hundred times as long for the larger input, and far more than the allowance for noise. */
-const MAX_RATIO = 25;
-const NOISE_MS = 15;
+/** A quadratic reader needs ten times as long for one large input as for ten small ones, and far more than the noise. */
+const MAX_RATIO = 2.5;
+/** Some kernels count CPU time in ticks of up to 10 ms. */
+const NOISE_MS = 50;
 
 const REPEATED = [
   ...[
@@ -59,6 +60,11 @@ function cpuMs(work: () => unknown): number {
   return least;
 }
 
+/** The most that one input may take whose size is ten times that of `small`. */
+function linearBoundMs(small: () => unknown): number {
+  return MAX_RATIO * cpuMs(() => Array.from({ length: 10 }, small)) + NOISE_MS;
+}
+
 /** Inserts every shape into a valid text, at the given places and at both ends. */
 function expectLinear(valid: string, places: RegExp, read: (text: string) => unknown): void {
   const found = [...valid.matchAll(places)].map(({ index, 0: text }) => index + text.length);
@@ -71,7 +77,7 @@ function expectLinear(valid: string, places: RegExp, read: (text: string) => unk
       const large = cpuMs(run(10 * SIZE));
       if (large > NOISE_MS)
         expect(large, `${JSON.stringify(name)} at ${at}`).to.be.below(
-          MAX_RATIO * cpuMs(run(SIZE)) + NOISE_MS,
+          linearBoundMs(run(SIZE)),
         );
     }
   }
@@ -129,7 +135,7 @@ describe('the time to read hostile input grows linearly', function () {
     const query = rangeQueryOf({ ...sample, text: sample.text.replace('null', 'none') });
     const parse = (rows: number) => () =>
       query.parse(Buffer.from(sample.response.replace('[[', `[${'[60,"a",1],'.repeat(rows)}[`)), query.steps);
-    expect(cpuMs(parse(30_000))).to.be.below(MAX_RATIO * cpuMs(parse(3_000)) + NOISE_MS);
+    expect(cpuMs(parse(30_000))).to.be.below(linearBoundMs(parse(3_000)));
   });
 });
 
