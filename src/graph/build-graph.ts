@@ -87,7 +87,7 @@ export class GraphBuilder {
     const resolution = this.#listeners.get('all', [...gateways, ...listenerSets], () =>
       resolveListeners(gateways, listenerSets),
     );
-    const { routes: examined, strangers } = this.#examiner.examine(cluster, tables);
+    const { routes: examined, foreignParentRoutes } = this.#examiner.examine(cluster, tables);
     const routes = this.#resolver.resolve(examined, resolution);
     const http3 = this.#http3.get('all', [resolution], () => findHttp3Conflicts(resolution));
     const rivals = { verdicts: routes.verdicts, http3 };
@@ -99,7 +99,7 @@ export class GraphBuilder {
       routes: routes.routes,
       backendTls,
     });
-    const nearMisses = this.#nearMisses.keep('all', findNearMisses(strangers, cluster, tables));
+    const nearMisses = this.#nearMisses.keep('all', findNearMisses(foreignParentRoutes, cluster, tables));
     this.#memories.endGeneration();
     return {
       classes: sortedValues(tables.classes),

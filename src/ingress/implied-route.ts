@@ -5,7 +5,7 @@ import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
-import { isBelowPath } from '../formats/http/lies-below.js';
+import { isBelowPath } from '../formats/http/is-below-path.js';
 import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';

@@ -23,10 +23,10 @@ export function ingressEvents(
   planned: readonly PlannedEvent[],
   served: ReadonlyMap<string, ServedIngress>,
 ): readonly PlannedEvent[] {
-  return inOrder([...saidOf(planned, served), ...[...served.values()].flatMap(ownEvents)]);
+  return inOrder([...messagesOfIngress(planned, served), ...[...served.values()].flatMap(ownEvents)]);
 }
 
-function saidOf(
+function messagesOfIngress(
   events: readonly PlannedEvent[],
   byKey: ReadonlyMap<string, ServedIngress>,
 ): readonly PlannedEvent[] {

@@ -4,7 +4,7 @@ import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/t
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { AccessControl } from '../ir/access-control.js';
 import type { HttpRule } from '../ir/http.js';
-import { isBelowPath } from '../formats/http/lies-below.js';
+import { isBelowPath } from '../formats/http/is-below-path.js';
 import { identityHeadersOf } from './authentication.js';
 import { comesBack } from './comes-back.js';
 import { toPolicyControls } from './controls/policy-controls.js';

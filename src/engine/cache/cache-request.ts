@@ -27,7 +27,7 @@ export interface CacheRequest {
   /**
    * Set once the second tier was searched for this key. `from` is the name of the tier if it had the object.
    */
-  readonly recalled?: { readonly key: string; readonly from: string | undefined };
+  readonly loadedFromTier?: { readonly key: string; readonly from: string | undefined };
   /** The events that the request has already waited for, so that it does not wait for them again. */
   readonly attempts?: readonly Attempt[];
 }

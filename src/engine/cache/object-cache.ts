@@ -155,14 +155,14 @@ export class ObjectCache implements ResponseCache {
    * share one lookup, and a request that arrives during a fetch waits for that fetch.
    */
   #loadFromTier(request: CacheRequest, stored: StoredObject | undefined): boolean {
-    const { exchange, store, key, recalled } = request;
+    const { exchange, store, key, loadedFromTier } = request;
     const { below } = store;
-    if (!below || recalled?.key === key.text || this.#flights.of(key)) return false;
+    if (!below || loadedFromTier?.key === key.text || this.#flights.of(key)) return false;
     // A tier that only this process writes to has nothing newer than memory.
     if ((stored && !below.isShared) || this.#flights.isUncacheable(key)) return false;
     return below.loadFromTier({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
       const from = isFound ? below.name : undefined;
-      if (!exchange.closed) this.#respondAgain({ ...request, recalled: { key: key.text, from } });
+      if (!exchange.closed) this.#respondAgain({ ...request, loadedFromTier: { key: key.text, from } });
     });
   }
 
@@ -204,8 +204,8 @@ function isOdd({ contentLength, fields }: RequestHead, isPlain: boolean): boolea
 }
 
 /** A hit that waited for the second tier names that tier. */
-function hitWord({ recalled }: CacheRequest): string {
-  return recalled?.from === undefined ? 'hit' : `hit; detail=${recalled.from}`;
+function hitWord({ loadedFromTier }: CacheRequest): string {
+  return loadedFromTier?.from === undefined ? 'hit' : `hit; detail=${loadedFromTier.from}`;
 }
 
 function staleReason({ terms }: CacheRequest): string {

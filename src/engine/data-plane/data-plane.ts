@@ -7,7 +7,7 @@
 import { getHeapStatistics } from 'node:v8';
 
 import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import { doInTurns } from '../../util/async/steps.js';
+import { doInBatches } from '../../util/async/steps.js';
 import { AccessLogWriter } from '../access-log/access-log-writer.js';
 import type { CacheAdministration } from '../cache/admin/cache-administration.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
@@ -144,7 +144,7 @@ export class DataPlane {
     rows: readonly (readonly [string, number])[],
   ): Promise<void> {
     this.#observer.follow(parts, rows);
-    return doInTurns(this.#revisions.prepare(number, parts));
+    return doInBatches(this.#revisions.prepare(number, parts));
   }
 
   /** Serves the prepared revision: requests that begin from now on see it, and only it. */

@@ -5,7 +5,7 @@ import { hashAt, KnownBytes } from './known-bytes.js';
 const SLOTS = 1024;
 /** The limits for the longest pooled text and for all texts together, in bytes. */
 const LONGEST = 4096;
-const MOST = 524_288;
+const MAX_POOLED = 524_288;
 
 /** A text, and the bytes it is found by. */
 export interface PooledText {
@@ -41,7 +41,7 @@ export class TextPool {
 
   #keep(slot: number, pooled: PooledText): PooledText {
     this.#size += pooled.bytes.length - (this.#texts[slot]?.bytes.length ?? 0);
-    if (this.#size > MOST) {
+    if (this.#size > MAX_POOLED) {
       this.#texts = [];
       this.#size = pooled.bytes.length;
     }

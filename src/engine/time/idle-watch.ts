@@ -9,7 +9,7 @@ export interface Carrier {
 }
 
 /** The number of checks within one timeout period. */
-const LOOKS = 4;
+const IDLE_CHECKS = 4;
 
 /**
  * Ends long-lived streams, relays and tunnels that are idle for too long. It checks periodically, so traffic costs
@@ -26,7 +26,7 @@ export class IdleWatch extends Timer {
     super();
     this.#carrier = carrier;
     this.#wheel = wheel;
-    this.#periodMs = idleMs / LOOKS;
+    this.#periodMs = idleMs / IDLE_CHECKS;
     this.#carried = carrier.carried;
     wheel.arm(this, this.#periodMs);
   }
@@ -39,7 +39,7 @@ export class IdleWatch extends Timer {
     const { carried } = this.#carrier;
     this.#quietLooks = carried === this.#carried ? this.#quietLooks + 1 : 0;
     this.#carried = carried;
-    if (this.#quietLooks === LOOKS) this.#carrier.onIdle();
+    if (this.#quietLooks === IDLE_CHECKS) this.#carrier.onIdle();
     else this.#wheel.arm(this, this.#periodMs);
   }
 }

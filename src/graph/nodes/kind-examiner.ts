@@ -26,7 +26,7 @@ export interface ExaminedRoutes {
   /** Every route with a managed parent, sorted by kind, then `namespace/name`. */
   readonly routes: List<RouteNode>;
   /** The routes with a parent that this controller does not manage. */
-  readonly strangers: List<AnyRoute>;
+  readonly foreignParentRoutes: List<AnyRoute>;
 }
 
 /** The behaviour that is specific to a route kind. */
@@ -62,7 +62,7 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
   readonly #known = new Map<string, RememberedRoute<R, Rules>>();
   readonly #dependents = new Dependents<Rows>();
   #last: Examined<R> | undefined;
-  #examined: ExaminedRoutes = { routes: [], strangers: [] };
+  #examined: ExaminedRoutes = { routes: [], foreignParentRoutes: [] };
 
   constructor(context: GraphContext, particular: KindOfRoute<R, Rules>) {
     this.#context = context;
@@ -89,20 +89,24 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
 
   #remember(renewed: ReadonlyMap<string, RememberedRoute<R, Rules> | undefined>): void {
     const nodes = new Map<string, RouteNode | undefined>();
-    const strangers = new Map<string, AnyRoute | undefined>();
+    const foreignParentRoutes = new Map<string, AnyRoute | undefined>();
     for (const [key, now] of renewed) {
       const before = this.#known.get(key);
       if (now === before) continue;
       this.#exchange(key, before, now);
-      const [node, stranger] = [now?.node, strangerOf(now)];
+      const [node, stranger] = [now?.node, foreignParentRouteOf(now)];
       if (node !== before?.node) nodes.set(key, node);
-      if (stranger !== strangerOf(before)) strangers.set(key, stranger);
+      if (stranger !== foreignParentRouteOf(before)) foreignParentRoutes.set(key, stranger);
     }
-    const { routes, strangers: known } = this.#examined;
-    if (nodes.size + strangers.size === 0) return;
+    const { routes, foreignParentRoutes: known } = this.#examined;
+    if (nodes.size + foreignParentRoutes.size === 0) return;
     this.#examined = {
       routes: amendSorted(routes, nodes, ({ id }) => id),
-      strangers: amendSorted(known, strangers, ({ metadata }) => `${metadata.namespace}/${metadata.name}`),
+      foreignParentRoutes: amendSorted(
+        known,
+        foreignParentRoutes,
+        ({ metadata }) => `${metadata.namespace}/${metadata.name}`,
+      ),
     };
   }
 
@@ -139,7 +143,9 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
 }
 
 /** A route with a parent that this controller does not manage. */
-function strangerOf<R extends AnyRoute>(known: RememberedRoute<R, unknown> | undefined): R | undefined {
+function foreignParentRouteOf<R extends AnyRoute>(
+  known: RememberedRoute<R, unknown> | undefined,
+): R | undefined {
   return known && known.parents.result.length !== known.route.spec.parentRefs?.length
     ? known.route
     : undefined;

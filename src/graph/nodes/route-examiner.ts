@@ -22,7 +22,7 @@ export class RouteExaminer {
   readonly #tls: KindExaminer<TlsRoute, StreamRulesNode>;
   readonly #udp: KindExaminer<UdpRoute, StreamRulesNode>;
   readonly #routes = new JoinedLists<RouteNode>();
-  readonly #strangers = new JoinedLists<AnyRoute>();
+  readonly #foreignParentRoutes = new JoinedLists<AnyRoute>();
 
   constructor(context: GraphContext) {
     this.#http = new KindExaminer(context, {
@@ -50,7 +50,9 @@ export class RouteExaminer {
     ];
     return {
       routes: this.#routes.of(examined.map(({ routes }) => routes)),
-      strangers: this.#strangers.of(examined.map(({ strangers }) => strangers)),
+      foreignParentRoutes: this.#foreignParentRoutes.of(
+        examined.map(({ foreignParentRoutes }) => foreignParentRoutes),
+      ),
     };
   }
 }

@@ -20,11 +20,11 @@ export interface NearMiss {
  * @param strangers routes with a parent that is not ours
  */
 export function findNearMisses(
-  strangers: List<AnyRoute>,
+  foreignParentRoutes: List<AnyRoute>,
   cluster: ClusterSnapshot,
   { gateways, classes }: Pick<Tables<Rows>, 'gateways' | 'classes'>,
 ): readonly NearMiss[] {
-  const routes = strangers.flatMap((route) => {
+  const routes = foreignParentRoutes.flatMap((route) => {
     const message = missedParent(route, cluster, gateways);
     return message === undefined ? [] : [{ ref: objectRefOf(route.kind, route), message }];
   });

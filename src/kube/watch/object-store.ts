@@ -1,6 +1,6 @@
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { shareStructure } from '../../util/collections/share-structure.js';
-import { doAtOnce, doInTurns, type Steps } from '../../util/async/steps.js';
+import { doAtOnce, doInBatches, type Steps } from '../../util/async/steps.js';
 import { amendMap } from '../../util/collections/versioned-map.js';
 import { textAt } from '../client/json.js';
 import type { ResourceSnapshot } from './resource-source.js';
@@ -62,8 +62,8 @@ export class ObjectStore<T extends KubernetesObject> {
    * Like `replace`, for a long list. It yields to the event loop between batches, and no other method may be
    * called meanwhile.
    */
-  replaceInTurns(items: readonly unknown[]): Promise<boolean> {
-    return doInTurns(this.#replace(items));
+  replaceInBatches(items: readonly unknown[]): Promise<boolean> {
+    return doInBatches(this.#replace(items));
   }
 
   *#replace(items: readonly unknown[]): Steps<boolean> {

@@ -167,7 +167,9 @@ class ReflectorRun<T extends KubernetesObject> {
           return throwError(() => new WatchBrokenError('no-version', 'the list has no resourceVersion'));
         }
         const replaced$ =
-          items.length > FEW_ITEMS ? from(this.#store.replaceInTurns(items)) : of(this.#store.replace(items));
+          items.length > FEW_ITEMS
+            ? from(this.#store.replaceInBatches(items))
+            : of(this.#store.replace(items));
         return replaced$.pipe(
           mergeMap((changed) => {
             this.#cursor = resourceVersion;

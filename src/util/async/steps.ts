@@ -11,7 +11,7 @@ export function doAtOnce<T>(steps: Steps<T>): T {
 }
 
 /** Yields to the event loop between steps. Work with a single step completes without yielding. */
-export async function doInTurns<T>(steps: Steps<T>): Promise<T> {
+export async function doInBatches<T>(steps: Steps<T>): Promise<T> {
   let step = steps.next();
   while (step.done !== true) {
     await setImmediate();

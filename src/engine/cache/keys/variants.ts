@@ -10,7 +10,7 @@ import { selectorsOf } from './vary.js';
 export const VARIANT_INDEX_STATUS = 0;
 /** Combinations of request fields whose keys are kept for each variant index. */
 const KEPT_KEYS = 64;
-const LOOKS_PER_USE = 16;
+const CHECKS_PER_USE = 16;
 const ACCEPT_ENCODING = 'accept-encoding';
 
 /**
@@ -40,7 +40,7 @@ export class Variants {
 
   /** Occasionally marks the variant index as used, because its variants cannot be found once it is evicted. */
   #use(store: CacheStore, variantIndex: StoredObject): void {
-    if (this.#looks++ % LOOKS_PER_USE !== 0) return;
+    if (this.#looks++ % CHECKS_PER_USE !== 0) return;
     const body = store.lease(variantIndex);
     if (body) store.release(variantIndex, body);
   }

@@ -109,8 +109,9 @@ export class SliceServer {
     const { exchange, store, key } = request;
     if (exchange.request.method === 'HEAD' || hasTried(request, 'recall-slices')) return false;
     return slicesOf(request, whole).loadFromTier(this.#wanted(request, whole), (isFound) => {
-      const recalled = { key: key.text, from: isFound ? store.below?.name : undefined };
-      if (!exchange.closed) this.#services.again({ ...withAttempt(request, 'recall-slices'), recalled });
+      const loadedFromTier = { key: key.text, from: isFound ? store.below?.name : undefined };
+      if (!exchange.closed)
+        this.#services.again({ ...withAttempt(request, 'recall-slices'), loadedFromTier });
     });
   }
 
@@ -170,7 +171,7 @@ export class SliceServer {
     const key = variantKeyOf(request.uriKey, whole.selectors);
     let current = arriving;
     /** The start of the slice that was last looked up in the second tier. */
-    let recalledAt = -1;
+    let loadedFromTierAt = -1;
     return {
       take: (offset, done) => {
         const slice = sliceAt(offset, sliceBytesOf(store), whole.length);
@@ -181,8 +182,8 @@ export class SliceServer {
         if (body) return leased(store, object, { first: slice.first, body });
         // There was no room to store the slice.
         if (isCurrent) return current;
-        const isNew = recalledAt !== slice.first;
-        recalledAt = slice.first;
+        const isNew = loadedFromTierAt !== slice.first;
+        loadedFromTierAt = slice.first;
         const retry = (): void => {
           done(true);
         };
@@ -259,7 +260,7 @@ export class SliceServer {
   /** Reports how much of the requested range is stored. */
   #resultOf(request: CacheRequest, whole: StoredResponse): CacheResult {
     const coverage = slicesOf(request, whole).coverageOf(this.#wanted(request, whole));
-    const from = request.recalled?.from;
+    const from = request.loadedFromTier?.from;
     if (coverage === 'all')
       return { status: 'hit', cacheStatus: from === undefined ? 'hit' : `hit; detail=${from}` };
     return {

@@ -186,8 +186,10 @@ export class TierHost {
 }
 
 /** Another version of a series block may hold other steps, whatever its age. The time series cache merges the two. */
-function replaces({ key }: TierAddress, recalled: StoredResponse, known: StoredResponse): boolean {
-  return isSeriesKey(key) ? recalled.dateMs !== known.dateMs : recalled.arrivedAtMs > known.arrivedAtMs;
+function replaces({ key }: TierAddress, loadedFromTier: StoredResponse, known: StoredResponse): boolean {
+  return isSeriesKey(key)
+    ? loadedFromTier.dateMs !== known.dateMs
+    : loadedFromTier.arrivedAtMs > known.arrivedAtMs;
 }
 
 /** A stale response can be revalidated or replace an error. It is kept as long as it was fresh, and at least this long. */

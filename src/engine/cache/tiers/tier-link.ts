@@ -36,7 +36,7 @@ export class TierLink implements LowerTier {
   readonly #readTimeoutMs: number;
   readonly #pace = new LookupThrottle();
   readonly #missed = new MissedPurges();
-  readonly #recalls = new Map<string, ((isFound: boolean) => void)[]>();
+  readonly #tierLoads = new Map<string, ((isFound: boolean) => void)[]>();
   #link: OpenLink | undefined;
 
   constructor({ provider, readTimeoutMs }: Pick<TierOptions, 'provider' | 'readTimeoutMs'>) {
@@ -57,14 +57,14 @@ export class TierLink implements LowerTier {
   }
 
   loadFromTier(address: TierAddress, done: (isFound: boolean) => void): boolean {
-    const waiting = this.#recalls.get(address.key);
+    const waiting = this.#tierLoads.get(address.key);
     if (waiting) {
       waiting.push(done);
       return true;
     }
     const link = this.#link;
     if (!link || !this.#catchUp(link) || !this.#pace.mayLookUp(performance.now())) return false;
-    this.#recalls.set(address.key, [done]);
+    this.#tierLoads.set(address.key, [done]);
     this.#ask(link.channel, address);
     return true;
   }
@@ -121,8 +121,8 @@ export class TierLink implements LowerTier {
       isOver = true;
       clearTimeout(timeout);
       this.#pace.note(isLate, performance.now());
-      const waiting = this.#recalls.get(address.key) ?? [];
-      this.#recalls.delete(address.key);
+      const waiting = this.#tierLoads.get(address.key) ?? [];
+      this.#tierLoads.delete(address.key);
       for (const done of waiting) done(isFound);
     };
     const timeout = setTimeout(end, this.#readTimeoutMs, false, true);

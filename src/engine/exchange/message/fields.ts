@@ -174,7 +174,7 @@ export class FieldList implements Fields {
   }
 
   add(name: string, value: string): void {
-    this.#melt();
+    this.#flattenTail();
     this.#flat.push(name, value);
   }
 
@@ -189,7 +189,7 @@ export class FieldList implements Fields {
 
   remove(name: string): void {
     if (this.#base && valueIn(this.#base.flat, name) !== undefined) this.#dissolve();
-    if (this.#inTail(name) !== undefined) this.#melt();
+    if (this.#inTail(name) !== undefined) this.#flattenTail();
     const flat = this.#flat;
     let kept = 0;
     for (let i = 0; i + 1 < flat.length; i += 2) {
@@ -261,7 +261,7 @@ export class FieldList implements Fields {
   }
 
   /** Converts the trailing blocks into ordinary fields. */
-  #melt(): void {
+  #flattenTail(): void {
     const tail = this.#tail;
     if (!tail) return;
     this.#tail = undefined;

@@ -80,8 +80,8 @@ export function decodeCheckResponse(bytes: Buffer): AuthorizedChanges | Denial |
   const denied = messageIn(fields, 2);
   const ok = messageIn(fields, 3);
   if (status === 'broken' || denied === 'broken' || ok === 'broken') return undefined;
-  const saysOk = status ? numberIn(status, 1) === 0 : ok !== undefined;
-  return saysOk && !denied ? allowance(ok ?? []) : denial(denied ?? []);
+  const isOkStatus = status ? numberIn(status, 1) === 0 : ok !== undefined;
+  return isOkStatus && !denied ? allowance(ok ?? []) : denial(denied ?? []);
 }
 
 function allowance(ok: readonly ProtoField[]): AuthorizedChanges | undefined {

@@ -2,7 +2,7 @@ import type { ResultStatus } from '../../cache/cache-result.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
 import type { BackendResponse } from './backend-response.js';
 import { type ClientQuery, forwardUncached } from '../query/client-query.js';
-import { addWordsResult } from '../respond/range-result.js';
+import { addRelayedResult } from '../respond/range-result.js';
 import { sendBody } from '../respond/send-response.js';
 
 /** Relays to this client the backend's response to another client, or to a partial query. */
@@ -14,7 +14,7 @@ export function relayResponse(
   const { exchange, plan } = client;
   const fields = said.toList();
   applyPolicy(plan, fields);
-  exchange.cacheResult = addWordsResult(plan, fields, status, result);
+  exchange.cacheResult = addRelayedResult(plan, fields, status, result);
   if (!sendBody(client, { status, fields }, { bytes: body, coding: undefined }))
     forwardUncached(client, 'memory-budget');
 }

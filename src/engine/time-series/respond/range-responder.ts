@@ -20,7 +20,7 @@ import { mergeSeries } from '../store/merge-series.js';
 import type { RangeQuery } from '../provider.js';
 import { stripConditionalHeaders } from '../query/query-request.js';
 import { RangeResponse, type RangeOutcome, type RangeReport, type RangeServices } from './range-response.js';
-import { addRangeResult, addWordsResult, statusOf } from './range-result.js';
+import { addRangeResult, addRelayedResult, statusOf } from './range-result.js';
 import { RecentResponses } from '../store/recent-responses.js';
 import { sendBody, sendChunks, type SentBody } from './send-response.js';
 import { type RequestedRangeQuery, SeriesFetcher } from '../fetch/series-fetcher.js';
@@ -99,10 +99,10 @@ export class RangeResponder {
   }
 
   #loadFirst(requested: RequestedRange): CacheVerdict {
-    const recalling = loadMissing(this.#services, requested);
-    if (!recalling) return this.#ask(requested);
+    const loadingFromTier = loadMissing(this.#services, requested);
+    if (!loadingFromTier) return this.#ask(requested);
     const { exchange, store } = requested;
-    void recalling.then((isFound) => {
+    void loadingFromTier.then((isFound) => {
       const tier = isFound ? store.below?.name : undefined;
       if (!exchange.closed && this.#ask({ ...requested, tier }) === FETCH) exchange.forward();
     });
@@ -249,7 +249,7 @@ function describeRelayed(
 ): void {
   applyPolicy(plan, head.fields);
   if (head.status !== 200) {
-    exchange.cacheResult = addWordsResult(plan, head.fields, head.status);
+    exchange.cacheResult = addRelayedResult(plan, head.fields, head.status);
     return;
   }
   const report = { fetched: [query.steps], failed: [], held: 0, wasShared: false };

@@ -62,7 +62,7 @@ export function addRangeResult(
 }
 
 /** Adds the result for a relayed backend response, which is an error or contains more than series. */
-export function addWordsResult(
+export function addRelayedResult(
   { policy }: CachePlan,
   fields: Fields,
   status: number,

@@ -60,10 +60,10 @@ export class BlockStore {
     const isNew = await loadFromTier(identity, blockKey(key, name));
     const [first] = store.lookup(blockKey(key, name));
     const others = first && !this.#near.has(first) ? Math.min(chunkCount(store, first), MAX_CHUNKS) - 1 : 0;
-    const recalls = Array.from({ length: others }, (_, index) =>
+    const tierLoads = Array.from({ length: others }, (_, index) =>
       loadFromTier(identity, chunkKey(key, name, index + 1)),
     );
-    return (await Promise.all(recalls)).includes(true) || isNew;
+    return (await Promise.all(tierLoads)).includes(true) || isNew;
   }
 
   remove({ store, key }: SeriesIdentity, name: string): void {

@@ -37,7 +37,7 @@ interface BlockChange {
 export class StoredSeries {
   readonly #blocks: BlockStore;
   /** Lookups in the second tier that are in progress, by block. */
-  readonly #recalls = new Map<string, Promise<boolean>>();
+  readonly #tierLoads = new Map<string, Promise<boolean>>();
 
   constructor(blocks: BlockStore) {
     this.#blocks = blocks;
@@ -68,15 +68,15 @@ export class StoredSeries {
     query: RangeQuery,
     ranges: readonly StepRange[],
   ): Promise<boolean> {
-    const recalls = [...new Set(ranges.flatMap(blocksOf))].map((number) => {
+    const tierLoads = [...new Set(ranges.flatMap(blocksOf))].map((number) => {
       const name = `${identity.key}#${String(number)}`;
       const loadFromTier =
-        this.#recalls.get(name) ??
-        this.#loadBlock(identity, query, number).finally(() => this.#recalls.delete(name));
-      this.#recalls.set(name, loadFromTier);
+        this.#tierLoads.get(name) ??
+        this.#loadBlock(identity, query, number).finally(() => this.#tierLoads.delete(name));
+      this.#tierLoads.set(name, loadFromTier);
       return loadFromTier;
     });
-    return (await Promise.all(recalls)).includes(true);
+    return (await Promise.all(tierLoads)).includes(true);
   }
 
   /** @param since the value of `CacheStore.moment` when the part was requested. */

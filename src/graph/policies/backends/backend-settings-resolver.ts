@@ -52,10 +52,10 @@ export class BackendSettingsResolver {
 
   resolve({ parameters, routes, cache, traffic }: BackendGovernanceInput): BackendGovernance {
     const speaking = this.#follow({ cache, traffic });
-    const isSaid =
+    const isSpecified =
       speaking.size > 0 || [...parameters.values()].some((own) => !isEmpty(settingsOfClass(own)));
     const { rules, reach } = this.#governed.follow(
-      isSaid ? routes : [],
+      isSpecified ? routes : [],
       { said: speaking, parameters },
       (route, gateway) => {
         const own = parameters.get(gateway);

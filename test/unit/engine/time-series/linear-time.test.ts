@@ -76,9 +76,7 @@ function expectLinear(valid: string, places: RegExp, read: (text: string) => unk
         read(valid.slice(0, at) + shape(size + 140 * runs++) + valid.slice(at));
       const large = cpuMs(run(10 * SIZE));
       if (large > NOISE_MS)
-        expect(large, `${JSON.stringify(name)} at ${at}`).to.be.below(
-          linearBoundMs(run(SIZE)),
-        );
+        expect(large, `${JSON.stringify(name)} at ${at}`).to.be.below(linearBoundMs(run(SIZE)));
     }
   }
 }

@@ -56,11 +56,11 @@ describe('kube/object-store', () => {
     const things = Array.from({ length: 500 }, (_, index) => rawThing(`t${String(index)}`, '1'));
     const sizes: number[] = [];
     setImmediate(() => sizes.push(store.snapshot().size));
-    expect(await store.replaceInTurns(things)).to.equal(true);
+    expect(await store.replaceInBatches(things)).to.equal(true);
     sizes.push(store.snapshot().size);
     expect(sizes[0]).to.be.within(1, 499);
     expect(sizes[1]).to.equal(500);
-    expect(await store.replaceInTurns(things)).to.equal(false);
+    expect(await store.replaceInBatches(things)).to.equal(false);
   });
 
   it('does not even read an object of a list whose version is known', () => {

@@ -2,7 +2,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
-import { doAtOnce, doInTurns, type Steps } from '../../../../src/util/async/steps.js';
+import { doAtOnce, doInBatches, type Steps } from '../../../../src/util/async/steps.js';
 
 function* count(to: number, done: number[]): Steps<string> {
   for (let nth = 1; nth <= to; nth++) {
@@ -21,7 +21,7 @@ describe('steps', () => {
 
   it('leave others a turn in between', async () => {
     const done: number[] = [];
-    const all = doInTurns(count(3, done));
+    const all = doInBatches(count(3, done));
     expect(done).to.deep.equal([1]);
     await turn();
     expect(done.length).to.be.lessThan(3);

@@ -11,7 +11,7 @@ import type {
 import { MAX_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
 import type { Purge } from '../purge.js';
-import { inTurns, runsOf } from '../turns.js';
+import { inBatches, runsOf } from '../batches.js';
 import { copyBytes } from './copy-bytes.js';
 import { descriptionBytesOf, DescriptionReader, EncodedDescription } from './description-codec.js';
 import { GuardedIndex } from './guarded-index.js';
@@ -172,14 +172,14 @@ export class SharedStore implements CacheStore {
     // A purge by URI runs in one batch, before this method returns.
     const runs = slots && purge.by === 'uri' ? [slots] : runsOf(slots ?? this.#usedSlots());
     let purged = 0;
-    await inTurns(runs, (run) => {
+    await inBatches(runs, (run) => {
       purged += this.#index.change((index) => purgeSlots(this.#memory, index, { purge, slots: run }));
     });
     return purged;
   }
 
   async survey(notify: (entry: StoredEntry) => void): Promise<void> {
-    await inTurns(runsOf(this.#usedSlots()), (run) => {
+    await inBatches(runsOf(this.#usedSlots()), (run) => {
       const entries = this.#index.change((index) =>
         run.filter((slot) => index.stateOf(slot) === LIVE).map((slot) => this.#entryAt(slot)),
       );

@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 const OBJECTS_AT_ONCE = 128;
 
 /** Does long work in batches. The first batch runs synchronously, and the thread serves requests between the others. */
-export async function inTurns<T>(runs: Iterable<T>, work: (run: T) => void): Promise<void> {
+export async function inBatches<T>(runs: Iterable<T>, work: (run: T) => void): Promise<void> {
   let isFirst = true;
   for (const run of runs) {
     if (!isFirst) await nextTurn();
