@@ -82,6 +82,10 @@ export class Http3Connection implements QuicHandler, RequestHost {
     this.#quic.wake();
   }
 
+  onOverload(): void {
+    this.fail(ERROR.excessiveLoad);
+  }
+
   onClose(): void {
     this.#isClosed = true;
     for (const request of this.#requests) request.onConnectionLost();

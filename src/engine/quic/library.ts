@@ -42,6 +42,7 @@ const PROTOTYPES = {
   SSL_get_stream_id: 'uint64_t SSL_get_stream_id(uintptr_t)',
   SSL_get_stream_read_state: 'int SSL_get_stream_read_state(uintptr_t)',
   SSL_get_stream_write_state: 'int SSL_get_stream_write_state(uintptr_t)',
+  SSL_pending: 'int SSL_pending(uintptr_t)',
   SSL_read_ex: 'int SSL_read_ex(uintptr_t, void *, size_t, uintptr_t)',
   SSL_write_ex2: 'int SSL_write_ex2(uintptr_t, void *, size_t, uint64_t, uintptr_t)',
   SSL_stream_conclude: 'int SSL_stream_conclude(uintptr_t, uint64_t)',

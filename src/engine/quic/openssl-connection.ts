@@ -59,6 +59,22 @@ export class OpenSslConnection implements QuicConnection {
     return this.#peer;
   }
 
+  onDatagram(length: number): void {
+    this.#streams.received.onDatagram(length);
+    this.wake();
+  }
+
+  /** Lets the handler read and write, unless the memory budget has no room for what has arrived. */
+  serve(handler: QuicHandler): void {
+    const { received } = this.#streams;
+    if (!received.charge(this.#streams)) {
+      handler.onOverload();
+      return;
+    }
+    handler.onActivity();
+    if (received.mayStall) handler.drain();
+  }
+
   acceptStream(): QuicStream | undefined {
     return this.#ssl === 0
       ? undefined
@@ -89,7 +105,8 @@ export class OpenSslConnection implements QuicConnection {
   }
 
   free(): void {
-    for (const stream of this.#streams) stream.release();
+    for (const stream of this.#streams) stream.free();
+    this.#streams.received.release();
     this.#library.openssl.c.SSL_free(this.#ssl);
     this.#ssl = 0;
   }

@@ -1,6 +1,7 @@
 import type { QuicLibrary } from './library.js';
 import { BROKEN, FINISHED, NOTHING_YET, type QuicStream } from './quic.js';
 import { quicLease } from './quic-memory.js';
+import { ReceiveAccount } from './receive-account.js';
 
 /** Most bytes of a stream that may be unacknowledged. */
 const MAX_SEND_BYTES = 1024 * 1024;
@@ -14,13 +15,16 @@ const PARTIAL_WRITES = 1;
 const CONCLUDE = 1;
 const WRITE_BUFFER_USED = 8;
 const ERROR = { wantsRead: 2, wantsWrite: 3, ended: 6 } as const;
+const OPEN = 1;
 /** Stream states from this one on: reset by us, which is how OpenSSL answers STOP_SENDING; reset by the peer; closed. */
 const RESET = 4;
+const discarded = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** The streams of one connection, which must be freed before it. */
 export class OpenStreams extends Set<OpenSslStream> {
   /** The size of their send buffers together. */
   sendBytes = 0;
+  readonly received = new ReceiveAccount();
 }
 
 /** Owns one stream object of OpenSSL. After `release` every method is harmless. */
@@ -32,6 +36,7 @@ export class OpenSslStream implements QuicStream {
   readonly #memory = quicLease();
   #ssl: number;
   #hasWritten = false;
+  #isFinished = false;
 
   constructor(library: QuicLibrary, ssl: number, open: OpenStreams) {
     this.#library = library;
@@ -54,13 +59,25 @@ export class OpenSslStream implements QuicStream {
     return q.SSL_get_value_uint(this.#ssl, 0, WRITE_BUFFER_USED, scratch.address) === 1 ? scratch.get(0) : 0;
   }
 
+  /** Bytes that `read` would return now. */
+  get readable(): number {
+    const { q } = this.#library;
+    return !this.#isFinished && q.SSL_get_stream_read_state(this.#ssl) === OPEN
+      ? q.SSL_pending(this.#ssl)
+      : 0;
+  }
+
   read(buffer: Buffer): number {
     const { q, scratch, openssl } = this.#library;
     if (this.#ssl === 0) return BROKEN;
-    if (q.SSL_read_ex(this.#ssl, buffer, buffer.length, scratch.address) === 1) return scratch.get(0);
+    if (q.SSL_read_ex(this.#ssl, buffer, buffer.length, scratch.address) === 1) {
+      this.#open.received.onRead(scratch.get(0));
+      return scratch.get(0);
+    }
     const reason = openssl.c.SSL_get_error(this.#ssl, 0);
     if (reason === ERROR.wantsRead) return NOTHING_YET;
-    return reason === ERROR.ended ? FINISHED : this.#broken();
+    this.#isFinished = reason === ERROR.ended;
+    return this.#isFinished ? FINISHED : this.#broken();
   }
 
   write(bytes: Buffer, ends: boolean): number {
@@ -89,11 +106,23 @@ export class OpenSslStream implements QuicStream {
   }
 
   release(): void {
+    if (this.#ssl !== 0 && !this.#isFinished) this.#discardInput();
+    this.free();
+  }
+
+  /** Like `release`, for a connection that has ended. */
+  free(): void {
     this.#library.openssl.c.SSL_free(this.#ssl);
     this.#ssl = 0;
     this.#open.sendBytes -= this.#memory.bytes;
     this.#memory.release();
     this.#open.delete(this);
+  }
+
+  /** Only reading returns flow control credit to the connection. */
+  #discardInput(): void {
+    while (this.read(discarded) > 0);
+    if (!this.#isFinished) this.#open.received.onAbandoned();
   }
 
   /** Returns how large the send buffer may be. */

@@ -122,7 +122,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     const client = this.#find(from);
     if (mayOpenConnection(datagram)) this.#onInitial(datagram, from, client);
     else client?.shard.receive(datagram, client.address);
-    if (client) for (const connection of client.connections) connection.wake();
+    if (client) for (const connection of client.connections) connection.onDatagram(datagram.length);
   }
 
   onFault(fault: unknown): void {
@@ -148,7 +148,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   serve(connection: OpenSslConnection): void {
     try {
       if (!connection.handler && connection.isSecure) this.#onSecure(connection);
-      connection.handler?.onActivity();
+      if (connection.handler) connection.serve(connection.handler);
     } catch (error) {
       this.onFault(error);
       connection.close(NO_CODE);

@@ -47,6 +47,8 @@ export interface QuicHandler {
   onClock(now: number): void;
   /** The connection should end once its work is done. */
   drain(): void;
+  /** The memory budget has no room for what the peer has sent. The connection must be closed. */
+  onOverload(): void;
   /** Called once, last. The streams are released by then. */
   onClose(): void;
 }

@@ -9,10 +9,10 @@ import { expect } from 'chai';
 import { ERROR, frame, GOAWAY, varints } from '../../../src/engine/http3/frames.js';
 import { VALIDATE_FROM } from '../../../src/engine/quic/quic-endpoint.js';
 import { EpollTransport } from '../../../src/engine/transport/epoll/epoll-transport.js';
-import { hasEpoll } from '../../../src/engine/transport/epoll/system-calls.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { memoryBudget } from '../../../src/util/memory-budget.js';
 import { TestAuthority } from '../../support/certificates.js';
+import { canServeHttp3 } from '../../support/client-protocols.js';
 import { dataFrame, headersFrame, Http3Client, requestFrame } from '../../support/engine/http3-client.js';
 import { digestOf, http3Configuration, Http3Origin, patterned } from '../../support/engine/http3-lab.js';
 import { QuicClient, type QuicClientOptions } from '../../support/engine/quic-client.js';
@@ -30,7 +30,8 @@ const described = ({ body }: { readonly body: Buffer }): Described => JSON.parse
 const POST = { ':method': 'POST' };
 const ignore = (): void => undefined;
 
-(hasEpoll() ? describe : describe.skip)('HTTP/3 through a data plane', function () {
+describe('HTTP/3 through a data plane', function () {
+  if (!canServeHttp3()) return;
   this.timeout(30_000);
   let transport: EpollTransport;
   let lab: StreamLab;
@@ -207,6 +208,49 @@ const ignore = (): void => undefined;
     response.end(digestOf(await buffer(request)));
     await sent;
     expect(String((await call.receive()).body)).to.equal(digestOf(body));
+  });
+
+  it('charges the budget for unread uploads, and closes the connections that do not fit', async () => {
+    await serve(undefined, { maxRequestBodyBytes: -1 });
+    const bystander = await connect();
+    const uploaders = await Promise.all(Array.from({ length: 8 }, () => connect()));
+    const body = dataFrame(Buffer.alloc(40_000_000));
+    const { limitBytes } = memoryBudget;
+    const limit = 4 * 1024 * 1024;
+    memoryBudget.setLimit(limit);
+    try {
+      for (const client of uploaders)
+        void (await client.open(requestFrame('/held', POST), false)).send(body, true);
+      await until(
+        () => uploaders.filter(({ closeCode }) => closeCode === ERROR.excessiveLoad).length >= 5,
+        5,
+        25_000,
+      );
+      expect(memoryBudget.usedBytes('http3')).to.be.below(limit);
+      expect((await bystander.request('/')).status).to.equal(200);
+    } finally {
+      memoryBudget.setLimit(limitBytes);
+    }
+  });
+
+  it('sends GOAWAY before refused uploads have used up the flow control window', async () => {
+    await serve(undefined, { maxRequestBodyBytes: 1000 });
+    const client = await connect();
+    const control = await client.until(() => client.acceptStream());
+    const bytes = Buffer.alloc(64);
+    await client.until(() => control.read(bytes) > 0);
+    const goAway = client.until(() => control.read(bytes) > 0 && bytes[0]);
+    const upload = async (): Promise<number> => {
+      const body = Buffer.alloc(400_000);
+      const { status } = await client.request('/', { ...POST, 'content-length': String(body.length) }, body);
+      // Only a request that crosses GOAWAY has no response.
+      return status === 0 ? goAway : status;
+    };
+    const outcomes: number[] = [];
+    while (outcomes.length < 40 && !outcomes.includes(GOAWAY))
+      outcomes.push(await Promise.race([goAway, upload()]));
+    expect(outcomes[0]).to.equal(413);
+    expect(outcomes.filter((outcome) => outcome !== 413 && outcome !== GOAWAY)).to.eql([]);
   });
 
   it('still serves responses, but no new connection, while the memory budget is used up', async () => {

@@ -11,6 +11,7 @@ import type { IssuedCertificate } from '../certificates.js';
 
 export interface QuicClientOptions {
   readonly serverName?: string;
+  readonly localAddress?: string;
   readonly certificate?: IssuedCertificate;
   /** Whether to lose a datagram, in either direction. */
   readonly loses?: (datagram: Buffer, isIncoming: boolean) => boolean;
@@ -55,6 +56,7 @@ export class QuicClient {
     if (options.serverName !== undefined)
       bind('long SSL_ctrl(uintptr_t, int, long, const char *)')(ssl, SET_SERVER_NAME, 0, options.serverName);
     if (options.certificate) this.#show(options.certificate);
+    this.#socket.bind(0, options.localAddress ?? '127.0.0.1');
     this.#socket.on('message', (datagram) => {
       if (this.#ssl === 0 || options.loses?.(datagram, true)) return;
       this.#queues.put(this.#input, datagram, address);
@@ -100,6 +102,9 @@ export class QuicClient {
         resolve(result);
       };
       this.#waiters.add(waiter);
+      setImmediate(() => {
+        if (this.#waiters.has(waiter)) this.#pump();
+      });
     });
   }
 
@@ -109,7 +114,7 @@ export class QuicClient {
     this.#library.q.SSL_shutdown_ex(this.#ssl, 7, 0, 0);
     this.#pump();
     clearInterval(this.#timer);
-    for (const stream of this.#streams) stream.release();
+    for (const stream of this.#streams) stream.free();
     this.#library.openssl.c.SSL_free(this.#ssl);
     this.#ssl = 0;
     setTimeout(() => this.#socket.close(), POLL_MS);
