@@ -11,6 +11,7 @@ import {
   passwordOf,
   TestIssuer,
 } from '../../support/access/access-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 type Credentials = Pick<LabRequest, 'headers' | 'certificate'>;
 
@@ -24,9 +25,9 @@ const OFFICE = '192.0.2.10';
 const USERS = ['ann', 'bob'];
 const MODES = ['Private', 'PerUser', 'Shared'];
 
-describe('the cache behind access controls', function () {
+describeOverProtocols('the cache behind access controls', function (protocol) {
   this.timeout(120_000);
-  const lab = new AccessLab();
+  const lab = new AccessLab(protocol);
   const issuer = new TestIssuer();
   const tokens = new Map<string, string>();
   const certificates = new Map(USERS.map((user) => [user, lab.authority.client(user)]));

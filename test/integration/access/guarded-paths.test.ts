@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { AccessLab, BASIC, passwordOf } from '../../support/access/access-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const OFFICE = '192.0.2.10';
 const under = (value: string) => [{ path: { type: 'PathPrefix', value } }];
@@ -24,9 +25,9 @@ function isGuarded(path: string): boolean {
   );
 }
 
-describe('spellings of a guarded path', function () {
+describeOverProtocols('spellings of a guarded path', function (protocol) {
   this.timeout(120_000);
-  const lab = new AccessLab();
+  const lab = new AccessLab(protocol);
   const credentials = { ...passwordOf('ann'), 'x-forwarded-for': OFFICE };
   const externalAuth = { protocol: 'HTTP', backendRef: { name: 'auth', port: 80 }, http: {} };
   const GUARDS: Readonly<Record<string, { readonly policy?: object; readonly rule?: object }>> = {

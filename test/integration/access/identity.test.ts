@@ -7,12 +7,13 @@ import {
   passwordOf,
   TestIssuer,
 } from '../../support/access/access-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const ORIGIN = 'https://app.test';
 
-describe('identity and the responses of the gateway', function () {
+describeOverProtocols('identity and the responses of the gateway', function (protocol) {
   this.timeout(60_000);
-  const lab = new AccessLab();
+  const lab = new AccessLab(protocol);
   const [issuer, partner] = [new TestIssuer(), new TestIssuer()];
   const { keys } = issuer;
   const auth = { name: 'auth', port: 80 };
@@ -91,7 +92,8 @@ describe('identity and the responses of the gateway', function () {
       'https://www.test/new',
     );
     const direct = await lab.send({ host: 'moved.test', headers, isDirect: true });
-    expect(direct.headers.location).to.match(/^http:\/\/moved\.test:\d+\/new$/);
+    const scheme = protocol === 'TCP' ? 'http' : 'https';
+    expect(direct.headers.location?.replace(/:\d+/, '')).to.equal(`${scheme}://moved.test/new`);
   });
 
   const externalAuth = { protocol: 'HTTP', backendRef: auth, http: { allowedResponseHeaders: ['X-User'] } };

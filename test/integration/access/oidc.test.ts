@@ -6,13 +6,14 @@ import { type LabResponse, TestIssuer } from '../../support/access/access-lab.js
 import { OidcLab } from '../../support/access/oidc-lab.js';
 import { TestBrowser } from '../../support/access/test-browser.js';
 import { until } from '../../support/until.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const seenIn = ({ body }: LabResponse): Readonly<Record<string, string | undefined>> =>
   JSON.parse(body) as Record<string, string>;
 
-describe('single sign-on with OpenID Connect', function () {
+describeOverProtocols('single sign-on with OpenID Connect', function (protocol) {
   this.timeout(90_000);
-  const lab = new OidcLab();
+  const lab = new OidcLab(protocol);
   const [first, second] = lab.replicas;
   const issuer = new TestIssuer();
   const browser = (user = 'ann'): TestBrowser => new TestBrowser(first, user);

@@ -13,7 +13,9 @@ import { parseOptions } from '../../../src/options/parse-options.js';
 import { listAt, textAt } from '../../../src/kube/client/json.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
+import { getStatus } from '../../support/site-client.js';
 import { until } from '../../support/until.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
 const PARENT = '00f067aa0ba902b7';
@@ -25,7 +27,7 @@ interface ReceivedSpan {
   readonly parent: string;
 }
 
-describe('tracing', function () {
+describeOverProtocols('tracing', function (protocol) {
   this.timeout(30_000);
 
   let directory: string;
@@ -66,7 +68,7 @@ describe('tracing', function () {
 
   const ask = async (traceparent?: string): Promise<string> => {
     const headers = traceparent === undefined ? {} : { traceparent };
-    await (await fetch(`http://127.0.0.1:${String(port)}/`, { headers })).arrayBuffer();
+    await getStatus(protocol, port, '/', headers);
     return String(asked.at(-1)?.['traceparent']);
   };
 
@@ -78,7 +80,7 @@ describe('tracing', function () {
     });
     port = await freePort();
     directory = mkdtempSync(join(tmpdir(), 'tracing-'));
-    writeFileSync(join(directory, 'all.yaml'), siteOn(port, portOf(origin)));
+    writeFileSync(join(directory, 'all.yaml'), siteOn(port, portOf(origin), protocol));
     const options = parseOptions(
       stringify({
         kubernetes: { defaults: { addressing: 'pool', tracing_name: 'otel' } },

@@ -6,9 +6,11 @@ import { expect } from 'chai';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { getStatus } from '../../support/site-client.js';
 import { until } from '../../support/until.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
-describe('The access log at the end of the process', function () {
+describeOverProtocols('The access log at the end of the process', function (protocol) {
   this.timeout(60_000);
 
   const directory = new TemporaryDirectory();
@@ -19,7 +21,7 @@ describe('The access log at the end of the process', function () {
 
   it('has the last request', async () => {
     const [port, origin, management, metrics] = await Promise.all([1, 2, 3, 4].map(() => freePort()));
-    const source = directory.write('site.yaml', siteOn(port ?? 0, origin ?? 0));
+    const source = directory.write('site.yaml', siteOn(port ?? 0, origin ?? 0, protocol));
     const config = directory.write(
       'config.yaml',
       `{mgmt: {listen_port: ${String(management)}}, metrics: {listen_port: ${String(metrics)}}, access_log: {enabled: true}}`,
@@ -35,18 +37,25 @@ describe('The access log at the end of the process', function () {
     const ended = once(gateway, 'close');
     let log = '';
     gateway.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
-    const statusOf = (path: string): Promise<number> =>
-      fetch(`http://127.0.0.1:${String(port)}${path}`).then(
-        ({ status }) => status,
-        () => 0,
+    const isReady = (): Promise<boolean> =>
+      fetch(`http://127.0.0.1:${String(management)}/trickster/ready`).then(
+        ({ ok }) => ok,
+        () => false,
       );
     try {
-      await until(async () => (await statusOf('/first')) === 503, 50, 50_000);
-      await statusOf('/last');
+      await until(isReady, 50, 50_000);
+      for (const path of ['/first', '/last']) await getStatus(protocol, port ?? 0, path);
     } finally {
       gateway.kill('SIGTERM');
     }
     expect(await ended).to.deep.equal([0, null]);
-    expect(log).to.include('/first').and.to.include('/last');
+    expect(log).to.include('/first');
+    expect(JSON.parse(log.split('\n').find((line) => line.includes('/last')) ?? '{}')).to.include({
+      client: '127.0.0.1',
+      method: 'GET',
+      path: '/last',
+      protocol: protocol === 'TCP' ? 'HTTP/1.1' : 'HTTP/3.0',
+      status: 503,
+    });
   });
 });

@@ -9,6 +9,7 @@ import { TricksterCachePolicySchema } from '../../../src/apis/policy/trickster-c
 import { propertyOf, type SchemaNode } from '../../../src/apis/validation/schema-node.js';
 import type { FieldRow, FieldRows } from '../../support/policy-fields/field-row.js';
 import { PolicyLab } from '../../support/policy-fields/policy-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 import { BALANCING_FIELDS } from './rows/balancing.js';
 import { CACHING_FIELDS } from './rows/caching.js';
 import { FRESHNESS_FIELDS } from './rows/freshness.js';
@@ -25,11 +26,11 @@ const ROWS: FieldRows = {
 
 const rowsOf = (field: string): readonly FieldRow[] => [ROWS[field] ?? []].flat();
 
-describe('fields of a TricksterCachePolicy', function () {
+describeOverProtocols('fields of a TricksterCachePolicy', function (protocol) {
   this.timeout(60_000);
   const lab = new PolicyLab();
 
-  before(() => lab.start(Object.keys(ROWS).flatMap(rowsOf)));
+  before(() => lab.start(Object.keys(ROWS).flatMap(rowsOf), protocol));
 
   after(() => lab.stop());
 

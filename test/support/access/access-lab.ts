@@ -3,12 +3,14 @@ import { type IncomingHttpHeaders, request as plainRequest } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { request as tlsRequest } from 'node:https';
 import { connect } from 'node:net';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 
 import { CompactSign } from 'jose';
 import { stringify } from 'yaml';
 
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../certificates.js';
+import type { ClientProtocol } from '../client-protocols.js';
+import { Http3Agent } from '../engine/http3-agent.js';
 import { LabGateway } from '../ingress/lab-gateway.js';
 import { LabService } from '../ingress/lab-service.js';
 
@@ -28,6 +30,7 @@ export interface LabRequest {
 export interface LabResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
+  /** Decoded as Latin-1. */
   readonly body: string;
 }
 
@@ -58,7 +61,13 @@ export class AccessLab {
   readonly authority = new TestAuthority();
   readonly #objects: object[] = [];
   readonly #services: LabService[] = [];
+  readonly #protocol: ClientProtocol;
   #gateway: LabGateway | undefined;
+  #http3: Http3Agent | undefined;
+
+  constructor(protocol: ClientProtocol = 'TCP') {
+    this.#protocol = protocol;
+  }
 
   service(name: string, handler: NonNullable<ConstructorParameters<typeof LabService>[1]>[number]): void {
     this.#services.push(new LabService(name, [handler]));
@@ -86,6 +95,10 @@ export class AccessLab {
 
   secret(name: string, stringData: Readonly<Record<string, string>>): void {
     this.#add('v1', 'Secret', name, { stringData });
+  }
+
+  get metricsPort(): number {
+    return this.#gateway?.ports.metrics ?? 0;
   }
 
   get httpPort(): number {
@@ -128,14 +141,16 @@ export class AccessLab {
         ...configuration,
       },
     );
+    if (this.#protocol === 'HTTP/3') this.#http3 = new Http3Agent(this.#gateway.ports.https);
   }
 
   async stop(): Promise<void> {
+    await this.#http3?.close();
     await this.#gateway?.stop();
     for (const service of this.#services) service.stop();
   }
 
-  /** Sends the path exactly as given, over a new connection. */
+  /** Sends the path exactly as given. Over TCP, each request has a new connection. */
   send(request: LabRequest): Promise<LabResponse> {
     if (!this.#gateway) throw new Error('the lab is not started');
     const { http, https } = this.#gateway.ports;
@@ -144,12 +159,18 @@ export class AccessLab {
       port: request.certificate ? https : http,
       localAddress: request.isDirect ? '127.0.0.2' : '127.0.0.1',
     };
+    if (this.#http3) return this.#http3.send({ ...request, localAddress: place.localAddress });
     return request.isHttp2 && !request.certificate ? sendHttp2(place, request) : sendHttp1(place, request);
   }
 
   #addGateway({ http, https }: LabGateway['ports']): void {
     const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'clients' }];
     this.#add(`${GATEWAY_API}/v1`, 'Gateway', 'edge', {
+      metadata: {
+        name: 'edge',
+        namespace: 'shop',
+        annotations: { 'trickstercache.org/http3': String(this.#protocol === 'HTTP/3') },
+      },
       spec: {
         gatewayClassName: 'edge',
         listeners: [
@@ -192,7 +213,9 @@ function sendHttp1(
       : plainRequest(options);
     request.on('response', (response) => {
       const { statusCode: status = 0, headers: received } = response;
-      resolve(text(response).then((content) => ({ status, headers: received, body: content })));
+      resolve(
+        buffer(response).then((content) => ({ status, headers: received, body: content.toString('latin1') })),
+      );
     });
     request.on('error', reject).end(body);
   });
@@ -209,7 +232,9 @@ async function sendHttp2(
       const stream = session.request({ ':path': path, ':method': method, ...headers }, { endStream: false });
       stream.on('response', (received) => {
         const status = received[':status'] ?? 0;
-        resolve(text(stream).then((content) => ({ status, headers: received, body: content })));
+        resolve(
+          buffer(stream).then((content) => ({ status, headers: received, body: content.toString('latin1') })),
+        );
       });
       stream.on('error', reject).end(body);
     });

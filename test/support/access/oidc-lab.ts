@@ -8,6 +8,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { exportJWK, generateKeyPair } from 'jose';
 import Provider, { type Configuration } from 'oidc-provider';
 
+import type { ClientProtocol } from '../client-protocols.js';
 import { AccessLab } from './access-lab.js';
 
 export const ISSUER = 'http://login.test';
@@ -16,13 +17,17 @@ const MANY_GROUPS = Array.from({ length: 200 }, () => randomUUID());
 
 /** Two replicas of a gateway with two workers each, and a real provider with rotating refresh tokens. */
 export class OidcLab {
-  readonly replicas = [new AccessLab(), new AccessLab()] as const;
+  readonly replicas: readonly [AccessLab, AccessLab];
   /** What the provider has done. */
   readonly counts = { refreshes: 0, rejections: 0 };
   isProviderDown = false;
   readonly #hosts: string[] = [];
   readonly #directory = mkdtempSync(join(tmpdir(), 'oidc-lab-'));
   #provider: Provider | undefined;
+
+  constructor(protocol: ClientProtocol = 'TCP') {
+    this.replicas = [new AccessLab(protocol), new AccessLab(protocol)];
+  }
 
   /** The client `short` gets access tokens that expire after a second. */
   application(

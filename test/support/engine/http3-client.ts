@@ -29,7 +29,7 @@ export function dataFrame(body: string | Buffer): Buffer {
 
 /** What has arrived on a request stream. */
 export class Http3Response {
-  /** Interim responses, the final one, then trailers. */
+  /** Interim responses, the final one, then trailers. Values of a repeated field are on separate lines. */
   readonly sections: Headers[] = [];
   state: 'open' | 'finished' | 'reset' = 'open';
   readonly #parts: Buffer[] = [];
@@ -38,11 +38,12 @@ export class Http3Response {
     onPayload: (buffer, start, end) => this.#parts.push(Buffer.from(buffer.subarray(start, end))),
     onFrame: (_, payload) => {
       const fields = decodeSection(payload, Infinity)?.fields ?? [];
-      this.sections.push(
-        Object.fromEntries(
-          fields.flatMap((name, at) => (at % 2 === 0 ? [[name, fields[at + 1] ?? '']] : [])),
-        ),
-      );
+      const section: Record<string, string> = {};
+      for (let at = 0; at < fields.length; at += 2) {
+        const [name = '', value = ''] = fields.slice(at, at + 2);
+        section[name] = name in section ? `${section[name]}\n${value}` : value;
+      }
+      this.sections.push(section);
     },
   });
 

@@ -13,7 +13,7 @@ import type { GatewayPorts } from './ask.js';
 
 /** A running gateway that serves objects given as YAML. */
 export class LabGateway {
-  readonly ports: GatewayPorts & { readonly mgmt?: number };
+  readonly ports: GatewayPorts & { readonly mgmt?: number; readonly metrics?: number };
   readonly #directory: string;
   readonly #process: GatewayProcess;
   readonly #events: { latest: readonly PlannedEvent[] };
@@ -46,7 +46,7 @@ export class LabGateway {
     },
   ): Promise<LabGateway> {
     const [http = 0, https = 0, mgmt = 0, metrics = 0] = await freePorts(4);
-    const ports = { http, https, mgmt };
+    const ports = { http, https, mgmt, metrics };
     const directory = mkdtempSync(join(tmpdir(), 'ingress-lab-'));
     writeFileSync(join(directory, 'all.yaml'), await manifests(ports));
     const options = parseOptions(

@@ -9,7 +9,9 @@ import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedStatus } from '../../../src/planning/status-plan.js';
 import { PASSWORD } from '../access/access-lab.js';
-import { BASICS } from '../basic-objects.js';
+import { BASICS, gatewayOn } from '../basic-objects.js';
+import type { ClientProtocol } from '../client-protocols.js';
+import { Http3Agent } from '../engine/http3-agent.js';
 import { freePort } from '../free-port.js';
 import { until } from '../until.js';
 import { Backend } from './backend.js';
@@ -41,12 +43,12 @@ export class PolicyLab {
   #process: GatewayProcess | undefined;
 
   /** Resolves when everything is served. To be stopped also when it fails. */
-  async start(rows: readonly FieldRow[]): Promise<void> {
+  async start(rows: readonly FieldRow[], protocol: ClientProtocol): Promise<void> {
     const [http, mgmt, metrics] = [await freePort(), await freePort(), await freePort()];
-    this.#ports = { http, mgmt };
+    this.#ports = { http, mgmt, ...(protocol === 'HTTP/3' && { http3: new Http3Agent(http) }) };
     const tokens = join(this.#directory, 'tokens');
     writeFileSync(tokens, TOKEN);
-    const objects: object[] = [gatewayOn(http)];
+    const objects: object[] = gatewayOn(http, protocol);
     for (const [index, row] of rows.entries())
       objects.push(...(await this.#add(row, `row-${String(index)}`)));
     for (const [row, sides] of this.#sides)
@@ -82,6 +84,7 @@ export class PolicyLab {
   }
 
   async stop(): Promise<void> {
+    await this.#ports.http3?.close();
     await this.#process?.stop(AbortSignal.abort());
     for (const { backends } of [...this.#sides.values()].flat())
       for (const backend of backends) backend.stop();
@@ -113,15 +116,6 @@ async function openSide({ endpoints = 1, backend = fresh }: FieldRow, name: stri
 function fresh(_request: IncomingMessage, response: ServerResponse): void {
   response.setHeader('cache-control', 'max-age=60');
   response.end('answer');
-}
-
-function gatewayOn(port: number): object {
-  return {
-    apiVersion: 'gateway.networking.k8s.io/v1',
-    kind: 'Gateway',
-    metadata: { name: 'gw', namespace: 'shop' },
-    spec: { gatewayClassName: 'trickster', listeners: [{ name: 'http', port, protocol: 'HTTP' }] },
-  };
 }
 
 function passwordsFor({ host }: Side): readonly object[] {

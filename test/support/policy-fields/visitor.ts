@@ -1,5 +1,6 @@
 import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request } from 'node:http';
 
+import type { Http3Agent } from '../engine/http3-agent.js';
 import type { Backend } from './backend.js';
 
 export interface Seen {
@@ -19,6 +20,8 @@ interface RequestSpec {
 export interface LabPorts {
   readonly http: number;
   readonly mgmt: number;
+  /** If present, it sends the requests. */
+  readonly http3?: Http3Agent;
 }
 
 /** What may purge in the lab. */
@@ -41,7 +44,9 @@ export class Visitor {
     return this.backends.reduce((sum, { asked }) => sum + asked.length, 0);
   }
 
-  ask(path = '/', { method = 'GET', headers = {}, body, onBeginning }: RequestSpec = {}): Promise<Seen> {
+  ask(path = '/', spec: RequestSpec = {}): Promise<Seen> {
+    if (this.#ports.http3) return this.#ports.http3.send({ ...spec, host: this.#host, path });
+    const { method = 'GET', headers = {}, body, onBeginning } = spec;
     return new Promise((resolve, reject) => {
       const host = { host: this.#host, ...headers };
       const asked = request(
