@@ -22,5 +22,6 @@ export interface ApplyResult {
 }
 
 export type ListenerOutcome =
-  | { readonly state: 'serving' }
+  /** `http3Problem`: why only TCP is served although HTTP/3 is turned on. */
+  | { readonly state: 'serving'; readonly http3Problem?: string }
   | { readonly state: 'failed'; readonly code: string; readonly message: string };

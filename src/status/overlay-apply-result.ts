@@ -1,4 +1,5 @@
 import type { Condition } from '../apis/meta.js';
+import { HTTP3_CONDITION, http3Conditions } from '../graph/conditions/http3.js';
 import type {
   GatewayStatus,
   ListenerSetStatus,
@@ -15,7 +16,9 @@ import { SERVED_KINDS, mapStatuses } from './statuses-of-kind.js';
  */
 export function overlayApplyResult(plan: StatusPlan, result: ApplyResult): StatusPlan {
   return mapServed(plan, (status) => {
-    const listeners = mapSame(status.listeners, (listener) => overlayListener(listener, result));
+    const listeners = mapSame(status.listeners, (listener) =>
+      overlayListener(overlayHttp3(listener, result), result),
+    );
     if (listeners === status.listeners) return status;
     return { ...status, listeners, conditions: replaceCondition(status.conditions, summary(listeners)) };
   });
@@ -50,6 +53,19 @@ function overlayListener(listener: ListenerStatus, { listeners }: ApplyResult): 
         ? servingConditions.pending(`Listener ${name}`)
         : failure(`Listener ${name}`, outcome.code, outcome.message);
     return lower(listener, condition);
+  }
+  return listener;
+}
+
+/** A socket may be shared with listeners that do not offer HTTP/3. Their conditions stay as they are. */
+function overlayHttp3(listener: ListenerStatus, { listeners }: ApplyResult): ListenerStatus {
+  const { conditions, sockets } = listener;
+  if (!conditions.some(({ type, status }) => type === HTTP3_CONDITION && status === 'True')) return listener;
+  for (const socket of sockets) {
+    const outcome = listeners.get(socket);
+    const problem = outcome?.state === 'failed' ? outcome.message : outcome?.http3Problem;
+    if (problem !== undefined)
+      return { ...listener, conditions: setCondition(conditions, http3Conditions.unavailable(problem)) };
   }
   return listener;
 }

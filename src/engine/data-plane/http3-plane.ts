@@ -67,9 +67,10 @@ export class Http3Plane {
       if (open.endpoint.isClosed) this.#open.delete(key);
     }
     const outcomes = await sockets.update(all);
-    for (const [key, { state }] of outcomes) {
+    for (const [index, [key, { state }]] of outcomes.entries()) {
       const listener = wanted.get(key);
-      if (listener && state === 'serving') await this.#ensure(listener);
+      const http3Problem = listener && state === 'serving' ? await this.#ensure(listener) : undefined;
+      if (http3Problem !== undefined) outcomes[index] = [key, { state: 'serving', http3Problem }];
     }
     return outcomes;
   }
@@ -92,7 +93,8 @@ export class Http3Plane {
     if (endpoint.size === 0) endpoint.close();
   }
 
-  async #ensure(listener: Listener): Promise<void> {
+  /** Returns the problem if the UDP socket cannot be opened. */
+  async #ensure(listener: Listener): Promise<string | undefined> {
     const { key, port, publicPort = port } = listener;
     try {
       const known = this.#open.get(key);
@@ -101,8 +103,10 @@ export class Http3Plane {
       open.endpoint.isAccepting = true;
       this.#open.set(key, open);
       this.#advertised.set(key, `h3=":${publicPort}"; ma=${MAX_AGE}`);
+      return undefined;
     } catch (error) {
       this.#init.report(key, messageOf(error));
+      return messageOf(error);
     }
   }
 

@@ -413,7 +413,9 @@ function fulfilled<T>(result: PromiseSettledResult<T>): T[] {
 function combine(outcomes: readonly Outcomes[]): ReadonlyMap<string, ListenerOutcome> {
   const combined = new Map<string, ListenerOutcome>();
   for (const [listener, outcome] of outcomes.flat()) {
-    if (combined.get(listener)?.state !== 'failed') combined.set(listener, outcome);
+    const known = combined.get(listener);
+    if (known?.state === 'failed') continue;
+    if (outcome.state === 'failed' || known?.http3Problem === undefined) combined.set(listener, outcome);
   }
   return combined;
 }

@@ -5,7 +5,7 @@ import { condition } from './condition.js';
 export const HTTP3_CONDITION = 'trickstercache.org/HTTP3';
 
 const notOffered = (
-  reason: 'UnsupportedValue' | 'ProtocolConflict' | 'PortUnavailable',
+  reason: 'UnsupportedValue' | 'ProtocolConflict' | 'PortUnavailable' | 'Unavailable',
   problem: string,
 ): Condition => condition(HTTP3_CONDITION, 'False', reason, `HTTP/3 is not offered: ${problem}`);
 
@@ -21,6 +21,7 @@ export const http3Conditions = {
     notOffered('UnsupportedValue', `port ${port} expects the PROXY protocol, which QUIC cannot carry`),
   portInUse: (port: number): Condition =>
     notOffered('ProtocolConflict', `a UDP listener at this address uses port ${port}`),
+  unavailable: (problem: string): Condition => notOffered('Unavailable', problem),
   portNotPublished: (port: number, service: string): Condition =>
     notOffered('PortUnavailable', `Service ${service} does not expose port ${port}/UDP`),
 };

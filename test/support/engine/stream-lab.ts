@@ -122,7 +122,7 @@ export class StreamLab {
     await this.dataPlane.prepare(++this.#revision, [configurationDelta(this.#serving, next)], rows);
     this.#serving = next;
     for (const [key, outcome] of await this.dataPlane.commit(this.#revision)) {
-      expect(outcome, key).to.deep.equal({ state: 'serving' });
+      expect(outcome, key).to.include({ state: 'serving' });
     }
   }
 

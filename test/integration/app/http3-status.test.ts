@@ -1,0 +1,68 @@
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import type { Condition } from '../../../src/apis/meta.js';
+import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import { HTTP3_CONDITION } from '../../../src/graph/conditions/http3.js';
+import { parseOptions } from '../../../src/options/parse-options.js';
+import { siteOn } from '../../support/basic-objects.js';
+import { canServeHttp3 } from '../../support/client-protocols.js';
+import { freePort } from '../../support/free-port.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+describe('the HTTP/3 condition of a running listener', function () {
+  this.timeout(60_000);
+
+  /** Also checks that the listener is programmed. */
+  async function conditionOn(port: number, engine: object): Promise<Condition | undefined> {
+    const directory = new TemporaryDirectory();
+    directory.write('objects/all.yaml', siteOn(port, port, 'HTTP/3'));
+    const file = stringify({
+      kubernetes: { defaults: { addressing: 'pool' } },
+      mgmt: { listen_port: 0 },
+      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+      logging: { log_level: 'silent' },
+      engine: { workers: 1, ...engine },
+    });
+    const input = { type: 'files', directory: directory.at('objects') } as const;
+    let conditions: readonly Condition[] = [];
+    const gateway = await GatewayProcess.create(
+      { input, options: parseOptions(file, 'test'), version: '1.2.3' },
+      ({ statuses }) => {
+        conditions = statuses
+          .flatMap(({ status }) => (status.shape === 'gateway' ? status.listeners : []))
+          .flatMap((listener) => listener.conditions);
+      },
+    );
+    try {
+      await gateway.start();
+      await until(() => conditions.length > 0, 5, 50_000);
+    } finally {
+      await gateway.stop(AbortSignal.abort());
+      directory.remove();
+    }
+    expect(conditions.find(({ type }) => type === 'Programmed')?.status).to.equal('True');
+    return conditions.find(({ type }) => type === HTTP3_CONDITION);
+  }
+
+  it('is Unavailable on a transport without QUIC', async () => {
+    const condition = await conditionOn(await freePort(), { transport: 'net' });
+    expect(condition).to.include({ status: 'False', reason: 'Unavailable' });
+  });
+
+  if (!canServeHttp3()) return;
+
+  it('is Offered only if the UDP port can be bound', async () => {
+    const port = await freePort();
+    const other = createSocket('udp4');
+    await once(other.bind(port, '127.0.0.1'), 'listening');
+    const condition = await conditionOn(port, {}).finally(() => other.close());
+    expect(condition).to.include({ status: 'False', reason: 'Unavailable' });
+    expect(condition?.message).to.include('bind 127.0.0.1');
+    expect(await conditionOn(port, {})).to.include({ status: 'True', reason: 'Offered' });
+  });
+});
