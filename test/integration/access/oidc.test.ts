@@ -172,24 +172,30 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect(responses[1]?.headers['x-trickster-result']).to.include('status=hit');
   });
 
-  it('refreshes once for parallel requests to all workers and replicas, and hands over to another replica', async () => {
-    const bob = await signedIn('http://short.test/', 'bob');
-    const tokenAt = async (replica: typeof first) =>
-      seenIn(await bob.send('http://short.test/', {}, replica))['authorization'];
-    const token = await tokenAt(second);
-    await sleep(1_100);
-    Object.assign(lab.counts, { refreshes: 0, rejections: 0 });
-    const tokens = await Promise.all(
-      Array.from({ length: 24 }, (_, index) => tokenAt(index % 2 === 0 ? first : second)),
-    );
-    expect(lab.counts).to.deep.equal({ refreshes: 1, rejections: 0 });
-    expect(tokens[0])
-      .to.match(/^Bearer /)
-      .and.not.equal(token);
-    const refreshed = await tokenAt(second);
-    await until(async () => (await tokenAt(second)) !== refreshed, 100, 30_000);
-    expect(lab.counts).to.deep.equal({ refreshes: 2, rejections: 0 });
-  });
+  // These wait for tokens to expire, which is the same for every protocol.
+  const overTcp = protocol === 'TCP' ? it : () => undefined;
+
+  overTcp(
+    'refreshes once for parallel requests to all workers and replicas, and hands over to another replica',
+    async () => {
+      const bob = await signedIn('http://short.test/', 'bob');
+      const tokenAt = async (replica: typeof first) =>
+        seenIn(await bob.send('http://short.test/', {}, replica))['authorization'];
+      const token = await tokenAt(second);
+      await sleep(1_100);
+      Object.assign(lab.counts, { refreshes: 0, rejections: 0 });
+      const tokens = await Promise.all(
+        Array.from({ length: 24 }, (_, index) => tokenAt(index % 2 === 0 ? first : second)),
+      );
+      expect(lab.counts).to.deep.equal({ refreshes: 1, rejections: 0 });
+      expect(tokens[0])
+        .to.match(/^Bearer /)
+        .and.not.equal(token);
+      const refreshed = await tokenAt(second);
+      await until(async () => (await tokenAt(second)) !== refreshed, 100, 30_000);
+      expect(lab.counts).to.deep.equal({ refreshes: 2, rejections: 0 });
+    },
+  );
 
   it("logs out through the provider's end-session endpoint", async () => {
     const bob = await signedIn('http://app.test/', 'bob');
@@ -231,7 +237,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     ]);
   });
 
-  it('continues sessions while the provider is down, and responds 503 to new logins', async () => {
+  overTcp('continues sessions while the provider is down, and responds 503 to new logins', async () => {
     const bob = await signedIn('http://short.test/', 'bob');
     lab.isProviderDown = true;
     try {

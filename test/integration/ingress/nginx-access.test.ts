@@ -1,15 +1,16 @@
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 /** Of alice with the password wonderland: `openssl passwd -apr1 -salt trickste wonderland`. */
 const HASH = '$apr1$trickste$G1fFFuLTzE6T8Kl/b.mL9.';
 const alice = { headers: { authorization: `Basic ${btoa('alice:wonderland')}` } };
 const mallory = { headers: { authorization: `Basic ${btoa('alice:guess')}` } };
 
-describe('passwords and satisfy of ingress-nginx', function () {
+describeOverProtocols('passwords and satisfy of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   lab.add(`
 apiVersion: v1
 kind: Secret
@@ -95,9 +96,9 @@ stringData: {alice: '${HASH}'}
   });
 });
 
-describe('passwords of ingress-nginx', function () {
+describeOverProtocols('passwords of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   lab.add(`
 apiVersion: v1
 kind: Secret

@@ -1,10 +1,11 @@
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
-describe('allow and deny lists of ingress-nginx', function () {
+describeOverProtocols('allow and deny lists of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const allowed = lab.ingress('allowed', 'whitelist-source-range: "127.0.0.0/8"');
   const others = lab.ingress('others', 'allowlist-source-range: "10.0.0.0/8,192.0.2.1"');
   const denied = lab.ingress('denied', 'denylist-source-range: 127.0.0.1');

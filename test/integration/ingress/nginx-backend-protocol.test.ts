@@ -6,6 +6,7 @@ import { stringify } from 'yaml';
 import { TestAuthority } from '../../support/certificates.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { type Response, CERTIFICATE } from '../../support/ingress/lab-service.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 /** What the backend was spoken to in, and by whom. */
 const describeRequest: Response = (request, response) => {
@@ -14,9 +15,9 @@ const describeRequest: Response = (request, response) => {
   response.end([request.httpVersion, socket.encrypted ? 'TLS' : 'plain', subject?.CN ?? 'nobody'].join(' '));
 };
 
-describe('protocols of backends of ingress-nginx', function () {
+describeOverProtocols('protocols of backends of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const secretOf = (name: string, stringData: object) => {
     lab.add(
       stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),

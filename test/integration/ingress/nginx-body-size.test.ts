@@ -1,10 +1,11 @@
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
-describe('sizes of bodies of ingress-nginx', function () {
+describeOverProtocols('sizes of bodies of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const small = lab.ingress('small', 'proxy-body-size: 1k');
   const unlimited = lab.ingress('unlimited', 'proxy-body-size: "0"');
   const unread = lab.ingress('unread', 'proxy-body-size: 10MB');

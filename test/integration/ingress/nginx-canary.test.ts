@@ -2,10 +2,11 @@ import { expect } from 'chai';
 
 import { type RequestSpec } from '../../support/ingress/ask.js';
 import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
-describe('canaries of ingress-nginx', function () {
+describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   /** An Ingress and its canary, which has the same host. */
   const pair = (name: string, annotations: string, paths?: Readonly<Record<string, 'Exact' | 'Prefix'>>) => ({
     main: lab.ingress(name, '{}'),

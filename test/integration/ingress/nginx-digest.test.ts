@@ -3,12 +3,13 @@ import { hash } from 'node:crypto';
 import { expect } from 'chai';
 
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const md5 = (...parts: readonly string[]): string => hash('md5', parts.join(':'));
 
-describe('auth-type: digest of ingress-nginx', function () {
+describeOverProtocols('auth-type: digest of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const lines = [`alice:lab:${md5('alice:lab:secret')}`, `bob:other:${md5('bob:lab:secret')}`];
   lab.add(
     `{apiVersion: v1, kind: Secret, metadata: {name: users, namespace: shop}, stringData: {auth: "\\uFEFF${lines.join('\\r\\n')}"}}`,

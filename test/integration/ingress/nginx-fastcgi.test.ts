@@ -6,10 +6,11 @@ import { type CgiCall, output, record, startApplication } from '../../support/fa
 import type { RequestSpec } from '../../support/ingress/ask.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { LabService } from '../../support/ingress/lab-service.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
-describe('FastCGI applications behind Ingresses', function () {
+describeOverProtocols('FastCGI applications behind Ingresses', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const served = (name: string, params: string) =>
     lab.ingress(
       name,

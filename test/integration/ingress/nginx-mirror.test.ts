@@ -7,10 +7,11 @@ import { selfSigned } from '../../support/certificates.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import { testSettings } from '../../support/translation/settings.js';
 import { until } from '../../support/until.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 
-describe('mirrors of ingress-nginx', function () {
+describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const copies = lab.service('copies');
   const bare = lab.service('bare');
   const target = (service: string) => `mirror-target: "http://${service}.shop.svc.cluster.local$request_uri"`;
@@ -66,9 +67,9 @@ describe('mirrors of ingress-nginx', function () {
   });
 });
 
-describe('copies of requests', function () {
+describeOverProtocols('copies of requests', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const shop = lab.ingress('shop', '{rewrite-target: /new}', { paths: { '/old': 'Prefix' } });
   const asked: string[] = [];
   const issued = selfSigned(['localhost']);

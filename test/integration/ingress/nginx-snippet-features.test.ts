@@ -1,5 +1,6 @@
 import { IngressLab } from '../../support/ingress/ingress-lab.js';
 import type { Response } from '../../support/ingress/lab-service.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
 import { connect } from 'node:http2';
 import { text } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
@@ -8,9 +9,9 @@ import { stringify } from 'yaml';
 
 const LARGE = '<p>old</p>'.repeat(300_000);
 
-describe('snippets together with other features', function () {
+describeOverProtocols('snippets together with other features', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const lab = new IngressLab(protocol);
   const auth = lab.service('auth', ({ headers }, response) => {
     const isKnown = headers.cookie === 'user=ann';
     response.writeHead(isKnown ? 202 : 401, { 'x-auth-user': 'ann', 'x-auth-token': 'private' }).end();

@@ -24,6 +24,9 @@ const ROWS: FieldRows = {
   ...TIME_SERIES_FIELDS,
 };
 
+/** Their rows wait for a session to expire, which is the same for every protocol. */
+const SLOW_FIELDS = ['stickyTTL', 'stickyIdle'];
+
 const rowsOf = (field: string): readonly FieldRow[] => [ROWS[field] ?? []].flat();
 
 describeOverProtocols('fields of a TricksterCachePolicy', function (protocol) {
@@ -46,6 +49,7 @@ describeOverProtocols('fields of a TricksterCachePolicy', function (protocol) {
   });
 
   for (const field of Object.keys(ROWS)) {
+    if (protocol !== 'TCP' && SLOW_FIELDS.includes(field)) continue;
     for (const row of rowsOf(field)) {
       it(`${field}: {${row.policy}} changes what is served`, async () => {
         const [under, other] = lab.visitors(row);

@@ -8,7 +8,7 @@ interface AgentRequest {
   readonly path?: string;
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
-  readonly body?: string;
+  readonly body?: string | Buffer;
   readonly localAddress?: string;
   readonly certificate?: IssuedCertificate;
   /** Called with the first bytes of the response body. */
@@ -34,19 +34,21 @@ export class Http3Agent {
   /** Rejects if the stream is reset. */
   async send(request: AgentRequest): Promise<AgentResponse> {
     const { host, path = '/', method = 'GET', headers = {}, body, onBeginning } = request;
-    const { connection: _, upgrade, ...fields } = headers;
+    const { connection: _, upgrade, 'transfer-encoding': chunked, ...fields } = headers;
     const head = requestFrame(path, {
       // RFC 9220: extended CONNECT replaces Upgrade.
       ...(upgrade === undefined
         ? { ':method': method }
         : { ':method': 'CONNECT', ':protocol': upgrade, 'sec-websocket-version': '13' }),
       ':authority': host,
-      ...(body !== undefined && { 'content-length': String(Buffer.byteLength(body)) }),
+      ...(body !== undefined &&
+        chunked === undefined && { 'content-length': String(Buffer.byteLength(body)) }),
       ...Object.fromEntries(
-        Object.entries(fields).map(([name, value]) => [name.toLowerCase(), String(value)]),
+        Object.entries(fields).map(([name, value]) => [name.toLowerCase(), [value].flat().join(', ')]),
       ),
     });
     const client = await this.#clientFor(request);
+    if (client.closeCode !== undefined) throw new Error(`the connection was closed with ${client.closeCode}`);
     const call = await client.open(body === undefined ? head : Buffer.concat([head, dataFrame(body)]), true);
     if (onBeginning) onBeginning((await call.receive(() => call.body.length > 0)).body.toString('latin1'));
     await call.receive();

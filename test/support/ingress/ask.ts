@@ -1,6 +1,8 @@
 import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request as plainRequest } from 'node:http';
 import { request as tlsRequest, type RequestOptions } from 'node:https';
 
+import { Http3Agent } from '../engine/http3-agent.js';
+
 export interface RequestSpec {
   readonly method?: string;
   readonly headers?: OutgoingHttpHeaders;
@@ -20,6 +22,20 @@ export interface LabResponse {
 export interface GatewayPorts {
   readonly http: number;
   readonly https: number;
+}
+
+/** A request over an HTTP/3 connection of its own. */
+export async function askOverHttp3(
+  { https }: GatewayPorts,
+  place: { readonly host: string; readonly path: string },
+  spec: RequestSpec = {},
+): Promise<LabResponse> {
+  const agent = new Http3Agent(https);
+  try {
+    return await agent.send({ ...place, ...spec });
+  } finally {
+    await agent.close();
+  }
 }
 
 /** A request over a connection of its own. */

@@ -1,6 +1,7 @@
 import { parse, stringify } from 'yaml';
 
-import { ask, type LabResponse, type GatewayPorts, type RequestSpec } from './ask.js';
+import type { ClientProtocol } from '../client-protocols.js';
+import { ask, askOverHttp3, type LabResponse, type GatewayPorts, type RequestSpec } from './ask.js';
 import { expectSameResponse } from './same-response.js';
 import { LabGateway } from './lab-gateway.js';
 import { type Response, LabService } from './lab-service.js';
@@ -59,6 +60,11 @@ export class IngressLab {
   readonly #manifests: string[] = [BASICS];
   #gateway: LabGateway | undefined;
   #migrated: LabGateway | undefined;
+  readonly #isHttp3: boolean;
+
+  constructor(protocol: ClientProtocol = 'TCP') {
+    this.#isHttp3 = protocol === 'HTTP/3';
+  }
 
   /** A Service of the namespace `shop` with port 80, and a server for each response. */
   service(name: string, ...responses: readonly Response[]): LabService {
@@ -135,8 +141,9 @@ export class IngressLab {
     place: { readonly host: string; readonly path: string },
     asking?: RequestSpec,
   ): Promise<LabResponse> {
+    const send = this.#isHttp3 ? askOverHttp3 : ask;
     const [response, afterwards] = await Promise.all([
-      ask(this.ports, place, asking),
+      send(this.ports, place, asking),
       this.#migrated && ask(this.#migrated.ports, place, asking),
     ]);
     if (afterwards) expectSameResponse(place, response, afterwards);
@@ -150,9 +157,13 @@ export class IngressLab {
   }
 
   /** Resolves when everything is served. To be stopped also when it fails. */
-  async start({ isMigrated = true, ...configuration }: LabOptions = {}): Promise<void> {
+  async start({ isMigrated = true, ...options }: LabOptions = {}): Promise<void> {
+    const configuration = this.#isHttp3
+      ? { ...options, defaults: { ...options.defaults, http3: true } }
+      : options;
     this.#gateway = await LabGateway.start(() => this.#manifestsWith(this.#services), configuration);
-    if (!isMigrated) return;
+    // The output of `migrate` has no fallback certificate, which HTTP/3 needs here.
+    if (!isMigrated || this.#isHttp3) return;
     this.#twins.push(...this.#services.map((service) => service.twin()));
     this.#migrated = await LabGateway.start(
       async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, configuration),
@@ -174,9 +185,11 @@ export class IngressLab {
 
 /** Further keys are those of a configuration file. */
 interface LabOptions {
-  /** Whether the output of `migrate` for the Ingresses is tested too. Default: true. */
+  /** Whether the output of `migrate` for the Ingresses is tested too. Default: true. Never over HTTP/3. */
   readonly isMigrated?: boolean;
   /** Further keys of `kubernetes.ingress`. */
   readonly ingress?: object;
+  /** Further keys of `kubernetes.defaults`. */
+  readonly defaults?: object;
   readonly [key: string]: unknown;
 }
