@@ -62,6 +62,8 @@ const CONSEQUENCES: ReadonlySet<string> = new Set([
   'ListenersNotValid',
   'ListenersNotResolved',
   'AddressNotAssigned',
+  'NotAssigned',
+  'PartiallyAssigned',
   'NotAccepted',
   'Pending',
   'Closed',

@@ -15,6 +15,7 @@ const CONFLICT = 'Remove or change one of the conflicting objects. Until then th
 /** By the reason of a condition or Event. */
 const FIXES = new Map([
   ['AddressNotAssigned', NO_ADDRESS],
+  ['NotAssigned', NO_ADDRESS],
   ['AddressNotUsable', 'Remove spec.addresses, or use an address of the AddressPool.'],
   ['BackendNotFound', NO_BACKEND],
   ['ServiceNotFound', NO_BACKEND],

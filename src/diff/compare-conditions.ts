@@ -58,6 +58,7 @@ function isReportable(condition: Condition): boolean {
   return (
     isBad(condition) &&
     !NOTES.has(condition.type) &&
+    condition.type !== 'AddressesAssigned' &&
     condition.reason !== 'AddressNotAssigned' &&
     condition.reason !== 'Pending'
   );

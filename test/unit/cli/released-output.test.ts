@@ -21,6 +21,11 @@ describe('output that scripts read', () => {
     expect(printed).to.have.deep.nested.property('configuration.policies[0].keyParams', ['page']);
   });
 
+  it('validate does not expect files to hold the address that a cluster assigns', () => {
+    const config = 'config/manager/trickster-gateway.yaml';
+    expect(validateCommand(['examples/shop'], { config })).to.include({ exitCode: 0 });
+  });
+
   it('validate reports YAML that does not parse and names no kind, with its line', () => {
     const standardInput = Buffer.from('a: 1\nb: c: d\n');
     const { text, exitCode } = validateCommand(['-'], { standardInput });
