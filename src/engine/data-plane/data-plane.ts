@@ -198,6 +198,9 @@ export class DataPlane {
           this.#streams.countDescriptors(held);
           return held;
         },
+        abortRequests: (namespace, count) => {
+          this.#http.protocols.abortRequests(namespace, count);
+        },
         throttle: (namespaces) => {
           this.#http.throttle(namespaces);
           this.#streams.throttle(namespaces);

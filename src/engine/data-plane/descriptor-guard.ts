@@ -28,6 +28,8 @@ export interface DescriptorHolders {
   heldByNamespace(): ReadonlyMap<string, number>;
   /** New requests of these namespaces get 503 from now on. */
   throttle(namespaces: ReadonlySet<string>): void;
+  /** Closes up to `count` HTTP/1.1 connections that have a request of the namespace in progress. */
+  abortRequests(namespace: string, count: number): void;
 }
 
 export interface DescriptorGuardOptions {
@@ -46,7 +48,8 @@ export interface DescriptorGuardOptions {
  *
  * The kernel always assigns the lowest free number, so a high descriptor proves that at least that many are open, in all
  * threads together. Nothing has to be counted while there is room. Past the soft limit, idle connections are closed. If
- * there are too few, the namespace that holds the most is throttled. Past the hard limit, new connections are closed.
+ * there are too few, the namespace that holds the most is throttled, and halfway to the hard limit its requests
+ * are aborted. Past the hard limit, new connections are closed.
  */
 export class DescriptorGuard {
   readonly #options: DescriptorGuardOptions;
@@ -90,6 +93,7 @@ export class DescriptorGuard {
     const closed = this.#options.holders.closeIdle(this.#batch);
     this.#options.counters.count('connectionsEvicted', closed);
     if (closed < this.#batch) this.#throttleLargest(descriptor);
+    if (descriptor >= this.#midpoint) this.#abortLargest();
     const now = this.#now();
     this.#nextPassAt = now + Math.max(PAUSE.minMs, (now - startedAt) * PAUSE.timesCost);
     this.#log('close to the limit of open files, closing idle connections');
@@ -98,15 +102,33 @@ export class DescriptorGuard {
 
   /** While the reserve is still far, throttling one namespace is enough. */
   #throttleLargest(descriptor: number): void {
-    if (this.#throttled.size > 0 && descriptor < (this.#softLimit + this.#hardLimit) / 2) return;
-    const { holders, workers } = this.#options;
-    const held = holders.heldByNamespace();
-    const fairShare = this.#softLimit / workers / Math.max(held.size, MIN_SHARES);
+    if (this.#throttled.size > 0 && descriptor < this.#midpoint) return;
+    const held = this.#options.holders.heldByNamespace();
     const [largest] = [...held].filter(([name]) => !this.#throttled.has(name)).sort((a, b) => b[1] - a[1]);
-    if (!largest || largest[1] <= fairShare) return;
+    if (!largest || largest[1] <= this.#fairShare(held)) return;
     this.#throttled.set(largest[0], largest[1] * RELEASE_SHARE);
     this.#log('namespace holds too many open files, rejecting its new requests', { namespace: largest[0] });
     this.#applyThrottles();
+  }
+
+  /** Throttling frees nothing while a namespace's requests hang. Close to the reserve, some of them are aborted. */
+  #abortLargest(): void {
+    const { holders } = this.#options;
+    const held = holders.heldByNamespace();
+    const [largest] = [...held].sort((a, b) => b[1] - a[1]);
+    if (!largest || largest[1] <= this.#fairShare(held)) return;
+    holders.abortRequests(largest[0], this.#batch);
+    this.#log('namespace holds too many open files, aborting some of its requests', {
+      namespace: largest[0],
+    });
+  }
+
+  get #midpoint(): number {
+    return (this.#softLimit + this.#hardLimit) / 2;
+  }
+
+  #fairShare(held: ReadonlyMap<string, number>): number {
+    return this.#softLimit / this.#options.workers / Math.max(held.size, MIN_SHARES);
   }
 
   #release(): void {

@@ -61,6 +61,10 @@ export class ProtocolServer implements ProtocolServers {
     return this.#http1.size + this.#http2.size;
   }
 
+  abortRequests(namespace: string, count: number): void {
+    this.#http1.abortRequests(namespace, count);
+  }
+
   /** An estimate: each request has a backend connection, and over HTTP/1.1 a client connection of its own as well. */
   descriptorsByNamespace(): Map<string, number> {
     const held = new Map<string, number>();

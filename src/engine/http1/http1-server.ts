@@ -53,6 +53,12 @@ export class Http1Server {
     return this.#connections.list().flatMap(({ namespace }) => namespace ?? []);
   }
 
+  /** Closes up to `count` connections that have a request of the namespace in progress. */
+  abortRequests(namespace: string, count: number): void {
+    const connections = this.#connections.list().filter((connection) => connection.namespace === namespace);
+    for (const connection of connections.slice(0, count)) connection.abort();
+  }
+
   /** Serves a connection from now on; `received` are bytes that were read from it already. */
   serve(transport: Connection, context: DownstreamContext, received: Buffer = EMPTY): void {
     const connection = new Http1DownstreamConnection(this.#worker, transport, context);

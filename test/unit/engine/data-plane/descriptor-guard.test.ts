@@ -11,10 +11,12 @@ describe('DescriptorGuard with a limit of 1024', () => {
   let idle: number;
   let held: Map<string, number>;
   let throttled: string[];
+  let aborted: string[];
   let guard: DescriptorGuard;
 
   beforeEach(() => {
     [now, idle, held, throttled] = [0, 0, new Map<string, number>(), []];
+    aborted = [];
     guard = new DescriptorGuard({
       limit: 1024,
       workers: 1,
@@ -29,6 +31,7 @@ describe('DescriptorGuard with a limit of 1024', () => {
           return closed;
         },
         heldByNamespace: () => held,
+        abortRequests: (namespace) => aborted.push(namespace),
         throttle: (namespaces) => (throttled = [...namespaces]),
       },
     });
@@ -45,6 +48,19 @@ describe('DescriptorGuard with a limit of 1024', () => {
     expect(idle).to.equal(500);
     expect([guard.admits(840), guard.admits(841), idle]).to.deep.equal([true, true, 447]);
     expect(throttled).to.deep.equal([]);
+  });
+
+  it('aborts requests of a namespace above its share when throttling has not been enough', () => {
+    held.set('a', 700).set('b', 100);
+    guard.admits(899);
+    expect(aborted).to.deep.equal([]);
+    now += 100;
+    guard.admits(900);
+    expect(aborted).to.deep.equal(['a']);
+    held.set('a', 200);
+    now += 100;
+    guard.admits(900);
+    expect(aborted).to.deep.equal(['a']);
   });
 
   it('keeps a reserve', () => {
