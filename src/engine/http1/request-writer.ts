@@ -86,7 +86,14 @@ export class RequestWriter {
       return this.#write(buffer.subarray(start, writeBytes(buffer, chunk.end, ending)));
     }
     const { scratch } = this.#worker;
-    return this.#writeScratch(scratch, this.#putChunk(scratch, 0, chunk));
+    if (CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES <= scratch.length) {
+      return this.#writeScratch(scratch, this.#putChunk(scratch, 0, chunk));
+    }
+    const size = Buffer.allocUnsafe(CHUNK_SIZE_BYTES);
+    this.#write(size.subarray(writeChunkSizeBefore(size, CHUNK_SIZE_BYTES, length)));
+    this.#write(chunk.view());
+    const outcome = this.#write(ending);
+    return outcome === WRITTEN && this.pending ? PENDING : outcome;
   }
 
   trailers(fields: Fields): void {
