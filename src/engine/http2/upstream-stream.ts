@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { FieldList, Fields } from '../exchange/message/fields.js';
-import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
+import { PlainRequestHead, PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type {
   OutboundRequest,
@@ -70,7 +70,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#handler = init.handler;
     this.reused = init.reused;
     const { head, chunk } = request;
-    this.#head = head;
+    // A restart can come after the client has left and its codec has reused the head.
+    this.#head = head instanceof PlainRequestHead ? head : PlainRequestHead.of(head);
     this.#isHead = head.method === 'HEAD';
     this.#upgrade = head.upgrade;
     this.#webSocketKey = head.upgrade === 'websocket' ? (head.fields.get('sec-websocket-key') ?? '') : '';
