@@ -176,7 +176,10 @@ export class RequestReader {
 
   /** Releases the connection's own buffer if none of its contents are still needed. */
   releaseBuffer(): void {
-    if (this.phase !== SERVING || !this.body.active) this.buffer.giveBack();
+    if (this.phase === SERVING && this.body.active) return;
+    // Reading continues after the body, so a buffer that the backend still sends from must not receive it.
+    this.buffer.abandon();
+    this.buffer.giveBack();
   }
 
   #readHead(): ReadEvent {
