@@ -120,8 +120,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
       // A client that has half-closed the connection may still read the response.
       else if (!this.#response.done) this.#lose('the client closed before the response');
     } else if (this.#requests.phase !== CLOSED && !this.#response.pending) {
-      // No written data is still pending.
-      this.#transport.destroy();
+      this.#close();
     }
   }
 
@@ -130,7 +129,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     if (this.#requests.phase === SERVING) {
       this.#armForExchange();
       this.#stream.drained();
-    } else if (this.#ended) this.#transport.destroy();
+    } else if (this.#ended) this.#close();
     else if (this.#requests.phase === AWAITING_HEAD) this.#goOn();
   }
 
@@ -306,8 +305,15 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     const { wheel, timeouts } = this.#worker;
     if (this.#final) this.#transport.close();
     else this.#transport.end();
-    if (this.#ended && !this.#response.pending) this.#transport.destroy();
+    if (this.#ended && !this.#response.pending) this.#close();
     else wheel.arm(this, this.#response.pending ? timeouts.writeMs : timeouts.lingerMs);
+  }
+
+  /** Closes once the kernel has all bytes. Batched and TLS writes report `WRITTEN` before that. */
+  #close(): void {
+    this.#requests.linger();
+    this.#transport.close();
+    this.#worker.wheel.arm(this, this.#worker.timeouts.writeMs);
   }
 
   /**

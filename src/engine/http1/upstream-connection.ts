@@ -347,7 +347,11 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   #closeTunnel(): void {
     if (!this.#ended || !this.#request.done) return;
     this.#handler = undefined;
-    if (!this.#request.pending) this.#destroy();
+    if (this.#request.pending) return;
+    // Batched and TLS writes report `WRITTEN` before the kernel has the bytes.
+    this.#transport?.close();
+    this.#transport = undefined;
+    this.#destroy();
   }
 
   #reportDrain(): void {
