@@ -79,6 +79,8 @@ export abstract class Http2Stream {
   #inTrailers: FieldList | undefined;
   /** The end was delivered. */
   #ended = false;
+  /** The peer's message is complete, and is delivered although the stream is gone. */
+  #keepsInput = false;
 
   constructor(
     protected host: StreamHost,
@@ -290,6 +292,14 @@ export abstract class Http2Stream {
     this.#heldLength = 0;
   }
 
+  /** The stream is gone, but the peer's message is complete. Drops the output and keeps the input. */
+  protected keepInput(): void {
+    this.#keepsInput = true;
+    this.#out = NONE;
+    this.#outTrailers = undefined;
+    this.onSent();
+  }
+
   protected pauseInput(): void {
     this.#paused = true;
   }
@@ -318,7 +328,7 @@ export abstract class Http2Stream {
   }
 
   #deliverEnd(): void {
-    if (!this.remoteClosed || this.#ended || this.gone) return;
+    if (!this.remoteClosed || this.#ended || (this.gone && !this.#keepsInput)) return;
     this.#ended = true;
     if (this.#inTrailers) this.deliverTrailers(this.#inTrailers);
     else this.deliver(new BodyChunk().clear(true));

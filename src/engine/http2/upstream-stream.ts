@@ -207,7 +207,9 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   override onPeerReset(code: number): void {
     if (this.#over) return;
-    if (code === REFUSED_STREAM) this.onLost('the backend refused the stream', 'unprocessed');
+    // RFC 9113 §8.1: a server may reset the stream after a complete response, to stop the upload.
+    if (this.remoteClosed) this.keepInput();
+    else if (code === REFUSED_STREAM) this.onLost('the backend refused the stream', 'unprocessed');
     else this.#fail(this.#hasHead ? 'truncated' : 'early', `the backend reset the stream with code ${code}`);
   }
 
@@ -215,6 +217,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     if (why === 'unprocessed' && this.#mayRestart()) this.#owner.restart(this, this.#head);
     else if (why === 'unprocessed' && !this.#hasHead) this.#fail('connect', detail);
     else if (why === 'fault') this.#fail('protocol', detail);
+    else if (this.remoteClosed) this.keepInput();
     else this.#fail(this.#hasHead ? 'truncated' : 'early', detail);
   }
 
