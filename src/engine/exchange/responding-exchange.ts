@@ -194,7 +194,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   respondTrailers(trailers: Fields): void {
     if (this.closed) return;
     this.stream.sendTrailers(trailers);
-    if (this.compressed) this.isHeldUp = true;
+    if (this.compressed || this.paced?.isHolding) this.isHeldUp = true;
     this.#complete(performance.now());
   }
 

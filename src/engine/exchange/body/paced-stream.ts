@@ -47,7 +47,18 @@ export class PacedStream extends Timer implements DownstreamStream {
     return this.#outcomeOf(this.#stream.sendHead(head, this.#cut()));
   }
 
+  /** Whether part of the body is still waiting for its allowance. */
+  get isHolding(): boolean {
+    return this.#isHolding;
+  }
+
   sendData(chunk: BodyChunk): WriteOutcome {
+    if (this.#isHolding) {
+      // Trailers do not wait for a drain, and a body filter sends its last bytes ahead of them.
+      const bytes = Buffer.concat([this.#rest.view(), chunk.view()]);
+      this.#rest.set(bytes, 0, bytes.length, chunk.last);
+      return PENDING;
+    }
     this.#hold(chunk);
     return this.#sendRest();
   }
