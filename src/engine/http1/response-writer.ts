@@ -204,10 +204,14 @@ export class ResponseWriter {
     this.done = true;
     if (this.framing === FRAMING_LENGTH && this.#left > 0) return FAILED;
     if (this.framing !== FRAMING_CHUNKED) return WRITTEN;
-    const { scratch } = this.#worker;
-    let at = writeBytes(scratch, 0, LAST_CHUNK) - CRLF.length;
-    at = fields.writeHttp1(scratch, at);
-    if (at < 0 || at + CRLF.length > scratch.length) return this.write(LAST_CHUNK);
+    const outcome = this.#writeTrailers(fields, this.#worker.scratch);
+    return outcome ?? this.#writeTrailers(fields, Buffer.allocUnsafeSlow(LARGE_SCRATCH_BYTES)) ?? FAILED;
+  }
+
+  /** Returns undefined if the trailers do not fit into the buffer. */
+  #writeTrailers(fields: Fields, scratch: Buffer): WriteOutcome | undefined {
+    const at = fields.writeHttp1(scratch, writeBytes(scratch, 0, LAST_CHUNK) - CRLF.length);
+    if (at < 0 || at + CRLF.length > scratch.length) return undefined;
     return this.#writeScratch(scratch, writeBytes(scratch, at, CRLF));
   }
 
