@@ -143,7 +143,7 @@ describe('ResponseWriter', () => {
       expect(transport.writes).to.deep.equal([CHUNKED, '0\r\n\r\n']);
     });
 
-    it('ends with trailers, which are left out when they are too large', () => {
+    it('ends with trailers, also large ones', () => {
       const { transport, writer } = setUp();
       writer.head(ok(), part('a'));
       writer.trailers(new FieldList(['x-sum', '1']));
@@ -152,7 +152,7 @@ describe('ResponseWriter', () => {
       const other = setUp();
       other.writer.head(ok(), part('a'));
       expect(other.writer.trailers(new FieldList(['x-sum', LARGE]))).to.equal(WRITTEN);
-      expect(other.transport.text).to.equal(`${CHUNKED}1\r\na\r\n0\r\n\r\n`);
+      expect(other.transport.text).to.equal(`${CHUNKED}1\r\na\r\n0\r\nx-sum: ${LARGE}\r\n\r\n`);
     });
   });
 

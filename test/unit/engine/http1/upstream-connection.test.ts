@@ -412,7 +412,7 @@ describe('Http1UpstreamConnection', () => {
       expect(handler.heard.at(-1)).to.equal('data .');
       expect(pool).to.deep.equal([]);
       connection.sendData(lastChunk());
-      expect(socket.calls).to.deep.equal(['resume', 'end', 'destroy']);
+      expect(socket.calls).to.deep.equal(['resume', 'end', 'close']);
       expect(pool).to.deep.equal(['gone']);
     });
 
