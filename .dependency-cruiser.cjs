@@ -1,6 +1,14 @@
 /** What each layer, and each folder of the engine, does and may import; ARCHITECTURE.md shows the same. */
 const { layers, engine } = require('./hack/boundaries.json');
 
+/** Layers are named by the last part of their path. `tokens` is a file. */
+const pathOf = (name) =>
+  Object.keys(layers).find((layer) => layer.split('/').at(-1) === name) ?? `control-plane/${name}`;
+
+/** The files of a control that belong to the control plane. All others but `config.ts` run in the workers. */
+const DEFINITIONS = '^src/controls/.*(definition|definitions|schema-parts|/options)[.]ts$';
+const CONFIGS = '^src/controls/.*/config[.]ts$';
+
 /** A layer may import itself, `util`, `formats`, and what is listed. */
 const layerRules = Object.entries(layers)
   .filter(([, { mayImport }]) => mayImport !== 'everything')
@@ -10,7 +18,7 @@ const layerRules = Object.entries(layers)
     from: { path: `^(src/)?${layer}/` },
     to: {
       path: '^(src|controllers)/',
-      pathNot: `^(src/)?(${[layer, 'util', ...(layer === 'util' ? [] : ['formats']), ...mayImport].join('|')})[/.]`,
+      pathNot: `^(src/)?(${[layer, ...['util', ...(layer === 'shared/util' ? [] : ['formats']), ...mayImport].map(pathOf)].join('|')})[/.]`,
     },
   }));
 
@@ -26,6 +34,24 @@ module.exports = {
   forbidden: [
     ...layerRules,
     ...engineRules,
+    {
+      name: 'control-plane-without-steps',
+      severity: 'error',
+      from: { path: [DEFINITIONS, CONFIGS, '^src/(control-plane|options|tools)/'] },
+      to: { path: '^src/controls/', pathNot: [DEFINITIONS, CONFIGS] },
+    },
+    {
+      name: 'definitions-only-describe',
+      severity: 'error',
+      from: { path: [DEFINITIONS, CONFIGS] },
+      to: { path: '^src/engine/' },
+    },
+    {
+      name: 'steps-without-control-plane',
+      severity: 'error',
+      from: { path: '^src/(controls|engine)/', pathNot: DEFINITIONS },
+      to: { path: [DEFINITIONS, '^src/control-plane/'] },
+    },
     {
       // A new folder of the engine has to say what it may import.
       name: 'engine-folder-without-rule',
@@ -43,28 +69,28 @@ module.exports = {
       name: 'di-only-at-the-edge',
       severity: 'error',
       from: {
-        path: '^src/(util|formats|options|secrets|diagnostics|demo|apis|ir|graph|planning|translation|engine|kube|files|status|cli)/',
+        path: '^src/(shared/(util|formats|ir)|options|controls|engine|tools/(diagnostics|demo|cli)|control-plane/(secrets|apis|graph|planning|translation|kube|files|status))/',
         // The metadata must be there before the first class that is injected.
-        pathNot: '^src/cli/start[.]ts$',
+        pathNot: '^src/tools/cli/start[.]ts$',
       },
       to: { path: 'node_modules/(inversify|reflect-metadata)' },
     },
     {
       name: 'pure-core',
       severity: 'error',
-      from: { path: '^src/(graph|planning|translation|ir)/' },
+      from: { path: '^src/(control-plane/(graph|planning|translation)|shared/ir)/' },
       to: { dependencyTypes: ['core', 'npm'] },
     },
     {
       name: 'apis-only-describe',
       severity: 'error',
-      from: { path: '^src/apis/' },
+      from: { path: ['^src/control-plane/apis/', DEFINITIONS, CONFIGS] },
       to: { dependencyTypes: ['core', 'npm'], pathNot: 'node_modules/@sinclair/typebox' },
     },
     {
       name: 'kube-client-only-in-kube',
       severity: 'error',
-      from: { pathNot: '^(src/kube|src/app|test|hack)/' },
+      from: { pathNot: '^(src/control-plane/kube|src/app|test|hack)/' },
       to: { path: 'node_modules/@kubernetes/client-node' },
     },
     {

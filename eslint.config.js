@@ -25,7 +25,8 @@ export default defineConfig(
     },
   },
   {
-    files: ['src/engine/**/*.ts'],
+    files: ['src/{engine,controls}/**/*.ts'],
+    ignores: ['src/controls/**/{definition,options}.ts'],
     rules: {
       'no-restricted-syntax': [
         'error',

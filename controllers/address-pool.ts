@@ -1,10 +1,10 @@
 import { inject, injectable } from 'inversify';
 
-import type { AddressPool } from '../src/apis/infra/address-pool.js';
-import { checkAddressPool } from '../src/graph/checks/address-pool.js';
-import type { AddressRange, Libraries } from '../src/graph/libraries.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { AddressPool } from '../src/control-plane/apis/infra/address-pool.js';
+import { checkAddressPool } from '../src/control-plane/graph/checks/address-pool.js';
+import type { AddressRange, Libraries } from '../src/control-plane/graph/libraries.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**

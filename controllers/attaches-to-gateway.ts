@@ -1,5 +1,5 @@
-import type { ParentRef } from '../src/apis/gateway/index.js';
-import { GATEWAY_GROUP } from '../src/apis/groups.js';
+import type { ParentRef } from '../src/control-plane/apis/gateway/index.js';
+import { GATEWAY_GROUP } from '../src/control-plane/apis/groups.js';
 
 interface Attaching {
   readonly spec: {

@@ -1,10 +1,10 @@
 import { inject, injectable } from 'inversify';
 
-import type { Backend } from '../src/apis/gateway/backend.js';
-import { checkBackend } from '../src/graph/checks/backend.js';
-import type { PolicyCheck } from '../src/graph/checks/policy-check.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { Backend } from '../src/control-plane/apis/gateway/backend.js';
+import { checkBackend } from '../src/control-plane/graph/checks/backend.js';
+import type { PolicyCheck } from '../src/control-plane/graph/checks/policy-check.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { type Reconciled, reconcile } from './reconcile.js';
 
 /**

@@ -1,12 +1,12 @@
 import { inject, injectable } from 'inversify';
 
-import type { CachePurge } from '../src/apis/infra/cache-purge.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { CachePurge } from '../src/control-plane/apis/infra/cache-purge.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**
- * A CachePurge asks every replica to purge cached responses. It does not change the configuration; `src/purges`
+ * A CachePurge asks every replica to purge cached responses. It does not change the configuration; `src/control-plane/purges`
  * carries it out.
  */
 @injectable()

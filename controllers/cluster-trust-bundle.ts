@@ -1,8 +1,8 @@
 import { inject, injectable } from 'inversify';
 
-import type { ClusterTrustBundle } from '../src/apis/core/cluster-trust-bundle.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { ClusterTrustBundle } from '../src/control-plane/apis/core/cluster-trust-bundle.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { type Reconciled, reconcile } from './reconcile.js';
 
 /**

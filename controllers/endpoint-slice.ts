@@ -1,8 +1,8 @@
 import { inject, injectable } from 'inversify';
 
-import { SERVICE_NAME_LABEL, type EndpointSlice } from '../src/apis/core/index.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import { SERVICE_NAME_LABEL, type EndpointSlice } from '../src/control-plane/apis/core/index.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**

@@ -1,11 +1,11 @@
 import { inject, injectable } from 'inversify';
 
-import type { HttpRoute } from '../src/apis/gateway/index.js';
-import { checkHttpRoute } from '../src/graph/checks/http-route.js';
-import type { RuleFaults } from '../src/graph/checks/rule-faults.js';
-import type { Libraries } from '../src/graph/libraries.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { HttpRoute } from '../src/control-plane/apis/gateway/index.js';
+import { checkHttpRoute } from '../src/control-plane/graph/checks/http-route.js';
+import type { RuleFaults } from '../src/control-plane/graph/checks/rule-faults.js';
+import type { Libraries } from '../src/control-plane/graph/libraries.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { attachesToGateway } from './attaches-to-gateway.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 

@@ -1,8 +1,8 @@
 import { inject, injectable } from 'inversify';
 
-import type { IngressClass } from '../src/apis/ingress/index.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { IngressClass } from '../src/control-plane/apis/ingress/index.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**

@@ -1,9 +1,9 @@
 import { inject, injectable } from 'inversify';
 
-import type { ListenerSet } from '../src/apis/gateway/index.js';
-import { checkListeners, type ListenerCheck } from '../src/graph/checks/listeners.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { ListenerSet } from '../src/control-plane/apis/gateway/index.js';
+import { checkListeners, type ListenerCheck } from '../src/control-plane/graph/checks/listeners.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**

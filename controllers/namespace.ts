@@ -1,8 +1,8 @@
 import { inject, injectable } from 'inversify';
 
-import type { Namespace } from '../src/apis/core/index.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { Namespace } from '../src/control-plane/apis/core/index.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /** The labels of Namespaces decide which routes and ListenerSets may attach where a selector is used. */

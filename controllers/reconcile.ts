@@ -1,18 +1,18 @@
 /**
  * Reconcilers: one for each kind, doing the work that needs only that kind.
  *
- * In: the kind's objects, from a watch or from files, decoded and with the defaults of their schema (`src/apis`).
- * Out: the selected objects, each with the result of its check (`src/graph/checks`). Whatever involves a second kind is
+ * In: the kind's objects, from a watch or from files, decoded and with the defaults of their schema (`src/control-plane/apis`).
+ * Out: the selected objects, each with the result of its check (`src/control-plane/graph/checks`). Whatever involves a second kind is
  * the aggregator's work.
  */
 import { identity, map, type Observable, type OperatorFunction, scan, shareReplay } from 'rxjs';
 
-import type { KubernetesObject } from '../src/apis/meta.js';
-import { type Checked, withCheck } from '../src/graph/checks/checked.js';
-import { filterObjects } from '../src/kube/watch/filter-objects.js';
-import type { ResourceSnapshot, ResourceSource } from '../src/kube/watch/resource-source.js';
-import { changedKeys } from '../src/util/collections/differences.js';
-import { amendMap } from '../src/util/collections/versioned-map.js';
+import type { KubernetesObject } from '../src/control-plane/apis/meta.js';
+import { type Checked, withCheck } from '../src/control-plane/graph/checks/checked.js';
+import { filterObjects } from '../src/control-plane/kube/watch/filter-objects.js';
+import type { ResourceSnapshot, ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { changedKeys } from '../src/shared/util/collections/differences.js';
+import { amendMap } from '../src/shared/util/collections/versioned-map.js';
 
 /** The output of a reconciler. */
 export type Reconciled<T extends KubernetesObject, Result = never> = Observable<

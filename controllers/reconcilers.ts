@@ -1,7 +1,7 @@
 import type { Newable } from 'inversify';
 
-import type { Kind } from '../src/apis/kinds.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
+import type { Kind } from '../src/control-plane/apis/kinds.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { AddressPoolReconciler } from './address-pool.js';
 import { BackendTlsPolicyReconciler } from './backend-tls-policy.js';
 import { BackendTrafficPolicyReconciler } from './backend-traffic-policy.js';

@@ -1,8 +1,8 @@
 import { inject, injectable } from 'inversify';
 
-import type { Service } from '../src/apis/core/index.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { Service } from '../src/control-plane/apis/core/index.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**

@@ -1,10 +1,10 @@
 import { inject, injectable } from 'inversify';
 
-import type { TelemetryPolicy } from '../src/apis/gateway/telemetry-policy.js';
-import type { PolicyCheck } from '../src/graph/checks/policy-check.js';
-import { checkTelemetryPolicy } from '../src/graph/checks/telemetry-policy.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+import type { TelemetryPolicy } from '../src/control-plane/apis/gateway/telemetry-policy.js';
+import type { PolicyCheck } from '../src/control-plane/graph/checks/policy-check.js';
+import { checkTelemetryPolicy } from '../src/control-plane/graph/checks/telemetry-policy.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { type Reconciled, reconcile } from './reconcile.js';
 
 /**

@@ -1,12 +1,12 @@
 import { inject, injectable } from 'inversify';
 
-import type { TricksterCachePolicy } from '../src/apis/policy/trickster-cache-policy.js';
+import type { TricksterCachePolicy } from '../src/control-plane/apis/policy/trickster-cache-policy.js';
 import {
   checkTricksterCachePolicy,
   type TricksterCacheCheck,
-} from '../src/graph/checks/trickster-cache-policy.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+} from '../src/control-plane/graph/checks/trickster-cache-policy.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**

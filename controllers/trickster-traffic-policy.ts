@@ -1,13 +1,13 @@
 import { inject, injectable } from 'inversify';
 
-import type { TricksterTrafficPolicy } from '../src/apis/policy/traffic/trickster-traffic-policy.js';
+import type { TricksterTrafficPolicy } from '../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import {
   checkTricksterTrafficPolicy,
   type TricksterTrafficCheck,
-} from '../src/graph/checks/trickster-traffic-policy.js';
-import type { Libraries } from '../src/graph/libraries.js';
-import type { ResourceSource } from '../src/kube/watch/resource-source.js';
-import { TOKENS } from '../src/tokens.js';
+} from '../src/control-plane/graph/checks/trickster-traffic-policy.js';
+import type { Libraries } from '../src/control-plane/graph/libraries.js';
+import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**

@@ -8,7 +8,7 @@ import { Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 import { parse } from 'yaml';
 
-import { KINDS } from '../src/apis/kinds.js';
+import { KINDS } from '../src/control-plane/apis/kinds.js';
 import { fieldFacts, type FieldFacts } from './crds/field-facts.js';
 import type { OpenApiSchema } from './crds/open-api.js';
 

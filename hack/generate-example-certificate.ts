@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 
 import { stringify } from 'yaml';
 
-import { issueCertificate } from '../src/formats/tls/issue-certificate.js';
+import { issueCertificate } from '../src/shared/formats/tls/issue-certificate.js';
 
 const FILE = 'examples/standalone/tls/localhost.yaml';
 const YEAR_MS = 365 * 24 * 3_600_000;

@@ -1,4 +1,4 @@
-# Schemas of src/apis: what is generated from them, and what they are compared with.
+# Schemas of src/control-plane/apis: what is generated from them, and what they are compared with.
 
 .PHONY: crds
 crds: install ## write crds/ from the schemas of our own kinds

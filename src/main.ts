@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** Entry of the command. It loads nothing that an older Node could not read, so that it can say which one is needed. */
-import { endOnSignals } from './cli/early-signals.js';
-import { nodeVersionProblem } from './util/process/node-version.js';
+import { endOnSignals } from './tools/cli/early-signals.js';
+import { nodeVersionProblem } from './shared/util/process/node-version.js';
 
 endOnSignals();
 
@@ -10,8 +10,8 @@ if (problem === undefined) {
   // Stacks are mapped when an error is reported (telemetry/mapped-stack), regardless of the command line.
   process.setSourceMapsEnabled(false);
   // Before the program is loaded, which would make the heap grow.
-  (await import('./util/process/heap.js')).limitHeaps();
-  await import('./cli/start.js');
+  (await import('./shared/util/process/heap.js')).limitHeaps();
+  await import('./tools/cli/start.js');
 } else {
   process.stderr.write(`${problem}\n`);
   process.exitCode = 3;

@@ -1,7 +1,7 @@
 /** Small building blocks of all views. */
 import type { ComponentChildren, VNode } from 'preact';
 
-import { partsOf, percentText } from '../../src/management/api/format.js';
+import { partsOf, percentText } from '../../src/tools/management/api/format.js';
 import { type RequestError, storeToken } from '../data/request.js';
 
 export function Card({

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import { countText } from '../../src/management/api/format.js';
-import type { Problem } from '../../src/management/api/overview.js';
+import { countText } from '../../src/tools/management/api/format.js';
+import type { Problem } from '../../src/tools/management/api/overview.js';
 import { ObjectName } from './parts.js';
 
 const SHOWN_AT_FIRST = 4;

@@ -1,4 +1,4 @@
-import { DURATION_BUCKETS } from '../../src/telemetry/duration-buckets.js';
+import { DURATION_BUCKETS } from '../../src/shared/telemetry/duration-buckets.js';
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 

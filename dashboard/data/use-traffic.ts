@@ -1,5 +1,5 @@
-import { combineCounts, minus, NO_TRAFFIC } from '../../src/management/api/traffic.js';
-import type { NamedTraffic, TrafficCounts, TrafficReport } from '../../src/management/api/traffic.js';
+import { combineCounts, minus, NO_TRAFFIC } from '../../src/tools/management/api/traffic.js';
+import type { NamedTraffic, TrafficCounts, TrafficReport } from '../../src/tools/management/api/traffic.js';
 import { requestJson } from './request.js';
 import { usePolling } from './use-polling.js';
 

@@ -8,7 +8,7 @@ import {
   type Obstacle,
   remedyText,
   type RouteAdvice,
-} from '../../src/management/api/advice.js';
+} from '../../src/tools/management/api/advice.js';
 import {
   ageText,
   countText,
@@ -16,7 +16,7 @@ import {
   latencyText,
   percentText,
   sizeText,
-} from '../../src/management/api/format.js';
+} from '../../src/tools/management/api/format.js';
 import { Card, type Column, Empty, Failure, Meter, Stat, Table, TokenForm } from '../components/parts.js';
 import { request, RequestError } from '../data/request.js';
 import { useJson } from '../data/use-polling.js';

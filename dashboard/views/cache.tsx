@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 
-import type { RouteHits, StoredAddress } from '../../src/ir/cache-survey.js';
-import type { CacheReport, MissReason, TierReport } from '../../src/management/api/cache.js';
-import { ageText, sizeText } from '../../src/management/api/format.js';
+import type { RouteHits, StoredAddress } from '../../src/shared/ir/cache-survey.js';
+import type { CacheReport, MissReason, TierReport } from '../../src/tools/management/api/cache.js';
+import { ageText, sizeText } from '../../src/tools/management/api/format.js';
 import { Card, type Column, Failure, Meter, ObjectName, Table, TokenForm } from '../components/parts.js';
 import { numberText, orDash } from '../data/numbers.js';
 import { useJson } from '../data/use-polling.js';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 
-import type { ExplainedResponse, Explanation } from '../../src/management/api/routes.js';
+import type { ExplainedResponse, Explanation } from '../../src/tools/management/api/routes.js';
 import { Empty, Failure } from '../components/parts.js';
 import { RuleFlow } from '../components/rule-flow.js';
 import { submitToQuery } from '../data/location.js';

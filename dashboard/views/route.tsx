@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 
-import { labelOf, latencyText, percentText } from '../../src/management/api/format.js';
-import type { Overview } from '../../src/management/api/overview.js';
-import type { RouteDetail } from '../../src/management/api/routes.js';
-import { NO_TRAFFIC } from '../../src/management/api/traffic.js';
+import { labelOf, latencyText, percentText } from '../../src/tools/management/api/format.js';
+import type { Overview } from '../../src/tools/management/api/overview.js';
+import type { RouteDetail } from '../../src/tools/management/api/routes.js';
+import { NO_TRAFFIC } from '../../src/tools/management/api/traffic.js';
 import { Failure, Stat } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
 import { RuleFlow } from '../components/rule-flow.js';

@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 
-import { countText, labelOf, latencyText, partsOf, percentText } from '../../src/management/api/format.js';
-import type { Overview, Problem } from '../../src/management/api/overview.js';
-import type { RouteSummary } from '../../src/management/api/routes.js';
-import { NO_TRAFFIC, type TrafficCounts } from '../../src/management/api/traffic.js';
+import { countText, labelOf, latencyText, partsOf, percentText } from '../../src/tools/management/api/format.js';
+import type { Overview, Problem } from '../../src/tools/management/api/overview.js';
+import type { RouteSummary } from '../../src/tools/management/api/routes.js';
+import { NO_TRAFFIC, type TrafficCounts } from '../../src/tools/management/api/traffic.js';
 import { type Column, Failure, isRoute, ObjectName, Table } from '../components/parts.js';
 import { setQuery } from '../data/location.js';
 import { numberText, orDash, rateText, ratio } from '../data/numbers.js';

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { issueCertificate } from '../../src/formats/tls/issue-certificate.js';
+import { issueCertificate } from '../../src/shared/formats/tls/issue-certificate.js';
 
 const DAY_MS = 86_400_000;
 

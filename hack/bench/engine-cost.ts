@@ -8,28 +8,27 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
 import type { CacheShare } from '../../src/engine/cache/stores/open-stores.js';
 import { SharedCaches } from '../../src/engine/cache/stores/shared/shared-caches.js';
+import { configurationDelta } from '../../src/engine/data-plane/configuration-delta.js';
 import { DataPlane } from '../../src/engine/data-plane/data-plane.js';
+import { BusNode } from '../../src/engine/threads/message-bus.js';
 import {
   type Connection,
   type Transport,
   type WriteOutcome,
   WRITTEN,
 } from '../../src/engine/transport/transport.js';
-import { configurationDelta } from '../../src/engine/data-plane/configuration-delta.js';
 import { inlineMore } from '../../src/engine/workers/inlining.js';
-import type { AccessControl } from '../../src/ir/access-control.js';
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../src/ir/proxy-configuration.js';
-import { BusNode } from '../../src/engine/threads/message-bus.js';
-import { createLogger } from '../../src/telemetry/logger.js';
-import { TrafficCounters } from '../../src/telemetry/traffic-counters.js';
-import { toAuthentication } from '../../src/translation/authentication.js';
-import { UpstreamNames } from '../../src/translation/upstream-request.js';
-import { OIDC_CONTROL, sendSessionKey, sessionCookie } from './oidc-session.js';
-import { spreadOf } from './spread.js';
+import type { AccessControl } from '../../src/shared/ir/access-control.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../src/shared/ir/proxy-configuration.js';
+import { createLogger } from '../../src/shared/telemetry/logger.js';
+import { TrafficCounters } from '../../src/shared/telemetry/traffic-counters.js';
 import { ipAclOf, rateLimitOf } from '../../test/support/engine/access-fixture.js';
 import { CACHING_POLICY } from '../../test/support/engine/cache-harness.js';
 import { FakeConnection } from '../../test/support/engine/fake-connection.js';
 import { keyOfPort, simpleConfiguration } from '../../test/support/engine/simple-configuration.js';
+import { authenticationOf } from '../../test/support/translation/authentication.js';
+import { OIDC_CONTROL, sendSessionKey, sessionCookie } from './oidc-session.js';
+import { spreadOf } from './spread.js';
 
 const PORT = 8080;
 const CLIENTS = 64;
@@ -99,16 +98,13 @@ const CONTROLS: readonly AccessControl[] = [
   ipAclOf({ key: 'ip-acl-100000', deny: networks(100_000), default: 'allow' }),
   rateLimitOf({ key: 'rate-limit', requests: 1_000_000_000 }),
   rateLimitOf({ key: 'rate-limit-silent', requests: 1_000_000_000, headers: false }),
-  toAuthentication(
-    {
-      jwt: {
-        keys: JSON.stringify({ keys: [await exportJWK(publicKey)] }),
-        requiredScopes: ['orders'],
-        claimHeaders: { sub: 'X-User' },
-      },
+  authenticationOf('jwt', {
+    jwt: {
+      keys: JSON.stringify({ keys: [await exportJWK(publicKey)] }),
+      requiredScopes: ['orders'],
+      claimHeaders: { sub: 'X-User' },
     },
-    { key: 'jwt', upstreams: new UpstreamNames({ routingMode: 'endpoint' }), addresses: undefined },
-  ),
+  }),
   OIDC_CONTROL,
 ];
 

@@ -9,7 +9,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { messageOf } from '../../src/util/errors.js';
+import { messageOf } from '../../src/shared/util/errors.js';
 import { measureScenario, type Measured } from './measure-scenario.js';
 import { BUILD } from './paths.js';
 import { stopAll } from './pinned-process.js';

@@ -4,7 +4,7 @@ import { makeCertificate } from './bench-certificate.js';
 import type { Contender, ContenderName, Setup } from './contenders/contender.js';
 import { startSeries } from './contenders/prometheus.js';
 import { CONTENDERS } from './contenders/contenders.js';
-import { messageOf } from '../../src/util/errors.js';
+import { messageOf } from '../../src/shared/util/errors.js';
 import { freePorts } from '../../test/support/free-ports.js';
 import { interleave } from './interleave.js';
 import type { LoadResult } from './load/load-result.js';

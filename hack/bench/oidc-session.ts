@@ -7,31 +7,27 @@ import {
   Sealer,
   type Session,
   splitIdToken,
-} from '../../src/engine/access/authentication/oidc/session.js';
+} from '../../src/controls/authentication/oidc/session.js';
 import { SESSION_KEYS } from '../../src/engine/data-plane/process-keys.js';
 import { Signer } from '../../src/engine/filters/signer.js';
 import type { BusNode } from '../../src/engine/threads/message-bus.js';
-import { toAuthentication } from '../../src/translation/authentication.js';
-import { UpstreamNames } from '../../src/translation/upstream-request.js';
-import { SecretBytes } from '../../src/util/secret-bytes.js';
+import { SecretBytes } from '../../src/shared/util/secret-bytes.js';
+import { authenticationOf } from '../../test/support/translation/authentication.js';
 
 const POLICY = 'oidc';
 const ISSUER = 'https://login.test';
 const CLIENT_ID = 'shop';
 const KEY = randomBytes(32);
 
-export const OIDC_CONTROL = toAuthentication(
-  {
-    oidc: {
-      issuer: ISSUER,
-      origins: [],
-      clientId: CLIENT_ID,
-      clientSecret: new SecretBytes('unused'),
-      claimHeaders: { sub: 'X-User' },
-    },
+export const OIDC_CONTROL = authenticationOf(POLICY, {
+  oidc: {
+    issuer: ISSUER,
+    origins: [],
+    clientId: CLIENT_ID,
+    clientSecret: new SecretBytes('unused'),
+    claimHeaders: { sub: 'X-User' },
   },
-  { key: POLICY, upstreams: new UpstreamNames({ routingMode: 'endpoint' }) },
-);
+});
 
 /** Sends the key of {@link sessionCookie} to the data plane on this bus, as the main thread does. */
 export function sendSessionKey(bus: BusNode): void {

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { parseAllDocuments, stringify } from 'yaml';
 
-import { isRecord } from '../../src/util/is-record.js';
+import { isRecord } from '../../src/shared/util/is-record.js';
 import { BOARDS } from '../monitoring/boards.js';
 import { grafanaJson } from '../monitoring/grafana-json.js';
 import { valuesSchema } from './values-schema.js';

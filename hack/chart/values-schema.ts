@@ -5,7 +5,7 @@ import { type TSchema, TypeGuard } from '@sinclair/typebox';
 import { parse } from 'yaml';
 
 import { OptionsSchema } from '../../src/options/schema.js';
-import { isRecord } from '../../src/util/is-record.js';
+import { isRecord } from '../../src/shared/util/is-record.js';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 

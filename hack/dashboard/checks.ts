@@ -4,7 +4,7 @@ import { createServer, get, request } from 'node:http';
 
 import type { Page } from 'playwright-core';
 
-import { serveMerged } from '../../src/cli/plugin/merged-server.js';
+import { serveMerged } from '../../src/tools/cli/plugin/merged-server.js';
 import { freePort } from '../../test/support/free-port.js';
 import { until } from '../../test/support/until.js';
 import type { DemoGateway } from '../demo/demo-gateway.js';

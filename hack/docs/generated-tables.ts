@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 
 import { Type, type TProperties, type TSchema } from '@sinclair/typebox';
 
-import { CLASS_PARAMETERS } from '../../src/graph/nodes/class-parameters.js';
+import { CLASS_PARAMETERS } from '../../src/control-plane/graph/nodes/class-parameters.js';
 import { OptionsSchema } from '../../src/options/schema.js';
 import {
   ACCESS_LOG_EXTENSIONS,
@@ -12,9 +12,9 @@ import {
 } from '../../src/engine/access-log/access-log-tokens.js';
 import { JSON_FIELDS } from '../../src/engine/access-log/json-line.js';
 import { TERMINATIONS } from '../../src/engine/exchange/exchange-record.js';
-import { EVENT_REASONS } from '../../src/planning/events.js';
-import { cachePolicySettings } from '../../src/apis/policy/trickster-cache-policy.js';
-import { TricksterTrafficPolicySchema } from '../../src/apis/policy/traffic/trickster-traffic-policy.js';
+import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
+import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';
+import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
 import { fieldRows } from './field-rows.js';
 import { optionRows } from './option-rows.js';
 

@@ -1,6 +1,6 @@
 import { type TSchema, TypeGuard } from '@sinclair/typebox';
 
-import type { FieldFacts, NameFacts } from '../../src/formats/options/fields.js';
+import type { FieldFacts, NameFacts } from '../../src/shared/formats/options/fields.js';
 
 /** A key of the configuration file as docs/configuration.md shows it. */
 export interface OptionRow {

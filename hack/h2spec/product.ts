@@ -12,7 +12,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { stringify } from 'yaml';
 import { BASIC_OBJECTS } from '../../test/support/basic-objects.js';
 import { freePorts } from '../../test/support/free-ports.js';
-import { issueCertificate } from '../../src/formats/tls/issue-certificate.js';
+import { issueCertificate } from '../../src/shared/formats/tls/issue-certificate.js';
 
 export const ROOT = path.resolve(import.meta.dirname, '../..');
 const NAMESPACE = 'default';

@@ -4,11 +4,11 @@ import { type TSchema, TypeGuard } from '@sinclair/typebox';
 import type { Command } from 'commander';
 import { parse } from 'yaml';
 
-import { EXIT } from '../../src/cli/exit-codes.js';
-import { createProgram } from '../../src/cli/program.js';
+import { EXIT } from '../../src/tools/cli/exit-codes.js';
+import { createProgram } from '../../src/tools/cli/program.js';
 import { OptionsSchema } from '../../src/options/schema.js';
-import { METRICS } from '../../src/telemetry/metrics-catalog.js';
-import { isRecord } from '../../src/util/is-record.js';
+import { METRICS } from '../../src/shared/telemetry/metrics-catalog.js';
+import { isRecord } from '../../src/shared/util/is-record.js';
 import { crdFacts } from './crd-facts.js';
 import type { Fact, Facts } from './facts.js';
 

@@ -9,10 +9,10 @@ import { globSync, readFileSync } from 'node:fs';
 
 import { parse, parseAllDocuments, stringify } from 'yaml';
 
-import { KINDS } from '../../src/apis/kinds.js';
-import { isJsonObject, listAt, textAt } from '../../src/kube/client/json.js';
-import { apiVersionOf, objectPath } from '../../src/kube/client/resource-path.js';
-import { METRICS } from '../../src/telemetry/metrics-catalog.js';
+import { KINDS } from '../../src/control-plane/apis/kinds.js';
+import { isJsonObject, listAt, textAt } from '../../src/control-plane/kube/client/json.js';
+import { apiVersionOf, objectPath } from '../../src/control-plane/kube/client/resource-path.js';
+import { METRICS } from '../../src/shared/telemetry/metrics-catalog.js';
 import { FakeApiServer } from '../../test/support/fake-api-server.js';
 import { freePort } from '../../test/support/free-port.js';
 import { configFor } from '../../test/support/kube/connect.js';

@@ -1,4 +1,4 @@
-import { messageOf } from '../../src/util/errors.js';
+import { messageOf } from '../../src/shared/util/errors.js';
 
 /** Runs checks one after another. A failed check does not stop the others. */
 export class Checklist {

@@ -1,4 +1,4 @@
-import type { ProviderName } from '../../src/ir/cache-policy.js';
+import type { ProviderName } from '../../src/shared/ir/cache-policy.js';
 import type { ThreadMethod } from './ask.js';
 import type { Server } from './server.js';
 

@@ -2,31 +2,31 @@ import { hostname } from 'node:os';
 
 import type { Container } from 'inversify';
 
-import type { PassOutcome } from '../aggregation/control-pass.js';
-import { BackendFailures } from '../diagnostics/backend-failures.js';
-import { cacheReport } from '../diagnostics/cache-report.js';
-import { Diagnostics } from '../diagnostics/diagnostics.js';
-import { TailHub } from '../diagnostics/tail-hub.js';
-import { TrafficHistory } from '../diagnostics/traffic-history.js';
-import { trafficReport, trafficTotals } from '../diagnostics/traffic-report.js';
-import { TokenGate, type TokenReviewer } from '../management/action-gate.js';
-import { labelOf } from '../management/api/format.js';
-import type { Problem } from '../management/api/overview.js';
-import { cacheHandler } from '../management/cache-handler.js';
-import { dashboardFiles } from '../management/dashboard-files.js';
-import { dashboardHandlers } from '../management/dashboard-handlers.js';
-import { managementHandlers, type ManagementView } from '../management/management-handlers.js';
-import { ManagementServer } from '../management/management-server.js';
-import { purgeAction } from '../management/purge-action.js';
-import { tailHandler } from '../management/tail-handler.js';
+import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
+import { BackendFailures } from '../tools/diagnostics/backend-failures.js';
+import { cacheReport } from '../tools/diagnostics/cache-report.js';
+import { Diagnostics } from '../tools/diagnostics/diagnostics.js';
+import { TailHub } from '../tools/diagnostics/tail-hub.js';
+import { TrafficHistory } from '../tools/diagnostics/traffic-history.js';
+import { trafficReport, trafficTotals } from '../tools/diagnostics/traffic-report.js';
+import { TokenGate, type TokenReviewer } from '../tools/management/action-gate.js';
+import { labelOf } from '../tools/management/api/format.js';
+import type { Problem } from '../tools/management/api/overview.js';
+import { cacheHandler } from '../tools/management/cache-handler.js';
+import { dashboardFiles } from '../tools/management/dashboard-files.js';
+import { dashboardHandlers } from '../tools/management/dashboard-handlers.js';
+import { managementHandlers, type ManagementView } from '../tools/management/management-handlers.js';
+import { ManagementServer } from '../tools/management/management-server.js';
+import { purgeAction } from '../tools/management/purge-action.js';
+import { tailHandler } from '../tools/management/tail-handler.js';
 import type { ManagementOptions } from '../options/sections/management.js';
-import { TOKENS } from '../tokens.js';
-import { productVersion } from '../util/version.js';
-import { Advisor } from '../advice/advisor.js';
-import { routeId, routeKeyPrefixes } from '../diagnostics/object-ids.js';
-import { adviceHandlers } from '../management/advice-handlers.js';
+import { TOKENS } from '../control-plane/tokens.js';
+import { productVersion } from '../shared/util/version.js';
+import { Advisor } from '../tools/advice/advisor.js';
+import { routeId, routeKeyPrefixes } from '../tools/diagnostics/object-ids.js';
+import { adviceHandlers } from '../tools/management/advice-handlers.js';
 import { defaultCacheBytes } from '../options/default-sizes.js';
-import { processLimits } from '../util/process/process-limits.js';
+import { processLimits } from '../shared/util/process/process-limits.js';
 
 /** The state of the process that the management port shows. */
 export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {

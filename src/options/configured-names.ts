@@ -1,4 +1,4 @@
-import type { ConfiguredNames } from '../graph/nodes/class-parameters.js';
+import type { ConfiguredNames } from '../control-plane/graph/nodes/class-parameters.js';
 import { controlNames, type ControlSections } from './access-controls/configured-controls.js';
 import type { DecodedSections } from './schema.js';
 

@@ -1,4 +1,4 @@
-import type { ProcessLimits } from '../util/process/process-limits.js';
+import type { ProcessLimits } from '../shared/util/process/process-limits.js';
 
 const MIB = 1024 * 1024;
 /** An idle worker takes 28 MiB, and a busy one its young objects and buffers as well. */

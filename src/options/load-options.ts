@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
-import { decodeText } from '../files/decode-text.js';
-import { messageOf, OperatorError } from '../util/errors.js';
+import { decodeText } from '../control-plane/files/decode-text.js';
+import { messageOf, OperatorError } from '../shared/util/errors.js';
 import type { OptionValues } from './option-values.js';
 import { type ParsedOptions, parseWithValues } from './parse-options.js';
 

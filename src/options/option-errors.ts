@@ -1,8 +1,8 @@
 import { type TSchema, TypeGuard } from '@sinclair/typebox';
 import { Value, type ValueError, ValueErrorType, ValuePointer } from '@sinclair/typebox/value';
 
-import { nearest } from '../util/text/nearest.js';
-import { isValueSchema, memberOf, type NameFacts } from '../formats/options/fields.js';
+import { nearest } from '../shared/util/text/nearest.js';
+import { isValueSchema, memberOf, type NameFacts } from '../shared/formats/options/fields.js';
 
 /** One sentence for each faulty key: `mgmt.listen_prt: unknown key, did you mean listen_port?` */
 export function describeErrors(root: TSchema, values: unknown): readonly string[] {

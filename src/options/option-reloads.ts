@@ -1,6 +1,6 @@
 import { debounceTime, map, merge, NEVER, type Observable } from 'rxjs';
 
-import { fileChanges } from '../util/async/file-changes.js';
+import { fileChanges } from '../shared/util/async/file-changes.js';
 import type { OptionsFile, OptionsState } from './options-file.js';
 
 const POLL_MS = 2_000;

@@ -1,8 +1,8 @@
 import { type TSchema, TypeGuard } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 
-import { isRecord } from '../util/is-record.js';
-import { memberOf } from '../formats/options/fields.js';
+import { isRecord } from '../shared/util/is-record.js';
+import { memberOf } from '../shared/formats/options/fields.js';
 import { describeErrors } from './option-errors.js';
 import { parseYaml } from './parse-yaml.js';
 import { OptionsSchema } from './schema.js';

@@ -1,5 +1,5 @@
-import { messageOf } from '../util/errors.js';
-import { isRecord } from '../util/is-record.js';
+import { messageOf } from '../shared/util/errors.js';
+import { isRecord } from '../shared/util/is-record.js';
 import { loadOptions } from './load-options.js';
 import type { OptionValues } from './option-values.js';
 import type { Options } from './options.js';

@@ -1,4 +1,4 @@
-import type { ClassParameters } from '../graph/nodes/class-parameters.js';
+import type { ClassParameters } from '../control-plane/graph/nodes/class-parameters.js';
 import type { DecodedSections } from './schema.js';
 
 /** What the product is run with: the configuration file, decoded and checked. Times are in ms, sizes in bytes. */

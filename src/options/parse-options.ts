@@ -1,7 +1,7 @@
 import { Value } from '@sinclair/typebox/value';
 
-import { DEFAULT_CLASS_PARAMETERS, parseClassParameters } from '../graph/nodes/class-parameters.js';
-import { OperatorError } from '../util/errors.js';
+import { DEFAULT_CLASS_PARAMETERS, parseClassParameters } from '../control-plane/graph/nodes/class-parameters.js';
+import { OperatorError } from '../shared/util/errors.js';
 import { configuredNames } from './configured-names.js';
 import { optionConflicts } from './option-conflicts.js';
 import { type OptionValues, readOptionValues } from './option-values.js';

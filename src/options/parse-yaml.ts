@@ -1,6 +1,6 @@
 import { LineCounter, parseDocument } from 'yaml';
 
-import { messageOf } from '../util/errors.js';
+import { messageOf } from '../shared/util/errors.js';
 
 /** What a YAML document says, or its problems with their lines. */
 export function parseYaml(

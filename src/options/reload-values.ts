@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { TSchema } from '@sinclair/typebox';
 
-import { isRecord } from '../util/is-record.js';
-import { type FieldFacts, isValueSchema, memberOf, type NameFacts } from '../formats/options/fields.js';
+import { isRecord } from '../shared/util/is-record.js';
+import { type FieldFacts, isValueSchema, memberOf, type NameFacts } from '../shared/formats/options/fields.js';
 
 /** A key of the configuration file, on the way down. */
 interface Place {

@@ -1,7 +1,7 @@
 import type { Observable } from 'rxjs';
 
 import type { DataPlaneOptions, LiveOptions } from '../engine/data-plane/data-plane-options.js';
-import { processLimits } from '../util/process/process-limits.js';
+import { processLimits } from '../shared/util/process/process-limits.js';
 import { defaultWorkers } from './default-sizes.js';
 import type { OptionsState } from './options-file.js';
 import type { Options } from './options.js';

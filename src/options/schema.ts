@@ -1,8 +1,8 @@
 import { type StaticDecode, Type } from '@sinclair/typebox';
 
-import { sectionSchemas } from '../apis/controls/control-schemas.js';
-import { CONTROLS } from '../apis/controls/registry.js';
-import { section } from '../formats/options/fields.js';
+import { sectionSchemas } from '../controls/control-definition.js';
+import { CONTROLS } from '../controls/definitions.js';
+import { section } from '../shared/formats/options/fields.js';
 import { accessLogSection } from './sections/access-log.js';
 import { cachesSection, negativeCachesSection } from './sections/caches.js';
 import { demoOriginSection } from './sections/demo-origin.js';

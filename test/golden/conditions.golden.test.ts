@@ -2,18 +2,18 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import { backendTlsConditions } from '../../src/graph/conditions/backend-tls-policy.js';
-import { backendConditions } from '../../src/graph/conditions/backend.js';
-import { cachePolicyConditions } from '../../src/graph/conditions/cache-policy.js';
-import { gatewayClassConditions } from '../../src/graph/conditions/gateway-class.js';
-import { gatewayConditions } from '../../src/graph/conditions/gateway.js';
-import { listenerSetConditions } from '../../src/graph/conditions/listener-set.js';
-import { listenerConditions } from '../../src/graph/conditions/listener.js';
-import { trafficPolicyConditions } from '../../src/graph/conditions/policy.js';
-import { routeConditions } from '../../src/graph/conditions/route.js';
-import { telemetryPolicyConditions } from '../../src/graph/conditions/telemetry-policy.js';
-import { tricksterTrafficConditions } from '../../src/graph/conditions/trickster-traffic-policy.js';
-import { EVENT_REASONS } from '../../src/planning/events.js';
+import { backendTlsConditions } from '../../src/control-plane/graph/conditions/backend-tls-policy.js';
+import { backendConditions } from '../../src/control-plane/graph/conditions/backend.js';
+import { cachePolicyConditions } from '../../src/control-plane/graph/conditions/cache-policy.js';
+import { gatewayClassConditions } from '../../src/control-plane/graph/conditions/gateway-class.js';
+import { gatewayConditions } from '../../src/control-plane/graph/conditions/gateway.js';
+import { listenerSetConditions } from '../../src/control-plane/graph/conditions/listener-set.js';
+import { listenerConditions } from '../../src/control-plane/graph/conditions/listener.js';
+import { trafficPolicyConditions } from '../../src/control-plane/graph/conditions/policy.js';
+import { routeConditions } from '../../src/control-plane/graph/conditions/route.js';
+import { telemetryPolicyConditions } from '../../src/control-plane/graph/conditions/telemetry-policy.js';
+import { tricksterTrafficConditions } from '../../src/control-plane/graph/conditions/trickster-traffic-policy.js';
+import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { readCase, runCase } from './golden-case.js';
 
 type Constructor = (...texts: never[]) => object;

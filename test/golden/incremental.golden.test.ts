@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { readdirSync, readFileSync } from 'node:fs';
 
-import { createTranslator, translate } from '../../src/translation/translate.js';
+import { createTranslator, translate } from '../../src/control-plane/translation/translate.js';
 import { clusterFrom } from '../support/translation/cluster.js';
 import { fakeLibraries } from '../support/translation/fake-libraries.js';
 import { testInput, testSettings } from '../support/translation/settings.js';

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import type { AnyObject } from '../../src/apis/objects.js';
+import type { AnyObject } from '../../src/control-plane/apis/objects.js';
 import { printCase, readCase, runCase } from './golden-case.js';
 
 const folder = new URL('./testdata/', import.meta.url);

@@ -3,9 +3,9 @@ import { renameSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { expect } from 'chai';
 import type { Observer, Subscription } from 'rxjs';
 
-import { KINDS } from '../../src/apis/kinds.js';
-import { FileSource } from '../../src/files/file-source.js';
-import type { FilesState } from '../../src/files/files-state.js';
+import { KINDS } from '../../src/control-plane/apis/kinds.js';
+import { FileSource } from '../../src/control-plane/files/file-source.js';
+import type { FilesState } from '../../src/control-plane/files/files-state.js';
 import { TemporaryDirectory } from '../support/temporary-directory.js';
 import { until } from '../support/until.js';
 

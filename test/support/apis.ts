@@ -1,8 +1,8 @@
 import { parse } from 'yaml';
 
-import type { Kind } from '../../src/apis/kinds.js';
-import type { ObjectsByKind } from '../../src/apis/objects.js';
-import { parseObject } from '../../src/apis/validate.js';
+import type { Kind } from '../../src/control-plane/apis/kinds.js';
+import type { ObjectsByKind } from '../../src/control-plane/apis/objects.js';
+import { parseObject } from '../../src/control-plane/apis/validate.js';
 
 /** The problems of an object from a file, as `path message`. Empty if it is valid. */
 export function problemsOf(kind: Kind, yaml: string): readonly string[] {

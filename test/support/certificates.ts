@@ -4,9 +4,9 @@ import {
   issueCertificate,
   type CertificateRequest,
   type IssuedCertificate,
-} from '../../src/formats/tls/issue-certificate.js';
+} from '../../src/shared/formats/tls/issue-certificate.js';
 
-export type { IssuedCertificate } from '../../src/formats/tls/issue-certificate.js';
+export type { IssuedCertificate } from '../../src/shared/formats/tls/issue-certificate.js';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 import { stringify } from 'yaml';
 
-import { diffCommand, type DiffOptions, type DiffReport } from '../../src/cli/diff-command.js';
-import type { Diff } from '../../src/diff/finding.js';
+import { diffCommand, type DiffOptions, type DiffReport } from '../../src/tools/cli/diff-command.js';
+import type { Diff } from '../../src/tools/diff/finding.js';
 
 export function yamlOf(objects: readonly object[]): string {
   return objects.map((object) => stringify(JSON.parse(JSON.stringify(object)))).join('---\n');

@@ -3,7 +3,7 @@ import type { DownstreamContext } from '../../src/engine/exchange/contracts/down
 import type { ExchangeRecord } from '../../src/engine/exchange/exchange-record.js';
 import { FieldList } from '../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../src/engine/exchange/message/heads.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../src/ir/listener.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../src/shared/ir/listener.js';
 
 const CONTEXT: DownstreamContext = {
   listener: 'tcp/127.0.0.1:80',

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 
-import { isJsonObject, textAt, valueAt, type JsonObject } from '../../src/kube/client/json.js';
+import { isJsonObject, textAt, valueAt, type JsonObject } from '../../src/control-plane/kube/client/json.js';
 import { withStatus } from './kube/memory-api.js';
 
 /** What a request gets in place of a response. */

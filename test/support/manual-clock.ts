@@ -1,4 +1,4 @@
-import type { Clock } from '../../src/util/async/clock.js';
+import type { Clock } from '../../src/shared/util/async/clock.js';
 
 interface Sleeper {
   readonly at: number;

@@ -1,4 +1,4 @@
-import type { PurgeRequest } from '../../src/ir/purge-request.js';
+import type { PurgeRequest } from '../../src/shared/ir/purge-request.js';
 
 /** A hard one that names only what is given. */
 export function purgeRequest(given: Partial<PurgeRequest>): PurgeRequest {

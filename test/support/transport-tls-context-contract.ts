@@ -13,7 +13,7 @@ import type {
   TlsSession,
   Transport,
 } from '../../src/engine/transport/transport.js';
-import type { TlsParameters } from '../../src/formats/tls/tls-parameters.js';
+import type { TlsParameters } from '../../src/shared/formats/tls/tls-parameters.js';
 import { TestAuthority } from './certificates.js';
 import { pattern, type Probe } from './transport-probe.js';
 import { asking, authority, clientAuthority, pairOf, siteA, TlsBench } from './transport-tls-bench.js';

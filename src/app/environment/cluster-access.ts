@@ -1,10 +1,10 @@
-import type { SpanConsumer } from '../../telemetry/tracing/pass-spans.js';
-import type { Discovery } from '../../kube/discovery/discovery.js';
-import type { HttpKubeClient } from '../../kube/client/http-kube-client.js';
-import type { StatusCache } from '../../kube/watch/status-cache.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { Metrics } from '../../telemetry/metrics.js';
-import type { Clock } from '../../util/async/clock.js';
+import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
+import type { Discovery } from '../../control-plane/kube/discovery/discovery.js';
+import type { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import type { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
+import type { Clock } from '../../shared/util/async/clock.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import type { Input } from '../../options/run-options.js';
 

@@ -1,10 +1,10 @@
 import { map } from 'rxjs';
 
-import type { Kind } from '../../apis/kinds.js';
-import { decodeObject } from '../../kube/watch/decode-object.js';
-import type { KubeMetrics } from '../../kube/client/kube-metrics.js';
-import { KubeSources, type NamespaceScope } from '../../kube/watch/kube-sources.js';
-import type { Metrics } from '../../telemetry/metrics.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
+import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
+import type { KubeMetrics } from '../../control-plane/kube/client/kube-metrics.js';
+import { KubeSources, type NamespaceScope } from '../../control-plane/kube/watch/kube-sources.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import type { ObjectSources } from './environment.js';

@@ -3,32 +3,32 @@ import { hostname } from 'node:os';
 
 import type { Observable, Subscription } from 'rxjs';
 
-import type { PassOutcome } from '../../aggregation/control-pass.js';
-import { existsIn } from '../../apis/cluster-snapshot.js';
-import type { Kind } from '../../apis/kinds.js';
-import type { Discovery } from '../../kube/discovery/discovery.js';
-import { EventRecorder } from '../../kube/events/event-recorder.js';
-import type { HttpKubeClient } from '../../kube/client/http-kube-client.js';
-import { loadKubeConfig, ownNamespace } from '../../kube/client/kube-config.js';
-import { LeaderElector } from '../../kube/election/leader-elector.js';
+import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
+import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
+import type { Discovery } from '../../control-plane/kube/discovery/discovery.js';
+import { EventRecorder } from '../../control-plane/kube/events/event-recorder.js';
+import type { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
+import { LeaderElector } from '../../control-plane/kube/election/leader-elector.js';
 import {
   type Leadership,
   type LeaderElection,
   neverLeading,
   withoutElection,
-} from '../../kube/election/leadership.js';
-import { apiVersionOf } from '../../kube/client/resource-path.js';
-import { type ForeignPolicy, foreignPolicyEvents } from '../../planning/foreign-policy-events.js';
-import { NO_REPORTS, type PurgeReports } from '../../purges/purge-report.js';
-import { PurgeStatusWriter } from '../../purges/purge-status-writer.js';
-import { replicaNames } from '../../purges/replica-names.js';
-import { InfrastructureWriter } from '../../status/infrastructure-writer.js';
-import { KubeEventSink } from '../../status/kube-event-sink.js';
-import { DelayedEventSink } from '../../status/delayed-event-sink.js';
-import type { StatusMetrics } from '../../status/status-metrics.js';
-import { StatusWriter } from '../../status/status-writer.js';
-import { tracedClient } from '../../status/traced-client.js';
-import type { Metrics } from '../../telemetry/metrics.js';
+} from '../../control-plane/kube/election/leadership.js';
+import { apiVersionOf } from '../../control-plane/kube/client/resource-path.js';
+import { type ForeignPolicy, foreignPolicyEvents } from '../../control-plane/planning/foreign-policy-events.js';
+import { NO_REPORTS, type PurgeReports } from '../../control-plane/purges/purge-report.js';
+import { PurgeStatusWriter } from '../../control-plane/purges/purge-status-writer.js';
+import { replicaNames } from '../../control-plane/purges/replica-names.js';
+import { InfrastructureWriter } from '../../control-plane/status/infrastructure-writer.js';
+import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
+import { DelayedEventSink } from '../../control-plane/status/delayed-event-sink.js';
+import type { StatusMetrics } from '../../control-plane/status/status-metrics.js';
+import { StatusWriter } from '../../control-plane/status/status-writer.js';
+import { tracedClient } from '../../control-plane/status/traced-client.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import { watchForeignPolicies } from './foreign-policy-watch.js';
 import type { OutcomeWriters } from './environment.js';

@@ -1,16 +1,16 @@
 import { EMPTY } from 'rxjs';
 
-import { Discovery } from '../../kube/discovery/discovery.js';
-import { HttpKubeClient } from '../../kube/client/http-kube-client.js';
-import { KubeAuthentication } from '../../kube/client/kube-authentication.js';
-import { sharedKeys } from '../../kube/keys/key-secret.js';
-import { loadKubeConfig, ownNamespace } from '../../kube/client/kube-config.js';
-import { reviewToken } from '../../kube/client/token-access.js';
-import { StatusCache } from '../../kube/watch/status-cache.js';
-import { findMissingListeners } from '../../status/missing-listeners.js';
+import { Discovery } from '../../control-plane/kube/discovery/discovery.js';
+import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import { KubeAuthentication } from '../../control-plane/kube/client/kube-authentication.js';
+import { sharedKeys } from '../../control-plane/kube/keys/key-secret.js';
+import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
+import { reviewToken } from '../../control-plane/kube/client/token-access.js';
+import { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
+import { findMissingListeners } from '../../control-plane/status/missing-listeners.js';
 import { clusterSources } from './cluster-sources.js';
 import { ClusterWriters } from './cluster-writers.js';
-import { reportGatewayApi } from '../../diagnostics/report-gateway-api.js';
+import { reportGatewayApi } from '../../tools/diagnostics/report-gateway-api.js';
 import type { Environment } from './environment.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 

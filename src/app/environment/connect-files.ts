@@ -1,16 +1,16 @@
 import { EMPTY, combineLatest, map, of } from 'rxjs';
 
-import { existsIn } from '../../apis/cluster-snapshot.js';
-import { type Kind, KINDS } from '../../apis/kinds.js';
-import { formatProblem } from '../../files/file-problem.js';
-import { FileSource } from '../../files/file-source.js';
-import { watchMissingParents } from '../../files/missing-parents.js';
-import { DEFAULT_TIMING, type WatchTiming } from '../../files/watch-files.js';
-import { neverLeading } from '../../kube/election/leadership.js';
-import { NO_REPORTS } from '../../purges/purge-report.js';
-import { EventLog } from '../../status/event-log.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { Clock } from '../../util/async/clock.js';
+import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
+import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
+import { formatProblem } from '../../control-plane/files/file-problem.js';
+import { FileSource } from '../../control-plane/files/file-source.js';
+import { watchMissingParents } from '../../control-plane/files/missing-parents.js';
+import { DEFAULT_TIMING, type WatchTiming } from '../../control-plane/files/watch-files.js';
+import { neverLeading } from '../../control-plane/kube/election/leadership.js';
+import { NO_REPORTS } from '../../control-plane/purges/purge-report.js';
+import { EventLog } from '../../control-plane/status/event-log.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Clock } from '../../shared/util/async/clock.js';
 import type { Environment } from './environment.js';
 
 export interface FilesOptions {

@@ -1,13 +1,13 @@
 import type { Observable } from 'rxjs';
 
-import type { PassOutcome } from '../../aggregation/control-pass.js';
-import type { Kind } from '../../apis/kinds.js';
-import type { SharedKeys } from '../../kube/keys/key-secret.js';
-import type { Leadership } from '../../kube/election/leadership.js';
-import type { ResourceSource } from '../../kube/watch/resource-source.js';
-import type { TokenReviewer } from '../../management/action-gate.js';
-import type { PurgeReports } from '../../purges/purge-report.js';
-import type { StatusPlan } from '../../planning/status-plan.js';
+import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
+import type { SharedKeys } from '../../control-plane/kube/keys/key-secret.js';
+import type { Leadership } from '../../control-plane/kube/election/leadership.js';
+import type { ResourceSource } from '../../control-plane/kube/watch/resource-source.js';
+import type { TokenReviewer } from '../../tools/management/action-gate.js';
+import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
+import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 
 /**
  * The parts that differ between a cluster and a directory of files. Everything between the sources and the

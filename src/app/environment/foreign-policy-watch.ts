@@ -1,11 +1,11 @@
 import { EMPTY, map, switchMap, type Observable } from 'rxjs';
 
-import { targetsOf } from '../../files/target-refs.js';
-import { foreignPolicies, type ForeignPoliciesOptions } from '../../kube/watch/foreign-policies.js';
-import { textAt } from '../../kube/client/json.js';
-import type { Leadership } from '../../kube/election/leadership.js';
-import type { ForeignPolicy } from '../../planning/foreign-policy-events.js';
-import { isRecord } from '../../util/is-record.js';
+import { targetsOf } from '../../control-plane/files/target-refs.js';
+import { foreignPolicies, type ForeignPoliciesOptions } from '../../control-plane/kube/watch/foreign-policies.js';
+import { textAt } from '../../control-plane/kube/client/json.js';
+import type { Leadership } from '../../control-plane/kube/election/leadership.js';
+import type { ForeignPolicy } from '../../control-plane/planning/foreign-policy-events.js';
+import { isRecord } from '../../shared/util/is-record.js';
 
 /** Watches the policies of other products while this replica leads, because only the leader reports them. */
 export function watchForeignPolicies(

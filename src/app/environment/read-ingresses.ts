@@ -1,23 +1,23 @@
 import { catchError, EMPTY, firstValueFrom } from 'rxjs';
 
-import { EMPTY_CLUSTER, type ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import { DEFINITIONS, type Kind } from '../../apis/kinds.js';
-import { keyOf } from '../../apis/meta.js';
-import type { ObjectsByKind } from '../../apis/objects.js';
-import { decodeObject } from '../../kube/watch/decode-object.js';
-import { HttpKubeClient } from '../../kube/client/http-kube-client.js';
-import { configMapKeysOf } from '../../ingress/annotations/read-traits.js';
-import { authorityKeyOf } from '../../ingress/migrate/missing-authorities.js';
-import { configMapKeysIn } from '../../ingress/nginx-defaults.js';
-import { isStatus } from '../../kube/client/kube-api-error.js';
-import { KubeAuthentication } from '../../kube/client/kube-authentication.js';
-import type { KubeClient } from '../../kube/client/kube-client.js';
-import { loadKubeConfig, type KubeConfigLocation } from '../../kube/client/kube-config.js';
-import { KubeListWatch } from '../../kube/watch/list-watch.js';
-import { collectionPath, objectPath, type ServedKind } from '../../kube/client/resource-path.js';
-import { systemClock } from '../../util/async/clock.js';
-import { messageOf } from '../../util/errors.js';
-import { productVersion } from '../../util/version.js';
+import { EMPTY_CLUSTER, type ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { DEFINITIONS, type Kind } from '../../control-plane/apis/kinds.js';
+import { keyOf } from '../../control-plane/apis/meta.js';
+import type { ObjectsByKind } from '../../control-plane/apis/objects.js';
+import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
+import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import { configMapKeysOf } from '../../control-plane/ingress/annotations/read-traits.js';
+import { authorityKeyOf } from '../../control-plane/ingress/migrate/missing-authorities.js';
+import { configMapKeysIn } from '../../control-plane/ingress/nginx-defaults.js';
+import { isStatus } from '../../control-plane/kube/client/kube-api-error.js';
+import { KubeAuthentication } from '../../control-plane/kube/client/kube-authentication.js';
+import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
+import { loadKubeConfig, type KubeConfigLocation } from '../../control-plane/kube/client/kube-config.js';
+import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
+import { collectionPath, objectPath, type ServedKind } from '../../control-plane/kube/client/resource-path.js';
+import { systemClock } from '../../shared/util/async/clock.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { productVersion } from '../../shared/util/version.js';
 
 export interface ReadIngresses {
   readonly cluster: ClusterSnapshot;

@@ -1,6 +1,6 @@
-import type { EndpointSlice } from '../../apis/core/endpoint-slice.js';
-import type { Service } from '../../apis/core/service.js';
-import { formatIp, parseIp } from '../../formats/network/ip-range.js';
+import type { EndpointSlice } from '../../control-plane/apis/core/endpoint-slice.js';
+import type { Service } from '../../control-plane/apis/core/service.js';
+import { formatIp, parseIp } from '../../shared/formats/network/ip-range.js';
 
 const MANAGED_BY = 'endpointslice.kubernetes.io/managed-by';
 const POD_SLICES = 'endpointslice-controller.k8s.io';

@@ -1,14 +1,14 @@
 import { firstValueFrom, from, timeout } from 'rxjs';
-import { type EndpointSlice, SERVICE_NAME_LABEL } from '../../apis/core/endpoint-slice.js';
-import type { Service } from '../../apis/core/service.js';
-import { impliedName } from '../../apis/ingress/implied-names.js';
-import { keyOf } from '../../apis/meta.js';
-import { isForbiddenLocalAddress } from '../../formats/network/local-address.js';
-import { compareText } from '../../util/collections/collections.js';
-import { messageOf } from '../../util/errors.js';
+import { type EndpointSlice, SERVICE_NAME_LABEL } from '../../control-plane/apis/core/endpoint-slice.js';
+import type { Service } from '../../control-plane/apis/core/service.js';
+import { impliedName } from '../../control-plane/apis/ingress/implied-names.js';
+import { keyOf } from '../../control-plane/apis/meta.js';
+import { isForbiddenLocalAddress } from '../../shared/formats/network/local-address.js';
+import { compareText } from '../../shared/util/collections/collections.js';
+import { messageOf } from '../../shared/util/errors.js';
 import { canonicalAddress, clusterAddresses } from './cluster-addresses.js';
 import type { ResolveName } from './resolve-name.js';
-import type { Logger } from '../../telemetry/logger.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
 
 /** More addresses of one name are ignored. */
 const MAX_ADDRESSES = 32;

@@ -11,19 +11,19 @@ import {
   withLatestFrom,
   type Observable,
 } from 'rxjs';
-import type { EndpointSlice } from '../../apis/core/endpoint-slice.js';
-import type { Service } from '../../apis/core/service.js';
-import type { Kind } from '../../apis/kinds.js';
-import type { KubernetesObject } from '../../apis/meta.js';
-import { sameItems } from '../../graph/memory/memo.js';
-import type { ResourceSource } from '../../kube/watch/resource-source.js';
+import type { EndpointSlice } from '../../control-plane/apis/core/endpoint-slice.js';
+import type { Service } from '../../control-plane/apis/core/service.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
+import type { KubernetesObject } from '../../control-plane/apis/meta.js';
+import { sameItems } from '../../control-plane/graph/memory/memo.js';
+import type { ResourceSource } from '../../control-plane/kube/watch/resource-source.js';
 import type { Input } from '../../options/run-options.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
-import { JoinedMaps } from '../../util/collections/joined-maps.js';
+import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
 import type { ObjectSources } from '../environment/environment.js';
 import { type ExternalNameOptions, ExternalSlices } from './external-slices.js';
 import { dnsResolver, resolveBySystem } from './resolve-name.js';
-import type { Logger } from '../../telemetry/logger.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
 
 const REFRESH_MS = 10_000;
 

@@ -3,18 +3,18 @@ import { type BehaviorSubject, skip } from 'rxjs';
 
 import { StoringReport } from '../../engine/cache/admin/storing-report.js';
 import { WorkerPool } from '../../engine/workers/worker-pool.js';
-import { registerCaches } from '../../telemetry/cache-metrics.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { PrometheusMetrics } from '../../telemetry/metrics.js';
-import { registerTraffic } from '../../telemetry/traffic-metrics.js';
-import type { Tracing } from '../../telemetry/tracing/tracing.js';
+import { registerCaches } from '../../shared/telemetry/cache-metrics.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
+import { registerTraffic } from '../../shared/telemetry/traffic-metrics.js';
+import type { Tracing } from '../../shared/telemetry/tracing/tracing.js';
 import { SPANS } from '../../engine/tracing/request-tracing.js';
-import { TOKENS } from '../../tokens.js';
+import { TOKENS } from '../../control-plane/tokens.js';
 import type { Options } from '../../options/options.js';
-import { registerEndpoints } from '../../diagnostics/report-endpoints.js';
+import { registerEndpoints } from '../../tools/diagnostics/report-endpoints.js';
 import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
-import { memoryBudget } from '../../util/memory-budget.js';
-import { registerMemoryBudget } from '../../telemetry/memory-metrics.js';
+import { memoryBudget } from '../../shared/util/memory-budget.js';
+import { registerMemoryBudget } from '../../shared/telemetry/memory-metrics.js';
 
 /** The data plane on its worker threads, with its counters among the metrics. */
 export function engineModule(options$: BehaviorSubject<Options>): ContainerModule {

@@ -2,21 +2,21 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Observable } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
-import { Aggregator, type AggregatorInputs } from '../../aggregation/aggregator.js';
-import { ControlPass, type Translate } from '../../aggregation/control-pass.js';
-import { TracedPass } from '../../aggregation/traced-pass.js';
-import type { SpanConsumer } from '../../telemetry/tracing/pass-spans.js';
-import { KINDS } from '../../apis/kinds.js';
-import type { ProxyEngine } from '../../ir/proxy-engine.js';
-import type { ResourceSource } from '../../kube/watch/resource-source.js';
-import { StatusStore } from '../../status/status-store.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { Metrics } from '../../telemetry/metrics.js';
-import { TOKENS } from '../../tokens.js';
-import type { TranslationSettings } from '../../translation/translate.js';
-import type { Clock } from '../../util/async/clock.js';
+import { Aggregator, type AggregatorInputs } from '../../control-plane/aggregation/aggregator.js';
+import { ControlPass, type Translate } from '../../control-plane/aggregation/control-pass.js';
+import { TracedPass } from '../../control-plane/aggregation/traced-pass.js';
+import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
+import { KINDS } from '../../control-plane/apis/kinds.js';
+import type { ProxyEngine } from '../../shared/ir/proxy-engine.js';
+import type { ResourceSource } from '../../control-plane/kube/watch/resource-source.js';
+import { StatusStore } from '../../control-plane/status/status-store.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
+import { TOKENS } from '../../control-plane/tokens.js';
+import type { TranslationSettings } from '../../control-plane/translation/translate.js';
+import type { Clock } from '../../shared/util/async/clock.js';
 import type { ObjectSources } from '../environment/environment.js';
-import type { Libraries } from '../../graph/libraries.js';
+import type { Libraries } from '../../control-plane/graph/libraries.js';
 
 interface PipelineParts {
   readonly controllerName: string;

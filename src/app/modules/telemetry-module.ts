@@ -1,10 +1,10 @@
 import { ContainerModule } from 'inversify';
 import type { BehaviorSubject } from 'rxjs';
 
-import { createLog } from '../../telemetry/logger.js';
-import { PrometheusMetrics } from '../../telemetry/metrics.js';
-import { TOKENS } from '../../tokens.js';
-import { systemClock } from '../../util/async/clock.js';
+import { createLog } from '../../shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
+import { TOKENS } from '../../control-plane/tokens.js';
+import { systemClock } from '../../shared/util/async/clock.js';
 import type { Options } from '../../options/options.js';
 
 /** Clock, log and metrics. */

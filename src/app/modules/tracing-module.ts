@@ -1,11 +1,11 @@
 import { type Container, ContainerModule } from 'inversify';
 import type { BehaviorSubject } from 'rxjs';
 
-import type { SpanConsumer } from '../../telemetry/tracing/pass-spans.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { PrometheusMetrics } from '../../telemetry/metrics.js';
-import { Tracing } from '../../telemetry/tracing/tracing.js';
-import { TOKENS } from '../../tokens.js';
+import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
+import { Tracing } from '../../shared/telemetry/tracing/tracing.js';
+import { TOKENS } from '../../control-plane/tokens.js';
 import type { Options } from '../../options/options.js';
 
 /** The tracers of the configuration file. */

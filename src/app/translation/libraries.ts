@@ -1,17 +1,17 @@
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 
-import { compileWholeText } from '../../formats/regex/whole-text-regex.js';
+import { compileWholeText } from '../../shared/formats/regex/whole-text-regex.js';
 import type {
   AddressRange,
   CaBundleCheck,
   CertificateCheck,
   CertificatePair,
   Libraries,
-} from '../../graph/libraries.js';
-import { messageOf } from '../../util/errors.js';
-import { formatIp, type IpRange, parseIp, parseIpRange } from '../../formats/network/ip-range.js';
-import { MAX_PATTERN_SIZE, PatternTooLarge, rejectHugePattern } from '../../formats/regex/pattern-size.js';
+} from '../../control-plane/graph/libraries.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { formatIp, type IpRange, parseIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
+import { MAX_PATTERN_SIZE, PatternTooLarge, rejectHugePattern } from '../../shared/formats/regex/pattern-size.js';
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 

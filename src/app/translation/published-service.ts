@@ -1,7 +1,7 @@
-import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import type { PublishedAddresses } from '../../graph/addresses/gateway-address.js';
-import type { PublishedPorts } from '../../graph/addresses/address-outcome.js';
-import { serviceAddresses } from '../../graph/addresses/service-addresses.js';
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import type { PublishedAddresses } from '../../control-plane/graph/addresses/gateway-address.js';
+import type { PublishedPorts } from '../../control-plane/graph/addresses/address-outcome.js';
+import { serviceAddresses } from '../../control-plane/graph/addresses/service-addresses.js';
 
 interface PublishedService {
   readonly publishedAddresses: PublishedAddresses;

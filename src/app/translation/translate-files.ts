@@ -1,7 +1,7 @@
-import { type ClusterSnapshot } from '../../apis/cluster-snapshot.js';
-import { type Kind, KINDS } from '../../apis/kinds.js';
-import { translate } from '../../translation/translate.js';
-import type { Translation } from '../../translation/translation.js';
+import { type ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
+import { translate } from '../../control-plane/translation/translate.js';
+import type { Translation } from '../../control-plane/translation/translation.js';
 import { readUsableControls } from '../../options/access-controls/read-usable-controls.js';
 import { createLibraries } from './libraries.js';
 import type { Options } from '../../options/options.js';

@@ -2,19 +2,19 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { concatMap, distinctUntilChanged, EMPTY, map, type Observable, startWith, switchMap } from 'rxjs';
 
-import type { ReservedPort } from '../../graph/settings.js';
-import { NGINX_CONTROLLER } from '../../ingress/settings.js';
-import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../ir/listener.js';
+import type { ReservedPort } from '../../control-plane/graph/settings.js';
+import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
+import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../shared/ir/listener.js';
 import type { Input } from '../../options/run-options.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
-import { fallbackCertificate } from '../../secrets/fallback-certificate.js';
-import type { ReplicaIdentity } from '../../translation/locality.js';
-import type { TranslationSettings } from '../../translation/translate.js';
-import type { Logger } from '../../telemetry/logger.js';
-import { messageOf } from '../../util/errors.js';
-import { fileChanges } from '../../util/async/file-changes.js';
-import { formatIp, parseIp } from '../../formats/network/ip-range.js';
-import { readDefaultCertificate, watchedFile } from '../../secrets/default-certificate.js';
+import { fallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
+import type { ReplicaIdentity } from '../../control-plane/translation/locality.js';
+import type { TranslationSettings } from '../../control-plane/translation/translate.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { fileChanges } from '../../shared/util/async/file-changes.js';
+import { formatIp, parseIp } from '../../shared/formats/network/ip-range.js';
+import { readDefaultCertificate, watchedFile } from '../../control-plane/secrets/default-certificate.js';
 import { configuredNames } from '../../options/configured-names.js';
 import type { Options } from '../../options/options.js';
 

@@ -1,4 +1,4 @@
-import { endOutput, standardOutput } from '../../telemetry/standard-output.js';
+import { endOutput, standardOutput } from '../../shared/telemetry/standard-output.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { compileAccessLogFormat, type AccessLogFormat } from './access-log-format.js';
 

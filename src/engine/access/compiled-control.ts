@@ -1,7 +1,13 @@
+import type { IdentityFields } from '../../controls/authentication/identity-fields.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { Revealed } from '../../shared/util/revealed.js';
+import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
-import type { IdentityFields } from './authentication/identity-fields.js';
+import type { MirrorSender } from '../filters/mirror.js';
+import { Signer } from '../filters/signer.js';
+import { TimerWheel } from '../time/timer-wheel.js';
 
 /**
  * A compiled access control. One object serves all rules that refer to it while its content is unchanged. It
@@ -23,4 +29,45 @@ export interface CompiledControl {
   respond?(exchange: Exchange, head: ResponseHead): void;
   /** Called when the control is no longer used. */
   close?(): void;
+}
+
+/** An access control in a worker. Messages cannot carry a class that hides its text, so its secrets are plain strings. */
+export type PlainControl<C extends AccessControl = AccessControl> = Revealed<C>;
+
+/** What controls need from the engine. */
+export interface ControlServices {
+  readonly upstream: (key: string) => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+  /** Signs with the keys that replicas share. */
+  readonly signer: Signer;
+  readonly mirror: MirrorSender;
+  /** Reports a control that cannot be compiled. */
+  readonly onFault: (control: string, problem: string) => void;
+  /** Reports a failure that may be temporary. */
+  readonly onWarning: (control: string, problem: string) => void;
+}
+
+/**
+ * How workers run one type of control. The flags apply to all controls of the type, so that rules need not be compiled
+ * again when the content of one changes.
+ */
+export interface ControlStep<C extends AccessControl = AccessControl> {
+  /** It may keep a request from the backend, so it applies to every spelling of the paths of its rule. */
+  readonly restricts: boolean;
+  /** It changes the responses to allowed requests: all of them, or only those of backends. */
+  readonly responds?: 'always' | 'from-backends';
+  /** It removes something from requests once all such controls have allowed them. */
+  readonly releases?: boolean;
+  /** It only prepares the response, so it may run before controls that restrict. */
+  readonly prepares?: boolean;
+  /** It may send the request to another rule. */
+  readonly reroutes?: boolean;
+  /** It runs after authentication if its `needsIdentity` says so. */
+  readonly mayDefer?: boolean;
+  /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */
+  compile(control: PlainControl<C>, services: ControlServices, memory: SharedArrayBuffer): CompiledControl;
+  /** Runs on the main thread when a control is added or changed. */
+  createMemory?(control: PlainControl<C>): SharedArrayBuffer | undefined;
+  /** Runs on the main thread when a worker has died with requests in progress. */
+  onWorkerLost?(memory: SharedArrayBuffer): void;
 }

@@ -1,6 +1,6 @@
-import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { ContentCoding } from '../../ir/http.js';
-import { backendNameOf } from '../../ir/upstream.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { ContentCoding } from '../../shared/ir/http.js';
+import { backendNameOf } from '../../shared/ir/upstream.js';
 import type { BackendEntry, RuleEntry } from '../exchange/exchange.js';
 import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
 import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import type { CachePolicy } from '../../ir/cache-policy.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { Caller } from '../exchange/client/caller.js';
 import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange } from '../exchange/exchange.js';

@@ -1,4 +1,4 @@
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { UpstreamFailure } from '../exchange/contracts/upstream.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { Topic, type MessageBus } from '../threads/message-bus.js';

@@ -1,16 +1,15 @@
-import type { AccessControl } from '../../ir/access-control.js';
-import type { PlainControl } from '../access/plain-control.js';
-import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { HttpRoute, VirtualHost } from '../../ir/http.js';
-import type { Listener } from '../../ir/listener.js';
-import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
-import type { Certificate } from '../../ir/tls.js';
-import { listenersDelta, type ServerChange } from './server-changes.js';
-import type { Upstream } from '../../ir/upstream.js';
-import { listDifference } from '../../util/collections/differences.js';
-import { revealed } from '../../util/revealed.js';
-import type { List } from '../../util/collections/list.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { HttpRoute, VirtualHost } from '../../shared/ir/http.js';
+import type { Listener } from '../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { revealed } from '../../shared/util/revealed.js';
+import type { PlainControl } from '../access/compiled-control.js';
 import type { SectionDelta } from './section-delta.js';
+import { listenersDelta, type ServerChange } from './server-changes.js';
 
 /** A certificate as it travels to a worker: structured clones cannot carry a class that hides its text. */
 export interface PlainCertificate {
@@ -51,7 +50,10 @@ export function configurationDelta(from: ProxyConfiguration, to: ProxyConfigurat
       certificates && { ...certificates, upserts: certificates.upserts.map(toPlainCertificate) },
     ),
     ...present('policies', sectionDelta(from.policies, to.policies)),
-    ...present('accessControls', controls && { ...controls, upserts: controls.upserts.map(toPlainControl) }),
+    ...present(
+      'accessControls',
+      controls && { ...controls, upserts: controls.upserts.map((control) => revealed(control)) },
+    ),
   };
 }
 
@@ -75,11 +77,6 @@ function sectionDelta<T extends { readonly key: string }>(
     upserts: added,
     removals: removed.flatMap(({ key }) => (replaced.has(key) ? [] : [key])),
   };
-}
-
-/** Lists of addresses can be long, and hold no secrets. */
-function toPlainControl(control: AccessControl): PlainControl {
-  return control.type === 'authentication' ? revealed(control) : control;
 }
 
 function toPlainCertificate({ key, chain, privateKey }: Certificate): PlainCertificate {

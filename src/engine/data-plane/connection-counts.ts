@@ -1,4 +1,4 @@
-import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
+import type { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import type { StreamCounts } from '../l4/relay-services.js';
 import type { ConnectionCounts } from '../listeners/connection-acceptor.js';
 import type { TrafficObserver } from './traffic-observer.js';

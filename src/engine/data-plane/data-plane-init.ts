@@ -1,5 +1,5 @@
-import type { Logger } from '../../telemetry/logger.js';
-import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import type { CacheShare } from '../cache/stores/open-stores.js';
 import type { MessageBus } from '../threads/message-bus.js';
 import type { EndpointTable } from '../upstream/endpoint-table.js';

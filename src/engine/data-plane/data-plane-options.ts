@@ -1,4 +1,4 @@
-import type { LogLevel } from '../../telemetry/logger.js';
+import type { LogLevel } from '../../shared/telemetry/logger.js';
 import type { AccessLogOptions } from '../access-log/access-log-writer.js';
 import type { NamedCaches } from '../cache/stores/open-stores.js';
 import type { Sampling } from '../tracing/request-tracing.js';

@@ -6,8 +6,8 @@
  */
 import { getHeapStatistics } from 'node:v8';
 
-import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import { doInBatches } from '../../util/async/steps.js';
+import type { ListenerOutcome } from '../../shared/ir/proxy-engine.js';
+import { doInBatches } from '../../shared/util/async/steps.js';
 import { AccessLogWriter } from '../access-log/access-log-writer.js';
 import type { CacheAdministration } from '../cache/admin/cache-administration.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';

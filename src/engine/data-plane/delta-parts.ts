@@ -1,4 +1,4 @@
-import { chunksOf } from '../../util/collections/collections.js';
+import { chunksOf } from '../../shared/util/collections/collections.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
 
 /**

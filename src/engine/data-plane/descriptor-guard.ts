@@ -1,6 +1,6 @@
 import { Topic, type MessageBus } from '../threads/message-bus.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 
 /** One worker is short of descriptors; the idle connections may be at another. */
 const DESCRIPTOR_PRESSURE = new Topic<undefined>('descriptor pressure');

@@ -1,4 +1,4 @@
-import type { Counters } from '../../telemetry/engine-counters.js';
+import type { Counters } from '../../shared/telemetry/engine-counters.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { FastCgiConnector } from '../fastcgi/fastcgi-connector.js';
 import { Http1Connector } from '../http1/http1-connector.js';

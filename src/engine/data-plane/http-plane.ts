@@ -1,8 +1,8 @@
-import type { Certificate } from '../../ir/tls.js';
-import type { Upstream } from '../../ir/upstream.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
 import { AccessControls } from '../access/access-controls.js';
-import { SharedRefreshes } from '../access/authentication/oidc/shared-refreshes.js';
-import { PasswordThread } from '../access/authentication/passwords/password-verifier.js';
+import { SharedRefreshes } from '../../controls/authentication/oidc/shared-refreshes.js';
+import { PasswordThread } from '../../controls/authentication/basic/passwords/password-verifier.js';
 import { hostnameOf } from '../exchange/message/heads.js';
 import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
 import type { ResponseCache } from '../exchange/contracts/response-cache.js';
@@ -23,7 +23,7 @@ import { SessionTable } from '../upstream/session-table.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../upstream/upstream-registry.js';
 import type { BufferPool } from '../transport/buffer-pool.js';
 import type { SecureContexts } from '../transport/tls/secure-contexts.js';
-import type { Steps } from '../../util/async/steps.js';
+import type { Steps } from '../../shared/util/async/steps.js';
 import { ConfigurationTables } from './configuration-tables.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
@@ -134,7 +134,7 @@ export class HttpPlane {
       onFault: (control, problem) => {
         logger.error({ control, problem }, 'access control is invalid, failing closed');
       },
-      onTrouble: (control, problem) => {
+      onWarning: (control, problem) => {
         logger.warn({ control, problem }, 'access control reported a problem');
       },
     });

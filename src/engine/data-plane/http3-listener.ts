@@ -1,5 +1,5 @@
-import type { Listener, Server } from '../../ir/listener.js';
-import type { Logger } from '../../telemetry/logger.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
 import { ConnectionContext } from '../exchange/contracts/connection-context.js';
 import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import { Http3Connection } from '../http3/http3-connection.js';

@@ -1,6 +1,6 @@
-import type { Listener } from '../../ir/listener.js';
-import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import { messageOf } from '../../util/errors.js';
+import type { Listener } from '../../shared/ir/listener.js';
+import type { ListenerOutcome } from '../../shared/ir/proxy-engine.js';
+import { messageOf } from '../../shared/util/errors.js';
 import { type ListenerManager, openEverywhere } from '../listeners/listener-manager.js';
 import { QuicEndpoint } from '../quic/quic-endpoint.js';
 import type { Transport } from '../transport/transport.js';

@@ -1,4 +1,4 @@
-import type { Logger } from '../../telemetry/logger.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
 import { type MessageBus, Topic } from '../threads/message-bus.js';
 
 /** Why a listener that should offer HTTP/3 does not. Every worker publishes this for every revision. */

@@ -1,7 +1,7 @@
-import type { Listener, Server } from '../../ir/listener.js';
-import type { Certificate } from '../../ir/tls.js';
-import { messageOf } from '../../util/errors.js';
-import type { Steps } from '../../util/async/steps.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import { messageOf } from '../../shared/util/errors.js';
+import type { Steps } from '../../shared/util/async/steps.js';
 import { TrustedProxies } from '../exchange/client/trusted-proxies.js';
 import type { ListenerRuntime, TlsServer } from '../listeners/connection-acceptor.js';
 import { StreamDestination } from '../l4/stream-destination.js';

@@ -1,5 +1,5 @@
-import type { HttpFilter } from '../../ir/http-filter.js';
-import type { HttpRule } from '../../ir/http.js';
+import type { HttpFilter } from '../../shared/ir/http-filter.js';
+import type { HttpRule } from '../../shared/ir/http.js';
 import type { AccessControls } from '../access/access-controls.js';
 import { compileFilters, type FilterServices } from '../filters/compile-filters.js';
 import type { GuardMerger } from '../routing/guard-readings.js';

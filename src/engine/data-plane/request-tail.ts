@@ -1,6 +1,6 @@
-import { maskUrl } from '../../formats/http/mask-url.js';
-import { TAIL_ENTRIES_PER_SECOND, type TailEntry, type TailFilter } from '../../ir/tail.js';
-import { cutText } from '../../util/text/cut-text.js';
+import { maskUrl } from '../../shared/formats/http/mask-url.js';
+import { TAIL_ENTRIES_PER_SECOND, type TailEntry, type TailFilter } from '../../shared/ir/tail.js';
+import { cutText } from '../../shared/util/text/cut-text.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { hostnameOf } from '../exchange/message/heads.js';
 import { type MessageBus, Topic } from '../threads/message-bus.js';

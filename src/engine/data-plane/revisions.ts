@@ -1,9 +1,9 @@
-import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import type { Certificate } from '../../ir/tls.js';
-import type { Upstream } from '../../ir/upstream.js';
-import { changedKeys } from '../../util/collections/differences.js';
-import type { Steps } from '../../util/async/steps.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { ListenerOutcome } from '../../shared/ir/proxy-engine.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import type { Steps } from '../../shared/util/async/steps.js';
 import type { RuleEntry } from '../exchange/exchange.js';
 import type { ListenerRuntime } from '../listeners/connection-acceptor.js';
 import type { ListenerManager } from '../listeners/listener-manager.js';

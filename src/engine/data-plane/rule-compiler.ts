@@ -1,5 +1,5 @@
-import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../ir/http.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../shared/ir/http.js';
 import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../exchange/exchange.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import {

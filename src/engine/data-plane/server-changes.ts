@@ -1,6 +1,6 @@
-import type { Listener, Server } from '../../ir/listener.js';
-import { amendSortedArray } from '../../util/collections/amend-sorted.js';
-import { listDifference, type ListDifference } from '../../util/collections/differences.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
+import { amendSortedArray } from '../../shared/util/collections/amend-sorted.js';
+import { listDifference, type ListDifference } from '../../shared/util/collections/differences.js';
 import type { SectionDelta } from './section-delta.js';
 
 /**

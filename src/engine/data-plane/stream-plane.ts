@@ -1,6 +1,6 @@
-import type { Listener } from '../../ir/listener.js';
-import type { Certificate } from '../../ir/tls.js';
-import type { Upstream } from '../../ir/upstream.js';
+import type { Listener } from '../../shared/ir/listener.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
 import { DatagramListener, type DatagramServices } from '../l4/datagram-listener.js';
 import type { RelayServices } from '../l4/relay-services.js';
 import { StreamEndpoints, type StreamEndpoint } from '../l4/stream-endpoint.js';

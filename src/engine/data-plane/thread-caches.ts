@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
-import type { CachePolicy } from '../../ir/cache-policy.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import { CacheAdministration } from '../cache/admin/cache-administration.js';
 import type { EntryPointOf } from '../cache/keys/cache-keys.js';
 import { SharedFlightTable } from '../cache/flights/shared-flight-table.js';

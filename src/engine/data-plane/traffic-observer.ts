@@ -1,4 +1,4 @@
-import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
+import type { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { UpstreamFailure } from '../exchange/contracts/upstream.js';
 import type { ExchangeObserver, ExchangeRecord } from '../exchange/exchange-record.js';

@@ -1,4 +1,4 @@
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { Caller } from './client/caller.js';
 import type { Client } from './client/client.js';
 import type { DownstreamContext } from './contracts/downstream.js';

@@ -1,4 +1,4 @@
-import type { Counters } from '../../telemetry/engine-counters.js';
+import type { Counters } from '../../shared/telemetry/engine-counters.js';
 import type { DeadlinePool } from '../time/deadlines.js';
 import type { ExchangeObserver } from './exchange-record.js';
 import type { ResponseCache } from './contracts/response-cache.js';

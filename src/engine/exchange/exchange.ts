@@ -8,7 +8,7 @@
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
  * attempts → tap → response steps (backend's, then rule's) → client.
  */
-import type { ContentCoding, Compression, RetryPolicy } from '../../ir/http.js';
+import type { ContentCoding, Compression, RetryPolicy } from '../../shared/ir/http.js';
 import type { WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
@@ -19,7 +19,7 @@ import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';
 import type { TraceContext } from './message/trace-context.js';
-import type { Refusal } from '../../ir/upstream.js';
+import type { Refusal } from '../../shared/ir/upstream.js';
 import type { BalancingSubject } from './contracts/upstream.js';
 import type { RuleInfo, BackendInfo } from './contracts/rule-info.js';
 import type { StepOutcome } from './contracts/step-outcome.js';

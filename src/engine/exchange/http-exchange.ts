@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
-import * as counter from '../../telemetry/engine-counters.js';
+import * as counter from '../../shared/telemetry/engine-counters.js';
 import { DetachedStream } from './body/detached-stream.js';
 import type { DownstreamStream } from './contracts/downstream.js';
 import type { ExchangeServices } from './exchange-services.js';

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
-import type { Compression, ContentCoding } from '../../ir/http.js';
-import * as counter from '../../telemetry/engine-counters.js';
-import { MemoryLease } from '../../util/memory-budget.js';
+import type { Compression, ContentCoding } from '../../shared/ir/http.js';
+import * as counter from '../../shared/telemetry/engine-counters.js';
+import { MemoryLease } from '../../shared/util/memory-budget.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { CompressedStream } from './body/compressed-stream.js';

@@ -3,8 +3,8 @@
  * mirroring. The main thread allocates shared memory for each route that counts anything, and sends it with
  * the route. Every worker maps the same part of the route to the same part of that memory.
  */
-import type { HttpFilter } from '../../ir/http-filter.js';
-import type { HttpRoute } from '../../ir/http.js';
+import type { HttpFilter } from '../../shared/ir/http-filter.js';
+import type { HttpRoute } from '../../shared/ir/http.js';
 
 /** The number of 32-bit cells for each part. */
 const CELLS = 16;

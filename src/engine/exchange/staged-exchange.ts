@@ -9,7 +9,7 @@ import { RespondingExchange } from './responding-exchange.js';
 import type { NO_ROUTE } from './contracts/route-status.js';
 import { CONTINUE, SUSPENDED, type StepOutcome } from './contracts/step-outcome.js';
 import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
-import { matchMeter, MatchTimeout } from '../../formats/regex/match-meter.js';
+import { matchMeter, MatchTimeout } from '../../shared/formats/regex/match-meter.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { Carrier, IdleWatch } from '../time/idle-watch.js';
 import { isDue, type DeadlineOwner, type Deadlines } from '../time/deadlines.js';
 import type { Caller } from './client/caller.js';

@@ -1,11 +1,11 @@
-import type { FastCgi } from '../../ir/upstream.js';
+import type { FastCgi } from '../../shared/ir/upstream.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { OutboundRequest, RequestSender } from '../exchange/contracts/upstream.js';
 import { cgiVariables } from './cgi-variables.js';
 import { encodeBeginning, encodeBody } from './records.js';
-import { MemoryLease } from '../../util/memory-budget.js';
+import { MemoryLease } from '../../shared/util/memory-budget.js';
 
 const MAX_HELD_BYTES = 16 * 1024 * 1024;
 

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 
-import type { FastCgi } from '../../ir/upstream.js';
+import type { FastCgi } from '../../shared/ir/upstream.js';
 import type { RequestSender } from '../exchange/contracts/upstream.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { PSEUDONYM } from '../exchange/message/own-fields.js';

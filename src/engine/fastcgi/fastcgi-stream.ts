@@ -1,5 +1,5 @@
-import type { FastCgi, UpstreamEndpoint } from '../../ir/upstream.js';
-import * as counter from '../../telemetry/engine-counters.js';
+import type { FastCgi, UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import * as counter from '../../shared/telemetry/engine-counters.js';
 import { connectFailureOf } from '../exchange/attempts/connect-failure.js';
 import { gatewayResponse } from '../exchange/responses/gateway-response.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';

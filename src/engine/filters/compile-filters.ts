@@ -9,12 +9,13 @@
  * must get its response before a redirect or an authorisation check, which browsers would treat as a denial.
  * The `guards` of a rule come next.
  */
-import { toExactLength } from '../../util/collections/collections.js';
-import type { CachePolicy } from '../../ir/cache-policy.js';
-import type { ExternalAuth, HttpFilter, Cors, RequestTrace } from '../../ir/http-filter.js';
-import type { RequestStep, ResponseStep } from '../exchange/exchange.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { Cors, ExternalAuth, HttpFilter, RequestTrace } from '../../shared/ir/http-filter.js';
+import { rankOf } from '../../shared/ir/request-order.js';
+import { toExactLength } from '../../shared/util/collections/collections.js';
 import { RESPONDED } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { CorsPolicy, isPreflight } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';
@@ -50,9 +51,9 @@ export function compileFilters(
   guards = NO_FILTERS,
 ): CompiledFilters {
   if (filters.length === 0) return guards;
-  const sorted = filters.toSorted((a, b) => precedenceOf(a) - precedenceOf(b));
+  const sorted = filters.toSorted((a, b) => rankBeforeControls(a) - rankBeforeControls(b));
   const compile = (filter: HttpFilter): CompiledFilters => compileFilter(filter, services);
-  const guarded = sorted.findIndex((filter) => precedenceOf(filter) === GUARDED);
+  const guarded = sorted.findIndex((filter) => rankOf(filter.type) > rankOf('controls'));
   const before = guarded < 0 ? sorted.length : guarded;
   const compiled = [...sorted.slice(0, before).map(compile), guards, ...sorted.slice(before).map(compile)];
   if (guards.authorizedSteps) {
@@ -66,12 +67,9 @@ export function compileFilters(
   };
 }
 
-/** The rank of everything that runs only for allowed requests. */
-const GUARDED = 2;
-
-function precedenceOf({ type }: HttpFilter): number {
-  if (type === 'trace') return 0;
-  return type === 'cors' ? 1 : GUARDED;
+/** The filters after the controls keep the order in which they are given. */
+function rankBeforeControls({ type }: HttpFilter): number {
+  return Math.min(rankOf(type), rankOf('controls'));
 }
 
 function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFilters {

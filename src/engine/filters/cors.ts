@@ -1,4 +1,4 @@
-import type { Cors } from '../../ir/http-filter.js';
+import type { Cors } from '../../shared/ir/http-filter.js';
 import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';

@@ -1,5 +1,5 @@
-import type { HeaderOperation } from '../../ir/cache-policy.js';
-import type { HeaderModifier } from '../../ir/http-filter.js';
+import type { HeaderOperation } from '../../shared/ir/cache-policy.js';
+import type { HeaderModifier } from '../../shared/ir/http-filter.js';
 import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { removeEverySpelling } from '../exchange/message/field-spellings.js';
 import { FieldBlock, type Fields } from '../exchange/message/fields.js';

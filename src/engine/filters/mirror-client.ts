@@ -1,4 +1,4 @@
-import type { TrafficCounters } from '../../telemetry/traffic-counters.js';
+import type { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { isUnavailable, type UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';

@@ -1,4 +1,4 @@
-import { fairRoom, isWithinFairShare } from '../../util/fair-share.js';
+import { fairRoom, isWithinFairShare } from '../../shared/util/fair-share.js';
 
 const MAX_IN_FLIGHT = 1024;
 /** Each mirrored request may need a connection, and mirrors matter less than clients. */

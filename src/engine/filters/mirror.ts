@@ -1,4 +1,4 @@
-import type { RequestMirror } from '../../ir/http-filter.js';
+import type { RequestMirror } from '../../shared/ir/http-filter.js';
 import type { Exchange, RequestStep } from '../exchange/exchange.js';
 import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { countsOf } from '../exchange/shared-counts.js';

@@ -1,4 +1,4 @@
-import { MemoryLease } from '../../util/memory-budget.js';
+import { MemoryLease } from '../../shared/util/memory-budget.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import {

@@ -1,4 +1,4 @@
-import type { Cors } from '../../ir/http-filter.js';
+import type { Cors } from '../../shared/ir/http-filter.js';
 import type { RequestStep, ResponseStep, Exchange } from '../exchange/exchange.js';
 import { CONTINUE, RESPONDED } from '../exchange/contracts/step-outcome.js';
 import { FieldBlock, FieldList } from '../exchange/message/fields.js';

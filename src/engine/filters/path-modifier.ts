@@ -1,7 +1,7 @@
-import type { PathModifier } from '../../ir/http-filter.js';
-import { mergeSlashes } from '../../formats/http/merge-slashes.js';
+import type { PathModifier } from '../../shared/ir/http-filter.js';
+import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
 import { toPathLiteral, toQueryLiteral } from './literal.js';
-import { trimEnd } from '../../util/text/trim-end.js';
+import { trimEnd } from '../../shared/util/text/trim-end.js';
 
 /**
  * Rewrites a path with its query. The replacement is literal. The original query is kept after the replacement's own,

@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../ir/cache-policy.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { Exchange, ResponseStep } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';

@@ -1,4 +1,4 @@
-import type { RequestRedirect } from '../../ir/http-filter.js';
+import type { RequestRedirect } from '../../shared/ir/http-filter.js';
 import type { Exchange, RequestStep } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';

@@ -1,5 +1,5 @@
-import type { SessionCookie, TokenPersistence } from '../../ir/http.js';
-import { backendNameOf } from '../../ir/upstream.js';
+import type { SessionCookie, TokenPersistence } from '../../shared/ir/http.js';
+import { backendNameOf } from '../../shared/ir/upstream.js';
 import { cookieOf } from '../exchange/message/cookies.js';
 import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';

@@ -1,4 +1,4 @@
-import type { UrlRewrite } from '../../ir/http-filter.js';
+import type { UrlRewrite } from '../../shared/ir/http-filter.js';
 import type { RequestStep } from '../exchange/exchange.js';
 import { CONTINUE } from '../exchange/contracts/step-outcome.js';
 import { compilePathModifier } from './path-modifier.js';

@@ -5,8 +5,8 @@
  * the workers, and to metrics. It probes only the endpoints of these upstreams, with the same protocol and
  * TLS settings as real requests.
  */
-import type { Certificate } from '../../ir/tls.js';
-import type { HealthCheck, Upstream } from '../../ir/upstream.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import type { HealthCheck, Upstream } from '../../shared/ir/upstream.js';
 import type { Connector } from '../upstream/balanced-upstream.js';
 import { addressOf } from '../upstream/balanced-upstream.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';

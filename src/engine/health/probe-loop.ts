@@ -1,5 +1,5 @@
-import type { HealthCheck } from '../../ir/upstream.js';
-import { messageOf } from '../../util/errors.js';
+import type { HealthCheck } from '../../shared/ir/upstream.js';
+import { messageOf } from '../../shared/util/errors.js';
 import type { Probe } from './probes.js';
 
 /** The first probes of many endpoints are spread over this time, in ms. */

@@ -1,4 +1,4 @@
-import type { GrpcProbe, HealthCheck, HttpProbe } from '../../ir/upstream.js';
+import type { GrpcProbe, HealthCheck, HttpProbe } from '../../shared/ir/upstream.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';

@@ -1,4 +1,4 @@
-import { resolveDotSegments } from '../../formats/http/resolve-dot-segments.js';
+import { resolveDotSegments } from '../../shared/formats/http/resolve-dot-segments.js';
 import { HEX, UNRESERVED } from './characters.js';
 
 /**

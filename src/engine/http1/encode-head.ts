@@ -1,4 +1,4 @@
-import { STATUS_CODES } from '../../util/process/node-http.js';
+import { STATUS_CODES } from '../../shared/util/process/node-http.js';
 import { randomBytes } from 'node:crypto';
 import { writeLatin1 } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';

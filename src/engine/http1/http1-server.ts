@@ -16,7 +16,7 @@ import {
   type DownstreamTimeouts,
   type Http2Takeover,
 } from './http1-worker.js';
-import { Roster } from '../../util/collections/roster.js';
+import { Roster } from '../../shared/util/collections/roster.js';
 
 export interface Http1ServerOptions {
   readonly runner: ExchangeRunner;

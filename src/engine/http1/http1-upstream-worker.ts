@@ -1,4 +1,4 @@
-import type { Counters } from '../../telemetry/engine-counters.js';
+import type { Counters } from '../../shared/telemetry/engine-counters.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { Transport } from '../transport/transport.js';

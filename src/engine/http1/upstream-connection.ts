@@ -1,4 +1,4 @@
-import * as counter from '../../telemetry/engine-counters.js';
+import * as counter from '../../shared/telemetry/engine-counters.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { Timer } from '../time/timer-wheel.js';
@@ -16,7 +16,7 @@ import {
   type TransportError,
   type WriteOutcome,
 } from '../transport/transport.js';
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import type { RawResponseHead } from './raw-heads.js';

@@ -1,5 +1,5 @@
-import * as counter from '../../telemetry/engine-counters.js';
-import type { Counters } from '../../telemetry/engine-counters.js';
+import * as counter from '../../shared/telemetry/engine-counters.js';
+import type { Counters } from '../../shared/telemetry/engine-counters.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import {
@@ -8,7 +8,7 @@ import {
   type OutboundRequest,
   type UpstreamHandler,
 } from '../exchange/contracts/upstream.js';
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { NO_HANDLER } from '../transport/transport-faults.js';
 import type { ClientTlsOptions, Transport } from '../transport/transport.js';
 import type { WatchLimits } from './connection-watch.js';

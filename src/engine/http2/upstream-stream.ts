@@ -8,7 +8,7 @@ import type {
   UpstreamHandler,
   UpstreamStream,
 } from '../exchange/contracts/upstream.js';
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
 import { CANCEL, REFUSED_STREAM } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';

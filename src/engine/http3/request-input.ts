@@ -1,4 +1,4 @@
-import type { MemoryLease } from '../../util/memory-budget.js';
+import type { MemoryLease } from '../../shared/util/memory-budget.js';
 import { MAX_HEADER_LENGTH } from '../http2/header-assembler.js';
 import { HeaderBlock } from '../http2/header-block.js';
 import type { RequestTemplate } from '../http2/request-head.js';

@@ -9,7 +9,7 @@
  * ports, so the datagrams of a client reach the same worker while the set of workers is unchanged.
  */
 import { isUnavailable } from '../exchange/contracts/upstream.js';
-import type { Listener, ListenerSettings } from '../../ir/listener.js';
+import type { Listener, ListenerSettings } from '../../shared/ir/listener.js';
 import type {
   DatagramHandler,
   DatagramPeer,

@@ -1,5 +1,5 @@
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import type { Counters } from '../../telemetry/engine-counters.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import type { Counters } from '../../shared/telemetry/engine-counters.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
 import type { BufferPool } from '../transport/buffer-pool.js';

@@ -1,5 +1,5 @@
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
-import * as counter from '../../telemetry/engine-counters.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import * as counter from '../../shared/telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../time/idle-watch.js';
 import { Timer } from '../time/timer-wheel.js';
 import { type BalancingSubject, isUnavailable } from '../exchange/contracts/upstream.js';

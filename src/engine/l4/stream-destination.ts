@@ -1,6 +1,6 @@
-import type { WeightedBackend } from '../../ir/http.js';
-import type { StreamApplication } from '../../ir/listener.js';
-import { backendNameOf } from '../../ir/upstream.js';
+import type { WeightedBackend } from '../../shared/ir/http.js';
+import type { StreamApplication } from '../../shared/ir/listener.js';
+import { backendNameOf } from '../../shared/ir/upstream.js';
 import { hashText } from '../upstream/hash.js';
 import { MaglevTable } from '../upstream/maglev.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';

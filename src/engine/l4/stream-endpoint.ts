@@ -1,4 +1,4 @@
-import type { UpstreamEndpoint, Upstream } from '../../ir/upstream.js';
+import type { UpstreamEndpoint, Upstream } from '../../shared/ir/upstream.js';
 import type { EndpointReport } from '../upstream/endpoint-report.js';
 import { addressOf, type Connector } from '../upstream/balanced-upstream.js';
 import type { ClientTlsOptions } from '../transport/transport.js';

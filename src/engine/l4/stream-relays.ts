@@ -4,7 +4,7 @@
  * It takes client connections, with the bytes already read and their listener's destination. It relays the
  * bytes in both directions, including half-closes, resets and backpressure. It must not inspect the bytes.
  */
-import type { Listener } from '../../ir/listener.js';
+import type { Listener } from '../../shared/ir/listener.js';
 import type { Connection } from '../transport/transport.js';
 import type { RelayServices } from './relay-services.js';
 import { Relay, type Arrival } from './relay.js';

@@ -1,5 +1,5 @@
-import { canonicalAddress } from '../../formats/network/canonical-address.js';
-import type { Listener, Server } from '../../ir/listener.js';
+import { canonicalAddress } from '../../shared/formats/network/canonical-address.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { TrustedProxies } from '../exchange/client/trusted-proxies.js';
 import { ConnectionContext } from '../exchange/contracts/connection-context.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';

@@ -1,6 +1,6 @@
-import type { Listener } from '../../ir/listener.js';
-import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import { messageOf } from '../../util/errors.js';
+import type { Listener } from '../../shared/ir/listener.js';
+import type { ListenerOutcome } from '../../shared/ir/proxy-engine.js';
+import { messageOf } from '../../shared/util/errors.js';
 import { SILENT_ACCEPT_MS, type Acceptor, type Connection, type Transport } from '../transport/transport.js';
 
 const BACKLOG = 4096;

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 
-import { parseIp } from '../../formats/network/ip-range.js';
+import { parseIp } from '../../shared/formats/network/ip-range.js';
 import type { ProxyAddress } from './parse-proxy-header.js';
 
 /** Both ends of the connection that a client made. */

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { MemoryLease } from '../../util/memory-budget.js';
+import type { MemoryLease } from '../../shared/util/memory-budget.js';
 import type {
   DatagramHandler,
   DatagramPeer,

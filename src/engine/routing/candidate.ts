@@ -1,6 +1,6 @@
-import { decodedPath } from '../../formats/http/path-readings.js';
-import type { HttpMatch, HttpRoute, HttpRule, ValueMatch } from '../../ir/http.js';
-import { compareText } from '../../util/collections/collections.js';
+import { decodedPath } from '../../shared/formats/http/path-readings.js';
+import type { HttpMatch, HttpRoute, HttpRule, ValueMatch } from '../../shared/ir/http.js';
+import { compareText } from '../../shared/util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { isPreflight } from '../filters/cors.js';

@@ -1,5 +1,5 @@
-import { hidesParentSegment } from '../../formats/http/path-readings.js';
-import type { HttpRule } from '../../ir/http.js';
+import { hidesParentSegment } from '../../shared/formats/http/path-readings.js';
+import type { HttpRule } from '../../shared/ir/http.js';
 import type { RequestStep, RouteEntry, RuleEntry, Exchange } from '../exchange/exchange.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { RequestHead } from '../exchange/message/heads.js';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../util/collections/collections.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, compareCandidates, mayGuard } from './candidate.js';
 import { compilePatternSet, type PatternSet } from './pattern.js';

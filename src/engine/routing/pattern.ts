@@ -1,9 +1,9 @@
 import { RE2Set } from 're2js';
 
-import { type WholeTextRegex, compileWholeText } from '../../formats/regex/whole-text-regex.js';
+import { type WholeTextRegex, compileWholeText } from '../../shared/formats/regex/whole-text-regex.js';
 import type { Captures, PathCaptures } from '../exchange/contracts/path-captures.js';
-import { mergeSlashes } from '../../formats/http/merge-slashes.js';
-import { matchMeter } from '../../formats/regex/match-meter.js';
+import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
+import { matchMeter } from '../../shared/formats/regex/match-meter.js';
 
 /** A pattern of the Gateway API (RE2, linear time) that has to match the whole text. */
 export interface Pattern {

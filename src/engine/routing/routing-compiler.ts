@@ -1,10 +1,10 @@
-import type { HttpRoute, HttpRule, VirtualHost, ListenerFilters } from '../../ir/http.js';
-import type { Listener, Server } from '../../ir/listener.js';
-import type { ProxyConfiguration } from '../../ir/proxy-configuration.js';
-import { toExactLength } from '../../util/collections/collections.js';
-import { changedKeys, listDifference } from '../../util/collections/differences.js';
-import { Links } from '../../util/collections/links.js';
-import { doAtOnce, type Steps } from '../../util/async/steps.js';
+import type { HttpRoute, HttpRule, VirtualHost, ListenerFilters } from '../../shared/ir/http.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import { toExactLength } from '../../shared/util/collections/collections.js';
+import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
+import { Links } from '../../shared/util/collections/links.js';
+import { doAtOnce, type Steps } from '../../shared/util/async/steps.js';
 import { type Candidate, spellingsOf, toCandidate } from './candidate.js';
 import { HostTable } from './host-table.js';
 import { PathTable } from './path-table.js';
@@ -12,7 +12,7 @@ import { PrefixSets } from './prefix-set.js';
 import { type ListenerTable, RoutingTables, type ServerTable } from './routing-tables.js';
 import type { VirtualHostTable } from './virtual-host-table.js';
 import { VirtualHosts } from './virtual-hosts.js';
-import { firstPlace, type List } from '../../util/collections/list.js';
+import { firstPlace, type List } from '../../shared/util/collections/list.js';
 
 /** The sections of the configuration that routing depends on. */
 export type RoutingConfiguration = Pick<ProxyConfiguration, 'listeners' | 'virtualHosts' | 'routes'>;

@@ -1,4 +1,4 @@
-import type { Listener, Server } from '../../ir/listener.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
 import { hostnameOf } from '../exchange/message/heads.js';
 import type { HostTable } from './host-table.js';
 import type { VirtualHosts } from './virtual-hosts.js';

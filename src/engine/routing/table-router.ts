@@ -1,4 +1,4 @@
-import { isAmbiguous } from '../../formats/http/path-readings.js';
+import { isAmbiguous } from '../../shared/formats/http/path-readings.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { Router } from '../exchange/contracts/router.js';

@@ -1,4 +1,4 @@
-import type { VirtualHost } from '../../ir/http.js';
+import type { VirtualHost } from '../../shared/ir/http.js';
 import type { PathTable } from './path-table.js';
 
 /** A compiled virtual host, ready for lookups. */

@@ -1,6 +1,6 @@
-import { readingsOf } from '../../formats/http/path-readings.js';
+import { readingsOf } from '../../shared/formats/http/path-readings.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
-import { mergeSlashes } from '../../formats/http/merge-slashes.js';
+import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
 import type { Candidate } from './candidate.js';
 import { amendLayout, type HostLayout, layOut } from './host-layout.js';
 import { matchPrefixes } from './path-table.js';

@@ -1,5 +1,5 @@
-import type { ProviderName } from '../../ir/cache-policy.js';
-import type { TrafficSample } from '../../ir/traffic-sample.js';
+import type { ProviderName } from '../../shared/ir/cache-policy.js';
+import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
 import { requestTermsOf } from '../cache/semantics/request-terms.js';
 import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange } from '../exchange/exchange.js';

@@ -1,4 +1,4 @@
-import type { TrafficSample } from '../../ir/traffic-sample.js';
+import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
 import { selectorsOf } from '../cache/keys/vary.js';
 import { initialAge } from '../cache/semantics/lifetime.js';
 import { assess, type Storability, type StoringRules } from '../cache/semantics/storability.js';

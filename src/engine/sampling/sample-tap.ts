@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 
-import type { TrafficSample } from '../../ir/traffic-sample.js';
+import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { ResponseTap, Exchange } from '../exchange/exchange.js';
 import { RELAY, type TapVerdict } from '../exchange/contracts/tap-verdict.js';

@@ -1,4 +1,4 @@
-import { TRACKING_PARAMETERS } from '../../ir/traffic-sample.js';
+import { TRACKING_PARAMETERS } from '../../shared/ir/traffic-sample.js';
 
 export interface SplitTarget {
   /** Path and query without tracking parameters. */

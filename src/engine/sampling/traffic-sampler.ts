@@ -1,4 +1,4 @@
-import type { RouteCount, SampleBatch, Sampling, TrafficSample } from '../../ir/traffic-sample.js';
+import type { RouteCount, SampleBatch, Sampling, TrafficSample } from '../../shared/ir/traffic-sample.js';
 import type { ExchangeSampler } from '../exchange/exchange-services.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { type MessageBus, Topic } from '../threads/message-bus.js';

@@ -1,5 +1,5 @@
-import { NetworkTable } from '../../formats/network/network-table.js';
-import type { AddressRule } from '../../ir/snippet.js';
+import { NetworkTable } from '../../shared/formats/network/network-table.js';
+import type { AddressRule } from '../../shared/ir/snippet.js';
 
 interface Run {
   readonly allows: boolean;

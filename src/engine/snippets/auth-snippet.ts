@@ -1,5 +1,5 @@
-import { hidesParentSegment } from '../../formats/http/path-readings.js';
-import type { Block, BlockSettings } from '../../ir/snippet.js';
+import { hidesParentSegment } from '../../shared/formats/http/path-readings.js';
+import type { Block, BlockSettings } from '../../shared/ir/snippet.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';

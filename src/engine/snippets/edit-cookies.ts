@@ -1,4 +1,4 @@
-import type { BlockSettings } from '../../ir/snippet.js';
+import type { BlockSettings } from '../../shared/ir/snippet.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { search } from './search-pattern.js';
 import type { SnippetState } from './snippet-state.js';

@@ -1,4 +1,4 @@
-import type { Block, Location, SnippetServer } from '../../ir/snippet.js';
+import type { Block, Location, SnippetServer } from '../../shared/ir/snippet.js';
 import type { SnippetState } from './snippet-state.js';
 
 interface Found {

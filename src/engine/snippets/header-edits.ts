@@ -1,4 +1,4 @@
-import type { HeaderEdit } from '../../ir/snippet.js';
+import type { HeaderEdit } from '../../shared/ir/snippet.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { SnippetState } from './snippet-state.js';

@@ -1,6 +1,6 @@
 import { RE2JS } from 're2js';
-import { LookaroundRegex, hasLookaround } from '../../formats/regex/lookaround-regex.js';
-import { matchMeter } from '../../formats/regex/match-meter.js';
+import { LookaroundRegex, hasLookaround } from '../../shared/formats/regex/lookaround-regex.js';
+import { matchMeter } from '../../shared/formats/regex/match-meter.js';
 
 interface PatternMatch {
   /** The whole match, then the numbered groups. */

@@ -1,4 +1,4 @@
-import type { BlockSettings } from '../../ir/snippet.js';
+import type { BlockSettings } from '../../shared/ir/snippet.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainResponseHead } from '../exchange/message/heads.js';
 import type { SnippetState } from './snippet-state.js';

@@ -4,12 +4,12 @@
  * In: a compiled program. Out: the steps of a rule. {@link SnippetControl} runs before the access controls of its policy,
  * like nginx's rewrite phase. {@link ProxyHeaderControl} runs after them and prepares the request for the backend.
  */
-import type { NginxSnippets } from '../../ir/access-control.js';
-import type { Block, BlockSettings, SnippetServer } from '../../ir/snippet.js';
-import { messageOf } from '../../util/errors.js';
+import type { NginxSnippets } from '../../controls/nginx/config.js';
+import type { Block, BlockSettings, SnippetServer } from '../../shared/ir/snippet.js';
+import { messageOf } from '../../shared/util/errors.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { Exchange } from '../exchange/exchange.js';
-import { type ResponseHead, hostnameOf } from '../exchange/message/heads.js';
+import { hostnameOf, type ResponseHead } from '../exchange/message/heads.js';
 import { allowsAddress } from './address-rules.js';
 import { editResponse } from './edit-response.js';
 import { findLocation } from './find-location.js';

@@ -1,4 +1,4 @@
-import type { BlockSettings, Template, VariableMap } from '../../ir/snippet.js';
+import type { BlockSettings, Template, VariableMap } from '../../shared/ir/snippet.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { search } from './search-pattern.js';

@@ -1,5 +1,5 @@
-import { mergeSlashes } from '../../formats/http/merge-slashes.js';
-import { resolveDotSegments } from '../../formats/http/resolve-dot-segments.js';
+import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
+import { resolveDotSegments } from '../../shared/formats/http/resolve-dot-segments.js';
 
 /** nginx's `$uri`: the path decoded once, with slashes merged and dot segments resolved. */
 export function decodeUri(path: string): string {

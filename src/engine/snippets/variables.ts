@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
-import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../ir/snippet.js';
+import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../shared/ir/snippet.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { hostnameOf } from '../exchange/message/heads.js';

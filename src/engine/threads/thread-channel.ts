@@ -7,7 +7,7 @@
  */
 import type { Transferable } from 'node:worker_threads';
 
-import { messageOf } from '../../util/errors.js';
+import { messageOf } from '../../shared/util/errors.js';
 import type { BusMessage, BusLink } from './message-bus.js';
 
 /** A method that one thread can call on another. Both ends refer to the same constant. */

@@ -5,7 +5,7 @@
  * backend wrote. If it cannot prove that the result equals the backend's own response, it passes the query to
  * the backend.
  */
-import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../telemetry/engine-counters.js';
+import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../shared/telemetry/engine-counters.js';
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightTable, OWN_TABLE } from '../cache/flights/flight-table.js';
 import type { Exchange } from '../exchange/exchange.js';

@@ -1,4 +1,4 @@
-import { cutText } from '../../util/text/cut-text.js';
+import { cutText } from '../../shared/util/text/cut-text.js';
 import type { StoredResponse } from '../cache/stored-response.js';
 import { QUERY_FIELD } from '../cache/stores/series-key.js';
 import type { SeriesIdentity } from './query/client-query.js';

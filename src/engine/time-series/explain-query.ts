@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../ir/cache-policy.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';

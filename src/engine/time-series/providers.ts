@@ -1,4 +1,4 @@
-import type { ProviderName } from '../../ir/cache-policy.js';
+import type { ProviderName } from '../../shared/ir/cache-policy.js';
 import { CLICKHOUSE } from './clickhouse/clickhouse-provider.js';
 import { GRAPHITE } from './graphite/graphite-provider.js';
 import { INFLUXDB } from './influxdb/influxdb-provider.js';

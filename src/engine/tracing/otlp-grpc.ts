@@ -1,4 +1,4 @@
-import type { Span } from '../../telemetry/tracing/span.js';
+import type { Span } from '../../shared/telemetry/tracing/span.js';
 import { ProtoWriter } from '../filters/external-auth/protobuf.js';
 
 const KINDS = { internal: 1, server: 2, client: 3 } as const;

@@ -1,6 +1,6 @@
-import type { TracePolicy } from '../../ir/http-filter.js';
-import { toOtlpJson } from '../../telemetry/tracing/otlp-json.js';
-import type { Span } from '../../telemetry/tracing/span.js';
+import type { TracePolicy } from '../../shared/ir/http-filter.js';
+import { toOtlpJson } from '../../shared/telemetry/tracing/otlp-json.js';
+import type { Span } from '../../shared/telemetry/tracing/span.js';
 import { BufferedCall, type ServiceFault, type ServiceResponse } from '../exchange/attempts/service-call.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import {
@@ -14,7 +14,7 @@ import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import { toOtlpGrpc } from './otlp-grpc.js';
-import { RETRYABLE_STATUSES, retryAfterMsOf } from '../../telemetry/tracing/otlp-client.js';
+import { RETRYABLE_STATUSES, retryAfterMsOf } from '../../shared/telemetry/tracing/otlp-client.js';
 
 export interface CollectorServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;

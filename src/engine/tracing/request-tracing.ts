@@ -1,6 +1,6 @@
-import type { RequestTrace, TracePolicy } from '../../ir/http-filter.js';
-import type { Span } from '../../telemetry/tracing/span.js';
-import { newSpanId, newTraceId } from '../../telemetry/tracing/trace-ids.js';
+import type { RequestTrace, TracePolicy } from '../../shared/ir/http-filter.js';
+import type { Span } from '../../shared/telemetry/tracing/span.js';
+import { newSpanId, newTraceId } from '../../shared/telemetry/tracing/trace-ids.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import type { RequestStep } from '../exchange/exchange.js';
 import { CONTINUE } from '../exchange/contracts/step-outcome.js';

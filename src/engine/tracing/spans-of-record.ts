@@ -1,7 +1,7 @@
 /** Names and attributes follow the OpenTelemetry semantic conventions for HTTP spans. */
 import { performance } from 'node:perf_hooks';
 
-import type { Span } from '../../telemetry/tracing/span.js';
+import type { Span } from '../../shared/telemetry/tracing/span.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import type { TraceContext } from '../exchange/message/trace-context.js';
 import { hostnameOf } from '../exchange/message/heads.js';

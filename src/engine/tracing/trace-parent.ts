@@ -1,4 +1,4 @@
-import { newSpanId, newTraceId } from '../../telemetry/tracing/trace-ids.js';
+import { newSpanId, newTraceId } from '../../shared/telemetry/tracing/trace-ids.js';
 import type { TraceContext } from '../exchange/message/trace-context.js';
 import type { Exchange } from '../exchange/exchange.js';
 

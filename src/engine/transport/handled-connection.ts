@@ -1,4 +1,4 @@
-import { messageOf } from '../../util/errors.js';
+import { messageOf } from '../../shared/util/errors.js';
 import type { ConnectionHandler, FaultReport, TransportError } from './transport.js';
 
 /**

@@ -1,4 +1,4 @@
-import { messageOf } from '../../util/errors.js';
+import { messageOf } from '../../shared/util/errors.js';
 
 type Module = Readonly<Record<string, unknown>>;
 type AnyFunction = (...values: readonly unknown[]) => unknown;

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns';
 
-import { isForbiddenLocalAddress } from '../../formats/network/local-address.js';
+import { isForbiddenLocalAddress } from '../../shared/formats/network/local-address.js';
 import type { ConnectOptions } from './transport.js';
 
 type Resolved = (error: NodeJS.ErrnoException | null, address: string, family: number) => void;

@@ -1,5 +1,5 @@
-import type { Logger } from '../../telemetry/logger.js';
-import { messageOf, OperatorError } from '../../util/errors.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import type { DescriptorSet } from './epoll/descriptor-set.js';
 import { EpollTransport } from './epoll/epoll-transport.js';
 import { hasEpoll } from './epoll/system-calls.js';

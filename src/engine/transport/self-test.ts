@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { issueCertificate } from '../../formats/tls/issue-certificate.js';
+import { issueCertificate } from '../../shared/formats/tls/issue-certificate.js';
 import { createClientContext } from './tls/secure-contexts.js';
 import { TICKET_KEY_BYTES } from './tls/server-context.js';
 import {

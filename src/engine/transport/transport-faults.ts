@@ -1,5 +1,5 @@
 import { getSystemErrorMap } from 'node:util';
-import { messageOf } from '../../util/errors.js';
+import { messageOf } from '../../shared/util/errors.js';
 import type { ConnectionHandler, TransportError } from './transport.js';
 
 /** Why a socket could not be bound; `code` is the system's (`EADDRINUSE`). */

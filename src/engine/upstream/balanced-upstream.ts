@@ -1,5 +1,5 @@
-import { toExactLength } from '../../util/collections/collections.js';
-import { isWatched, type UpstreamEndpoint, type Upstream } from '../../ir/upstream.js';
+import { toExactLength } from '../../shared/util/collections/collections.js';
+import { isWatched, type UpstreamEndpoint, type Upstream } from '../../shared/ir/upstream.js';
 import type { BalancingSubject, EndpointConnector, Unavailable } from '../exchange/contracts/upstream.js';
 import type { ClientTlsOptions } from '../transport/transport.js';
 import { EndpointReport } from './endpoint-report.js';

@@ -1,4 +1,4 @@
-import type { Balancing } from '../../ir/upstream.js';
+import type { Balancing } from '../../shared/ir/upstream.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import type { EndpointState } from './endpoint-state.js';
 import { MaglevTable } from './maglev.js';

@@ -1,4 +1,4 @@
-import type { Ejection } from '../../ir/upstream.js';
+import type { Ejection } from '../../shared/ir/upstream.js';
 import type { EndpointState, ErrorKind } from './endpoint-state.js';
 
 /** Records the outcomes of requests to an endpoint, and ejects it if they fail. */

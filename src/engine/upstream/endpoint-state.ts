@@ -1,4 +1,4 @@
-import type { Ejection } from '../../ir/upstream.js';
+import type { Ejection } from '../../shared/ir/upstream.js';
 import {
   EJECTED,
   EJECTED_UNTIL,

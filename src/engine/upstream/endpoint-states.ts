@@ -1,4 +1,4 @@
-import type { Upstream } from '../../ir/upstream.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
 import { EndpointTable, joinedRows } from './endpoint-table.js';
 import { EndpointState } from './endpoint-state.js';
 

@@ -3,7 +3,7 @@
  * endpoint of a watched upstream has a row. The main thread assigns the rows (`EndpointRows`) and sends their
  * numbers with the upstream.
  */
-import type { Upstream } from '../../ir/upstream.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
 import { monotonicMs } from './monotonic.js';
 
 /** The number of 32-bit cells in a row. A row fills one CPU cache line. */

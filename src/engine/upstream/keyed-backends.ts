@@ -1,4 +1,4 @@
-import { backendNameOf, type RequestKey } from '../../ir/upstream.js';
+import { backendNameOf, type RequestKey } from '../../shared/ir/upstream.js';
 import type { BackendChoice, BackendEntry } from '../exchange/exchange.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { hashText } from './hash.js';

@@ -1,4 +1,4 @@
-import type { RequestKey } from '../../ir/upstream.js';
+import type { RequestKey } from '../../shared/ir/upstream.js';
 import { cookieOf } from '../exchange/message/cookies.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { queryParam } from '../routing/query-string.js';

@@ -1,4 +1,4 @@
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type {
   EndpointConnector,
   OutboundRequest,

@@ -1,5 +1,5 @@
-import type { TablePersistence } from '../../ir/http.js';
-import { backendNameOf } from '../../ir/upstream.js';
+import type { TablePersistence } from '../../shared/ir/http.js';
+import { backendNameOf } from '../../shared/ir/upstream.js';
 import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
 import { hashText } from './hash.js';
 import { requestKeyOf } from './request-key.js';

@@ -1,6 +1,6 @@
-import type { Certificate, UpstreamTls } from '../../ir/tls.js';
-import type { Upstream } from '../../ir/upstream.js';
-import { messageOf } from '../../util/errors.js';
+import type { Certificate, UpstreamTls } from '../../shared/ir/tls.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
+import { messageOf } from '../../shared/util/errors.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { createIdentityCheck } from '../transport/tls/identity.js';
 import type { SecureContexts } from '../transport/tls/secure-contexts.js';

@@ -3,7 +3,7 @@
  * request goes to the endpoint's report. Only upstreams with their own settings pay for it.
  */
 import { performance } from 'node:perf_hooks';
-import type { UpstreamEndpoint } from '../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';

@@ -1,4 +1,4 @@
-import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../ir/upstream.js';
+import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';

@@ -1,5 +1,5 @@
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
-import type { Logger } from '../../telemetry/logger.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
 
 /** A disk that hangs must not keep a worker from serving. */
 const PATIENCE_MS = 3_000;

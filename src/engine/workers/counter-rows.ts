@@ -1,11 +1,11 @@
-import { RowTable } from '../../telemetry/row-table.js';
+import { RowTable } from '../../shared/telemetry/row-table.js';
 import {
   MAX_BACKENDS,
   MAX_LISTENERS,
   MAX_ROUTES,
   type TrafficCounters,
-} from '../../telemetry/traffic-counters.js';
-import type { CountedKind } from '../../telemetry/traffic-metrics.js';
+} from '../../shared/telemetry/traffic-counters.js';
+import type { CountedKind } from '../../shared/telemetry/traffic-metrics.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { SectionDelta } from '../data-plane/section-delta.js';
 

@@ -1,9 +1,9 @@
-import { isWatched, type Upstream } from '../../ir/upstream.js';
+import { isWatched, type Upstream } from '../../shared/ir/upstream.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { addressOf } from '../upstream/balanced-upstream.js';
 import { type EndpointTable, MAX_ENDPOINTS } from '../upstream/endpoint-table.js';
 import { EndpointState } from '../upstream/endpoint-state.js';
-import type { List } from '../../util/collections/list.js';
+import type { List } from '../../shared/util/collections/list.js';
 
 /** The rows of each upstream's endpoints, in order. -1 means that no row was free. */
 export type RowsOfUpstreams = readonly (readonly [upstream: string, rows: readonly number[]])[];

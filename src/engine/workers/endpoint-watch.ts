@@ -2,13 +2,13 @@
  * The main thread's part in watching endpoints. It assigns the rows that workers count in, runs the health
  * checks, and reports unhealthy and ejected endpoints. It does nothing while no upstream is watched.
  */
-import type { EndpointHealth, UpstreamHealth, WatchedBackends } from '../../ir/endpoint-health.js';
-import type { Certificate } from '../../ir/tls.js';
-import { listDifference } from '../../util/collections/differences.js';
-import { backendNameOf, isWatched, type Upstream } from '../../ir/upstream.js';
-import type { Logger } from '../../telemetry/logger.js';
-import { COUNTERS_LENGTH } from '../../telemetry/engine-counters.js';
-import type { Metrics } from '../../telemetry/metrics.js';
+import type { EndpointHealth, UpstreamHealth, WatchedBackends } from '../../shared/ir/endpoint-health.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
+import { backendNameOf, isWatched, type Upstream } from '../../shared/ir/upstream.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import { COUNTERS_LENGTH } from '../../shared/telemetry/engine-counters.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { httpConnectors } from '../data-plane/http-connectors.js';
 import { HealthChecks, type ProbedEndpoint } from '../health/health-checks.js';
 import { StreamEndpoints, type StreamEndpoint } from '../l4/stream-endpoint.js';
@@ -21,7 +21,7 @@ import { BufferPool } from '../transport/buffer-pool.js';
 import { NetTransport } from '../transport/net/net-transport.js';
 import { SecureContexts } from '../transport/tls/secure-contexts.js';
 import { EndpointRows } from './endpoint-rows.js';
-import type { List } from '../../util/collections/list.js';
+import type { List } from '../../shared/util/collections/list.js';
 
 /** How often to check for unhealthy and ejected endpoints, in ms. */
 const CHECK_INTERVAL_MS = 1_000;

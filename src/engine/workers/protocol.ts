@@ -3,9 +3,9 @@
  * workers stay on the previous revision if one cannot serve the new one: `PREPARE` compiles, and `COMMIT`
  * swaps.
  */
-import type { AddressReport, CacheSurvey, MissCount, SurveyRequest } from '../../ir/cache-survey.js';
-import type { ListenerOutcome } from '../../ir/proxy-engine.js';
-import type { PurgeRequest } from '../../ir/purge-request.js';
+import type { AddressReport, CacheSurvey, MissCount, SurveyRequest } from '../../shared/ir/cache-survey.js';
+import type { ListenerOutcome } from '../../shared/ir/proxy-engine.js';
+import type { PurgeRequest } from '../../shared/ir/purge-request.js';
 import type { CacheShare } from '../cache/stores/open-stores.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
@@ -13,7 +13,7 @@ import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-opt
 import { ThreadMethod } from '../threads/thread-channel.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
 import type { CountMemories } from './shared-memories.js';
-import type { BudgetShare } from '../../util/memory-budget.js';
+import type { BudgetShare } from '../../shared/util/memory-budget.js';
 
 export interface PreparedRevision {
   readonly revision: number;

@@ -1,11 +1,12 @@
-import type { AccessControl, RateLimit } from '../../ir/access-control.js';
-import type { Logger } from '../../telemetry/logger.js';
-import { messageOf } from '../../util/errors.js';
-import { PublishedCounts, type UnpublishedCount } from '../access/rate-limit/published-counts.js';
+import type { RateLimit } from '../../controls/rate-limit/config.js';
+import { PublishedCounts, type UnpublishedCount } from '../../controls/rate-limit/published-counts.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { messageOf } from '../../shared/util/errors.js';
 import { ProblemLog } from '../cache/tiers/problem-log.js';
 import type { RedisClient } from '../cache/tiers/redis/create-client.js';
 import type { RedisOptions } from '../cache/tiers/tier-options.js';
-import type { List } from '../../util/collections/list.js';
 
 /** How long a replica counts locally before it publishes its counts, in ms. */
 const TURN_MS = 200;

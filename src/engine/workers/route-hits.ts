@@ -1,6 +1,6 @@
-import type { RouteHits } from '../../ir/cache-survey.js';
-import { CACHE_HITS, CACHE_STATUSES } from '../../telemetry/traffic-counters.js';
-import type { TrafficSource } from '../../telemetry/traffic-metrics.js';
+import type { RouteHits } from '../../shared/ir/cache-survey.js';
+import { CACHE_HITS, CACHE_STATUSES } from '../../shared/telemetry/traffic-counters.js';
+import type { TrafficSource } from '../../shared/telemetry/traffic-metrics.js';
 
 /**
  * Returns the cache results of each caching route since the process started, summed over its Gateways, busiest first.

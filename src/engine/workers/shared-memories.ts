@@ -1,5 +1,6 @@
+import { stepOfControl } from '../../controls/steps.js';
+import type { ControlStep } from '../access/compiled-control.js';
 import { createControlMemory, joinControlMemory } from '../access/control-memory.js';
-import { resetActive } from '../access/rate-limit/count-memory.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { SectionDelta } from '../data-plane/section-delta.js';
 import { joinCounts, memoryOfCounts } from '../exchange/shared-counts.js';
@@ -14,8 +15,7 @@ export type CountMemories = readonly (readonly [key: string, memory: SharedArray
 export class SharedMemories {
   readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
   readonly #ofControls = new Map<string, SharedArrayBuffer>();
-  /** Only rate limits count requests in progress. */
-  readonly #limits = new Set<string>();
+  readonly #steps = new Map<string, ControlStep>();
 
   /** Allocates memory for the routes and controls of a revision that is about to be served. */
   static of({ routes, accessControls }: ConfigurationDelta): CountMemories {
@@ -27,9 +27,8 @@ export class SharedMemories {
     const created = new Map(memories);
     replace(this.#ofRoutes, routes, created);
     replace(this.#ofControls, accessControls, created);
-    for (const key of accessControls?.removals ?? []) this.#limits.delete(key);
-    for (const { key, type } of accessControls?.upserts ?? [])
-      if (type === 'rate-limit') this.#limits.add(key);
+    for (const key of accessControls?.removals ?? []) this.#steps.delete(key);
+    for (const control of accessControls?.upserts ?? []) this.#steps.set(control.key, stepOfControl(control));
   }
 
   ofControl(key: string): SharedArrayBuffer | undefined {
@@ -42,7 +41,7 @@ export class SharedMemories {
 
   /** The requests of a lost worker have ended, but it can no longer report that. */
   workerLost(): void {
-    for (const [key, memory] of this.#ofControls) if (this.#limits.has(key)) resetActive(memory);
+    for (const [key, memory] of this.#ofControls) this.#steps.get(key)?.onWorkerLost?.(memory);
   }
 }
 

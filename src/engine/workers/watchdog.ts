@@ -1,4 +1,4 @@
-import type { Logger } from '../../telemetry/logger.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
 
 export const WATCHDOG_TICK_MS = 500;
 const LOG_AFTER_MS = 1_000;

@@ -1,6 +1,6 @@
 import { type Transferable, Worker } from 'node:worker_threads';
 
-import { messageOf, OperatorError } from '../../util/errors.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { ThreadChannel, type ThreadMethod } from '../threads/thread-channel.js';
 import { DescriptorSet } from '../transport/epoll/descriptor-set.js';
@@ -22,11 +22,11 @@ import {
 } from './protocol.js';
 import { splitDelta } from '../data-plane/delta-parts.js';
 import { TerminationLock } from '../threads/termination-lock.js';
-import { memoryBudget } from '../../util/memory-budget.js';
+import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { CallDeadlines } from '../threads/call-deadlines.js';
 import { Heartbeat } from '../threads/heartbeat.js';
 import type { WatchedWorker } from './watchdog.js';
-import { descriptorLimit } from '../../util/process/process-limits.js';
+import { descriptorLimit } from '../../shared/util/process/process-limits.js';
 
 // The entry is a TypeScript file when running from source, and a single bundle after a build.
 const ENTRY = new URL(

@@ -1,18 +1,18 @@
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../ir/proxy-configuration.js';
-import type { ApplyResult, ListenerOutcome, ProxyEngine } from '../../ir/proxy-engine.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { ApplyResult, ListenerOutcome, ProxyEngine } from '../../shared/ir/proxy-engine.js';
 import type {
   AddressReport,
   CacheInspector,
   CacheOverview,
   MissCount,
   SurveyRequest,
-} from '../../ir/cache-survey.js';
-import type { CachePurger, PurgeRequest, PurgeResult } from '../../ir/purge-request.js';
-import type { Logger } from '../../telemetry/logger.js';
-import type { Metrics } from '../../telemetry/metrics.js';
-import { TrafficCounters } from '../../telemetry/traffic-counters.js';
-import type { CountedKind, TrafficSource } from '../../telemetry/traffic-metrics.js';
-import { messageOf, OperatorError } from '../../util/errors.js';
+} from '../../shared/ir/cache-survey.js';
+import type { CachePurger, PurgeRequest, PurgeResult } from '../../shared/ir/purge-request.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
+import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
+import type { CountedKind, TrafficSource } from '../../shared/telemetry/traffic-metrics.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
 import { configurationDelta, isEmptyDelta } from '../data-plane/configuration-delta.js';
 import { SharedCaches } from '../cache/stores/shared/shared-caches.js';
 import { LowerTiers } from '../cache/tiers/lower-tiers.js';

@@ -2,9 +2,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 
-import { createLog } from '../../telemetry/logger.js';
-import { TrafficCounters } from '../../telemetry/traffic-counters.js';
-import { compactHeap } from '../../util/process/heap.js';
+import { createLog } from '../../shared/telemetry/logger.js';
+import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
+import { compactHeap } from '../../shared/util/process/heap.js';
 import { endAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
 import { EndpointTable, joinRows } from '../upstream/endpoint-table.js';
@@ -30,7 +30,7 @@ import {
 } from './protocol.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { TerminationLock } from '../threads/termination-lock.js';
-import { memoryBudget } from '../../util/memory-budget.js';
+import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { Heartbeat } from '../threads/heartbeat.js';
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');

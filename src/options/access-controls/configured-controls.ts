@@ -1,22 +1,20 @@
 import { readFileSync } from 'node:fs';
-
 import { RE2JS } from 're2js';
 
+import { decodeText } from '../../control-plane/files/decode-text.js';
+import { toOutsideAddress } from '../../control-plane/translation/service-address.js';
 import {
-  type ConfigContext,
+  type ConfigOf,
   type ConfigSection,
   type ControlDefinition,
   entriesOf,
-} from '../../apis/controls/control-definition.js';
-import type { ConfigOf } from '../../apis/controls/control-schemas.js';
-import type { AuthenticatorOptions } from '../../apis/controls/definitions/authenticator-section.js';
-import { CONTROLS, type KnownControl } from '../../apis/controls/registry.js';
-import { decodeText } from '../../files/decode-text.js';
-import type { AccessControl } from '../../ir/access-control.js';
-import { shareStructure } from '../../util/collections/share-structure.js';
-import { messageOf } from '../../util/errors.js';
+  type ServiceSettings,
+} from '../../controls/control-definition.js';
+import { CONTROLS, type KnownControl } from '../../controls/definitions.js';
+import type { AccessControl, ServiceAddress } from '../../shared/ir/access-control.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { messageOf } from '../../shared/util/errors.js';
 import type { DecodedSections } from '../schema.js';
-import { readAuthenticator } from './read-authenticator.js';
 
 /** The sections of the configuration file that define controls. */
 export type ControlSections = Partial<Pick<DecodedSections, ConfigOf<KnownControl>['section']>>;
@@ -59,7 +57,10 @@ export function readControls(
     try {
       controls.set(
         key,
-        shareStructure(known, build(config, entry, { key, name, sections, readFile, checkPattern })),
+        shareStructure(
+          known,
+          config.build(entry, { key, name, sections, readFile, checkPattern, addressOf }),
+        ),
       );
     } catch (error) {
       problems.push(`${key.replace('/', '.')}: ${messageOf(error)}`);
@@ -91,24 +92,15 @@ function configsOf(definitions: readonly ControlDefinition[]): readonly ConfigSe
   return definitions.flatMap(({ config }) => config ?? []);
 }
 
-type Builder = Required<Pick<ConfigSection, 'build'>>;
-type SectionWithoutBuilder = Exclude<ConfigOf<KnownControl>, { readonly build: unknown }>['section'];
-
-/** Builders that need the translation, which a definition cannot import. */
-const BUILDERS: Readonly<Record<string, Builder>> = {
-  authenticators: { build: (entry: AuthenticatorOptions, { key }) => readAuthenticator(key, entry) },
-} satisfies Record<SectionWithoutBuilder, Builder>;
-
-function build(config: ConfigSection, entry: unknown, context: ConfigContext): AccessControl {
-  const control = (BUILDERS[config.section] ?? config).build?.(entry, context);
-  if (!control) throw new Error(`${config.section} has no builder`);
-  return control;
-}
-
 function readFile(path: string): string {
   return decodeText(readFileSync(path));
 }
 
 function checkPattern(pattern: string): void {
   RE2JS.compile(pattern);
+}
+
+function addressOf(service: ServiceSettings, key: string): ServiceAddress {
+  if ('target' in service) throw new Error('a Service reference is not supported here; use a URL');
+  return toOutsideAddress(service, key);
 }

@@ -1,4 +1,4 @@
-import { OperatorError } from '../../util/errors.js';
+import { OperatorError } from '../../shared/util/errors.js';
 import { type ConfiguredControls, type ControlSections, readControls } from './configured-controls.js';
 
 /** The controls of the configuration file. Throws ERR_CONFIG_INVALID when a file that they name cannot be used. */

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { distinctUntilChanged, map, merge, type Observable, of, scan, switchMap, tap } from 'rxjs';
 
-import type { Logger } from '../../telemetry/logger.js';
-import { fileChanges } from '../../util/async/file-changes.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import { fileChanges } from '../../shared/util/async/file-changes.js';
 import {
   type ConfiguredControls,
   controlFiles,

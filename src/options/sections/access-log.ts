@@ -1,8 +1,8 @@
 import { compileAccessLogFormat } from '../../engine/access-log/access-log-format.js';
 import type { AccessLogOptions } from '../../engine/access-log/access-log-writer.js';
-import { section, value } from '../../formats/options/fields.js';
-import { messageOf } from '../../util/errors.js';
-import { readFlag, type Reader, readShare, readText } from '../../formats/options/readers.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { readFlag, type Reader, readShare, readText } from '../../shared/formats/options/readers.js';
 
 const readFormat: Reader<string> = (given) => {
   const reading = readText(given);

@@ -1,10 +1,10 @@
 import { Type } from '@sinclair/typebox';
 
 import type { TierOptions } from '../../engine/cache/tiers/tier-options.js';
-import { processLimits } from '../../util/process/process-limits.js';
+import { processLimits } from '../../shared/util/process/process-limits.js';
 import { defaultCacheBytes } from '../default-sizes.js';
-import { named, section, value } from '../../formats/options/fields.js';
-import { oneOf, readDuration, sizeFrom } from '../../formats/options/readers.js';
+import { named, section, value } from '../../shared/formats/options/fields.js';
+import { oneOf, readDuration, sizeFrom } from '../../shared/formats/options/readers.js';
 import { filesystemSection, indexSection } from './filesystem.js';
 import { redisSection } from './redis.js';
 

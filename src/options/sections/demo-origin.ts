@@ -1,5 +1,5 @@
-import { list, section, value } from '../../formats/options/fields.js';
-import { integerWithin, readText } from '../../formats/options/readers.js';
+import { list, section, value } from '../../shared/formats/options/fields.js';
+import { integerWithin, readText } from '../../shared/formats/options/readers.js';
 
 /** A small origin to try things with. */
 export interface DemoOriginOptions {

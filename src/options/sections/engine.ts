@@ -1,9 +1,9 @@
 import { Type } from '@sinclair/typebox';
 
-import { processLimits } from '../../util/process/process-limits.js';
+import { processLimits } from '../../shared/util/process/process-limits.js';
 import { defaultBudgetBytes } from '../default-sizes.js';
-import { section, value } from '../../formats/options/fields.js';
-import { integerWithin, oneOf, sizeFrom } from '../../formats/options/readers.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { integerWithin, oneOf, sizeFrom } from '../../shared/formats/options/readers.js';
 
 /** The threads that serve traffic. */
 export interface EngineOptions {

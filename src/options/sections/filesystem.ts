@@ -1,8 +1,8 @@
 import { Type } from '@sinclair/typebox';
 
 import type { FilesOptions } from '../../engine/cache/tiers/tier-options.js';
-import { section, value } from '../../formats/options/fields.js';
-import { readDuration, type Reader, readName, sizeFrom } from '../../formats/options/readers.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { readDuration, type Reader, readName, sizeFrom } from '../../shared/formats/options/readers.js';
 
 /** There must be room for some objects, and for a log of changes. */
 const LEAST_BYTES = 16 * 1024 * 1024;

@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
-import type { HealthCheck, HttpProbe } from '../../ir/upstream.js';
-import { list, named, section, value } from '../../formats/options/fields.js';
+import type { HealthCheck, HttpProbe } from '../../shared/ir/upstream.js';
+import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   oneOf,
@@ -9,7 +9,7 @@ import {
   readName,
   type Reader,
   readText,
-} from '../../formats/options/readers.js';
+} from '../../shared/formats/options/readers.js';
 
 const TOKEN = "[A-Za-z0-9!#$%&'*+.^_`|~-]+";
 

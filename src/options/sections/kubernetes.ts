@@ -1,6 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
-import { list, named, section, value } from '../../formats/options/fields.js';
+import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   readDuration,
@@ -8,10 +8,10 @@ import {
   readName,
   type Reader,
   readAddressRange,
-} from '../../formats/options/readers.js';
+} from '../../shared/formats/options/readers.js';
 import { type IngressOptions, ingressSection } from './ingress.js';
 import { leaderElectionSection, type LeaderElectionOptions } from './leader-election.js';
-import { DEFAULT_NAMESPACE_PATTERN_SIZE } from '../../graph/conflicts/namespace-patterns.js';
+import { DEFAULT_NAMESPACE_PATTERN_SIZE } from '../../control-plane/graph/conflicts/namespace-patterns.js';
 
 export interface KubernetesOptions {
   readonly connection: { readonly inCluster?: boolean; readonly kubeconfig?: string };

@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
-import { section, value } from '../../formats/options/fields.js';
-import { readDuration, readFlag, readName } from '../../formats/options/readers.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { readDuration, readFlag, readName } from '../../shared/formats/options/readers.js';
 
 export interface LeaderElectionOptions {
   readonly enabled: boolean;

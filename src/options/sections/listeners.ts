@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
-import type { ListenerSettings } from '../../ir/listener.js';
-import { list, named, section, value } from '../../formats/options/fields.js';
+import type { ListenerSettings } from '../../shared/ir/listener.js';
+import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   readAddressRange,
@@ -10,7 +10,7 @@ import {
   readTimeLimit,
   sizeFrom,
   type Reader,
-} from '../../formats/options/readers.js';
+} from '../../shared/formats/options/readers.js';
 
 const PORT = '[1-9]\\d{0,3}|[1-5]\\d{4}|6[0-4]\\d{3}|65[0-4]\\d{2}|655[0-2]\\d|6553[0-5]';
 

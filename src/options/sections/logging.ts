@@ -1,6 +1,6 @@
-import type { LogLevel } from '../../telemetry/logger.js';
-import { section, value } from '../../formats/options/fields.js';
-import { oneOf } from '../../formats/options/readers.js';
+import type { LogLevel } from '../../shared/telemetry/logger.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { oneOf } from '../../shared/formats/options/readers.js';
 
 export interface LoggingOptions {
   readonly level: LogLevel;

@@ -1,5 +1,5 @@
-import { section, value } from '../../formats/options/fields.js';
-import { integerWithin, readText } from '../../formats/options/readers.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { integerWithin, readText } from '../../shared/formats/options/readers.js';
 
 /** The port that Prometheus scrapes. */
 export interface MetricsOptions {

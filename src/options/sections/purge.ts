@@ -1,5 +1,5 @@
-import type { Reader } from '../../formats/options/readers.js';
-import { list, section, value } from '../../formats/options/fields.js';
+import type { Reader } from '../../shared/formats/options/readers.js';
+import { list, section, value } from '../../shared/formats/options/fields.js';
 
 export interface PurgeOptions {
   /** In lower case. */

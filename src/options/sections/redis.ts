@@ -6,7 +6,7 @@ import type {
   RedisPassword,
   RedisTls,
 } from '../../engine/cache/tiers/tier-options.js';
-import { list, section, value } from '../../formats/options/fields.js';
+import { list, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   oneOf,
@@ -14,7 +14,7 @@ import {
   type Reader,
   readFlag,
   readName,
-} from '../../formats/options/readers.js';
+} from '../../shared/formats/options/readers.js';
 
 const readEndpoint: Reader<RedisEndpoint> = (given) => {
   if (typeof given === 'string' && given.startsWith('/')) return { value: { path: given } };

@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
-import { section, value } from '../../formats/options/fields.js';
-import { type Reader, readName } from '../../formats/options/readers.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { type Reader, readName } from '../../shared/formats/options/readers.js';
 
 /** The source of the default certificate, for clients whose SNI name matches no listener. */
 export type DefaultCertificateSource =

@@ -1,5 +1,5 @@
-import type { TracerOptions } from '../../telemetry/tracing/tracer-options.js';
-import { list, named, section, value } from '../../formats/options/fields.js';
+import type { TracerOptions } from '../../shared/telemetry/tracing/tracer-options.js';
+import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
   oneOf,
   readDuration,
@@ -8,7 +8,7 @@ import {
   type Reader,
   readShare,
   readText,
-} from '../../formats/options/readers.js';
+} from '../../shared/formats/options/readers.js';
 
 const COLLECTOR_PATH = '/v1/traces';
 

@@ -1,7 +1,7 @@
 /** certificate SECRET COMMON-NAME DNS-NAME: creates or replaces a TLS Secret with a new self-signed certificate. */
 import { execFileSync } from 'node:child_process';
 
-import { issueCertificate } from '../../../src/formats/tls/issue-certificate.js';
+import { issueCertificate } from '../../../src/shared/formats/tls/issue-certificate.js';
 
 const [name = '', commonName = '', dnsName = ''] = process.argv.slice(2);
 const day = 86_400_000;

@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-import { issueCertificate } from '../../../src/formats/tls/issue-certificate.js';
+import { issueCertificate } from '../../../src/shared/formats/tls/issue-certificate.js';
 
 const [namespace = '', domain = ''] = process.argv.slice(2);
 const revisions = ['red', 'blue'] as const;

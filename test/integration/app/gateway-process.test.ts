@@ -7,11 +7,11 @@ import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
-import { explainCommand } from '../../../src/cli/explain-command.js';
-import { statusCommand } from '../../../src/cli/status-command.js';
-import { welcome } from '../../../src/cli/welcome.js';
-import type { PassOutcome } from '../../../src/aggregation/control-pass.js';
-import { METRICS } from '../../../src/telemetry/metrics-catalog.js';
+import { explainCommand } from '../../../src/tools/cli/explain-command.js';
+import { statusCommand } from '../../../src/tools/cli/status-command.js';
+import { welcome } from '../../../src/tools/cli/welcome.js';
+import type { PassOutcome } from '../../../src/control-plane/aggregation/control-pass.js';
+import { METRICS } from '../../../src/shared/telemetry/metrics-catalog.js';
 import { BASICS } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 

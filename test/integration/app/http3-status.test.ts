@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
-import type { Condition } from '../../../src/apis/meta.js';
+import type { Condition } from '../../../src/control-plane/apis/meta.js';
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
-import { HTTP3_CONDITION } from '../../../src/graph/conditions/http3.js';
+import { HTTP3_CONDITION } from '../../../src/control-plane/graph/conditions/http3.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { canServeHttp3 } from '../../support/client-protocols.js';

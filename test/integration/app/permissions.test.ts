@@ -5,7 +5,7 @@ import { Value } from '@sinclair/typebox/value';
 import { expect } from 'chai';
 import { parseAllDocuments } from 'yaml';
 
-import { KINDS, type Kind } from '../../../src/apis/kinds.js';
+import { KINDS, type Kind } from '../../../src/control-plane/apis/kinds.js';
 import { ClusterGateway } from '../../support/app/cluster-gateway.js';
 import type { SeenRequest } from '../../support/fake-api-server.js';
 import { until } from '../../support/until.js';

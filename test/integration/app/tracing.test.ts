@@ -10,7 +10,7 @@ import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
-import { listAt, textAt } from '../../../src/kube/client/json.js';
+import { listAt, textAt } from '../../../src/control-plane/kube/client/json.js';
 import { siteOn } from '../../support/basic-objects.js';
 import { freePort } from '../../support/free-port.js';
 import { getStatus } from '../../support/site-client.js';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { Pool } from 'undici';
 
-import { adviseCommand } from '../../../src/cli/advise-command.js';
-import type { AdviceState, RouteAdvice } from '../../../src/management/api/advice.js';
+import { adviseCommand } from '../../../src/tools/cli/advise-command.js';
+import type { AdviceState, RouteAdvice } from '../../../src/tools/management/api/advice.js';
 import { seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
 import { yamlOf } from '../../support/diff.js';
 import { LabGateway } from '../../support/ingress/lab-gateway.js';

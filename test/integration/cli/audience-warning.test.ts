@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { validateCommand } from '../../../src/cli/validate-command.js';
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 
 const manifests = (jwt: string): Buffer =>
   Buffer.from(`

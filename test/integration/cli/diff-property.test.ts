@@ -2,7 +2,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { Diff, Finding } from '../../../src/diff/finding.js';
+import type { Diff, Finding } from '../../../src/tools/diff/finding.js';
 import { diffOf, yamlOf } from '../../support/diff.js';
 import { ask } from '../../support/ingress/ask.js';
 import { LabGateway } from '../../support/ingress/lab-gateway.js';

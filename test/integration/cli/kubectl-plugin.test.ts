@@ -4,16 +4,16 @@ import { createServer, get, type IncomingMessage, type Server } from 'node:http'
 
 import { expect } from 'chai';
 
-import { runCommandLine } from '../../../src/cli/command-line.js';
-import { serveMerged } from '../../../src/cli/plugin/merged-server.js';
-import { createPlugin } from '../../../src/cli/plugin/plugin-program.js';
-import type { Replica } from '../../../src/cli/plugin/pod-forwards.js';
-import { queryManagement } from '../../../src/cli/query-management.js';
-import { tailCommand } from '../../../src/cli/tail-command.js';
-import type { Overview } from '../../../src/management/api/overview.js';
-import type { RouteDetail } from '../../../src/management/api/routes.js';
-import type { TrafficReport } from '../../../src/management/api/traffic.js';
-import type { ManagementServer } from '../../../src/management/management-server.js';
+import { runCommandLine } from '../../../src/tools/cli/command-line.js';
+import { serveMerged } from '../../../src/tools/cli/plugin/merged-server.js';
+import { createPlugin } from '../../../src/tools/cli/plugin/plugin-program.js';
+import type { Replica } from '../../../src/tools/cli/plugin/pod-forwards.js';
+import { queryManagement } from '../../../src/tools/cli/query-management.js';
+import { tailCommand } from '../../../src/tools/cli/tail-command.js';
+import type { Overview } from '../../../src/tools/management/api/overview.js';
+import type { RouteDetail } from '../../../src/tools/management/api/routes.js';
+import type { TrafficReport } from '../../../src/tools/management/api/traffic.js';
+import type { ManagementServer } from '../../../src/tools/management/management-server.js';
 import {
   MANAGEMENT_TOKEN,
   type StandaloneGateway,

@@ -7,8 +7,8 @@ import { promisify } from 'node:util';
 import { expect } from 'chai';
 import { parse, parseAllDocuments } from 'yaml';
 
-import { migrateCommand, type MigrateOptions } from '../../../src/cli/migrate-command.js';
-import { validateCommand } from '../../../src/cli/validate-command.js';
+import { migrateCommand, type MigrateOptions } from '../../../src/tools/cli/migrate-command.js';
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { configFor } from '../../support/kube/connect.js';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { stringify } from 'yaml';
-import { migrateCommand } from '../../../src/cli/migrate-command.js';
-import { validateCommand } from '../../../src/cli/validate-command.js';
+import { migrateCommand } from '../../../src/tools/cli/migrate-command.js';
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 
 const CLASS =
   '{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: nginx}, spec: {controller: k8s.io/ingress-nginx}}\n';

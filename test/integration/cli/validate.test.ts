@@ -4,8 +4,8 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { translateCommand } from '../../../src/cli/translate-command.js';
-import { validateCommand } from '../../../src/cli/validate-command.js';
+import { translateCommand } from '../../../src/tools/cli/translate-command.js';
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { selfSigned } from '../../support/certificates.js';
 
 const GATEWAY = `

@@ -10,7 +10,7 @@ import { spawnSync } from 'node:child_process';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
-import { validateCommand } from '../../../src/cli/validate-command.js';
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
 import { commandsOf, missingLines, runCommands } from '../../support/docs/console-session.js';
 import { ExampleGateway } from '../../support/docs/example-gateway.js';
 import { AUTHORITY, ExampleState, manifestOf } from '../../support/docs/example-state.js';

@@ -9,25 +9,27 @@ import {
 } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import type { AddressInfo } from 'node:net';
-
 import { hashSync } from 'bcryptjs';
 import { expect } from 'chai';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
+import type { Authentication } from '../../../src/controls/authentication/config.js';
 import type { DataPlaneOptions } from '../../../src/engine/data-plane/data-plane-options.js';
 import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
 import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
-import type { Authentication } from '../../../src/ir/access-control.js';
-import type { ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
-import type { Upstream } from '../../../src/ir/upstream.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
-import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
-import { toAuthentication } from '../../../src/translation/authentication.js';
-import { SecretBytes } from '../../../src/util/secret-bytes.js';
+import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
+import type { Upstream } from '../../../src/shared/ir/upstream.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
+import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { toCertificate } from '../../support/engine/stream-lab.js';
 import { freePort } from '../../support/free-port.js';
+import {
+  authenticationOf,
+  type MethodSettings as Settings,
+} from '../../support/translation/authentication.js';
 
 const OPTIONS: DataPlaneOptions = {
   transport: 'auto',
@@ -41,8 +43,6 @@ const OPTIONS: DataPlaneOptions = {
 const KEY = 'authentication/ns/p';
 const SERVICE = { namespace: 'ns', service: 'auth', port: 80, portName: '' } as const;
 const TARGET = { ...SERVICE, transport: 'TCP', protocol: 'http' } as const;
-
-type Settings = Parameters<typeof toAuthentication>[0];
 
 /** Its body is read and forgotten. */
 function responseTo(outgoing: ClientRequest): Promise<IncomingMessage> {
@@ -101,10 +101,7 @@ describe('authentication, through the whole engine', () => {
       port,
       origins: [{ address: '127.0.0.1', port: portOf(origin) }],
     });
-    const control: Authentication = toAuthentication(settings, {
-      key: KEY,
-      upstreams: { http: () => 'auth' },
-    });
+    const control: Authentication = authenticationOf(KEY, settings);
     const upstream: Upstream = {
       key: 'auth',
       protocol: 'http',

@@ -4,11 +4,11 @@ import { expect } from 'chai';
 
 import { SESSION_KEYS } from '../../../src/engine/data-plane/process-keys.js';
 import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
-import type { HttpTimeouts, SessionPersistence } from '../../../src/ir/http.js';
-import type { ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
-import type { BackendSettings, Ejection, HealthCheck } from '../../../src/ir/upstream.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
-import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
+import type { HttpTimeouts, SessionPersistence } from '../../../src/shared/ir/http.js';
+import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
+import type { BackendSettings, Ejection, HealthCheck } from '../../../src/shared/ir/upstream.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { MoodyOrigin } from '../../support/engine/moody-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { freePort } from '../../support/free-port.js';

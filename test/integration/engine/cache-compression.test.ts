@@ -5,7 +5,7 @@ import { brotliDecompressSync, gunzipSync, gzipSync, zstdDecompressSync } from '
 import { expect } from 'chai';
 
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import type { Compression } from '../../../src/ir/http.js';
+import type { Compression } from '../../../src/shared/ir/http.js';
 import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';

@@ -12,7 +12,7 @@ import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js
 import type { ResponseStep } from '../../../src/engine/exchange/exchange.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
-import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/util/memory-budget.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
 import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
 import { privateStore } from '../../support/engine/private-store.js';

@@ -6,10 +6,10 @@ import { configurationDelta } from '../../../src/engine/data-plane/configuration
 import { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
 import { BusNode } from '../../../src/engine/threads/message-bus.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
-import { TrafficCounters } from '../../../src/telemetry/traffic-counters.js';
-import { descriptorLimit } from '../../../src/util/process/process-limits.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
+import { descriptorLimit } from '../../../src/shared/util/process/process-limits.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 
 import { EndpointWatch } from '../../../src/engine/workers/endpoint-watch.js';
-import type { Upstream } from '../../../src/ir/upstream.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
-import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
+import type { Upstream } from '../../../src/shared/ir/upstream.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { until } from '../../support/until.js';
 
 const EJECTION = { errors: 1, baseMs: 60_000, maxMs: 60_000, maxPercent: 50 };

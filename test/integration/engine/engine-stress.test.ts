@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import type { ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
-import { SecretBytes } from '../../../src/util/secret-bytes.js';
+import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
+import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
-import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { selfSigned } from '../../support/certificates.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { freePorts } from '../../support/free-ports.js';

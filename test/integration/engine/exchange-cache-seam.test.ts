@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { CachePolicy } from '../../../src/ir/cache-policy.js';
+import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';

@@ -6,10 +6,10 @@ import { type AddressInfo, createServer as createTcp, type Server, type Socket }
 import { expect } from 'chai';
 
 import { EndpointWatch } from '../../../src/engine/workers/endpoint-watch.js';
-import type { Certificate } from '../../../src/ir/tls.js';
-import type { HealthCheck, HttpProbe, Upstream } from '../../../src/ir/upstream.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
-import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
+import type { Certificate } from '../../../src/shared/ir/tls.js';
+import type { HealthCheck, HttpProbe, Upstream } from '../../../src/shared/ir/upstream.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { until } from '../../support/until.js';
 

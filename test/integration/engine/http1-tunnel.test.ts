@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 
 import { expect } from 'chai';
-import * as counter from '../../../src/telemetry/engine-counters.js';
+import * as counter from '../../../src/shared/telemetry/engine-counters.js';
 import type { LabOptions } from '../../support/engine/http1-lab.js';
 import { labSuite } from '../../support/engine/lab-suite.js';
 import type { OriginConnection } from '../../support/engine/raw-origin.js';

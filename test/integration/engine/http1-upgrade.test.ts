@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import * as counter from '../../../src/telemetry/engine-counters.js';
+import * as counter from '../../../src/shared/telemetry/engine-counters.js';
 import { modifierOperations } from '../../../src/engine/filters/header-operations.js';
 import { compileUrlRewrite } from '../../../src/engine/filters/url-rewrite.js';
 import { labSuite } from '../../support/engine/lab-suite.js';

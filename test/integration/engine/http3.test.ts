@@ -10,7 +10,7 @@ import { ERROR, frame, GOAWAY, varints } from '../../../src/engine/http3/frames.
 import { VALIDATE_FROM } from '../../../src/engine/quic/quic-endpoint.js';
 import { EpollTransport } from '../../../src/engine/transport/epoll/epoll-transport.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
-import { memoryBudget } from '../../../src/util/memory-budget.js';
+import { memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { canServeHttp3 } from '../../support/client-protocols.js';
 import { dataFrame, headersFrame, Http3Client, requestFrame } from '../../support/engine/http3-client.js';

@@ -4,8 +4,8 @@ import { connect } from 'node:net';
 
 import { expect } from 'chai';
 
-import type { Listener } from '../../../src/ir/listener.js';
-import type { Upstream } from '../../../src/ir/upstream.js';
+import type { Listener } from '../../../src/shared/ir/listener.js';
+import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import { freePort } from '../../support/free-port.js';
 import {
   streamListener,

@@ -3,9 +3,9 @@ import type { ConnectionOptions } from 'node:tls';
 
 import { expect } from 'chai';
 
-import type { Server } from '../../../src/ir/listener.js';
-import type { UpstreamTls } from '../../../src/ir/tls.js';
-import type { Upstream } from '../../../src/ir/upstream.js';
+import type { Server } from '../../../src/shared/ir/listener.js';
+import type { UpstreamTls } from '../../../src/shared/ir/tls.js';
+import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';

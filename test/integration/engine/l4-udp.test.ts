@@ -3,7 +3,7 @@ import { once } from 'node:events';
 
 import { expect } from 'chai';
 
-import type { Listener } from '../../../src/ir/listener.js';
+import type { Listener } from '../../../src/shared/ir/listener.js';
 import { freePort } from '../../support/free-port.js';
 import {
   streamListener,

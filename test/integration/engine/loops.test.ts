@@ -3,7 +3,7 @@ import { once } from 'node:events';
 
 import { expect } from 'chai';
 
-import type { HttpFilter } from '../../../src/ir/http-filter.js';
+import type { HttpFilter } from '../../../src/shared/ir/http-filter.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';

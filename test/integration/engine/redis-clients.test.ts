@@ -4,7 +4,7 @@ import { Redis } from 'ioredis';
 import type { Purge } from '../../../src/engine/cache/stores/purge.js';
 import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
 import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';

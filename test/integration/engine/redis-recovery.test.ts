@@ -11,7 +11,7 @@ import { createClient } from '../../../src/engine/cache/tiers/redis/create-clien
 import { PurgeStream } from '../../../src/engine/cache/tiers/redis/purge-stream.js';
 import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
 import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import { messageOf } from '../../../src/util/errors.js';
+import { messageOf } from '../../../src/shared/util/errors.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { found } from '../../support/engine/cache-store-contract.js';
 import { TierProcess } from '../../support/engine/lower-tier-contract.js';

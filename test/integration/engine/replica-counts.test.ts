@@ -1,10 +1,10 @@
 import { expect } from 'chai';
 import { pino } from 'pino';
 
-import { createCountMemory } from '../../../src/engine/access/rate-limit/count-memory.js';
-import { CountTable } from '../../../src/engine/access/rate-limit/count-table.js';
-import { RateGuard } from '../../../src/engine/access/rate-limit/rate-limit.js';
-import { PublishedCounts } from '../../../src/engine/access/rate-limit/published-counts.js';
+import { createCountMemory } from '../../../src/controls/rate-limit/count-memory.js';
+import { CountTable } from '../../../src/controls/rate-limit/count-table.js';
+import { RateGuard } from '../../../src/controls/rate-limit/step.js';
+import { PublishedCounts } from '../../../src/controls/rate-limit/published-counts.js';
 import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { createClient, type RedisClient } from '../../../src/engine/cache/tiers/redis/create-client.js';
 import { ReplicaCounts } from '../../../src/engine/workers/replica-counts.js';

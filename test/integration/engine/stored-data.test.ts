@@ -11,7 +11,7 @@ import { FILE_VERSION } from '../../../src/engine/cache/tiers/files/object-file.
 import { REDIS_VERSION } from '../../../src/engine/cache/tiers/redis/redis-keys.js';
 import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
 import type { BackingEvents } from '../../../src/engine/cache/tiers/tier-backing.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { WRITTEN_RECORDS } from '../../support/engine/stored-samples.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';

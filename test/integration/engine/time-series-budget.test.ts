@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
 
-import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/util/memory-budget.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { until } from '../../support/until.js';
 

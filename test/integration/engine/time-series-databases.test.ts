@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import type { ProviderName } from '../../../src/ir/cache-policy.js';
+import type { ProviderName } from '../../../src/shared/ir/cache-policy.js';
 import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
 import { MODEL_CLICKHOUSE } from '../../support/engine/model-clickhouse.js';
 import { type ModelDatabase, serveModel } from '../../support/engine/model-databases.js';

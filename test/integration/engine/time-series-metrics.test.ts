@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { Registry } from 'prom-client';
 
-import { registerTraffic } from '../../../src/telemetry/traffic-metrics.js';
+import { registerTraffic } from '../../../src/shared/telemetry/traffic-metrics.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
 import { modelPrometheus } from '../../support/engine/model-prometheus.js';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 
-import { readTraits } from '../../../src/ingress/annotations/read-traits.js';
+import { readTraits } from '../../../src/control-plane/ingress/annotations/read-traits.js';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { selfSigned } from '../../support/certificates.js';
 import { IngressLab } from '../../support/ingress/ingress-lab.js';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import type { HttpKubeClient } from '../../../src/kube/client/http-kube-client.js';
-import { KubeApiError } from '../../../src/kube/client/kube-api-error.js';
-import { loadKubeConfig, ownNamespace } from '../../../src/kube/client/kube-config.js';
+import type { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
+import { KubeApiError } from '../../../src/control-plane/kube/client/kube-api-error.js';
+import { loadKubeConfig, ownNamespace } from '../../../src/control-plane/kube/client/kube-config.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { configFor, connect } from '../../support/kube/connect.js';
 

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import type { Subscription } from 'rxjs';
 
-import { decodeObject } from '../../../src/kube/watch/decode-object.js';
-import { Discovery } from '../../../src/kube/discovery/discovery.js';
-import type { HttpKubeClient } from '../../../src/kube/client/http-kube-client.js';
-import { noKubeMetrics } from '../../../src/kube/client/kube-metrics.js';
-import { KubeSources, type KubeSourcesOptions } from '../../../src/kube/watch/kube-sources.js';
-import { StatusCache } from '../../../src/kube/watch/status-cache.js';
-import type { Kind } from '../../../src/apis/kinds.js';
+import { decodeObject } from '../../../src/control-plane/kube/watch/decode-object.js';
+import { Discovery } from '../../../src/control-plane/kube/discovery/discovery.js';
+import type { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
+import { noKubeMetrics } from '../../../src/control-plane/kube/client/kube-metrics.js';
+import { KubeSources, type KubeSourcesOptions } from '../../../src/control-plane/kube/watch/kube-sources.js';
+import { StatusCache } from '../../../src/control-plane/kube/watch/status-cache.js';
+import type { Kind } from '../../../src/control-plane/apis/kinds.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { connect } from '../../support/kube/connect.js';
 import { silentLogger } from '../../support/kube/objects.js';

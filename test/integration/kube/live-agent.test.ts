@@ -4,9 +4,9 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 
 import { expect } from 'chai';
 
-import { HttpKubeClient } from '../../../src/kube/client/http-kube-client.js';
-import { KubeAuthentication } from '../../../src/kube/client/kube-authentication.js';
-import { systemClock } from '../../../src/util/async/clock.js';
+import { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
+import { KubeAuthentication } from '../../../src/control-plane/kube/client/kube-authentication.js';
+import { systemClock } from '../../../src/shared/util/async/clock.js';
 import { selfSigned } from '../../support/certificates.js';
 import { configFor } from '../../support/kube/connect.js';
 

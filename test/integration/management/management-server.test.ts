@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 
-import type { ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
-import { EMPTY_CONFIGURATION } from '../../../src/ir/proxy-configuration.js';
-import { ManagementServer } from '../../../src/management/management-server.js';
-import { managementHandlers } from '../../../src/management/management-handlers.js';
-import { Readiness } from '../../../src/management/readiness.js';
-import { SecretBytes } from '../../../src/util/secret-bytes.js';
+import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
+import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
+import { ManagementServer } from '../../../src/tools/management/management-server.js';
+import { managementHandlers } from '../../../src/tools/management/management-handlers.js';
+import { Readiness } from '../../../src/tools/management/readiness.js';
+import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 
 describe('management port', () => {
   let endpoint: ManagementServer;

@@ -6,10 +6,10 @@ import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
-import { cacheCommand } from '../../../src/cli/cache-command.js';
-import { explainCommand } from '../../../src/cli/explain-command.js';
-import { statusCommand } from '../../../src/cli/status-command.js';
-import { tailCommand, type TailOptions } from '../../../src/cli/tail-command.js';
+import { cacheCommand } from '../../../src/tools/cli/cache-command.js';
+import { explainCommand } from '../../../src/tools/cli/explain-command.js';
+import { statusCommand } from '../../../src/tools/cli/status-command.js';
+import { tailCommand, type TailOptions } from '../../../src/tools/cli/tail-command.js';
 import {
   MANAGEMENT_TOKEN,
   type StandaloneGateway,

@@ -5,8 +5,8 @@
 import type { TSchema } from '@sinclair/typebox';
 import { expect } from 'chai';
 
-import { TricksterCachePolicySchema } from '../../../src/apis/policy/trickster-cache-policy.js';
-import { propertyOf, type SchemaNode } from '../../../src/apis/validation/schema-node.js';
+import { TricksterCachePolicySchema } from '../../../src/control-plane/apis/policy/trickster-cache-policy.js';
+import { propertyOf, type SchemaNode } from '../../../src/control-plane/apis/validation/schema-node.js';
 import type { FieldRow, FieldRows } from '../../support/policy-fields/field-row.js';
 import { PolicyLab } from '../../support/policy-fields/policy-lab.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';

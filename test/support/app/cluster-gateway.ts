@@ -6,9 +6,9 @@ import { join } from 'node:path';
 
 import { parseAllDocuments, stringify } from 'yaml';
 
-import { KINDS, type Kind } from '../../../src/apis/kinds.js';
-import { textAt } from '../../../src/kube/client/json.js';
-import { apiVersionOf, objectPath } from '../../../src/kube/client/resource-path.js';
+import { KINDS, type Kind } from '../../../src/control-plane/apis/kinds.js';
+import { textAt } from '../../../src/control-plane/kube/client/json.js';
+import { apiVersionOf, objectPath } from '../../../src/control-plane/kube/client/resource-path.js';
 import { configFor } from '../kube/connect.js';
 import { FakeApiServer } from '../fake-api-server.js';
 import { BASICS } from '../basic-objects.js';

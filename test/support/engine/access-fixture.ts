@@ -1,10 +1,11 @@
-import type { ControlServices } from '../../../src/engine/access/access-controls.js';
-import { SharedRefreshes } from '../../../src/engine/access/authentication/oidc/shared-refreshes.js';
-import { verifyPassword } from '../../../src/engine/access/authentication/passwords/verify-password.js';
+import { verifyPassword } from '../../../src/controls/authentication/basic/passwords/verify-password.js';
+import { SharedRefreshes } from '../../../src/controls/authentication/oidc/shared-refreshes.js';
+import type { IpAcl } from '../../../src/controls/ip-acl/config.js';
+import type { RateLimit } from '../../../src/controls/rate-limit/config.js';
+import type { ControlServices } from '../../../src/engine/access/compiled-control.js';
 import { Signer } from '../../../src/engine/filters/signer.js';
 import { BusNode } from '../../../src/engine/threads/message-bus.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
-import type { IpAcl, RateLimit } from '../../../src/ir/access-control.js';
 
 /** A list that allows only the addresses that it names. */
 export function ipAclOf(rest: Partial<IpAcl> = {}): IpAcl {
@@ -32,7 +33,7 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
     passwords: { verify: (password, stored) => Promise.resolve(verifyPassword(password, stored)) },
     mirror: { send: () => undefined },
     onFault: () => undefined,
-    onTrouble: () => undefined,
+    onWarning: () => undefined,
     ...rest,
   };
 }

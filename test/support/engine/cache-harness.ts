@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../src/ir/cache-policy.js';
+import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache, type ObjectCacheOptions } from '../../../src/engine/cache/object-cache.js';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';

@@ -10,11 +10,11 @@ import {
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
 import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
-import type { AccessControl } from '../../../src/ir/access-control.js';
-import type { CachePolicy } from '../../../src/ir/cache-policy.js';
-import type { Compression } from '../../../src/ir/http.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
-import { PrometheusMetrics } from '../../../src/telemetry/metrics.js';
+import type { AccessControl } from '../../../src/shared/ir/access-control.js';
+import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
+import type { Compression } from '../../../src/shared/ir/http.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { freePort } from '../free-port.js';
 import { CACHING_POLICY } from './cache-harness.js';
 import { simpleConfiguration } from './simple-configuration.js';

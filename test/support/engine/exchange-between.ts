@@ -1,5 +1,5 @@
-import type { RetryPolicy } from '../../../src/ir/http.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
+import type { RetryPolicy } from '../../../src/shared/ir/http.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import type { DownstreamStream } from '../../../src/engine/exchange/contracts/downstream.js';
 import { FieldList, type Fields } from '../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../../src/engine/exchange/message/heads.js';

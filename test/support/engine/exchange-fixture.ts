@@ -1,4 +1,4 @@
-import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
 
 /** A clear-text connection from 192.0.2.1 to port 80. */

@@ -2,7 +2,7 @@ import type { Caller } from '../../../src/engine/exchange/client/caller.js';
 import type { Client } from '../../../src/engine/exchange/client/client.js';
 import { alignWithClient, resolveClient } from '../../../src/engine/exchange/client/resolve-client.js';
 import { applyOwnResponseSteps } from '../../../src/engine/exchange/responses/response-steps.js';
-import type { UpstreamEndpoint } from '../../../src/ir/upstream.js';
+import type { UpstreamEndpoint } from '../../../src/shared/ir/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import type { ResponsePace } from '../../../src/engine/exchange/body/byte-allowance.js';
 import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';

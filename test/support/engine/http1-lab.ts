@@ -1,11 +1,11 @@
 import { TrustedProxies } from '../../../src/engine/exchange/client/trusted-proxies.js';
-import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../src/ir/listener.js';
-import type { Upstream } from '../../../src/ir/upstream.js';
+import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../src/shared/ir/listener.js';
+import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import {
   ConnectionContext,
   type ForwardedForm,
 } from '../../../src/engine/exchange/contracts/connection-context.js';
-import { COUNTERS_LENGTH } from '../../../src/telemetry/engine-counters.js';
+import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
 import type {
   ExchangeObserver,
   ExchangeRecord,

@@ -1,7 +1,7 @@
 import type { AddressInfo } from 'node:net';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { COUNTERS_LENGTH } from '../../../src/telemetry/engine-counters.js';
+import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
 import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
 import type { ExchangeRunner } from '../../../src/engine/exchange/exchange-runner.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
@@ -19,7 +19,7 @@ import type {
   Transport,
 } from '../../../src/engine/transport/transport.js';
 import { NO_HANDLER } from '../../../src/engine/transport/transport-faults.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import { contextOf } from './exchange-fixture.js';
 
 /** Of a listener that soon closes a connection without a request. */

@@ -10,7 +10,7 @@ import type { StoredResponse } from '../../../src/engine/cache/stored-response.j
 import { encodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import type { BackingEvents, TierBacking } from '../../../src/engine/cache/tiers/tier-backing.js';
 import { TierHost } from '../../../src/engine/cache/tiers/tier-host.js';
-import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/util/memory-budget.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { until } from '../until.js';
 import { bodyOf, found, store, storedOf } from './cache-store-contract.js';
 

@@ -1,5 +1,5 @@
-import type { HttpMatch, HttpRoute, HttpRule, PathMatch } from '../../../src/ir/http.js';
-import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../src/ir/listener.js';
+import type { HttpMatch, HttpRoute, HttpRule, PathMatch } from '../../../src/shared/ir/http.js';
+import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../src/shared/ir/listener.js';
 import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../src/engine/exchange/message/heads.js';
 import type { RuleEntry } from '../../../src/engine/exchange/exchange.js';

@@ -4,7 +4,7 @@ import type { RangeQuery, Reading } from '../../../src/engine/time-series/provid
 import type { QueryRequest } from '../../../src/engine/time-series/query/database-request.js';
 import { PROVIDERS } from '../../../src/engine/time-series/providers.js';
 import { readQuery } from '../../../src/engine/time-series/query/read-query.js';
-import type { ProviderName } from '../../../src/ir/cache-policy.js';
+import type { ProviderName } from '../../../src/shared/ir/cache-policy.js';
 
 /** The response of Prometheus 3.13.7 for two native histograms and a series that changes its type: six steps of 15 s. */
 const NATIVE_HISTOGRAMS = {

@@ -1,6 +1,6 @@
-import type { HttpFilter } from '../../../src/ir/http-filter.js';
-import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../src/ir/listener.js';
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
+import type { HttpFilter } from '../../../src/shared/ir/http-filter.js';
+import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../src/shared/ir/listener.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 
 export interface SimpleConfiguration {
   readonly port: number;

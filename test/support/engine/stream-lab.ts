@@ -2,19 +2,19 @@ import { expect } from 'chai';
 import { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
 import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
 import type { DataPlaneOptions } from '../../../src/engine/data-plane/data-plane-options.js';
-import type { WeightedBackend } from '../../../src/ir/http.js';
-import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../src/ir/listener.js';
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/ir/proxy-configuration.js';
-import type { Certificate } from '../../../src/ir/tls.js';
-import type { UpstreamEndpoint, Upstream } from '../../../src/ir/upstream.js';
+import type { WeightedBackend } from '../../../src/shared/ir/http.js';
+import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../src/shared/ir/listener.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
+import type { Certificate } from '../../../src/shared/ir/tls.js';
+import type { UpstreamEndpoint, Upstream } from '../../../src/shared/ir/upstream.js';
 import { BusNode } from '../../../src/engine/threads/message-bus.js';
-import { createLogger } from '../../../src/telemetry/logger.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import {
   type ListenerCounts,
   TrafficCounters,
   type WorkerField,
-} from '../../../src/telemetry/traffic-counters.js';
-import { SecretBytes } from '../../../src/util/secret-bytes.js';
+} from '../../../src/shared/telemetry/traffic-counters.js';
+import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 import type { IssuedCertificate } from '../certificates.js';
 import { TRANSPORTS } from './http1-lab.js';
 import type { Transport } from '../../../src/engine/transport/transport.js';

@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
-import type { PlannedEvent } from '../../../src/planning/events.js';
+import type { PlannedEvent } from '../../../src/control-plane/planning/events.js';
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
 import type { GatewayPorts } from './ask.js';

@@ -1,8 +1,8 @@
 import { parseAllDocuments } from 'yaml';
 
-import type { Ingress, IngressBackend } from '../../../src/apis/ingress/index.js';
-import type { KubernetesObject } from '../../../src/apis/meta.js';
-import { groupBy } from '../../../src/util/collections/collections.js';
+import type { Ingress, IngressBackend } from '../../../src/control-plane/apis/ingress/index.js';
+import type { KubernetesObject } from '../../../src/control-plane/apis/meta.js';
+import { groupBy } from '../../../src/shared/util/collections/collections.js';
 import { selfSigned, TestAuthority } from '../certificates.js';
 import { type Response, LabService } from './lab-service.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 import { parseAllDocuments, stringify } from 'yaml';
 
-import { migrateCommand } from '../../../src/cli/migrate-command.js';
+import { migrateCommand } from '../../../src/tools/cli/migrate-command.js';
 import type { GatewayPorts } from './ask.js';
 
 const CLASS = `

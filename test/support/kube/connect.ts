@@ -1,8 +1,8 @@
 import { KubeConfig } from '@kubernetes/client-node';
 
-import { HttpKubeClient } from '../../../src/kube/client/http-kube-client.js';
-import { KubeAuthentication } from '../../../src/kube/client/kube-authentication.js';
-import { systemClock } from '../../../src/util/async/clock.js';
+import { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
+import { KubeAuthentication } from '../../../src/control-plane/kube/client/kube-authentication.js';
+import { systemClock } from '../../../src/shared/util/async/clock.js';
 
 export function configFor(server: string, token = 'first'): KubeConfig {
   const config = new KubeConfig();

@@ -1,8 +1,8 @@
 import { pino } from 'pino';
 
-import type { KubernetesObject } from '../../../src/apis/meta.js';
-import type { Decode } from '../../../src/kube/watch/object-store.js';
-import { textAt } from '../../../src/kube/client/json.js';
+import type { KubernetesObject } from '../../../src/control-plane/apis/meta.js';
+import type { Decode } from '../../../src/control-plane/kube/watch/object-store.js';
+import { textAt } from '../../../src/control-plane/kube/client/json.js';
 
 /** An object with one field that is read; everything else of it is not. */
 export interface Thing extends KubernetesObject {

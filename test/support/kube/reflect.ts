@@ -1,10 +1,10 @@
 import { map, type Observable } from 'rxjs';
 import type { TestScheduler } from 'rxjs/testing';
 
-import { KubeApiError } from '../../../src/kube/client/kube-api-error.js';
-import type { KubeMetrics } from '../../../src/kube/client/kube-metrics.js';
-import type { RawList } from '../../../src/kube/watch/list-watch.js';
-import { Reflector, type ReflectorOptions } from '../../../src/kube/watch/reflector.js';
+import { KubeApiError } from '../../../src/control-plane/kube/client/kube-api-error.js';
+import type { KubeMetrics } from '../../../src/control-plane/kube/client/kube-metrics.js';
+import type { RawList } from '../../../src/control-plane/kube/watch/list-watch.js';
+import { Reflector, type ReflectorOptions } from '../../../src/control-plane/kube/watch/reflector.js';
 import { decodeThing, printThings, recordingLogger, type LogLine, type Thing } from './objects.js';
 import { ScriptedListWatch } from './scripted-list-watch.js';
 

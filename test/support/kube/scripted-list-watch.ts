@@ -1,6 +1,6 @@
 import { defer, NEVER, type Observable } from 'rxjs';
 
-import type { ListWatch, RawList } from '../../../src/kube/watch/list-watch.js';
+import type { ListWatch, RawList } from '../../../src/control-plane/kube/watch/list-watch.js';
 
 /**
  * Responds to the n-th list and the n-th watch with the n-th entry of a script. The last watch never ends.

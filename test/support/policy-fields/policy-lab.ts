@@ -7,7 +7,7 @@ import { parse, stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
-import type { PlannedStatus } from '../../../src/planning/status-plan.js';
+import type { PlannedStatus } from '../../../src/control-plane/planning/status-plan.js';
 import { PASSWORD } from '../access/access-lab.js';
 import { BASICS, gatewayOn } from '../basic-objects.js';
 import type { ClientProtocol } from '../client-protocols.js';

@@ -1,7 +1,7 @@
 import { of } from 'rxjs';
 
-import type { StatusWriterOptions } from '../../../src/status/status-writer-options.js';
-import { StatusWriter } from '../../../src/status/status-writer.js';
+import type { StatusWriterOptions } from '../../../src/control-plane/status/status-writer-options.js';
+import { StatusWriter } from '../../../src/control-plane/status/status-writer.js';
 import { recordingLogger } from '../kube/objects.js';
 import { CONTROLLER } from './plans.js';
 

@@ -1,11 +1,11 @@
-import type { Condition } from '../../../src/apis/meta.js';
+import type { Condition } from '../../../src/control-plane/apis/meta.js';
 import type {
   DesiredStatus,
   GatewayStatus,
   ListenerStatus,
   PlannedStatus,
-} from '../../../src/planning/status-plan.js';
-import type { ObjectRef, ParentReference } from '../../../src/apis/object-ref.js';
+} from '../../../src/control-plane/planning/status-plan.js';
+import type { ObjectRef, ParentReference } from '../../../src/control-plane/apis/object-ref.js';
 
 export const CONTROLLER = 'trickstercache.org/gateway-controller';
 export const OTHER = 'example.net/other';

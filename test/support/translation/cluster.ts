@@ -1,8 +1,8 @@
-import { clusterOf, type ClusterSnapshot } from '../../../src/apis/cluster-snapshot.js';
-import { KINDS, type Kind } from '../../../src/apis/kinds.js';
-import { keyOf } from '../../../src/apis/meta.js';
-import { isOfKind, type AnyObject, type ObjectsByKind } from '../../../src/apis/objects.js';
-import { parseObject, type Strictness } from '../../../src/apis/validate.js';
+import { clusterOf, type ClusterSnapshot } from '../../../src/control-plane/apis/cluster-snapshot.js';
+import { KINDS, type Kind } from '../../../src/control-plane/apis/kinds.js';
+import { keyOf } from '../../../src/control-plane/apis/meta.js';
+import { isOfKind, type AnyObject, type ObjectsByKind } from '../../../src/control-plane/apis/objects.js';
+import { parseObject, type Strictness } from '../../../src/control-plane/apis/validate.js';
 
 /** The cluster that holds these objects, in this order. */
 export function clusterFrom(objects: readonly AnyObject[]): ClusterSnapshot {

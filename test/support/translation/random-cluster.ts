@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 
-import { keyOf } from '../../../src/apis/meta.js';
-import type { AnyObject } from '../../../src/apis/objects.js';
+import { keyOf } from '../../../src/control-plane/apis/meta.js';
+import type { AnyObject } from '../../../src/control-plane/apis/objects.js';
 import { objectFrom } from './cluster.js';
 import { ingresses, policies } from './random-ingresses.js';
 import { CONTROLLER_NAME } from './settings.js';

@@ -1,11 +1,11 @@
-import { KINDS, type Kind } from '../../../src/apis/kinds.js';
-import { DEFAULT_CLASS_PARAMETERS } from '../../../src/graph/nodes/class-parameters.js';
-import { NGINX_CONTROLLER } from '../../../src/ingress/settings.js';
-import type { AccessControl } from '../../../src/ir/access-control.js';
-import type { HealthCheck } from '../../../src/ir/upstream.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
-import type { TranslationInput, TranslationSettings } from '../../../src/translation/translate.js';
-import type { ClusterSnapshot } from '../../../src/apis/cluster-snapshot.js';
+import { KINDS, type Kind } from '../../../src/control-plane/apis/kinds.js';
+import { DEFAULT_CLASS_PARAMETERS } from '../../../src/control-plane/graph/nodes/class-parameters.js';
+import { NGINX_CONTROLLER } from '../../../src/control-plane/ingress/settings.js';
+import type { AccessControl } from '../../../src/shared/ir/access-control.js';
+import type { HealthCheck } from '../../../src/shared/ir/upstream.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
+import type { TranslationInput, TranslationSettings } from '../../../src/control-plane/translation/translate.js';
+import type { ClusterSnapshot } from '../../../src/control-plane/apis/cluster-snapshot.js';
 
 export const CONTROLLER_NAME = 'trickstercache.org/gateway-controller';
 

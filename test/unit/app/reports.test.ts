@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { pino } from 'pino';
 
-import { ListenerReport } from '../../../src/diagnostics/listener-report.js';
-import type { ListenerOutcome } from '../../../src/ir/proxy-engine.js';
+import { ListenerReport } from '../../../src/tools/diagnostics/listener-report.js';
+import type { ListenerOutcome } from '../../../src/shared/ir/proxy-engine.js';
 
 function logOf() {
   const lines: string[] = [];

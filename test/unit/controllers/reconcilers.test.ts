@@ -3,13 +3,13 @@ import { Container } from 'inversify';
 import { firstValueFrom, map, NEVER, of, startWith, toArray } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
-import { KINDS, type Kind } from '../../../src/apis/kinds.js';
-import type { ObjectsByKind } from '../../../src/apis/objects.js';
-import { parseObject } from '../../../src/apis/validate.js';
+import { KINDS, type Kind } from '../../../src/control-plane/apis/kinds.js';
+import type { ObjectsByKind } from '../../../src/control-plane/apis/objects.js';
+import { parseObject } from '../../../src/control-plane/apis/validate.js';
 import { reconcile } from '../../../controllers/reconcile.js';
 import { createLibraries } from '../../../src/app/translation/libraries.js';
-import type { ResourceSnapshot, ResourceSource } from '../../../src/kube/watch/resource-source.js';
-import { TOKENS } from '../../../src/tokens.js';
+import type { ResourceSnapshot, ResourceSource } from '../../../src/control-plane/kube/watch/resource-source.js';
+import { TOKENS } from '../../../src/control-plane/tokens.js';
 import { marbles } from '../../support/marbles.js';
 
 const GATEWAY = 'gateway.networking.k8s.io';

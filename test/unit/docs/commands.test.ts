@@ -2,7 +2,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import { createProgram } from '../../../src/cli/program.js';
+import { createProgram } from '../../../src/tools/cli/program.js';
 import { codeBlocks, MANUAL } from '../../support/docs/pages.js';
 
 const SHELL = MANUAL.flatMap(codeBlocks).filter(({ language }) => ['sh', 'console'].includes(language));

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { DEFAULT_LISTENER_SETTINGS } from '../../../src/ir/listener.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 
 describe('parseOptions', () => {

@@ -1,12 +1,12 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type {
   AddressReport,
   CacheSurvey,
   MissCount,
   StoredVariant,
   SurveyRequest,
-} from '../../../ir/cache-survey.js';
-import type { PurgeRequest } from '../../../ir/purge-request.js';
+} from '../../../shared/ir/cache-survey.js';
+import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
 import { purgesOf, storedFormsOf } from './purges-of.js';
 import type { MissReasons } from './miss-reasons.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';

@@ -1,5 +1,5 @@
-import { maskUrl } from '../../../formats/http/mask-url.js';
-import type { MissCount } from '../../../ir/cache-survey.js';
+import { maskUrl } from '../../../shared/formats/http/mask-url.js';
+import type { MissCount } from '../../../shared/ir/cache-survey.js';
 
 /** The number of URIs in each of two generations, and the longest URI that is remembered. */
 const GENERATION = 1024;

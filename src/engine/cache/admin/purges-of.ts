@@ -1,5 +1,5 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
-import type { PurgeRequest } from '../../../ir/purge-request.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
 import { queryChoiceOf, withChosenQuery } from '../keys/key-query.js';
 import { asHeaderText, normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { Purge, PurgeTarget } from '../stores/purge.js';

@@ -1,4 +1,4 @@
-import type { StoringState } from '../../../ir/storing-state.js';
+import type { StoringState } from '../../../shared/ir/storing-state.js';
 import type { BackendEntry, RuleEntry } from '../../exchange/exchange.js';
 import { Topic } from '../../threads/message-bus.js';
 

@@ -1,4 +1,4 @@
-import type { StoringState } from '../../../ir/storing-state.js';
+import type { StoringState } from '../../../shared/ir/storing-state.js';
 import type { MessageBus } from '../../threads/message-bus.js';
 import { STORING, type StoringUpdate } from './storing-record.js';
 

@@ -4,7 +4,7 @@
  * A variant is an ordinary object under a key of its own. It has the URI, tags and times of its source, so purges, eviction
  * and the second tier treat it like any other. It is used only while its source is the response that it was made from.
  */
-import type { ContentCoding } from '../../../ir/http.js';
+import type { ContentCoding } from '../../../shared/ir/http.js';
 import { describeOtherBytes } from '../../exchange/compression/compressible-head.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import { type FlightTable, STORED } from '../flights/flight-table.js';

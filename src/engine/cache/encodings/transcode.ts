@@ -1,7 +1,7 @@
 import type { Transform } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import type { ContentCoding } from '../../../ir/http.js';
-import { MemoryLease } from '../../../util/memory-budget.js';
+import type { ContentCoding } from '../../../shared/ir/http.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { ENCODERS } from '../../exchange/compression/encoders.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';

@@ -1,4 +1,4 @@
-import { MemoryLease } from '../../../util/memory-budget.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { MAX_VIEW_BYTES } from '../stores/limits.js';
 import { FAILED, PENDING } from '../../transport/transport.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';

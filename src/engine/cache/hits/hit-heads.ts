@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { FieldBlock, FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead, SharedResponseHead } from '../../exchange/message/heads.js';
 import { addResponseFields } from '../../exchange/message/own-fields.js';

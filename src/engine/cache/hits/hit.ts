@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { CacheResult } from '../cache-result.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';

@@ -1,4 +1,4 @@
-import type { ContentCoding } from '../../../ir/http.js';
+import type { ContentCoding } from '../../../shared/ir/http.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { Exchange, ResponseSource, StoredBody } from '../../exchange/exchange.js';
 import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery } from './key-query.js';

@@ -1,4 +1,4 @@
-import type { KeyQuery } from '../../../ir/cache-policy.js';
+import type { KeyQuery } from '../../../shared/ir/cache-policy.js';
 import { type NameTest, nameTest } from './name-test.js';
 
 /** The query parameters that a policy puts into the key. */

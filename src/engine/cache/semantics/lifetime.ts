@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { CacheControl } from './cache-control.js';
 import { parseSeconds, secondsOf } from './directives.js';

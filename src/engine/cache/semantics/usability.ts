@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { RequestTerms } from './request-terms.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 

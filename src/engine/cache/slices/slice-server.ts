@@ -1,4 +1,4 @@
-import { MemoryLease } from '../../../util/memory-budget.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';

@@ -1,4 +1,4 @@
-import { messageOf } from '../../../util/errors.js';
+import { messageOf } from '../../../shared/util/errors.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
 import type { CacheKey } from './cache-key.js';

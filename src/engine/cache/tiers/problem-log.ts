@@ -1,4 +1,4 @@
-import type { Logger } from '../../../telemetry/logger.js';
+import type { Logger } from '../../../shared/telemetry/logger.js';
 
 /** Logs a lasting problem once when it begins and once when it ends. */
 export class ProblemLog {

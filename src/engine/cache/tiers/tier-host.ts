@@ -5,7 +5,7 @@
  */
 import { setTimeout } from 'node:timers/promises';
 
-import { MemoryLease } from '../../../util/memory-budget.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { ThreadChannel } from '../../threads/thread-channel.js';
 import { cacheKeyOf } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';

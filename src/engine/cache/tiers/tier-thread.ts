@@ -1,8 +1,8 @@
 /** The entry point of a second tier's thread. It serves no clients, so it may block on disks and servers. */
 import { parentPort, workerData } from 'node:worker_threads';
 
-import { createLogger, type Logger, type LogLevel } from '../../../telemetry/logger.js';
-import { type BudgetShare, memoryBudget } from '../../../util/memory-budget.js';
+import { createLogger, type Logger, type LogLevel } from '../../../shared/telemetry/logger.js';
+import { type BudgetShare, memoryBudget } from '../../../shared/util/memory-budget.js';
 import { ThreadChannel } from '../../threads/thread-channel.js';
 import { SharedStore } from '../stores/shared/shared-store.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';

@@ -1,4 +1,4 @@
-import type { RetryPolicy } from '../../../ir/http.js';
+import type { RetryPolicy } from '../../../shared/ir/http.js';
 import { countsOf } from '../shared-counts.js';
 
 type BudgetPolicy = NonNullable<RetryPolicy['budget']>;

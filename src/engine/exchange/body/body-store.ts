@@ -1,4 +1,4 @@
-import { MemoryLease, type MemoryUse } from '../../../util/memory-budget.js';
+import { MemoryLease, type MemoryUse } from '../../../shared/util/memory-budget.js';
 import type { BodyChunk } from './body-chunk.js';
 
 /** Smaller copies do not draw on the memory budget: they cost less than the buffers of their connection. */

@@ -1,6 +1,6 @@
 import type { Transform } from 'node:stream';
 
-import type { ContentCoding } from '../../../ir/http.js';
+import type { ContentCoding } from '../../../shared/ir/http.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { ENCODERS } from '../compression/encoders.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';

@@ -1,4 +1,4 @@
-import { canonicalAddress } from '../../../formats/network/canonical-address.js';
+import { canonicalAddress } from '../../../shared/formats/network/canonical-address.js';
 import { isAuthority } from '../../http/authority.js';
 import type { Client } from './client.js';
 import type { Fields } from '../message/fields.js';

@@ -1,4 +1,4 @@
-import type { ListenerSettings } from '../../../ir/listener.js';
+import type { ListenerSettings } from '../../../shared/ir/listener.js';
 import type { DownstreamContext } from '../contracts/downstream.js';
 import type { RequestHead } from '../message/heads.js';
 import type { Client } from './client.js';

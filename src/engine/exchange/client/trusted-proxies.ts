@@ -1,4 +1,4 @@
-import { NetworkTable } from '../../../formats/network/network-table.js';
+import { NetworkTable } from '../../../shared/formats/network/network-table.js';
 
 /** Addresses whose forwarding headers are trusted. */
 export class TrustedProxies {

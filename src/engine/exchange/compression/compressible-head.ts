@@ -1,4 +1,4 @@
-import type { Compression, ContentCoding } from '../../../ir/http.js';
+import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
 import { FieldBlock, FieldList, type Fields } from '../message/fields.js';
 import {
   PlainResponseHead,

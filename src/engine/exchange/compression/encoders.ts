@@ -1,6 +1,6 @@
 import type { Transform } from 'node:stream';
 import * as zlib from 'node:zlib';
-import type { ContentCoding } from '../../../ir/http.js';
+import type { ContentCoding } from '../../../shared/ir/http.js';
 
 const { constants } = zlib;
 

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import type { ListenerSettings } from '../../../ir/listener.js';
+import type { ListenerSettings } from '../../../shared/ir/listener.js';
 import type { DownstreamContext } from './downstream.js';
 import { FieldBlock, type Fields } from '../message/fields.js';
 import type { Connection, PeerCertificate } from '../../transport/transport.js';

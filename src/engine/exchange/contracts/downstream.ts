@@ -1,4 +1,4 @@
-import type { ListenerSettings } from '../../../ir/listener.js';
+import type { ListenerSettings } from '../../../shared/ir/listener.js';
 import type { PeerCertificate, WriteOutcome } from '../../transport/transport.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';

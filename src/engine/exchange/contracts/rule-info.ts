@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { UpstreamTarget } from './upstream.js';
 
 /** The information about a rule for logs, metrics and traces. */

@@ -1,4 +1,4 @@
-import type { UpstreamEndpoint } from '../../../ir/upstream.js';
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { WriteOutcome } from '../../transport/transport.js';
 import type { Client } from '../client/client.js';
 import type { DownstreamContext } from './downstream.js';

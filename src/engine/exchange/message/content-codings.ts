@@ -1,4 +1,4 @@
-import type { Compression, ContentCoding } from '../../../ir/http.js';
+import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
 import type { RequestHead } from './heads.js';
 
 /**

@@ -1,8 +1,8 @@
-import type { ErrorPage } from '../../../ir/access-control.js';
+import type { ErrorPage } from '../../../controls/error-pages/config.js';
 import type { ExchangeRecord } from '../exchange-record.js';
 import { FieldBlock, FieldList } from '../message/fields.js';
-import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
+import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
 
 /** The cause of an error. */
 export interface PageCause {

@@ -1,4 +1,4 @@
-import { STATUS_CODES } from '../../../util/process/node-http.js';
+import { STATUS_CODES } from '../../../shared/util/process/node-http.js';
 import { FieldBlock, FieldList } from '../message/fields.js';
 import { PlainResponseHead } from '../message/heads.js';
 

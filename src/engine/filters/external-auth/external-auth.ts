@@ -1,4 +1,4 @@
-import type { ExternalAuth } from '../../../ir/http-filter.js';
+import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
 import type { RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';

@@ -1,4 +1,4 @@
-import type { ExternalAuth } from '../../../ir/http-filter.js';
+import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
 import type { Exchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';

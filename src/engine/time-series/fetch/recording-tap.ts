@@ -1,4 +1,4 @@
-import { MemoryLease } from '../../../util/memory-budget.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { ResponseTap, Exchange } from '../../exchange/exchange.js';
 import { RELAY, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';

@@ -1,4 +1,4 @@
-import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
 import { alignBuckets, type AlignedWindow } from '../store/bucket-ends.js';
 import { gridOf, stepAt, timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';

@@ -1,4 +1,4 @@
-import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
 import type { QuerySize } from '../query/query-size.js';
 import { gridOf, stepAt, type StepGrid, type StepRange } from '../step-grid.js';
 import { readStep, readTime } from './times.js';

@@ -1,4 +1,4 @@
-import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
 
 /** A request as its backend will get it. */
 export interface QueryRequest {

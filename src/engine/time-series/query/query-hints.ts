@@ -1,4 +1,4 @@
-import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
 import type { QueryRequest } from './database-request.js';
 import { commentsOf, type TokenRules } from '../syntax/statement-tokens.js';
 

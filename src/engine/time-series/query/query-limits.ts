@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Reading } from '../provider.js';
 import { lengthOf } from '../step-grid.js';
 import type { QuerySize } from './query-size.js';

@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Caller } from '../../exchange/client/caller.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';

@@ -1,4 +1,4 @@
-import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../telemetry/engine-counters.js';
+import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../shared/telemetry/engine-counters.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';

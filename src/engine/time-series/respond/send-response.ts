@@ -1,4 +1,4 @@
-import { MemoryLease } from '../../../util/memory-budget.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { ChunksSource, RUN_BYTES } from '../../exchange/body/chunks-source.js';
 import type { ResponseSource } from '../../exchange/exchange.js';

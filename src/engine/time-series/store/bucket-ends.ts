@@ -1,4 +1,4 @@
-import type { StepAlignment } from '../../../ir/cache-policy.js';
+import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
 import type { StepRange } from '../step-grid.js';
 
 /** How the buckets that a window covers only partly are handled. */

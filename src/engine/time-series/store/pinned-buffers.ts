@@ -1,4 +1,4 @@
-import { MemoryLease } from '../../../util/memory-budget.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
 
 /** Smaller allocations are not tracked one by one. */
 export const MIN_PINNED_BYTES = 64 * 1024;

@@ -1,4 +1,4 @@
-import type { CachePolicy } from '../../../ir/cache-policy.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { RangeQuery } from '../provider.js';
 import { overlapOf, stepAt, type StepRange } from '../step-grid.js';
 

@@ -1,6 +1,6 @@
 import { constants, hkdfSync } from 'node:crypto';
 import { DEFAULT_CIPHERS } from 'node:tls';
-import type { TlsParameters } from '../../../formats/tls/tls-parameters.js';
+import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import { sessionIdContext } from '../tls/secure-contexts.js';
 import type { KeyPair, ServerContext, ServerContextOptions } from '../tls/server-context.js';
 import type { OpenSsl } from './library.js';

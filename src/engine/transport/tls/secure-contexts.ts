@@ -1,6 +1,6 @@
 import { constants, createHash, randomBytes } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
-import type { TlsParameters } from '../../../formats/tls/tls-parameters.js';
+import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import {
   TICKET_KEY_BYTES,
   type KeyPair,

@@ -1,4 +1,4 @@
-import type { TlsParameters } from '../../../formats/tls/tls-parameters.js';
+import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 
 /** One certificate chain with its key, both PEM; the leaf comes first. */
 export interface KeyPair {

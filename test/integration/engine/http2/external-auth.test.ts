@@ -9,7 +9,7 @@ import {
   compileExternalAuth,
   type CompiledAuthorization,
 } from '../../../../src/engine/filters/external-auth/external-auth.js';
-import type { ExternalAuth } from '../../../../src/ir/http-filter.js';
+import type { ExternalAuth } from '../../../../src/shared/ir/http-filter.js';
 import { decodeCheck, encodeVerdict, headerOf, type SeenCheck } from '../../../support/engine/ext-authz.js';
 import { FakeExchange, fieldsOf } from '../../../support/engine/fake-exchange.js';
 import { Http2Bench } from '../../../support/engine/http2-bench.js';

@@ -3,7 +3,7 @@ import { createServer as createHttp2Server } from 'node:http2';
 import { createServer, type Server } from 'node:net';
 import { createSecureContext, createServer as createTlsServer } from 'node:tls';
 import { expect } from 'chai';
-import * as counter from '../../../../src/telemetry/engine-counters.js';
+import * as counter from '../../../../src/shared/telemetry/engine-counters.js';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import type { Http2Connector } from '../../../../src/engine/http2/connector.js';
 import { FRESH } from '../../../../src/engine/exchange/contracts/upstream.js';

@@ -6,7 +6,7 @@ import { writeSync } from 'node:fs';
 
 import { FilesTier } from '../../../../src/engine/cache/tiers/files/files-tier.js';
 import { encodeRecord } from '../../../../src/engine/cache/tiers/record.js';
-import { createLogger } from '../../../../src/telemetry/logger.js';
+import { createLogger } from '../../../../src/shared/telemetry/logger.js';
 import { storedOf } from '../cache-store-contract.js';
 import { type Change, FILE_KEYS, versionedBody } from './versioned-body.js';
 

@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { Resolver } from 'node:dns/promises';
 import { EMPTY, firstValueFrom, of, ReplaySubject, skip, Subject } from 'rxjs';
-import type { EndpointSlice } from '../../../../src/apis/core/endpoint-slice.js';
-import type { Service } from '../../../../src/apis/core/service.js';
-import { keyOf } from '../../../../src/apis/meta.js';
+import type { EndpointSlice } from '../../../../src/control-plane/apis/core/endpoint-slice.js';
+import type { Service } from '../../../../src/control-plane/apis/core/service.js';
+import { keyOf } from '../../../../src/control-plane/apis/meta.js';
 import type { ObjectSources } from '../../../../src/app/environment/environment.js';
 import { ExternalSlices } from '../../../../src/app/external-names/external-slices.js';
 import { type ResolveName, dnsResolver } from '../../../../src/app/external-names/resolve-name.js';

@@ -3,7 +3,7 @@ import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { expect } from 'chai';
 
 import { createLibraries } from '../../../../src/app/translation/libraries.js';
-import { issueCertificate } from '../../../../src/formats/tls/issue-certificate.js';
+import { issueCertificate } from '../../../../src/shared/formats/tls/issue-certificate.js';
 
 const NOW = Date.UTC(2026, 0, 1);
 const DAY = 86_400_000;

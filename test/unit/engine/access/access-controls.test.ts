@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 
+import type { IpAcl } from '../../../../src/controls/ip-acl/config.js';
 import { AccessControls } from '../../../../src/engine/access/access-controls.js';
+import type { PlainControl } from '../../../../src/engine/access/compiled-control.js';
 import { CONTINUE } from '../../../../src/engine/exchange/contracts/step-outcome.js';
-import type { PlainControl } from '../../../../src/engine/access/plain-control.js';
-import type { IpAcl } from '../../../../src/ir/access-control.js';
-import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 import { controlServices, ipAclOf } from '../../../support/engine/access-fixture.js';
+import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 
 const tableOf = (...controls: PlainControl[]): ReadonlyMap<string, PlainControl> =>
   new Map(controls.map((control) => [control.key, control]));

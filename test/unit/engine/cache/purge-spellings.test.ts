@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { CacheAdministration } from '../../../../src/engine/cache/admin/cache-administration.js';
 import { MissReasons } from '../../../../src/engine/cache/admin/miss-reasons.js';
-import type { PurgeRequest } from '../../../../src/ir/purge-request.js';
+import type { PurgeRequest } from '../../../../src/shared/ir/purge-request.js';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import { trickResultOf } from '../../../support/engine/fake-exchange.js';
 

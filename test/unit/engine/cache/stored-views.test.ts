@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { PENDING } from '../../../../src/engine/transport/transport.js';
-import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../src/util/memory-budget.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../src/shared/util/memory-budget.js';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 

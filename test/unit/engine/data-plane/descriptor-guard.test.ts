@@ -2,8 +2,8 @@ import { expect } from 'chai';
 
 import { DescriptorGuard } from '../../../../src/engine/data-plane/descriptor-guard.js';
 import { BusNode } from '../../../../src/engine/threads/message-bus.js';
-import { createLogger } from '../../../../src/telemetry/logger.js';
-import { TrafficCounters } from '../../../../src/telemetry/traffic-counters.js';
+import { createLogger } from '../../../../src/shared/telemetry/logger.js';
+import { TrafficCounters } from '../../../../src/shared/telemetry/traffic-counters.js';
 import { until } from '../../../support/until.js';
 
 describe('DescriptorGuard with a limit of 1024', () => {

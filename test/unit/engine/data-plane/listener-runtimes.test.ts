@@ -3,10 +3,10 @@ import { expect } from 'chai';
 import { ListenerRuntimes } from '../../../../src/engine/data-plane/listener-runtimes.js';
 import { SecureContexts } from '../../../../src/engine/transport/tls/secure-contexts.js';
 import type { ServerContextOptions } from '../../../../src/engine/transport/tls/server-context.js';
-import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/ir/listener.js';
-import type { ClientValidation } from '../../../../src/ir/tls.js';
-import { SecretBytes } from '../../../../src/util/secret-bytes.js';
-import { doAtOnce } from '../../../../src/util/async/steps.js';
+import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/shared/ir/listener.js';
+import type { ClientValidation } from '../../../../src/shared/ir/tls.js';
+import { SecretBytes } from '../../../../src/shared/util/secret-bytes.js';
+import { doAtOnce } from '../../../../src/shared/util/async/steps.js';
 import { selfSigned, TestAuthority } from '../../../support/certificates.js';
 
 const { certificate, privateKey } = selfSigned(['a.test']);

@@ -4,8 +4,8 @@ import { CONTINUE } from '../../../../src/engine/exchange/contracts/step-outcome
 import { NO_FILTERS } from '../../../../src/engine/filters/compile-filters.js';
 import { SessionTokens } from '../../../../src/engine/filters/session-token.js';
 import { SessionTable } from '../../../../src/engine/upstream/session-table.js';
-import { toCachePolicy } from '../../../../src/translation/cache-policies.js';
-import type { HttpRule, WeightedBackend } from '../../../../src/ir/http.js';
+import { toCachePolicy } from '../../../../src/control-plane/translation/cache-policies.js';
+import type { HttpRule, WeightedBackend } from '../../../../src/shared/ir/http.js';
 import { matchOf, routeOf, ruleOf } from '../../../support/engine/routing-fixture.js';
 
 const upstreams = new Map(

@@ -5,7 +5,7 @@ import { RequestTail } from '../../../../src/engine/data-plane/request-tail.js';
 import { TrafficObserver } from '../../../../src/engine/data-plane/traffic-observer.js';
 import type { ExchangeRecord } from '../../../../src/engine/exchange/exchange-record.js';
 import { BusNode } from '../../../../src/engine/threads/message-bus.js';
-import { TrafficCounters } from '../../../../src/telemetry/traffic-counters.js';
+import { TrafficCounters } from '../../../../src/shared/telemetry/traffic-counters.js';
 
 describe('TrafficObserver', () => {
   it('forgets the row of a route that has gone, which may be given to another, and keeps that of a listener', () => {

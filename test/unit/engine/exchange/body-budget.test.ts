@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
 import { InboundBody } from '../../../../src/engine/exchange/body/inbound-body.js';
-import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../src/util/memory-budget.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../src/shared/util/memory-budget.js';
 
 const KIB = 1024;
 

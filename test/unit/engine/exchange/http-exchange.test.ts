@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { RetryPolicy } from '../../../../src/ir/http.js';
+import type { RetryPolicy } from '../../../../src/shared/ir/http.js';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import type { HttpExchange } from '../../../../src/engine/exchange/http-exchange.js';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
 import { countsOf, joinCounts, memoryOfCounts } from '../../../../src/engine/exchange/shared-counts.js';
-import type { HttpFilter, RequestMirror } from '../../../../src/ir/http-filter.js';
-import type { HttpRoute, RetryPolicy } from '../../../../src/ir/http.js';
+import type { HttpFilter, RequestMirror } from '../../../../src/shared/ir/http-filter.js';
+import type { HttpRoute, RetryPolicy } from '../../../../src/shared/ir/http.js';
 import { simpleConfiguration } from '../../../support/engine/simple-configuration.js';
 
 const BUDGET: RetryPolicy = {

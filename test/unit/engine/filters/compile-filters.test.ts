@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import type { CachePolicy } from '../../../../src/ir/cache-policy.js';
-import type { Cors, HttpFilter, PathModifier } from '../../../../src/ir/http-filter.js';
+import type { CachePolicy } from '../../../../src/shared/ir/cache-policy.js';
+import type { Cors, HttpFilter, PathModifier } from '../../../../src/shared/ir/http-filter.js';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import type { HeaderOperation } from '../../../../src/ir/cache-policy.js';
+import type { HeaderOperation } from '../../../../src/shared/ir/cache-policy.js';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { HeaderOperations } from '../../../../src/engine/filters/header-operations.js';
 

@@ -8,7 +8,7 @@ import { PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/tran
 import { FakeExchange, routeEntryOf } from '../../../support/engine/fake-exchange.js';
 import { Signer } from '../../../../src/engine/filters/signer.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
-import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../src/util/memory-budget.js';
+import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../../src/shared/util/memory-budget.js';
 
 interface Copy {
   readonly head: RequestHead;

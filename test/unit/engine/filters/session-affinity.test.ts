@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { TokenPersistence } from '../../../../src/ir/http.js';
+import type { TokenPersistence } from '../../../../src/shared/ir/http.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import { SessionAffinity } from '../../../../src/engine/filters/session-affinity.js';
 import { SessionTokens } from '../../../../src/engine/filters/session-token.js';

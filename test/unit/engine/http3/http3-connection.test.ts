@@ -16,8 +16,8 @@ import {
 } from '../../../../src/engine/http3/frames.js';
 import { Http3Connection, MAX_WASTED_REQUESTS } from '../../../../src/engine/http3/http3-connection.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../../src/engine/transport/transport.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../../../src/ir/listener.js';
-import { memoryBudget } from '../../../../src/util/memory-budget.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../../src/shared/ir/listener.js';
+import { memoryBudget } from '../../../../src/shared/util/memory-budget.js';
 import { FakeQuicConnection, FakeQuicStream } from '../../../support/engine/fake-quic.js';
 import {
   CONTROL_PREFACE,

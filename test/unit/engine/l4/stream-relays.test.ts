@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';
 import { StreamRelays } from '../../../../src/engine/l4/stream-relays.js';
-import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../../src/ir/listener.js';
+import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../../src/shared/ir/listener.js';
 import type { Acceptor } from '../../../../src/engine/transport/transport.js';
 import { streamUpstream } from '../../../support/engine/stream-lab.js';
 import { echo, StreamOrigin, StreamPeer } from '../../../support/engine/stream-peer.js';

@@ -21,7 +21,7 @@ import {
   DEFAULT_LISTENER_SETTINGS,
   type ListenerSettings,
   type Server,
-} from '../../../../src/ir/listener.js';
+} from '../../../../src/shared/ir/listener.js';
 
 const KEY = 'tcp/[::]:443';
 

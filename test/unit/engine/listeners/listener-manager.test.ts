@@ -7,7 +7,7 @@ import type {
   ListenOptions,
   Transport,
 } from '../../../../src/engine/transport/transport.js';
-import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/ir/listener.js';
+import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../../src/shared/ir/listener.js';
 
 function listener(transport: 'tcp' | 'udp', port: number): Listener {
   return {

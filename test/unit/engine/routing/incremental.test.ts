@@ -7,8 +7,8 @@ import {
   type RoutingConfiguration,
 } from '../../../../src/engine/routing/routing-compiler.js';
 import type { RoutingTables } from '../../../../src/engine/routing/routing-tables.js';
-import type { HttpRoute, VirtualHost } from '../../../../src/ir/http.js';
-import type { Listener } from '../../../../src/ir/listener.js';
+import type { HttpRoute, VirtualHost } from '../../../../src/shared/ir/http.js';
+import type { Listener } from '../../../../src/shared/ir/listener.js';
 import {
   listenerOf,
   pathMatch,

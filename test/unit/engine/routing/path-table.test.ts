@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import type { HttpMatch, HttpRoute, PathMatch } from '../../../../src/ir/http.js';
+import type { HttpMatch, HttpRoute, PathMatch } from '../../../../src/shared/ir/http.js';
 import type { RequestHead } from '../../../../src/engine/exchange/message/heads.js';
 import { toCandidate } from '../../../../src/engine/routing/candidate.js';
 import { PathTable } from '../../../../src/engine/routing/path-table.js';

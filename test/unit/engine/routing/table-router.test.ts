@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import type { HttpRoute, VirtualHost } from '../../../../src/ir/http.js';
-import type { Listener } from '../../../../src/ir/listener.js';
+import type { HttpRoute, VirtualHost } from '../../../../src/shared/ir/http.js';
+import type { Listener } from '../../../../src/shared/ir/listener.js';
 import { explainRoute } from '../../../../src/engine/routing/explain-route.js';
 import type { RuleEntry } from '../../../../src/engine/exchange/exchange.js';
 import { findHosts, TableRouter } from '../../../../src/engine/routing/table-router.js';

@@ -5,7 +5,7 @@ import { PathTable } from '../../../../src/engine/routing/path-table.js';
 import { PrefixSet, PrefixSets } from '../../../../src/engine/routing/prefix-set.js';
 import type { VirtualHostTable } from '../../../../src/engine/routing/virtual-host-table.js';
 import { VirtualHosts } from '../../../../src/engine/routing/virtual-hosts.js';
-import type { HttpMatch } from '../../../../src/ir/http.js';
+import type { HttpMatch } from '../../../../src/shared/ir/http.js';
 import { matchOf, pathMatch, requestOf, routeOf } from '../../../support/engine/routing-fixture.js';
 
 const HOSTS = ['', '*.test', '*.a.test', 'a.test', 'b.a.test'];

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
 import { explainQuery } from '../../../../src/engine/time-series/explain-query.js';
-import type { CachePolicy } from '../../../../src/ir/cache-policy.js';
+import type { CachePolicy } from '../../../../src/shared/ir/cache-policy.js';
 import { CACHING_POLICY } from '../../../support/engine/cache-harness.js';
 
 const NOW_MS = 1_800_000_000_000;

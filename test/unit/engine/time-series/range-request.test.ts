@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { StepAlignment } from '../../../../src/ir/cache-policy.js';
+import type { StepAlignment } from '../../../../src/shared/ir/cache-policy.js';
 import { readRangeRequest } from '../../../../src/engine/time-series/prometheus/range-request.js';
 
 const read = (text: string): ReturnType<typeof readRangeRequest> =>

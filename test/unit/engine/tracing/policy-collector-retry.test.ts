@@ -6,7 +6,7 @@ import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { PolicyCollector } from '../../../../src/engine/tracing/policy-collector.js';
-import type { TracePolicy } from '../../../../src/ir/http-filter.js';
+import type { TracePolicy } from '../../../../src/shared/ir/http-filter.js';
 import { until } from '../../../support/until.js';
 
 describe('the exports of an XTelemetryPolicy', () => {

@@ -15,8 +15,8 @@ import type {
   ListenOptions,
   Transport,
 } from '../../../../src/engine/transport/transport.js';
-import { messageOf, OperatorError } from '../../../../src/util/errors.js';
-import type { Logger } from '../../../../src/telemetry/logger.js';
+import { messageOf, OperatorError } from '../../../../src/shared/util/errors.js';
+import type { Logger } from '../../../../src/shared/telemetry/logger.js';
 import { pino } from 'pino';
 import { until } from '../../../support/until.js';
 import { TRANSPORT_NAMES } from '../../../support/transports.js';

@@ -4,7 +4,7 @@ import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js
 import { createPicker, type Member } from '../../../../src/engine/upstream/endpoint-picker.js';
 import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js';
 import { hashText } from '../../../../src/engine/upstream/hash.js';
-import type { Balancing } from '../../../../src/ir/upstream.js';
+import type { Balancing } from '../../../../src/shared/ir/upstream.js';
 import { seededRandom } from '../../../support/seeded-random.js';
 
 describe('createPicker', () => {

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import type { Certificate } from '../../../../src/ir/tls.js';
-import type { UpstreamEndpoint, Upstream } from '../../../../src/ir/upstream.js';
+import type { Certificate } from '../../../../src/shared/ir/tls.js';
+import type { UpstreamEndpoint, Upstream } from '../../../../src/shared/ir/upstream.js';
 import { TestAuthority } from '../../../support/certificates.js';
-import { SecretBytes } from '../../../../src/util/secret-bytes.js';
+import { SecretBytes } from '../../../../src/shared/util/secret-bytes.js';
 import { isUnavailable, type EndpointConnector } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { UpstreamRegistry } from '../../../../src/engine/upstream/upstream-registry.js';
 import { SecureContexts } from '../../../../src/engine/transport/tls/secure-contexts.js';

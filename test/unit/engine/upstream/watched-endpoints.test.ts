@@ -5,7 +5,7 @@ import { EndpointReport } from '../../../../src/engine/upstream/endpoint-report.
 import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js';
 import { EndpointStates } from '../../../../src/engine/upstream/endpoint-states.js';
 import { WatchedEndpoints } from '../../../../src/engine/upstream/watched-endpoints.js';
-import type { BackendSettings, Ejection } from '../../../../src/ir/upstream.js';
+import type { BackendSettings, Ejection } from '../../../../src/shared/ir/upstream.js';
 
 const EJECTION: Ejection = { errors: 3, baseMs: 1_000, maxMs: 5_000, maxPercent: 50 };
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js';
 import { EndpointRows } from '../../../../src/engine/workers/endpoint-rows.js';
-import type { Upstream } from '../../../../src/ir/upstream.js';
+import type { Upstream } from '../../../../src/shared/ir/upstream.js';
 
 describe('EndpointRows', () => {
   let rows: EndpointRows;

@@ -6,7 +6,7 @@ import { parseOptions } from '../../../../src/options/parse-options.js';
 import {
   DEFAULT_CLASS_PARAMETERS,
   parseClassParameters,
-} from '../../../../src/graph/nodes/class-parameters.js';
+} from '../../../../src/control-plane/graph/nodes/class-parameters.js';
 
 describe('the controls of the configuration file', () => {
   it('have rewriters in the places of their names', () => {

@@ -1,8 +1,8 @@
 import { accessSync, constants, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-import type { Logger } from '../../../../telemetry/logger.js';
-import { messageOf } from '../../../../util/errors.js';
+import type { Logger } from '../../../../shared/telemetry/logger.js';
+import { messageOf } from '../../../../shared/util/errors.js';
 import type { Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
 import { MissedPurges } from '../missed-purges.js';

@@ -1,5 +1,5 @@
-import type { Logger } from '../../../../telemetry/logger.js';
-import { messageOf } from '../../../../util/errors.js';
+import type { Logger } from '../../../../shared/telemetry/logger.js';
+import { messageOf } from '../../../../shared/util/errors.js';
 import type { RedisClient } from './create-client.js';
 import { parseMessage, type PurgeMessage } from './purge-message.js';
 

@@ -1,4 +1,4 @@
-import { isRecord } from '../../../../util/is-record.js';
+import { isRecord } from '../../../../shared/util/is-record.js';
 import type { Purge } from '../../stores/purge.js';
 
 /** A purge as JSON, on the channel and in the streams. */

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 
 import { Cluster } from 'ioredis';
 
-import type { Logger } from '../../../../telemetry/logger.js';
+import type { Logger } from '../../../../shared/telemetry/logger.js';
 import type { Purge } from '../../stores/purge.js';
 import type { BackingEvents } from '../tier-backing.js';
 import type { RedisClient } from './create-client.js';

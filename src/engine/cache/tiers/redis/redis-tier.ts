@@ -1,5 +1,5 @@
-import type { Logger } from '../../../../telemetry/logger.js';
-import { messageOf } from '../../../../util/errors.js';
+import type { Logger } from '../../../../shared/telemetry/logger.js';
+import { messageOf } from '../../../../shared/util/errors.js';
 import type { Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
 import { MissedPurges } from '../missed-purges.js';

@@ -1,6 +1,6 @@
 import { Cluster } from 'ioredis';
 
-import { messageOf } from '../../../../util/errors.js';
+import { messageOf } from '../../../../shared/util/errors.js';
 import type { RedisClient } from './create-client.js';
 
 /**

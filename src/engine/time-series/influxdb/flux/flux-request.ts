@@ -1,4 +1,4 @@
-import { isRecord } from '../../../../util/is-record.js';
+import { isRecord } from '../../../../shared/util/is-record.js';
 import type { SubQuery } from '../../provider.js';
 import type { QueryRequest } from '../../query/database-request.js';
 import { NotSplittable } from '../../syntax/statement-tokens.js';

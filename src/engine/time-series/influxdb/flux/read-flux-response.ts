@@ -1,4 +1,4 @@
-import { groupBy } from '../../../../util/collections/collections.js';
+import { groupBy } from '../../../../shared/util/collections/collections.js';
 import { type Series, type SeriesResponse, UncacheableResponse } from '../../series.js';
 import { cellsOf, type FluxTable, isFromStorage, metricOf, ROW_COLUMNS } from './flux-table.js';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { purgesOf } from '../../../../../src/engine/cache/admin/purges-of.js';
-import type { PurgeRequest } from '../../../../../src/ir/purge-request.js';
+import type { PurgeRequest } from '../../../../../src/shared/ir/purge-request.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { purgeRequest } from '../../../../support/purge-request.js';
 

@@ -3,8 +3,8 @@ import { expect } from 'chai';
 import { alignWithClient, resolveClient } from '../../../../../src/engine/exchange/client/resolve-client.js';
 import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../../../src/engine/exchange/message/heads.js';
-import { NetworkTable } from '../../../../../src/formats/network/network-table.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../../../../src/ir/listener.js';
+import { NetworkTable } from '../../../../../src/shared/formats/network/network-table.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../../../src/shared/ir/listener.js';
 import { contextOf } from '../../../../support/engine/exchange-fixture.js';
 import { fieldsOf } from '../../../../support/engine/fake-exchange.js';
 

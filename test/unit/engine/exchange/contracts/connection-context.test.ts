@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { TrustedProxies } from '../../../../../src/engine/exchange/client/trusted-proxies.js';
-import { DEFAULT_LISTENER_SETTINGS } from '../../../../../src/ir/listener.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../../../src/shared/ir/listener.js';
 import {
   ConnectionContext,
   type ForwardedForm,

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { ExternalAuth } from '../../../../../src/ir/http-filter.js';
+import type { ExternalAuth } from '../../../../../src/shared/ir/http-filter.js';
 import {
   RESPONDED,
   type StepOutcome,

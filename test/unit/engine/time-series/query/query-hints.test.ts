@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { PROVIDERS } from '../../../../../src/engine/time-series/providers.js';
 import type { QueryHints } from '../../../../../src/engine/time-series/query/query-hints.js';
-import type { ProviderName } from '../../../../../src/ir/cache-policy.js';
+import type { ProviderName } from '../../../../../src/shared/ir/cache-policy.js';
 
 function hintsOf(
   name: ProviderName,

@@ -1,0 +1,83 @@
+import { X509Certificate } from 'node:crypto';
+
+import type { Registry } from 'prom-client';
+
+import type { Condition } from '../apis/meta.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import { isBad } from '../planning/condition-state.js';
+import type { PlannedStatus } from '../planning/status-plan.js';
+import { METRICS } from '../../shared/telemetry/metrics-catalog.js';
+import { registerAtScrape, type Series } from '../../shared/telemetry/scraped-metric.js';
+import type { PassOutcome } from './control-pass.js';
+import { addCount } from '../../shared/util/collections/collections.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
+import type { List } from '../../shared/util/collections/list.js';
+
+/** Publishes the outcome of the last pass as metrics. It is read at scrape time. */
+export function registerOutcome(
+  registry: Registry,
+  outcome: () => Pick<PassOutcome, 'configuration' | 'statuses'> | undefined,
+): void {
+  const countStates = watchStates();
+  registerAtScrape(registry, METRICS.objects, () => countStates(outcome()?.statuses ?? []));
+  registerAtScrape(registry, METRICS.certificateExpiration, () =>
+    (outcome()?.configuration.certificates ?? []).flatMap(expirationOf),
+  );
+}
+
+/** Counts objects by state incrementally: only statuses that changed since the last scrape are examined. */
+function watchStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
+  const counts = new Map<string, number>();
+  let counted: List<PlannedStatus> = [];
+  return (statuses) => {
+    const { removed, added } = listDifference(counted, statuses);
+    counted = statuses;
+    for (const name of added.flatMap(statesOf)) addCount(counts, name, 1);
+    for (const name of removed.flatMap(statesOf)) addCount(counts, name, -1);
+    return [...counts].map(([name, value]) => {
+      const [kind = '', state = ''] = name.split(' ');
+      return { labels: { kind, state }, value };
+    });
+  };
+}
+
+/** The states of the object and its listeners. */
+function statesOf({ object, status }: PlannedStatus): readonly string[] {
+  const nameOf = (kind: string, conditions: readonly Condition[]): string =>
+    `${kind} ${conditions.some(isBad) ? 'bad' : 'ok'}`;
+  const listeners = 'listeners' in status ? status.listeners : [];
+  return [
+    nameOf(object.kind, conditionsOf(status)),
+    ...listeners.map(({ conditions }) => nameOf('Listener', conditions)),
+  ];
+}
+
+function conditionsOf(status: PlannedStatus['status']): readonly Condition[] {
+  switch (status.shape) {
+    case 'route':
+      return status.parents.flatMap(({ conditions }) => conditions);
+    case 'policy':
+      return status.ancestors.flatMap(({ conditions }) => conditions);
+    default:
+      return status.conditions;
+  }
+}
+
+/** Expiry times in seconds since 1970. Each certificate is parsed once. */
+const expirations = new WeakMap<Certificate, number>();
+
+function expirationOf(certificate: Certificate): readonly Series[] {
+  const seconds = expirations.get(certificate) ?? parseExpiration(certificate.chain);
+  if (seconds === undefined) return [];
+  expirations.set(certificate, seconds);
+  return [{ labels: { certificate: certificate.key.replace(/^Secret\//, '') }, value: seconds }];
+}
+
+/** Undefined for a certificate that TLS cannot use either, which its listener's status reports. */
+function parseExpiration(chain: string): number | undefined {
+  try {
+    return new X509Certificate(chain).validToDate.getTime() / 1000;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,86 @@
+import { Type, type TSchema } from '@sinclair/typebox';
+import { TypeCompiler } from '@sinclair/typebox/compiler';
+
+import { Interner } from '../../shared/util/collections/interner.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import type { Rule } from './rules/rule.js';
+import type { Described } from './schema.js';
+import { beforeV1, isBeforeV1 } from './validation/before-v1.js';
+import { describeErrors, type Shown } from './validation/describe-error.js';
+import { withoutConsequences, type FieldProblem } from './validation/field-problem.js';
+import { compileProjection, type Projection } from './validation/projection.js';
+import { relax } from './validation/relax.js';
+import type { SchemaNode } from './validation/schema-node.js';
+import { compileUnsupportedFields } from './validation/unsupported-fields.js';
+
+export type ParseResult<T> = { readonly object: T } | { readonly problems: readonly FieldProblem[] };
+
+export interface Parser<T> {
+  readonly parse: (raw: unknown) => ParseResult<T>;
+  readonly parseStrictly: (raw: unknown) => ParseResult<T>;
+}
+
+/** Reads objects of one kind. The schema is compiled at the first of them. */
+export function createParser<S extends TSchema>(
+  schema: S,
+  rules: readonly Rule<Described<S>>[],
+  shown: Shown,
+  trim: (object: Described<S>) => Described<S> = (object) => object,
+): Parser<Described<S>> {
+  const project = lazy<Projection>(() => compileProjection(schema));
+  const tolerant = lazy(() => TypeCompiler.Compile(Type.Unsafe<Described<S>>(relax(schema))));
+  const unsupportedFieldsOf = lazy(() => compileUnsupportedFields(schema));
+  const compileStrict = (of: SchemaNode) =>
+    lazy(() => ({
+      project: compileProjection(of),
+      checker: TypeCompiler.Compile(Type.Unsafe<Described<S>>(of)),
+    }));
+  const older = beforeV1(schema);
+  const strict = compileStrict(schema);
+  const strictBeforeV1 = older === schema ? strict : compileStrict(older);
+  return {
+    parse: (raw) => {
+      const object = project()(raw, '');
+      if (!tolerant().Check(object))
+        return { problems: describeErrors(tolerant().Errors(object), object, shown) };
+      return { object: withUnsupported(withSharedSpec(trim(object)), unsupportedFieldsOf()(raw)) };
+    },
+    parseStrictly: (raw) => {
+      const problems: FieldProblem[] = [];
+      const isOlder = isRecord(raw) && isBeforeV1(raw['apiVersion']);
+      const { checker, project: projectStrictly } = isOlder ? strictBeforeV1() : strict();
+      const object = projectStrictly(raw, '', problems);
+      if (!checker.Check(object))
+        return {
+          problems: withoutConsequences([
+            ...problems,
+            ...describeErrors(checker.Errors(object), object, shown),
+          ]),
+        };
+      for (const rule of rules) problems.push(...rule(object));
+      return problems.length === 0
+        ? { object: withSharedSpec(trim(object)) }
+        : { problems: withoutConsequences(problems) };
+    },
+  };
+}
+
+const interner = new Interner();
+
+/** Objects repeat each other's specs in large parts. Nothing else is shared: a Secret has none, and no other copy. */
+function withSharedSpec<T>(object: T): T {
+  if (typeof object !== 'object' || object === null || !('spec' in object)) return object;
+  const { spec } = object;
+  return typeof spec === 'object' && spec !== null ? { ...object, spec: interner.parts(spec) } : object;
+}
+
+function withUnsupported<T>(object: T, unsupportedFields: readonly string[]): T {
+  const isWhole = unsupportedFields.length === 0 || typeof object !== 'object' || object === null;
+  return isWhole ? object : { ...object, unsupportedFields };
+}
+
+/** Compiling takes longer than a short-lived command needs for all kinds. */
+function lazy<T>(create: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= create());
+}

@@ -1,0 +1,240 @@
+import type { KindDescription } from '../apis/kinds.js';
+import type { KubernetesObject } from '../apis/meta.js';
+import type { AnyObject } from '../apis/objects.js';
+import { parseObject } from '../apis/validate.js';
+import { itemPath, type FieldProblem } from '../apis/validation/field-problem.js';
+import { toExactLength } from '../../shared/util/collections/collections.js';
+import { closingPolicy } from './closing-policy.js';
+import type { FileProblem } from './file-problem.js';
+import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
+import { identify, NO_OBJECT, type RawObject } from './identify.js';
+import { parseDocuments, type ParsedDocument } from './parse-document.js';
+import { targetsOf } from './target-refs.js';
+import { isTemplate, TEMPLATE_VALUE } from './templates.js';
+import { knownCause } from './yaml-causes.js';
+import { isRecord } from '../../shared/util/is-record.js';
+
+/** The contents of a document, valid or not. Line numbers refer to the document. */
+export interface DocumentReading {
+  readonly objects: readonly ReadObject[];
+  /** The keys of invalid objects that the document names. Their last valid version stays in service. */
+  readonly faulty: ReadonlySet<string>;
+  /** Part of the document is invalid YAML or has no name, so it may describe any object. */
+  readonly unclear: boolean;
+  /** The ignored objects. */
+  readonly foreign: readonly ForeignObject[];
+  readonly problems: readonly Omit<FileProblem, 'file'>[];
+}
+
+export interface ReadObject {
+  /** `kind/namespace/name`, or `kind/name` for cluster-scoped kinds. */
+  readonly key: string;
+  readonly object: AnyObject;
+  /** The document is invalid. This substitute applies if the object has no earlier valid version. */
+  readonly standsIn?: true;
+  /** Line within the document of a field of the object, or of the object for `''`. */
+  readonly lineOf: (path: string) => number;
+}
+
+/** An object of a kind that is not read, or a document that is no Kubernetes object. */
+export interface ForeignObject {
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name?: string;
+  readonly line: number;
+  /** The keys of this gateway's objects that it targets as a policy. */
+  readonly targets: readonly string[];
+}
+
+/** Reads the objects in the text of a document. Never throws: unusable input is reported as a problem. */
+export function readDocument(text: string): DocumentReading {
+  const builder = new ReadingBuilder();
+  for (const document of parseDocuments(text)) {
+    if (document.errors.length === 0) readDocumentValue(text, document, builder);
+    else if (/apiVersion|kind/.test(text)) builder.unreadable(text, document.errors);
+    else builder.unknown(text, document.errors);
+  }
+  return builder.finished();
+}
+
+/** Shared by nearly all documents, of which there are as many as objects. */
+const NONE_FAULTY: ReadonlySet<string> = new Set();
+const NO_PROBLEMS: DocumentReading['problems'] = [];
+const NONE_FOREIGN: DocumentReading['foreign'] = [];
+
+class ReadingBuilder {
+  readonly objects: ReadObject[] = [];
+  readonly faulty = new Set<string>();
+  readonly foreign: ForeignObject[] = [];
+  readonly problems: Omit<FileProblem, 'file'>[] = [];
+  unclear = false;
+
+  finished(): DocumentReading {
+    const { objects, faulty, foreign, problems, unclear } = this;
+    return {
+      objects: toExactLength(objects),
+      faulty: faulty.size > 0 ? faulty : NONE_FAULTY,
+      unclear,
+      foreign: foreign.length > 0 ? foreign : NONE_FOREIGN,
+      problems: problems.length > 0 ? problems : NO_PROBLEMS,
+    };
+  }
+
+  /** A document that does not parse and names no kind. It may belong to another program, so it is only a warning. */
+  unknown(text: string, [first]: ParsedDocument['errors']): void {
+    this.foreign.push({ kind: NO_OBJECT, line: 1, targets: [] });
+    if (!first || isOtherFormat(text)) return;
+    const message = `is not valid YAML and is ignored: ${first.message}`;
+    this.problems.push({ severity: 'warning', line: first.line, path: '', message });
+  }
+
+  unreadable(text: string, errors: ParsedDocument['errors']): void {
+    this.unclear = true;
+    const cause = knownCause(text, errors);
+    const named = errors.map(({ line, message }) => ({
+      severity: 'error' as const,
+      line,
+      path: '',
+      message: `is not valid YAML: ${message}`,
+    }));
+    this.problems.push(...(cause ? [cause] : named));
+  }
+}
+
+/** Templates and JSON with comments are common in repositories, and are not meant to parse as YAML. */
+function isOtherFormat(text: string): boolean {
+  const start = text.replace(/^---/, '').trimStart();
+  return text.includes('{{') || (/^[[{/]/.test(start) && (text.includes('//') || text.includes('/*')));
+}
+
+/** The character that decoding substitutes for invalid bytes. */
+const LOST = '\uFFFD';
+
+function readDocumentValue(text: string, { value, lineOf }: ParsedDocument, builder: ReadingBuilder): void {
+  if (text.includes(LOST) && JSON.stringify(value).includes(LOST)) {
+    const before = text.slice(0, text.search(/^[^#\n\r\u2028\u2029]*\uFFFD/m));
+    builder.unclear = true;
+    builder.problems.push({
+      severity: 'error',
+      line: before.split('\n').length,
+      path: '',
+      message: 'has characters that are not UTF-8: save the file as UTF-8',
+    });
+  } else if (Array.isArray(value)) builder.foreign.push({ kind: NO_OBJECT, line: lineOf(''), targets: [] });
+  else readValue(value, '', lineOf, builder);
+}
+
+/** `prefix` is the path of the value in its document, which is not empty for elements of a List. */
+function readValue(
+  value: unknown,
+  prefix: string,
+  lineInDocument: ParsedDocument['lineOf'],
+  builder: ReadingBuilder,
+): void {
+  const lineOf = (path: string): number => lineInDocument(join(prefix, path));
+  if (!isRecord(value)) {
+    builder.unclear = true;
+    const message = 'must be an object with apiVersion, kind and metadata';
+    builder.problems.push({ severity: 'error', line: lineOf(''), path: prefix, message });
+    return;
+  }
+  const items = itemsOf(value);
+  if (items) {
+    for (const [index, item] of items.entries())
+      readValue(item, join(prefix, itemPath('items', index)), lineInDocument, builder);
+    return;
+  }
+  readObject(value, lineOf, builder);
+}
+
+/** Returns the items of a List, or of a typed list from the API (`HTTPRouteList`), whose items omit their kind. */
+function itemsOf({ kind, apiVersion, items: given }: RawObject): readonly unknown[] | undefined {
+  if (!Array.isArray(given) || typeof kind !== 'string' || !kind.endsWith('List')) return undefined;
+  const items: readonly unknown[] = given;
+  if (kind === 'List') return items;
+  const each = { apiVersion, kind: kind.slice(0, -'List'.length) };
+  return items.map((item) => (isRecord(item) ? { ...each, ...item } : item));
+}
+
+function readObject(raw: RawObject, lineOf: (path: string) => number, builder: ReadingBuilder): void {
+  const identity = identify(raw);
+  const names = namesOf(raw);
+  const report = ({ path, message }: FieldProblem): void => {
+    const problem = isTemplate(message) ? { path, message: TEMPLATE_VALUE } : { path, message };
+    const severity = isTemplate(message) ? 'warning' : 'error';
+    builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
+  };
+  if ('foreign' in identity) {
+    builder.foreign.push({ ...names, kind: identity.foreign, line: lineOf(''), targets: targetsOf(raw) });
+    return;
+  }
+  if ('problem' in identity) {
+    for (const description of identity.meant) addFaulty(names, description, builder);
+    report(identity.problem);
+    return;
+  }
+  const { description } = identity;
+  const whole = completed(raw, description);
+  const parsed = parseObject(description.kind, whole, 'strict');
+  if ('problems' in parsed) {
+    for (const problem of parsed.problems) report(problem);
+    addFaulty(names, description, builder);
+    const object = closingPolicy(whole);
+    if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
+    return;
+  }
+  builder.objects.push({ key: keyOf(parsed.object), object: parsed.object, lineOf });
+}
+
+function keyOf(object: AnyObject): string {
+  const { metadata }: KubernetesObject = object;
+  return objectKey(object.kind, metadata.namespace, metadata.name);
+}
+
+function addFaulty(
+  { name, namespace }: ReturnType<typeof namesOf>,
+  { kind, namespaced }: KindDescription,
+  builder: ReadingBuilder,
+): void {
+  if (name === undefined) builder.unclear = true;
+  else builder.faulty.add(objectKey(kind, namespaced ? (namespace ?? DEFAULT_NAMESPACE) : undefined, name));
+}
+
+/**
+ * Applies what a client and the API server do before validation: the default namespace, and a Secret's `stringData`.
+ */
+function completed(raw: RawObject, { kind, namespaced }: KindDescription): RawObject {
+  const complete = isRecord(raw['metadata'])
+    ? { ...raw, metadata: placed(raw['metadata'], namespaced) }
+    : raw;
+  return kind === 'Secret' ? withEncodedStrings(complete) : complete;
+}
+
+function placed({ namespace, ...metadata }: RawObject, namespaced: boolean): RawObject {
+  return namespaced ? { ...metadata, namespace: namespace ?? DEFAULT_NAMESPACE } : metadata;
+}
+
+function withEncodedStrings({ stringData, ...secret }: RawObject) {
+  if (!isRecord(stringData)) return stringData === undefined ? secret : { ...secret, stringData };
+  const encoded = Object.entries(stringData).map(([key, text]): [string, unknown] => [
+    key,
+    typeof text === 'string' ? Buffer.from(text).toString('base64') : text,
+  ]);
+  const data = isRecord(secret['data']) ? secret['data'] : {};
+  return { ...secret, data: { ...data, ...Object.fromEntries(encoded) } };
+}
+
+/** The identity that the object declares, as far as it is present. */
+function namesOf(raw: RawObject) {
+  const metadata = isRecord(raw['metadata']) ? raw['metadata'] : {};
+  const { name, namespace } = metadata;
+  return {
+    kind: typeof raw['kind'] === 'string' ? raw['kind'] : 'object',
+    ...(typeof namespace === 'string' && { namespace }),
+    ...(typeof name === 'string' && { name }),
+  };
+}
+
+function join(prefix: string, path: string): string {
+  return prefix === '' || path === '' || path.startsWith('[') ? `${prefix}${path}` : `${prefix}.${path}`;
+}

@@ -1,0 +1,213 @@
+/**
+ * Graph: the cluster's objects, linked, validated and with every conflict resolved.
+ *
+ * It takes a snapshot of all kinds and the published addresses, and returns a `Graph`. It reads nothing else
+ * (no clock, no network), never throws on bad input, and does not depend on the proxy: a node says what is
+ * wrong with an object, never how it is served. Unchanged nodes are the same objects as in the previous pass.
+ */
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { Kind } from '../apis/kinds.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { AddressAssigner } from './addresses/address-assigner.js';
+import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
+import type { AddressOutcome, PublishedPorts } from './addresses/address-outcome.js';
+import { socketsOf } from './addresses/socket.js';
+import type { Verdict } from './conflicts/listener-conflicts.js';
+import {
+  acceptGateway,
+  acceptListenerSet,
+  resolveListeners,
+  type ListenerResolution,
+} from './conflicts/resolve-listeners.js';
+import { RouteResolver } from './conflicts/resolve-routes.js';
+import { createContext } from './context.js';
+import { GraphTables } from './graph-tables.js';
+import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from './graph.js';
+import type { Libraries } from './libraries.js';
+import { Memories } from './memory/memories.js';
+import { Memo, sameItems, StableValues } from './memory/memo.js';
+import type { GatewayNode } from './nodes/gateway-node.js';
+import type { ListenerNode } from './nodes/listener-node.js';
+import { RouteExaminer } from './nodes/route-examiner.js';
+import { PolicyResolver } from './policies/policies.js';
+import { findNearMisses, type NearMiss } from './references/near-misses.js';
+import type { GraphSettings } from './settings.js';
+import { findHttp3Conflicts, resolveHttp3 } from './conflicts/http3-ports.js';
+
+interface GraphInput {
+  readonly cluster: ClusterSnapshot;
+  readonly publishedAddresses: PublishedAddresses;
+  readonly publishedPorts?: PublishedPorts | undefined;
+  /** Absent: all. */
+  readonly installedKinds?: ReadonlySet<Kind>;
+}
+
+/** Builds successive graphs and reuses their unchanged parts. */
+export class GraphBuilder {
+  readonly #memories = new Memories();
+  readonly #tables: GraphTables;
+  readonly #addresses: AddressAssigner;
+  readonly #listeners = this.#memories.keep(new Memo<ListenerResolution>());
+  readonly #examiner: RouteExaminer;
+  readonly #resolver = new RouteResolver();
+  readonly #policies: PolicyResolver;
+  readonly #gatewayResults = this.#memories.keep(new Memo<ResolvedGateway>());
+  readonly #setResults = this.#memories.keep(new Memo<ResolvedListenerSet>());
+  readonly #nearMisses = this.#memories.keep(new StableValues<readonly NearMiss[]>());
+  readonly #http3 = this.#memories.keep(new Memo<ReadonlySet<string>>());
+  #published: Pick<GraphInput, 'publishedAddresses' | 'publishedPorts'> | undefined;
+  #last: { readonly inputs: readonly unknown[]; readonly graph: Graph } | undefined;
+
+  constructor(settings: GraphSettings, libraries: Libraries) {
+    const context = createContext(settings, libraries);
+    this.#tables = this.#memories.keep(new GraphTables(context));
+    this.#addresses = this.#memories.keep(new AddressAssigner(libraries));
+    this.#examiner = new RouteExaminer(context);
+    this.#policies = this.#memories.keep(new PolicyResolver(context));
+  }
+
+  /** The graph of the pass before (the same object) when nothing but endpoints changed. */
+  build(input: GraphInput): Graph {
+    const { publishedAddresses, publishedPorts } = input;
+    this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
+    const stable = { ...input, ...this.#published };
+    const inputs = inputsOf(stable);
+    const last = this.#last;
+    const graph = last && sameItems(last.inputs, inputs) ? last.graph : this.#build(stable);
+    this.#last = { inputs, graph };
+    return graph;
+  }
+
+  #build(input: GraphInput): Graph {
+    const { cluster } = input;
+    const { tables, backendTls } = this.#tables.fill(cluster, input.installedKinds);
+    const gateways = sortedValues(tables.gateways);
+    const listenerSets = sortedValues(tables.listenerSets);
+    const addresses = this.#addresses.assign(gateways, { ...input, tables });
+    const resolution = this.#listeners.get('all', [...gateways, ...listenerSets], () =>
+      resolveListeners(gateways, listenerSets),
+    );
+    const { routes: examined, foreignParentRoutes } = this.#examiner.examine(cluster, tables);
+    const routes = this.#resolver.resolve(examined, resolution);
+    const http3 = this.#http3.get('all', [resolution], () => findHttp3Conflicts(resolution));
+    const rivals = { verdicts: routes.verdicts, http3 };
+    const resolvedGateways = gateways.map((node) => this.#resolveGateway(node, rivals, addresses));
+    const resolvedSets = this.#resolveListenerSets(resolvedGateways, resolution, rivals);
+    const policies = this.#policies.resolve({
+      cluster,
+      tables,
+      routes: routes.routes,
+      backendTls,
+    });
+    const nearMisses = this.#nearMisses.keep('all', findNearMisses(foreignParentRoutes, cluster, tables));
+    this.#memories.endGeneration();
+    return {
+      classes: sortedValues(tables.classes),
+      gateways: resolvedGateways,
+      listenerSets: resolvedSets,
+      routes: routes.routes,
+      attachedRoutes: routes.attachedRoutes,
+      attachedListenerSets: countAccepted(resolvedSets),
+      backends: sortedValues(tables.backends),
+      policies,
+      nearMisses,
+    };
+  }
+
+  #resolveGateway(
+    node: GatewayNode,
+    rivals: Rivals,
+    addresses: ReadonlyMap<string, AddressOutcome>,
+  ): ResolvedGateway {
+    const address = addresses.get(node.id) ?? NO_ADDRESS;
+    const own = outcomesOf(node.listeners, rivals);
+    return this.#gatewayResults.get(node.id, [node, address, ...own], () => {
+      const accepted = acceptGateway(node, rivals.verdicts);
+      const isServed = accepted.status === 'True' && address.bind.length > 0;
+      return {
+        node,
+        address,
+        accepted,
+        listeners: resolveEach(node.listeners, rivals, isServed ? address : undefined),
+      };
+    });
+  }
+
+  #resolveListenerSets(
+    gateways: readonly ResolvedGateway[],
+    { listenerSets, joined }: ListenerResolution,
+    rivals: Rivals,
+  ): readonly ResolvedListenerSet[] {
+    const parents = new Map(gateways.map((gateway) => [gateway.node.id, gateway]));
+    return listenerSets.map((node) => {
+      const parent = parents.get(node.gateway);
+      const own = outcomesOf(node.listeners, rivals);
+      const isJoined = joined.has(node.id);
+      return this.#setResults.get(node.id, [node, parent?.address, isJoined, ...own], () => {
+        const programmed = parent !== undefined && parent.address.problem === undefined;
+        const outcome = acceptListenerSet(node, { joined: isJoined, programmed }, rivals.verdicts);
+        const isServed = outcome.accepted.status === 'True' && (parent?.address.bind.length ?? 0) > 0;
+        const address = isServed ? parent?.address : undefined;
+        return { node, ...outcome, listeners: resolveEach(node.listeners, rivals, address) };
+      });
+    });
+  }
+}
+
+/** Endpoints affect only upstreams. */
+function inputsOf({
+  cluster,
+  publishedAddresses,
+  publishedPorts,
+  installedKinds,
+}: GraphInput): readonly unknown[] {
+  const shaping = Object.entries(cluster).filter(([kind]) => kind !== 'EndpointSlice');
+  return [
+    publishedAddresses,
+    publishedPorts,
+    installedKinds?.has('ClusterTrustBundle'),
+    ...shaping.map(([, objects]) => objects),
+  ];
+}
+
+const NO_ADDRESS: AddressOutcome = { bind: [], addresses: [] };
+
+/** What listeners have lost to others, by key. */
+interface Rivals {
+  readonly verdicts: ReadonlyMap<string, Verdict>;
+  /** These have lost only their UDP port. */
+  readonly http3: ReadonlySet<string>;
+}
+
+function outcomesOf(listeners: readonly ListenerNode[], { verdicts, http3 }: Rivals): readonly unknown[] {
+  return listeners.map(({ key }) => verdicts.get(key) ?? http3.has(key));
+}
+
+/** @param address where the listeners are served; undefined when their owner is not */
+function resolveEach(
+  listeners: readonly ListenerNode[],
+  rivals: Rivals,
+  address: AddressOutcome | undefined,
+): readonly ResolvedListener[] {
+  return listeners.map((node) => {
+    const verdict = rivals.verdicts.get(node.key);
+    if (verdict) return { node, verdict, served: false };
+    const isBound = address && socketsOf(node, address).length > 0;
+    if (!isBound || !node.servable || node.notAccepted) return { node, served: false };
+    const unreachable = findUnreachable(node, address);
+    const http3 = resolveHttp3(node, address, rivals.http3);
+    return { node, served: true, ...(unreachable && { unreachable }), ...(http3 && { http3 }) };
+  });
+}
+
+function countAccepted(listenerSets: readonly ResolvedListenerSet[]): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const { node, accepted } of listenerSets) {
+    if (accepted.status === 'True') counts.set(node.gateway, (counts.get(node.gateway) ?? 0) + 1);
+  }
+  return counts;
+}
+
+function sortedValues<V>(table: ReadonlyMap<string, V>): readonly V[] {
+  return [...table.keys()].sort().flatMap((key) => table.get(key) ?? []);
+}

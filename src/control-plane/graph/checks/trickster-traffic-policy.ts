@@ -1,0 +1,50 @@
+import { patternsOfControls } from '../../../controls/definitions.js';
+import {
+  ACCESS_CONTROL_FIELDS,
+  TRAFFIC_POLICY_TARGETS,
+  type TricksterTrafficPolicy,
+} from '../../apis/policy/traffic/trickster-traffic-policy.js';
+import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy.js';
+import type { Libraries } from '../libraries.js';
+import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
+import { type PolicyTarget, policyTargetsOf } from '../policies/policy-target.js';
+import type { PolicyCheck } from './policy-check.js';
+
+export interface TricksterTrafficCheck extends PolicyCheck {
+  readonly targets: readonly PolicyTarget[];
+  /** The policy has an access control, or an unknown field that may be one: any fault makes it fail closed. */
+  readonly restricts: boolean;
+}
+
+export function checkTricksterTrafficPolicy(
+  policy: TricksterTrafficPolicy,
+  libraries: Libraries,
+): TricksterTrafficCheck {
+  const targets = policyTargetsOf(policy, TRAFFIC_POLICY_TARGETS);
+  return {
+    targets,
+    fault: findFault(policy, targets) ?? findBadPattern(policy, libraries),
+    restricts:
+      unknownFields(policy).length > 0 ||
+      ACCESS_CONTROL_FIELDS.some((field) => Object.hasOwn(policy.spec, field)),
+  };
+}
+
+/** What this version of the CRD would have refused, and fields of a newer one: they may restrict access as well. */
+function findFault(policy: TricksterTrafficPolicy, targets: readonly PolicyTarget[]): string | undefined {
+  const unknown = unknownFields(policy);
+  if (unknown.length > 0) return describeUnsupported(unknown);
+  for (const { path, message } of trafficPolicyProblems(policy)) return `${path} ${message}`;
+  const listeners = targets.findIndex(
+    ({ kind, sectionName }) => kind === 'ListenerSet' || (kind === 'Gateway' && sectionName !== undefined),
+  );
+  if (policy.spec.backends && listeners >= 0) {
+    return `spec.targetRefs[${listeners}] names listeners, but spec.backends applies only to a whole Gateway, a route or a Service`;
+  }
+  return targets.find(({ fault }) => fault !== undefined)?.fault;
+}
+
+function findBadPattern({ spec }: TricksterTrafficPolicy, libraries: Libraries): string | undefined {
+  const bad = patternsOfControls(spec).find(([, pattern]) => libraries.regexProblem(pattern) !== undefined);
+  return bad && `${bad[0]} ${libraries.regexSizeProblem(bad[1]) ?? 'is not a valid RE2 expression'}`;
+}

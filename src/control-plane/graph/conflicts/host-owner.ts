@@ -1,0 +1,119 @@
+import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
+import { compareText } from '../../../shared/util/collections/collections.js';
+import { coversHostname } from '../references/hostname.js';
+
+/**
+ * A claim to a hostname on a port of a shared address. A request does not say which object it is meant for,
+ * so a hostname belongs to the namespace that claimed it first. A wildcard blocks newer claims from other
+ * namespaces to the hostnames below it.
+ */
+export interface HostClaim {
+  readonly port: number;
+  /** `''` is the shared one; Ingresses of a class may have another. */
+  readonly address: string;
+  readonly hostname: string;
+  /** Namespace of the Gateway or ListenerSet; Ingresses have one for all, so they share hosts with no Gateway. */
+  readonly gatewayNamespace: string;
+  /** Namespace of the routes that serve the hostname; absent while only a listener claims it. */
+  readonly routeNamespace?: string;
+  /**
+   * The hostname within which the Gateway decides which routes serve, because its owner claimed it earlier.
+   * `''` if none.
+   */
+  readonly delegatedBelow: string;
+  /** Whether routes of several namespaces may serve a hostname together. */
+  readonly mayShare: boolean;
+  /** Serves beside the owner and never becomes the owner, so a later claim finds the hostname free. */
+  readonly isGuest?: boolean;
+  readonly createdAt: number;
+  /** Breaks ties between claims of the same age. */
+  readonly id: string;
+  /** Breaks ties between claims with the same id. */
+  readonly place: number;
+}
+
+/** Why a claim fails, as the end of a sentence that begins with the hostname. */
+export interface ClaimRefusal {
+  readonly reason: 'HostnameConflict' | 'NotAllowedByListeners';
+  readonly message: string;
+}
+
+/** The owner of a hostname, with the claims that established it. These claims do not affect older ones. */
+export interface Owner {
+  readonly first: HostClaim;
+  /** The claim that determines the namespace of the routes. */
+  readonly routes: HostClaim | undefined;
+}
+
+export function byPrecedence(a: HostClaim, b: HostClaim): number {
+  return a.createdAt - b.createdAt || compareText(a.id, b.id) || a.place - b.place;
+}
+
+/** The owner of a hostname after a claim is applied. */
+export function ownerAfter(owner: Owner | undefined, claim: HostClaim): Owner | undefined {
+  if (claim.isGuest === true || owner?.routes) return owner;
+  const routes = claim.routeNamespace === undefined ? undefined : claim;
+  return owner && !routes ? owner : { first: owner?.first ?? claim, routes };
+}
+
+/** Whether two owners have the same effect on all other claims. */
+export function isSameOwner(a: Owner | undefined, b: Owner | undefined): boolean {
+  return isSameClaim(a?.first, b?.first) && isSameClaim(a?.routes, b?.routes);
+}
+
+function isSameClaim(a: HostClaim | undefined, b: HostClaim | undefined): boolean {
+  if (!a || !b) return a === b;
+  const isSameTenant = a.gatewayNamespace === b.gatewayNamespace && a.routeNamespace === b.routeNamespace;
+  return isSameTenant && byPrecedence(a, b) === 0;
+}
+
+/** The refusal caused by the owner of the hostname itself. */
+export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): ClaimRefusal | undefined {
+  if (!owner) return undefined;
+  const { gatewayNamespace, routeNamespace, mayShare, isGuest } = claim;
+  if (owner.first.gatewayNamespace !== gatewayNamespace) {
+    const kind = owner.first.gatewayNamespace === GATEWAY_NAMESPACE ? 'an Ingress' : 'a Gateway';
+    return conflict(`belongs to ${kind} in namespace ${tenantOf(owner, claim) ?? ''}`);
+  }
+  const known = owner.routes?.routeNamespace;
+  if (routeNamespace === undefined || known === undefined || isGuest === true) return undefined;
+  return known === routeNamespace || mayShare
+    ? undefined
+    : conflict(`belongs to routes in namespace ${known}`);
+}
+
+function conflict(message: string): ClaimRefusal {
+  return { reason: 'HostnameConflict', message };
+}
+
+/** The refusal caused by the owner of a wildcard above the hostname. */
+export function refusalByWildcard(
+  wildcard: string,
+  owner: Owner,
+  claim: HostClaim,
+): ClaimRefusal | undefined {
+  const { delegatedBelow, gatewayNamespace, routeNamespace, mayShare } = claim;
+  const isDelegated = delegatedBelow !== '' && coversHostname(wildcard, delegatedBelow);
+  if (isDelegated || byPrecedence(owner.first, claim) > 0) return undefined;
+  const known = routesSeenBy(owner, claim);
+  const isKeptOut =
+    owner.first.gatewayNamespace === gatewayNamespace
+      ? routeNamespace !== undefined && known !== undefined && known !== routeNamespace && !mayShare
+      : tenantOf(owner, claim) !== tenant(gatewayNamespace, routeNamespace);
+  if (!isKeptOut) return undefined;
+  return { reason: 'NotAllowedByListeners', message: `is under ${wildcard}, which another namespace owns` };
+}
+
+/** Namespace of the routes that had the hostname before the claim. */
+function routesSeenBy({ routes }: Owner, claim: HostClaim): string | undefined {
+  return routes && byPrecedence(routes, claim) < 0 ? routes.routeNamespace : undefined;
+}
+
+function tenantOf(owner: Owner, claim: HostClaim): string | undefined {
+  return tenant(owner.first.gatewayNamespace, routesSeenBy(owner, claim));
+}
+
+/** The identity of an owner towards other claims. An Ingress has no Gateway of another tenant behind it. */
+function tenant(gatewayNamespace: string, routeNamespace: string | undefined): string | undefined {
+  return gatewayNamespace === GATEWAY_NAMESPACE ? routeNamespace : gatewayNamespace;
+}

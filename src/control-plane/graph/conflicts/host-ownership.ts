@@ -1,0 +1,186 @@
+import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
+import type { ListDifference } from '../../../shared/util/collections/differences.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
+import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { servesChallenges } from './challenge-routes.js';
+import { HostClaims } from './host-claims.js';
+import type { HostClaim } from './host-owner.js';
+import type { List } from '../../../shared/util/collections/list.js';
+import { Isolation } from './isolation.js';
+
+/**
+ * A listener that takes part in host ownership: one served on the shared address, or on an address that all
+ * Ingresses of a class share.
+ */
+export interface SharedListener {
+  readonly listener: ListenerNode;
+  /** `''` is the shared one. */
+  readonly address: string;
+  /** A class parameter that lifts the restrictions between route namespaces. */
+  readonly crossNamespacePaths: boolean;
+}
+
+export type SharedListeners = ReadonlyMap<string, SharedListener>;
+
+/** A claim of a listener, or of a route at a listener. */
+interface Claim extends HostClaim {
+  readonly listener: string;
+  /** Key of the route. */
+  readonly route?: string;
+}
+
+/** Incrementally tracks the listeners and routes that are refused a hostname. */
+export class HostOwnership {
+  #listeners: SharedListeners = new Map();
+  readonly #isolation = new Isolation();
+  readonly #ofListeners = new Map<string, Claim>();
+  readonly #claims = new HostClaims<Claim>();
+  readonly #ofRoutes = new Map<string, readonly Claim[]>();
+  /** By listener key: what is wrong with it. */
+  readonly #lost = new Map<string, string>();
+
+  get lostListeners(): ReadonlyMap<string, string> {
+    return this.#lost;
+  }
+
+  /** Applies the changes, and returns the keys of the routes whose result may have changed. */
+  follow(
+    listeners: SharedListeners,
+    routes: List<RouteNode>,
+    { removed, added }: ListDifference<RouteNode>,
+  ): ReadonlySet<string> {
+    const concerned = this.#watchListeners(listeners);
+    const moved = concerned.size === 0 ? [] : routes.filter((route) => isAttachedTo(concerned, route));
+    for (const { key } of removed) this.#replaceClaims(key, []);
+    for (const route of new Set([...added, ...moved])) this.#replaceClaims(route.key, this.#claimsOf(route));
+    const changed = new Set(moved.map(({ key }) => key));
+    for (const claim of this.#claims.settle()) {
+      if (claim.route === undefined) this.#noteListener(claim);
+      else changed.add(claim.route);
+    }
+    return changed;
+  }
+
+  /** The hostnames that a route does not get. */
+  refusalsOf(route: string): readonly HostRefusal[] {
+    return (this.#ofRoutes.get(route) ?? []).flatMap((claim) => {
+      const refusal = this.#claims.refusalOf(claim);
+      return refusal ? [{ listener: claim.listener, hostname: claim.hostname, ...refusal }] : [];
+    });
+  }
+
+  /** Returns the keys of the listeners whose routes may have changed claims. */
+  #watchListeners(listeners: SharedListeners): ReadonlySet<string> {
+    const before = this.#listeners;
+    if (listeners === before) return new Set();
+    this.#listeners = listeners;
+    const [gone, come] = [missingFrom(listeners, before), missingFrom(before, listeners)];
+    for (const { listener } of gone) {
+      const claim = this.#ofListeners.get(listener.key);
+      if (claim) this.#claims.remove(claim);
+      this.#ofListeners.delete(listener.key);
+      this.#lost.delete(listener.key);
+      this.#isolation.remove(listener);
+    }
+    for (const member of come) {
+      this.#isolation.add(member.listener);
+      if (member.listener.hostname === '') continue;
+      const claim = claimOfListener(member);
+      this.#ofListeners.set(member.listener.key, claim);
+      this.#claims.add(claim);
+    }
+    return new Set(
+      [...gone, ...come].flatMap(({ listener }) => [listener.key, ...this.#isolation.above(listener)]),
+    );
+  }
+
+  #replaceClaims(route: string, claims: readonly Claim[]): void {
+    for (const claim of this.#ofRoutes.get(route) ?? []) this.#claims.remove(claim);
+    for (const claim of claims) this.#claims.add(claim);
+    if (claims.length > 0) this.#ofRoutes.set(route, claims);
+    else this.#ofRoutes.delete(route);
+  }
+
+  #noteListener(claim: Claim): void {
+    const refusal = this.#claims.refusalOf(claim);
+    if (refusal) this.#lost.set(claim.listener, `Hostname ${claim.hostname} ${refusal.message}`);
+    else this.#lost.delete(claim.listener);
+  }
+
+  #claimsOf(route: RouteNode): readonly Claim[] {
+    const attached = route.parents.flatMap((parent) => parent.attached);
+    const wanted = attached.flatMap(({ listener, hostnames }) => {
+      const member = this.#listeners.get(listener.key);
+      // A hostname that a more specific listener of the Gateway covers is never served here, so it is not
+      // claimed.
+      const served = hostnames.filter((hostname) => member && this.#isolation.answers(listener, hostname));
+      return member ? served.map((hostname) => ({ member, hostname })) : [];
+    });
+    return wanted.map(({ member, hostname }, place) => claimOfRoute(route, { hostname, place }, member));
+  }
+}
+
+/** The entries of `wanted` that are missing or different in `listeners`. */
+function missingFrom(listeners: SharedListeners, wanted: SharedListeners): readonly SharedListener[] {
+  return [...wanted.values()].filter(({ listener, address, crossNamespacePaths }) => {
+    const known = listeners.get(listener.key);
+    return (
+      known?.listener !== listener ||
+      known.address !== address ||
+      known.crossNamespacePaths !== crossNamespacePaths
+    );
+  });
+}
+
+function isAttachedTo(listeners: ReadonlySet<string>, { parents }: RouteNode): boolean {
+  return parents.some(({ attached }) => attached.some(({ listener }) => listeners.has(listener.key)));
+}
+
+/** Among claims of the same age, those of Ingresses come first. */
+const FIRST = '-';
+
+function gatewayNamespaceOf({ owner }: ListenerNode): string {
+  return isImplied(owner) ? GATEWAY_NAMESPACE : owner.namespace;
+}
+
+function claimOfListener({ listener, address, crossNamespacePaths }: SharedListener): Claim {
+  const { createdAt, namespace, name, kind } = listener.owner;
+  const isOfIngresses = isImplied(listener.owner);
+  return {
+    port: listener.port,
+    address,
+    hostname: listener.hostname,
+    gatewayNamespace: gatewayNamespaceOf(listener),
+    // The certificates of Ingresses are in the namespace of those Ingresses.
+    ...(isOfIngresses && { routeNamespace: namespace }),
+    delegatedBelow: '',
+    mayShare: crossNamespacePaths,
+    createdAt,
+    id: `${isOfIngresses ? FIRST : '0'}/${namespace}/${name}/${listener.name}`, // Gateways before routes
+    place: kind === 'Gateway' ? 0 : 1,
+    listener: listener.key,
+  };
+}
+
+function claimOfRoute(
+  route: RouteNode,
+  { hostname, place }: Pick<Claim, 'hostname' | 'place'>,
+  { listener, address, crossNamespacePaths }: SharedListener,
+): Claim {
+  const isGuest = route.namespace === listener.owner.namespace && servesChallenges(route);
+  return {
+    port: listener.port,
+    address,
+    hostname,
+    isGuest,
+    gatewayNamespace: gatewayNamespaceOf(listener),
+    routeNamespace: route.namespace,
+    delegatedBelow: listener.hostname,
+    mayShare: crossNamespacePaths || isGuest,
+    createdAt: route.createdAt,
+    id: `${isImplied(route) ? FIRST : '1'}/${route.id}/${route.kind}`,
+    place,
+    listener: listener.key,
+    route: route.key,
+  };
+}

@@ -1,0 +1,157 @@
+import type { Condition } from '../../apis/meta.js';
+import { groupBy } from '../../../shared/util/collections/collections.js';
+import { listenerConditions } from '../conditions/listener.js';
+import { printHostname } from '../references/hostname.js';
+import type { ListenerNode, TerminationSpec } from '../nodes/listener-node.js';
+
+/** Why a listener is not served although it is valid on its own. */
+export interface Verdict {
+  readonly reason: 'HostnameConflict' | 'ProtocolConflict';
+  readonly accepted: Condition;
+  readonly conflicted: Condition;
+  readonly programmed: Condition;
+}
+
+export function hostnameConflict(problem: string): Verdict {
+  return {
+    reason: 'HostnameConflict',
+    accepted: listenerConditions.notAcceptedHostname(problem),
+    conflicted: listenerConditions.hostnameConflict(problem),
+    programmed: listenerConditions.notProgrammedHostname(problem),
+  };
+}
+
+export function protocolConflict(problem: string): Verdict {
+  return {
+    reason: 'ProtocolConflict',
+    accepted: listenerConditions.notAcceptedProtocol(problem),
+    conflicted: listenerConditions.protocolConflict(problem),
+    programmed: listenerConditions.notProgrammedProtocol(problem),
+  };
+}
+
+/**
+ * Conflicts among the listeners of one object. No listener wins: "The implementation MUST NOT pick one
+ * conflicting Listener as the winner" (GatewaySpec.Listeners, handling indistinct listeners).
+ */
+export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap<string, Verdict> {
+  const verdicts = new Map<string, Verdict>();
+  for (const onPort of groupBy(listeners.filter(canConflict), transportPortOf).values()) {
+    const byHostname = groupBy(onPort, ({ protocol, hostname }) => `${protocol ?? ''} ${hostname}`);
+    const [first] = onPort;
+    const other = onPort.find(({ protocol }) => protocol !== first?.protocol);
+    for (const listener of onPort) {
+      const { protocol, hostname, key, port } = listener;
+      const stranger = protocol === first?.protocol ? other : first;
+      const twin = byHostname.get(`${protocol ?? ''} ${hostname}`)?.find((one) => one !== listener);
+      // The message names the first of them.
+      const rival = (stranger ?? twin) && onPort.find((one) => one === stranger || one === twin);
+      if (rival)
+        verdicts.set(key, rival === twin ? sameHostname(listener, rival) : otherProtocol(port, rival));
+    }
+  }
+  return verdicts;
+}
+
+function otherProtocol(port: number, rival: ListenerNode): Verdict {
+  return protocolConflict(`Port ${port} is also used by ${nameOf(rival)} with a different protocol`);
+}
+
+function sameHostname(listener: ListenerNode, rival: ListenerNode): Verdict {
+  return hostnameConflict(`${describePlace(listener)} is also used by ${nameOf(rival)}`);
+}
+
+/** A listener of a protocol that is not served takes part in nothing. */
+function canConflict(listener: ListenerNode): boolean {
+  return listener.protocol !== undefined && listener.notAccepted?.reason !== 'PortUnavailable';
+}
+
+function transportPortOf({ protocol, port }: ListenerNode): string {
+  return `${protocol === 'udp' ? 'udp' : 'tcp'}/${port}`;
+}
+
+/**
+ * The claims on the ports of one address. Listeners are admitted one by one in order of precedence: Gateways
+ * before ListenerSets, then by age, then by `namespace/name`.
+ */
+export class PortClaims {
+  /** By transport and port. */
+  readonly #ports = new Map<string, PortHolder>();
+
+  /** The conflict with an earlier listener that prevents this one from being admitted. */
+  refuse(listener: ListenerNode): Verdict | undefined {
+    const holder = this.#ports.get(placeOf(listener));
+    if (!holder) return undefined;
+    // The port is in use whether or not the protocol is supported.
+    const conflicts =
+      holder.first.protocol !== (listener.protocol ?? listener.unserved ?? holder.first.protocol);
+    // A listener that is rejected anyway claims nothing and blocks no other.
+    if (listener.notAccepted && !(conflicts && listener.unserved)) return undefined;
+    if (conflicts) {
+      return protocolConflict(
+        `Port ${listener.port} is already used by ${nameOf(holder.first)} with a different protocol`,
+      );
+    }
+    const same = holder.byHostname.get(listener.hostname);
+    return same && !canShare(same, listener)
+      ? hostnameConflict(`${describePlace(listener)} is already used by ${nameOf(same)}`)
+      : undefined;
+  }
+
+  /** Claims for a listener that is not refused. */
+  admit(listener: ListenerNode): void {
+    if (listener.protocol === undefined || listener.notAccepted) return;
+    const holder = this.#ports.get(placeOf(listener));
+    if (!holder) {
+      this.#ports.set(placeOf(listener), {
+        first: listener,
+        byHostname: new Map([[listener.hostname, listener]]),
+      });
+    } else if (!holder.byHostname.has(listener.hostname)) {
+      holder.byHostname.set(listener.hostname, listener);
+    }
+  }
+}
+
+/** TCP and UDP have their own ports. */
+function placeOf({ protocol, unserved, port }: ListenerNode): string {
+  return `${(protocol ?? unserved) === 'udp' ? 'udp' : 'tcp'}/${port}`;
+}
+
+interface PortHolder {
+  readonly first: ListenerNode;
+  readonly byHostname: Map<string, ListenerNode>;
+}
+
+/**
+ * Whether listeners of different Gateways on one address may have the same hostname: without a hostname they claim
+ * nothing by themselves, with one they must be of one namespace. TLS must end the same way for both.
+ */
+function canShare(older: ListenerNode, newer: ListenerNode): boolean {
+  if (older.gateway === newer.gateway) return false;
+  if (older.protocol === 'tcp' || older.protocol === 'udp') return false;
+  if (older.hostname !== '' && older.owner.namespace !== newer.owner.namespace) return false;
+  return older.tls === undefined || newer.tls === undefined || sameTlsEnd(older.tls, newer.tls);
+}
+
+function sameTlsEnd(a: TerminationSpec, b: TerminationSpec): boolean {
+  return (
+    a.mode === 'terminate' &&
+    b.mode === 'terminate' &&
+    a.carries === 'http' &&
+    b.carries === 'http' &&
+    JSON.stringify(a.parameters) === JSON.stringify(b.parameters) &&
+    a.clientValidation?.mode === b.clientValidation?.mode &&
+    a.clientValidation?.caBundle === b.clientValidation?.caBundle
+  );
+}
+
+function describePlace({ port, protocol, hostname }: ListenerNode): string {
+  const hasHostname = protocol === 'http' || protocol === 'tls';
+  return hasHostname ? `Port ${port} with hostname ${printHostname(hostname)}` : `Port ${port}`;
+}
+
+function nameOf(listener: ListenerNode): string {
+  const { kind, namespace, name } = listener.owner;
+  return `listener ${listener.name} of ${kind} ${namespace}/${name}`;
+}

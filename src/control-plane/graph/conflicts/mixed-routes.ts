@@ -1,0 +1,167 @@
+import type { ListDifference } from '../../../shared/util/collections/differences.js';
+import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { coversHostname, hostnameChain } from '../references/hostname.js';
+import { compareAge } from './precedence.js';
+import type { List } from '../../../shared/util/collections/list.js';
+import { addCount } from '../../../shared/util/collections/collections.js';
+
+interface MixedRoutesRules {
+  /** Which hostnames a route has lost already. */
+  readonly refused: (route: RouteNode, listener: string, hostname: string) => boolean;
+  /** Whether the class of the listener's Gateway allows both kinds (`allow_mixed_routes`). */
+  readonly mayMix: (listener: string) => boolean;
+}
+
+/** By key of the route. */
+type Losers = ReadonlyMap<string, readonly HostRefusal[]>;
+
+const NOBODY: Losers = new Map();
+
+/**
+ * "If a Route (A) of type HTTPRoute or GRPCRoute is attached to a Listener and that listener already has another
+ * Route (B) of the other type attached and the intersection of the hostnames of A and B is non-empty, then the
+ * implementation MUST accept exactly one of these two routes": the older (GRPCRouteSpec.Hostnames).
+ */
+export class MixedRoutes {
+  /** How many GRPCRoutes want a hostname, by listener. */
+  readonly #grpcHosts = new Map<string, Map<string, number>>();
+  /** By listener. */
+  readonly #losers = new Map<string, Losers>();
+
+  /**
+   * Takes up what changed; gives the keys of routes for which something else holds than before. Nobody is looked at while the
+   * changed routes of a listener have no host in common with a GRPCRoute.
+   *
+   * @param decided routes that did not change themselves, and lost or got a hostname
+   */
+  follow(
+    routes: List<RouteNode>,
+    { removed, added }: ListDifference<RouteNode>,
+    decided: readonly RouteNode[],
+    rules: MixedRoutesRules,
+  ): ReadonlySet<string> {
+    const changed = [...removed, ...added, ...decided];
+    const touched = new Set(changed.flatMap((route) => this.#listenersMixedBy(route)));
+    for (const route of removed) this.#count(route, -1);
+    for (const route of added) this.#count(route, 1);
+    for (const route of changed) for (const key of this.#listenersMixedBy(route)) touched.add(key);
+    return touched.size === 0 ? new Set() : this.#compare(touched, routes, rules);
+  }
+
+  /** On all listeners. */
+  refusalsOf(route: RouteNode): readonly HostRefusal[] {
+    if (this.#losers.size === 0) return [];
+    const listeners = new Set(attachedOf(route).map(({ listener }) => listener.key));
+    return [...listeners].flatMap((key) => this.#losers.get(key)?.get(route.key) ?? []);
+  }
+
+  #count(route: RouteNode, amount: number): void {
+    if (route.kind !== 'GRPCRoute') return;
+    for (const { listener, hostnames } of attachedOf(route)) {
+      const hosts = this.#grpcHosts.get(listener.key) ?? new Map<string, number>();
+      for (const hostname of hostnames) addCount(hosts, hostname, amount);
+      if (hosts.size > 0) this.#grpcHosts.set(listener.key, hosts);
+      else this.#grpcHosts.delete(listener.key);
+    }
+  }
+
+  /**
+   * The listeners at which the route may conflict with a route of the other kind, or is of the rarer kind
+   * itself.
+   */
+  #listenersMixedBy(route: RouteNode): readonly string[] {
+    const isRarer = route.kind === 'GRPCRoute';
+    if (!isRarer && (route.kind !== 'HTTPRoute' || this.#grpcHosts.size === 0)) return [];
+    return attachedOf(route).flatMap(({ listener, hostnames }) => {
+      const hosts = this.#grpcHosts.get(listener.key) ?? new Map<string, number>();
+      const isMixed = isRarer || hostnames.some((hostname) => meets(hostname, hosts) !== undefined);
+      return isMixed ? [listener.key] : [];
+    });
+  }
+
+  #compare(
+    listeners: ReadonlySet<string>,
+    routes: List<RouteNode>,
+    { refused, mayMix }: MixedRoutesRules,
+  ): ReadonlySet<string> {
+    const changed = new Set<string>();
+    const members = this.#membersOf(listeners, routes);
+    for (const listener of listeners) {
+      const before = this.#losers.get(listener) ?? NOBODY;
+      const losers = mayMix(listener) ? NOBODY : findLosers(listener, members.get(listener) ?? [], refused);
+      for (const key of [...before.keys(), ...losers.keys()]) changed.add(key);
+      if (losers.size > 0) this.#losers.set(listener, losers);
+      else this.#losers.delete(listener);
+    }
+    return changed;
+  }
+
+  /** Only of listeners that have routes of both kinds. */
+  #membersOf(
+    listeners: ReadonlySet<string>,
+    routes: List<RouteNode>,
+  ): ReadonlyMap<string, readonly Member[]> {
+    const members = new Map<string, Member[]>();
+    if (![...listeners].some((key) => this.#grpcHosts.has(key))) return members;
+    for (const route of routes) {
+      const { kind } = route;
+      if (kind !== 'HTTPRoute' && kind !== 'GRPCRoute') continue;
+      for (const { listener, hostnames } of attachedOf(route)) {
+        if (!listeners.has(listener.key) || !this.#grpcHosts.has(listener.key)) continue;
+        const own = members.get(listener.key);
+        if (own) own.push({ route, kind, hostnames });
+        else members.set(listener.key, [{ route, kind, hostnames }]);
+      }
+    }
+    return members;
+  }
+}
+
+interface Member {
+  readonly route: RouteNode;
+  readonly kind: 'HTTPRoute' | 'GRPCRoute';
+  readonly hostnames: readonly string[];
+}
+
+function findLosers(
+  listener: string,
+  members: readonly Member[],
+  refused: MixedRoutesRules['refused'],
+): Losers {
+  const held = { HTTPRoute: new Map<string, RouteNode>(), GRPCRoute: new Map<string, RouteNode>() };
+  const losers = new Map<string, readonly HostRefusal[]>();
+  for (const { route, kind, hostnames } of [...members].sort((a, b) => compareAge(a.route, b.route))) {
+    const wanted = hostnames.filter((hostname) => !refused(route, listener, hostname));
+    const other = held[kind === 'HTTPRoute' ? 'GRPCRoute' : 'HTTPRoute'];
+    const holder = firstOf(wanted, (hostname) => meets(hostname, other));
+    if (holder) {
+      // The route is accepted or not as a whole.
+      const message = `is already served by ${holder.kind} ${holder.id}; set allow_mixed_routes: true in the GatewayClass parameters to serve both route kinds`;
+      const reason = 'RouteConflict';
+      losers.set(
+        route.key,
+        hostnames.map((hostname) => ({ listener, hostname, reason, message })),
+      );
+    } else for (const hostname of wanted) held[kind].set(hostname, route);
+  }
+  return losers;
+}
+
+function attachedOf({ parents }: RouteNode) {
+  return parents.flatMap(({ attached }) => attached);
+}
+
+/** The value for a hostname that overlaps with the given one. */
+function meets<V>(hostname: string, known: ReadonlyMap<string, V>): V | undefined {
+  const above = firstOf(hostnameChain(hostname), (one) => known.get(one));
+  if (above !== undefined || (hostname !== '' && !hostname.startsWith('*.'))) return above;
+  return firstOf(known, ([one, value]) => (coversHostname(hostname, one) ? value : undefined));
+}
+
+function firstOf<V, R>(values: Iterable<V>, find: (value: V) => R | undefined): R | undefined {
+  for (const value of values) {
+    const found = find(value);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

@@ -1,0 +1,65 @@
+import type { ListDifference } from '../../../shared/util/collections/differences.js';
+import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { HostOwnership, type SharedListeners } from './host-ownership.js';
+import type { List } from '../../../shared/util/collections/list.js';
+
+const NONE: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Determines the owners of the hosts on the shared address. A listener that loses its hostname is removed,
+ * and no longer shadows the Gateway's broader listeners. Their routes then make claims too, so another round
+ * runs without it.
+ */
+export class OwnershipRounds {
+  #rounds: readonly HostOwnership[] = [];
+  #lost: ReadonlyMap<string, string> = NONE;
+
+  /**
+   * Why each listener lost its hostname, by listener key. The map keeps its identity while it is unchanged.
+   */
+  get lostListeners(): ReadonlyMap<string, string> {
+    return this.#lost;
+  }
+
+  /** Applies the changes, and returns the keys of the routes whose result changed. */
+  follow(
+    listeners: SharedListeners,
+    routes: List<RouteNode>,
+    difference: ListDifference<RouteNode>,
+  ): Iterable<string> {
+    const rounds: HostOwnership[] = [];
+    const lost = new Map<string, string>();
+    const last = this.#rounds.at(-1);
+    for (let left = listeners; ; left = new Map([...listeners].filter(([key]) => !lost.has(key)))) {
+      const round = this.#rounds[rounds.length] ?? new HostOwnership();
+      const changed = round.follow(left, routes, difference);
+      rounds.push(round);
+      for (const [key, problem] of round.lostListeners) lost.set(key, problem);
+      if (round.lostListeners.size > 0) continue;
+      this.#rounds = rounds;
+      if (round === last && isSame(this.#lost, lost)) return changed;
+      this.#lost = lost;
+      return routes.map(({ key }) => key);
+    }
+  }
+
+  /** The hostnames that a route does not get. What attaches to a listener that lost is not served there. */
+  refusalsOf({ key, parents }: RouteNode): readonly HostRefusal[] {
+    const refusals = this.#rounds.at(-1)?.refusalsOf(key) ?? [];
+    if (this.#lost.size === 0) return refusals;
+    const attached = parents.flatMap((parent) => parent.attached);
+    const withListeners = attached.flatMap(({ listener, hostnames }): readonly HostRefusal[] => {
+      const problem = this.#lost.get(listener.key);
+      if (problem === undefined) return [];
+      const message = `is unavailable on listener ${listener.name}: ${problem}`;
+      const reason = 'HostnameConflict';
+      return hostnames.map((hostname) => ({ listener: listener.key, hostname, reason, message }));
+    });
+    return [...refusals, ...withListeners];
+  }
+}
+
+function isSame<V>(a: ReadonlyMap<string, V>, b: ReadonlyMap<string, V>): boolean {
+  if (a === b) return true;
+  return a.size === b.size && [...a].every(([key, value]) => b.get(key) === value);
+}

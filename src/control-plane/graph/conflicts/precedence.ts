@@ -1,0 +1,27 @@
+import type { KubernetesObject } from '../../apis/meta.js';
+import { compareText } from '../../../shared/util/collections/collections.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
+import type { Aged } from './aged.js';
+
+export function compareAge(a: Aged, b: Aged): number {
+  return a.createdAt - b.createdAt || compareText(a.id, b.id);
+}
+
+/** The older owner first; of one owner in the order of their names. */
+export function compareListeners(a: ListenerNode, b: ListenerNode): number {
+  return compareAge(agedOf(a), agedOf(b));
+}
+
+function agedOf({ owner, key }: ListenerNode): Aged {
+  return { createdAt: owner.createdAt, id: `${owner.namespace}/${owner.name}/${key}` };
+}
+
+/** The latest possible time, so that an object that is being deleted loses every conflict. */
+const LEAVING = 8.64e15;
+
+/** Creation time in ms since 1970; 0 when the object carries none, so such objects are the oldest. */
+export function createdAtOf({ metadata }: KubernetesObject): number {
+  if (metadata.deletionTimestamp !== undefined) return LEAVING;
+  const time = Date.parse(metadata.creationTimestamp ?? '');
+  return Number.isNaN(time) ? 0 : time;
+}

@@ -1,0 +1,202 @@
+import { isImplied } from '../../apis/ingress/implied-names.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
+import { amendSorted } from '../../../shared/util/collections/amend-sorted.js';
+import { listDifference, type ListDifference } from '../../../shared/util/collections/differences.js';
+import { shareStructure } from '../../../shared/util/collections/share-structure.js';
+import { resolveRoute, type HostRefusal, type RouteNode, type ResolvedRoute } from '../nodes/route.js';
+import { AttachedCounts } from './attached-counts.js';
+import { servesChallenges } from './challenge-routes.js';
+import type { SharedListener, SharedListeners } from './host-ownership.js';
+import { hostnameConflict, type Verdict } from './listener-conflicts.js';
+import { MixedRoutes } from './mixed-routes.js';
+import { OwnershipRounds } from './ownership-rounds.js';
+import type { ListenerResolution } from './resolve-listeners.js';
+import type { List } from '../../../shared/util/collections/list.js';
+import { sameItems } from '../memory/memo.js';
+
+export interface RouteResolution {
+  readonly routes: List<ResolvedRoute>;
+  /** The verdicts from comparing listeners, and those from host ownership. */
+  readonly verdicts: ReadonlyMap<string, Verdict>;
+  /** Number of accepted routes by listener key. */
+  readonly attachedRoutes: ReadonlyMap<string, number>;
+}
+
+const NONE: readonly HostRefusal[] = [];
+
+/** What follows from the listeners alone. */
+interface ListenerConflicts {
+  readonly resolution: ListenerResolution;
+  readonly shared: SharedListeners;
+  /** Keys of listeners that serve a hostname to HTTPRoutes and GRPCRoutes together. */
+  readonly mixing: ReadonlySet<string>;
+}
+
+/**
+ * Resolves conflicts between routes: the owner of a hostname, and the route kind that serves it. Only routes
+ * that overlap with a changed route are compared.
+ */
+export class RouteResolver {
+  readonly #counts = new AttachedCounts();
+  readonly #ownership = new OwnershipRounds();
+  readonly #resolved = new Map<string, ResolvedRoute>();
+  #mixed = new MixedRoutes();
+  #listenerConflicts: ListenerConflicts | undefined;
+  #routes: List<RouteNode> = [];
+  #sorted: List<ResolvedRoute> = [];
+  #verdicts: {
+    readonly parts: readonly ReadonlyMap<string, unknown>[];
+    readonly all: ReadonlyMap<string, Verdict>;
+  } = { parts: [], all: new Map() };
+
+  /** The routes are sorted by key. */
+  resolve(routes: List<RouteNode>, resolution: ListenerResolution): RouteResolution {
+    const difference = listDifference(this.#routes, routes);
+    this.#routes = routes;
+    const changes = new Map<string, RouteNode | undefined>();
+    for (const { key } of difference.removed) changes.set(key, undefined);
+    for (const route of difference.added) changes.set(route.key, route);
+    for (const key of this.#compare(difference, resolution))
+      if (!changes.has(key)) changes.set(key, this.#resolved.get(key)?.route);
+    this.#sorted = amendSorted(this.#sorted, this.#renew(changes), ({ route }) => route.key);
+    return {
+      routes: this.#sorted,
+      verdicts: this.#mergeVerdicts(resolution.verdicts),
+      attachedRoutes: this.#counts.of(this.#sorted),
+    };
+  }
+
+  /**
+   * Returns the keys of the routes whose refusals may have changed, apart from routes that changed
+   * themselves.
+   */
+  #compare(difference: ListDifference<RouteNode>, resolution: ListenerResolution): Iterable<string> {
+    const routes = this.#routes;
+    const before = this.#listenerConflicts;
+    const listenerConflicts = before?.resolution === resolution ? before : listenerConflictsOf(resolution);
+    const isSame =
+      before === listenerConflicts || sameItems([...(before?.mixing ?? [])], [...listenerConflicts.mixing]);
+    this.#listenerConflicts = listenerConflicts;
+    const wanting = withoutSameWants(difference);
+    const decided = [...this.#ownership.follow(listenerConflicts.shared, routes, wanting)];
+    if (!isSame) this.#mixed = new MixedRoutes();
+    const mixed = this.#mixed.follow(
+      routes,
+      isSame ? wanting : { removed: [], added: [...routes] },
+      decided.flatMap((key) => this.#resolved.get(key)?.route ?? []),
+      {
+        refused: (route, listener, hostname) =>
+          this.#ownership
+            .refusalsOf(route)
+            .some((one) => one.listener === listener && one.hostname === hostname),
+        mayMix: (listener) => listenerConflicts.mixing.has(listener),
+      },
+    );
+    return isSame ? [...decided, ...mixed] : routes.map(({ key }) => key);
+  }
+
+  #renew(changes: ReadonlyMap<string, RouteNode | undefined>): Map<string, ResolvedRoute | undefined> {
+    const renewed = new Map<string, ResolvedRoute | undefined>();
+    for (const [key, route] of changes) {
+      const before = this.#resolved.get(key);
+      const after = route && this.#renewRoute(route, before);
+      if (after === before) continue;
+      renewed.set(key, after);
+      if (after) this.#resolved.set(key, after);
+      else this.#resolved.delete(key);
+    }
+    return renewed;
+  }
+
+  #renewRoute(route: RouteNode, before: ResolvedRoute | undefined): ResolvedRoute {
+    const refusals = [...this.#ownership.refusalsOf(route), ...this.#mixed.refusalsOf(route)];
+    const own = refusals.length === 0 ? NONE : shareStructure(before?.refusals, refusals);
+    return before?.route === route && before.refusals === own
+      ? before
+      : shareStructure(before, resolveRoute(route, own));
+  }
+
+  #mergeVerdicts(ofListeners: ReadonlyMap<string, Verdict>): ReadonlyMap<string, Verdict> {
+    const { lostListeners } = this.#ownership;
+    const [before, lostBefore] = this.#verdicts.parts;
+    if (before === ofListeners && lostBefore === lostListeners) return this.#verdicts.all;
+    const lost = [...lostListeners].map(([key, problem]) => [key, hostnameConflict(problem)] as const);
+    const all = new Map([...ofListeners, ...lost]);
+    this.#verdicts = { parts: [ofListeners, lostListeners], all };
+    return all;
+  }
+}
+
+/**
+ * The rules matter only for whether a route serves ACME challenges. A route with unchanged claims needs no
+ * comparison.
+ */
+function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDifference<RouteNode> {
+  const before = new Map(removed.map((route) => [route.key, route]));
+  const same = new Set(
+    added.flatMap((is) => {
+      const was = before.get(is.key);
+      const isSame =
+        is.parents === was?.parents &&
+        is.createdAt === was.createdAt &&
+        servesChallenges(is) === servesChallenges(was);
+      return isSame ? [is.key] : [];
+    }),
+  );
+  return {
+    removed: removed.filter(({ key }) => !same.has(key)),
+    added: added.filter(({ key }) => !same.has(key)),
+  };
+}
+
+function listenerConflictsOf(resolution: ListenerResolution): ListenerConflicts {
+  return { resolution, shared: sharedListeners(resolution), mixing: mixingListeners(resolution) };
+}
+
+/**
+ * The listeners served on the shared address, in a stable order. Ingress listeners on other addresses are
+ * included, because the owner of such an address has not specified which tenants may serve there.
+ */
+function sharedListeners({
+  gateways,
+  listenerSets,
+  verdicts,
+  joined,
+}: ListenerResolution): ReadonlyMap<string, SharedListener> {
+  const members = new Map<string, SharedListener>();
+  const parents = new Map<string, GatewayNode>();
+  const add = (node: { readonly listeners: GatewayNode['listeners'] }, parent: GatewayNode): void => {
+    const isShared = parent.parameters.addressing === 'shared';
+    if (parent.refused || !(isShared || isImplied(parent.ref))) return;
+    const address = isShared ? '' : parent.id;
+    for (const listener of node.listeners) {
+      // A TCP or UDP port belongs to one listener and is served by its oldest route, so there is no hostname
+      // to own.
+      const hasHostnames = listener.protocol === 'http' || listener.protocol === 'tls';
+      if (!hasHostnames || !listener.servable || verdicts.has(listener.key)) continue;
+      const { crossNamespacePaths } = parent.parameters;
+      members.set(listener.key, { listener, address, crossNamespacePaths });
+    }
+  };
+  for (const gateway of gateways) {
+    parents.set(gateway.id, gateway);
+    add(gateway, gateway);
+  }
+  for (const set of listenerSets) {
+    const parent = parents.get(set.gateway);
+    if (parent && joined.has(set.id)) add(set, parent);
+  }
+  return members;
+}
+
+function mixingListeners({ gateways, listenerSets }: ListenerResolution): ReadonlySet<string> {
+  const mixing = new Set<string>();
+  const classes = new Map(gateways.map((node) => [node.id, node.parameters]));
+  for (const { id, listeners } of gateways) {
+    if (classes.get(id)?.allowMixedRoutes === true) for (const { key } of listeners) mixing.add(key);
+  }
+  for (const { gateway, listeners } of listenerSets) {
+    if (classes.get(gateway)?.allowMixedRoutes === true) for (const { key } of listeners) mixing.add(key);
+  }
+  return mixing;
+}

@@ -1,0 +1,58 @@
+import type { Condition } from '../apis/meta.js';
+import type { AddressOutcome } from './addresses/address-outcome.js';
+import type { XBackendNode } from './nodes/backend-node.js';
+import type { ClassNode } from './nodes/class-node.js';
+import type { GatewayNode } from './nodes/gateway-node.js';
+import type { Verdict } from './conflicts/listener-conflicts.js';
+import type { ListenerNode } from './nodes/listener-node.js';
+import type { ListenerSetNode } from './nodes/listener-set-node.js';
+import type { Policies } from './policies/policies.js';
+import type { ResolvedRoute } from './nodes/route.js';
+import type { NearMiss } from './references/near-misses.js';
+import type { List } from '../../shared/util/collections/list.js';
+
+/**
+ * The cluster's objects, linked, validated and with every conflict resolved. Translation and statuses derive
+ * from it.
+ */
+export interface Graph {
+  /** Sorted by name, as everything here is by `namespace/name`. */
+  readonly classes: readonly ClassNode[];
+  readonly gateways: readonly ResolvedGateway[];
+  readonly listenerSets: readonly ResolvedListenerSet[];
+  /** The routes with at least one parent that this controller manages. */
+  readonly routes: List<ResolvedRoute>;
+  /** Number of accepted routes by listener key. */
+  readonly attachedRoutes: ReadonlyMap<string, number>;
+  /** Number of accepted ListenerSets by Gateway. */
+  readonly attachedListenerSets: ReadonlyMap<string, number>;
+  readonly backends: readonly XBackendNode[];
+  readonly policies: Policies;
+  readonly nearMisses: readonly NearMiss[];
+}
+
+export interface ResolvedGateway {
+  readonly node: GatewayNode;
+  readonly address: AddressOutcome;
+  readonly accepted: Condition;
+  readonly listeners: readonly ResolvedListener[];
+}
+
+export interface ResolvedListenerSet {
+  readonly node: ListenerSetNode;
+  readonly accepted: Condition;
+  readonly programmed: Condition;
+  readonly listeners: readonly ResolvedListener[];
+}
+
+export interface ResolvedListener {
+  readonly node: ListenerNode;
+  /** Set if the listener conflicts with another. */
+  readonly verdict?: Verdict;
+  /** Whether the engine gets it. */
+  readonly served: boolean;
+  /** Why clients cannot reach it although it is served. */
+  readonly unreachable?: Condition;
+  /** Whether HTTP/3 is offered; absent where it is off. */
+  readonly http3?: Condition;
+}

@@ -1,0 +1,78 @@
+import { GenerationCache, sameItems } from './memo.js';
+import { shareStructure } from '../../../shared/util/collections/share-structure.js';
+
+/**
+ * Looks up cluster objects by table and key. Every computation over objects reads through this interface,
+ * which records its dependencies: {@link renew} keeps a result while every lookup that it used still returns
+ * the same object.
+ */
+export interface Lookup<Rows> {
+  find<K extends keyof Rows>(table: K, key: string): Rows[K] | undefined;
+}
+
+export type Tables<Rows> = { readonly [K in keyof Rows]: ReadonlyMap<string, Rows[K]> };
+
+/** Tables that support lookups but not iteration. */
+export type Views<Rows> = { readonly [K in keyof Rows]: Pick<ReadonlyMap<string, Rows[K]>, 'get'> };
+
+/** A view of one table, for code that needs only that table. */
+export function viewOf<Rows, K extends keyof Rows>(lookup: Lookup<Rows>, table: K): Views<Rows>[K] {
+  return { get: (key) => lookup.find(table, key) };
+}
+
+/** A result with all the inputs and lookups that it was computed from. */
+export interface Recorded<Rows, T> {
+  /** The object itself, and whatever was not looked up. */
+  readonly inputs: readonly unknown[];
+  readonly answers: readonly Response<Rows>[];
+  readonly result: T;
+}
+
+interface Response<Rows> {
+  readonly table: keyof Rows;
+  readonly key: string;
+  readonly value: unknown;
+}
+
+/**
+ * Returns the known result while it is still valid, and otherwise a new one that reuses its unchanged parts.
+ */
+export function renew<Rows, T>(
+  known: Recorded<Rows, T> | undefined,
+  inputs: readonly unknown[],
+  tables: Views<Rows>,
+  compute: (lookup: Lookup<Rows>) => T,
+): Recorded<Rows, T> {
+  if (known && sameItems(known.inputs, inputs) && stillTrue(known.answers, tables)) return known;
+  // The rules of a route mostly make the same lookups, so each is recorded once.
+  const responses = new Map<string, Response<Rows>>();
+  const result = compute({
+    find: (table, key) => {
+      const value = tables[table].get(key);
+      responses.set(`${String(table)}/${key}`, { table, key, value });
+      return value;
+    },
+  });
+  return { inputs, answers: [...responses.values()], result: shareStructure(known?.result, result) };
+}
+
+function stillTrue<Rows>(responses: readonly Response<Rows>[], tables: Views<Rows>): boolean {
+  for (const { table, key, value } of responses) if (tables[table].get(key) !== value) return false;
+  return true;
+}
+
+/** Like `Memo`, but records automatically which objects a result depends on. */
+export class RecordedMemo<Rows, T> {
+  readonly #cache = new GenerationCache<Recorded<Rows, T>>();
+
+  get(key: string, inputs: readonly unknown[], tables: Views<Rows>, compute: (lookup: Lookup<Rows>) => T): T {
+    const known = this.#cache.find(key);
+    const current = renew(known, inputs, tables, compute);
+    if (current !== known) this.#cache.set(key, current);
+    return current.result;
+  }
+
+  endGeneration(): void {
+    this.#cache.endGeneration();
+  }
+}

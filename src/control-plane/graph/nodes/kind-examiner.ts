@@ -1,0 +1,176 @@
+import type { GrpcRoute } from '../../apis/gateway/grpc-route.js';
+import type { HttpRoute } from '../../apis/gateway/http-route.js';
+import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
+import type { TlsRoute } from '../../apis/gateway/tls-route.js';
+import type { UdpRoute } from '../../apis/gateway/udp-route.js';
+import { objectRefOf } from '../../apis/object-ref.js';
+import { amendSorted } from '../../../shared/util/collections/amend-sorted.js';
+import { changedKeys } from '../../../shared/util/collections/differences.js';
+import { Interner } from '../../../shared/util/collections/interner.js';
+import { shareStructure } from '../../../shared/util/collections/share-structure.js';
+import { createdAtOf } from '../conflicts/precedence.js';
+import type { GraphContext, Scope } from '../context.js';
+import { Dependents } from '../memory/dependents.js';
+import { renew, type Recorded, type Tables } from '../memory/lookup.js';
+import type { Rows } from '../memory/rows.js';
+import { attachRoute, type ParentNode } from './attachment.js';
+import type { RulesVerdict } from './http-rule.js';
+import type { RouteKind } from './route-kind.js';
+import type { RouteBase, RouteNode } from './route.js';
+import { ignoredFieldsOf } from './unsupported-fields.js';
+import type { List } from '../../../shared/util/collections/list.js';
+
+export type AnyRoute = HttpRoute | GrpcRoute | TlsRoute | TcpRoute | UdpRoute;
+
+export interface ExaminedRoutes {
+  /** Every route with a managed parent, sorted by kind, then `namespace/name`. */
+  readonly routes: List<RouteNode>;
+  /** The routes with a parent that this controller does not manage. */
+  readonly foreignParentRoutes: List<AnyRoute>;
+}
+
+/** The behaviour that is specific to a route kind. */
+interface KindOfRoute<R, Rules> {
+  readonly kind: RouteKind;
+  readonly examineRules: (route: R, scope: Scope) => Rules;
+  readonly toNode: (base: RouteBase, rules: Rules) => RouteNode;
+}
+
+/**
+ * The cached results for a route. Parents and rules are examined separately, so a listener change does not
+ * affect the rules.
+ */
+interface RememberedRoute<R, Rules> {
+  readonly route: R;
+  readonly parents: Recorded<Rows, readonly ParentNode[]>;
+  readonly rules?: Recorded<Rows, Rules>;
+  /** Absent if the route has no managed parent. */
+  readonly node?: RouteNode;
+}
+
+/** The inputs of the previous pass. */
+interface Examined<R> {
+  readonly routes: ReadonlyMap<string, R>;
+  readonly tables: Tables<Rows>;
+}
+
+/** Examines the routes of one kind that changed, or that looked up an object that changed. */
+export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
+  readonly #context: GraphContext;
+  readonly #particular: KindOfRoute<R, Rules>;
+  readonly #interner = new Interner();
+  readonly #known = new Map<string, RememberedRoute<R, Rules>>();
+  readonly #dependents = new Dependents<Rows>();
+  #last: Examined<R> | undefined;
+  #examined: ExaminedRoutes = { routes: [], foreignParentRoutes: [] };
+
+  constructor(context: GraphContext, particular: KindOfRoute<R, Rules>) {
+    this.#context = context;
+    this.#particular = particular;
+  }
+
+  examine(routes: ReadonlyMap<string, R>, tables: Tables<Rows>): ExaminedRoutes {
+    const renewed = new Map<string, RememberedRoute<R, Rules> | undefined>();
+    for (const key of this.#outdated(routes, tables)) {
+      const route = routes.get(key);
+      renewed.set(key, route && this.#renew(this.#known.get(key), route, tables));
+    }
+    this.#last = { routes, tables };
+    if (renewed.size > 0) this.#remember(renewed);
+    return this.#examined;
+  }
+
+  #outdated(routes: ReadonlyMap<string, R>, tables: Tables<Rows>): Iterable<string> {
+    const last = this.#last;
+    if (!last) return routes.keys();
+    const affected = this.#dependents.affected(last.tables, tables);
+    return new Set([...changedKeys(last.routes, routes), ...affected]);
+  }
+
+  #remember(renewed: ReadonlyMap<string, RememberedRoute<R, Rules> | undefined>): void {
+    const nodes = new Map<string, RouteNode | undefined>();
+    const foreignParentRoutes = new Map<string, AnyRoute | undefined>();
+    for (const [key, now] of renewed) {
+      const before = this.#known.get(key);
+      if (now === before) continue;
+      this.#exchange(key, before, now);
+      const [node, stranger] = [now?.node, foreignParentRouteOf(now)];
+      if (node !== before?.node) nodes.set(key, node);
+      if (stranger !== foreignParentRouteOf(before)) foreignParentRoutes.set(key, stranger);
+    }
+    const { routes, foreignParentRoutes: known } = this.#examined;
+    if (nodes.size + foreignParentRoutes.size === 0) return;
+    this.#examined = {
+      routes: amendSorted(routes, nodes, ({ id }) => id),
+      foreignParentRoutes: amendSorted(
+        known,
+        foreignParentRoutes,
+        ({ metadata }) => `${metadata.namespace}/${metadata.name}`,
+      ),
+    };
+  }
+
+  #exchange(
+    key: string,
+    before: RememberedRoute<R, Rules> | undefined,
+    now: RememberedRoute<R, Rules> | undefined,
+  ): void {
+    this.#dependents.forget(key, before?.parents);
+    this.#dependents.forget(key, before?.rules);
+    this.#dependents.note(key, now?.parents);
+    this.#dependents.note(key, now?.rules);
+    if (now) this.#known.set(key, now);
+    else this.#known.delete(key);
+  }
+
+  #renew(
+    known: RememberedRoute<R, Rules> | undefined,
+    route: R,
+    tables: Tables<Rows>,
+  ): RememberedRoute<R, Rules> {
+    const { kind, examineRules, toNode } = this.#particular;
+    const parents = renew(known?.parents, [route], tables, (lookup) =>
+      attachRoute(toAttaching(kind, route), { ...this.#context, lookup }),
+    );
+    if (parents.result.length === 0) return { route, parents };
+    const rules = renew(known?.rules, [route], tables, (lookup) =>
+      this.#interner.of(examineRules(route, { ...this.#context, lookup })),
+    );
+    if (known?.node && known.parents === parents && known.rules === rules) return known;
+    const node = toNode({ ...describe(kind, route), parents: parents.result }, rules.result);
+    return { route, parents, rules, node: shareStructure(known?.node, node) };
+  }
+}
+
+/** A route with a parent that this controller does not manage. */
+function foreignParentRouteOf<R extends AnyRoute>(
+  known: RememberedRoute<R, unknown> | undefined,
+): R | undefined {
+  return known && known.parents.result.length !== known.route.spec.parentRefs?.length
+    ? known.route
+    : undefined;
+}
+
+function toAttaching(kind: RouteKind, { metadata, spec }: AnyRoute) {
+  return {
+    kind,
+    namespace: metadata.namespace,
+    parentRefs: spec.parentRefs ?? [],
+    hostnames: 'hostnames' in spec ? spec.hostnames : undefined,
+  };
+}
+
+function describe(kind: RouteKind, route: AnyRoute) {
+  const { namespace, name, generation = 0 } = route.metadata;
+  return {
+    key: `${kind}/${namespace}/${name}`,
+    id: `${namespace}/${name}`,
+    createdAt: createdAtOf(route),
+    namespace,
+    name,
+    ref: objectRefOf(kind, route),
+    generation,
+    hasHostnames: 'hostnames' in route.spec && (route.spec.hostnames ?? []).length > 0,
+    ...ignoredFieldsOf(route),
+  };
+}

@@ -1,0 +1,58 @@
+import type { LabelSelector } from '../../apis/label-selector.js';
+import type { Condition } from '../../apis/meta.js';
+import type { CertificateNode } from '../references/certificate-node.js';
+import type { ClientValidationNode } from './client-validation-node.js';
+import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
+import type { FilterNode } from './http-rule.js';
+import type { RouteKind } from './route-kind.js';
+
+/** One listener of a Gateway or ListenerSet on its own, before it is compared with others. */
+export interface ListenerNode {
+  /** `Gateway/namespace/name/listener`. */
+  readonly key: string;
+  readonly name: string;
+  readonly owner: ListenerOwner;
+  /** `namespace/name` of the Gateway that serves it. */
+  readonly gateway: string;
+  readonly port: number;
+  /** Normalised; `''` where the protocol knows no hostnames. */
+  readonly hostname: string;
+  /** Absent when the protocol is not served at all. */
+  readonly protocol?: PortProtocol;
+  /** The protocol family on its port, if the protocol is known but not served. */
+  readonly unserved?: PortProtocol;
+  readonly supportedKinds: readonly RouteKind[];
+  readonly namespaces: { readonly from: string; readonly selector?: LabelSelector };
+  readonly tls?: TerminationSpec;
+  /** They run before route matching; absent when there are none. */
+  readonly filters?: readonly FilterNode[];
+  /** It has a restriction that cannot be applied, so no broader listener may serve its hostname instead. */
+  readonly isClosed?: true;
+  /** Why it is not Accepted. */
+  readonly notAccepted?: Condition;
+  /** Why ResolvedRefs is False. `servable` says whether the listener is still served. */
+  readonly unresolved?: Condition;
+  /** Whether it can be served, provided that it has no conflict with another listener. */
+  readonly servable: boolean;
+}
+
+/** The protocol family of a port. Listeners can share a port only within one family. */
+export type PortProtocol = 'http' | 'tls' | 'tcp' | 'udp';
+
+export interface ListenerOwner {
+  readonly kind: 'Gateway' | 'ListenerSet';
+  readonly namespace: string;
+  readonly name: string;
+  readonly createdAt: number;
+}
+
+export interface TerminationSpec {
+  readonly mode: 'terminate' | 'passthrough';
+  /** What the protocol is after TLS: HTTPS listeners carry HTTP, TLS listeners bytes. */
+  readonly carries: 'http' | 'stream';
+  readonly certificates: readonly CertificateNode[];
+  readonly clientValidation?: ClientValidationNode;
+  readonly parameters?: TlsParameters;
+  /** Whether it can offer HTTP/3 if it gets the UDP port; absent where HTTP/3 is off. */
+  readonly http3?: Condition;
+}

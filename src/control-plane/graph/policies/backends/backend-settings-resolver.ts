@@ -1,0 +1,139 @@
+import { changedKeys } from '../../../../shared/util/collections/differences.js';
+import { shareStructure } from '../../../../shared/util/collections/share-structure.js';
+import { amendMap } from '../../../../shared/util/collections/versioned-map.js';
+import type { ClassParameters } from '../../nodes/class-parameters.js';
+import type { BackendNode } from '../../nodes/http-rule.js';
+import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
+import type { ResolvedBackend } from '../../references/resolved-backend.js';
+import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
+import { targetKeysOf } from '../policy-target.js';
+import { type CachePolicyNode, winnerOf } from '../cache-policy.js';
+import type { KeySet } from '../counted-keys.js';
+import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffic-node.js';
+import { type BackendSettings, mergeBackendSettings, settingsOfClass } from './backend-settings.js';
+import type { List } from '../../../../shared/util/collections/list.js';
+
+/** The settings of one rule of a route at one Gateway. L4 routes have one rule. */
+export interface RuleBackendSettings {
+  readonly index: number;
+  /** Of the rule, and of each backend that has nothing of its own. */
+  readonly rule: BackendSettings;
+  /** Of the backends whose Service has a policy, by their index. */
+  readonly backends: ReadonlyMap<number, BackendSettings>;
+}
+
+/** How the endpoints of backends are chosen and watched. */
+export interface BackendGovernance {
+  readonly rules: RulesByGateway<RuleBackendSettings>;
+  /** The keys of the targets whose policies have backend settings, across all served routes. */
+  readonly reached: KeySet;
+}
+
+/** By the key of their target. */
+interface TargetPolicies {
+  readonly cache: ReadonlyMap<string, readonly CachePolicyNode[]>;
+  readonly traffic: ReadonlyMap<string, readonly TricksterTrafficNode[]>;
+}
+
+export interface BackendGovernanceInput extends TargetPolicies {
+  /** By Gateway. */
+  readonly parameters: ReadonlyMap<string, ClassParameters>;
+  readonly routes: List<ResolvedRoute>;
+}
+
+/**
+ * Merges the settings of class, Gateway, route, rule, Service and port, least specific first. At the same
+ * target, a traffic policy wins.
+ */
+export class BackendSettingsResolver {
+  readonly #governed = new GovernedRoutes<RuleBackendSettings, 'reached'>('reached');
+  #policies: TargetPolicies = { cache: new Map(), traffic: new Map() };
+  #speaking: SettingsByTarget = new Map();
+
+  resolve({ parameters, routes, cache, traffic }: BackendGovernanceInput): BackendGovernance {
+    const speaking = this.#follow({ cache, traffic });
+    const isSpecified =
+      speaking.size > 0 || [...parameters.values()].some((own) => !isEmpty(settingsOfClass(own)));
+    const { rules, reach } = this.#governed.follow(
+      isSpecified ? routes : [],
+      { said: speaking, parameters },
+      (route, gateway) => {
+        const own = parameters.get(gateway);
+        return governRoute(route, { gateway, base: own ? settingsOfClass(own) : {}, speaking });
+      },
+    );
+    return { rules, reached: reach.reached };
+  }
+
+  #follow(now: TargetPolicies): SettingsByTarget {
+    const { cache, traffic } = this.#policies;
+    this.#policies = now;
+    const changes = [...changedKeys(cache, now.cache), ...changedKeys(traffic, now.traffic)].map(
+      (key) => [key, shareStructure(this.#speaking.get(key), settingsAt(key, now))] as const,
+    );
+    return (this.#speaking = amendMap(this.#speaking, changes));
+  }
+}
+
+/** The backend settings of the policies of each target, by target key. */
+type SettingsByTarget = ReadonlyMap<string, BackendSettings>;
+
+function settingsAt(target: string, { cache, traffic }: TargetPolicies): BackendSettings | undefined {
+  const supported = (traffic.get(target) ?? []).filter(({ refused }) => !refused);
+  const said = [
+    winnerOf(cache.get(target))?.backends ?? {},
+    ...supported.map(({ settings }) => settings.backends ?? {}),
+  ].filter((settings) => !isEmpty(settings));
+  return said.length > 0 ? said.reduce((under, over) => mergeBackendSettings(under, over), {}) : undefined;
+}
+
+interface Governing {
+  readonly gateway: string;
+  readonly base: BackendSettings;
+  readonly speaking: SettingsByTarget;
+}
+
+function governRoute(
+  route: RouteNode,
+  { gateway, base, speaking }: Governing,
+): Governed<RuleBackendSettings, 'reached'> | undefined {
+  const reached = new Set<string>();
+  const merge = (under: BackendSettings, keys: readonly string[]): BackendSettings =>
+    keys.reduce((merged, key) => {
+      const own = speaking.get(key);
+      if (!own) return merged;
+      reached.add(key);
+      return mergeBackendSettings(merged, own);
+    }, under);
+  const above = merge(base, [`Gateway/${gateway}`, ...targetKeysOf(route)]);
+  const rules = rulesOf(route).flatMap(({ index, name, backends }): readonly RuleBackendSettings[] => {
+    const rule = name === undefined ? above : merge(above, [`${route.key}/${name}`]);
+    const own = backends.flatMap(({ backend }, at): (readonly [number, BackendSettings])[] => {
+      const settings = merge(rule, keysOf(backend));
+      return settings === rule ? [] : [[at, settings]];
+    });
+    return isEmpty(rule) && own.length === 0 ? [] : [{ index, rule, backends: new Map(own) }];
+  });
+  return rules.length + reached.size === 0 ? undefined : { rules, reached: [...reached] };
+}
+
+interface GovernedRule {
+  readonly index: number;
+  readonly name?: string;
+  readonly backends: readonly BackendNode[];
+}
+
+function rulesOf({ rules }: RouteNode): readonly GovernedRule[] {
+  return 'backends' in rules ? [{ index: 0, backends: rules.backends }] : rules.rules;
+}
+
+function keysOf(backend: ResolvedBackend): readonly string[] {
+  if (!('target' in backend)) return [];
+  const { namespace, service, portName } = backend.target;
+  const key = `Service/${namespace}/${service}`;
+  return portName === '' ? [key] : [key, `${key}/${portName}`];
+}
+
+function isEmpty(settings: BackendSettings): boolean {
+  return Object.keys(settings).length === 0;
+}

@@ -1,0 +1,45 @@
+import { type PolicyOf, type SettingsByField, Unresolved } from '../../../../controls/control-definition.js';
+import { controlFieldsOf, type KnownControl } from '../../../../controls/definitions.js';
+import {
+  ROUTE_FIELDS,
+  type TricksterTrafficPolicy,
+} from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { Scope } from '../../context.js';
+import { type BackendSettings, settingsOfBackends } from '../backends/backend-settings.js';
+import { PolicyReferences } from './policy-references.js';
+
+type ControlSettings = SettingsByField<PolicyOf<KnownControl>>;
+
+/** The settings of a policy, with all references resolved. An absent field sets nothing. */
+export interface TrafficSettings
+  extends
+    ControlSettings,
+    Omit<TricksterTrafficPolicy['spec'], 'targetRefs' | 'backends' | keyof ControlSettings> {
+  readonly backends?: BackendSettings;
+}
+
+interface TrafficReading {
+  readonly settings: TrafficSettings;
+  /** Why a reference cannot be resolved. The settings are then empty. */
+  readonly unresolved?: string;
+  readonly warning?: string | undefined;
+}
+
+export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope): TrafficReading {
+  const { spec } = policy;
+  const references = new PolicyReferences(policy, scope);
+  try {
+    const resolved = controlFieldsOf(spec).map(
+      ([control, value]) => [control.field, control.resolve?.(value, references) ?? value] as const,
+    );
+    const written = Object.entries(spec).filter(([name]) => ROUTE_FIELDS.includes(name));
+    const settings = {
+      ...Object.fromEntries([...written, ...resolved]),
+      ...(spec.backends && { backends: settingsOfBackends(spec.backends) }),
+    };
+    return { settings, warning: references.warning };
+  } catch (error) {
+    if (error instanceof Unresolved) return { settings: {}, unresolved: error.message };
+    throw error;
+  }
+}

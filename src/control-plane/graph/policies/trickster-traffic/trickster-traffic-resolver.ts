@@ -1,0 +1,134 @@
+import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
+import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-policy.js';
+import type { GraphContext } from '../../context.js';
+import { DerivedMap } from '../../memory/derived-map.js';
+import type { Tables } from '../../memory/lookup.js';
+import type { Rows } from '../../memory/rows.js';
+import type { BackendNode } from '../../nodes/http-rule.js';
+import type { ListenerNode } from '../../nodes/listener-node.js';
+import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
+import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
+import { targetKeysOf, listenerKeysOf, sectionOf, wholeKeyOf } from '../policy-target.js';
+import {
+  AttachedPolicies,
+  type PolicyAttachments,
+  type Missing,
+  type Placement,
+} from '../attached-policies.js';
+import type { KeySet } from '../counted-keys.js';
+import { examineTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
+import type { List } from '../../../../shared/util/collections/list.js';
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+
+/** The policies that apply to one rule of a route at one Gateway, least specific first. */
+export interface RuleTraffic {
+  readonly index: number;
+  /** The listener, if it has policies of its own; absent for all the others. */
+  readonly section?: string;
+  readonly policies: readonly TricksterTrafficNode[];
+}
+
+/**
+ * The TricksterTrafficPolicies of the cluster. All policies of a target apply. Where only one can, the oldest
+ * does.
+ */
+export interface TricksterTraffic extends PolicyAttachments<TricksterTrafficNode> {
+  /** The keys of the targets that a served route reaches. */
+  readonly reached: KeySet;
+  /** Rules that nothing governs are not there. */
+  readonly rules: RulesByGateway<RuleTraffic>;
+}
+
+interface TrafficInput {
+  readonly cluster: ClusterSnapshot;
+  readonly tables: Tables<Rows>;
+  readonly routes: List<ResolvedRoute>;
+}
+
+type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
+
+/** Examines TricksterTrafficPolicies and finds what each governs. Unchanged results keep their identity. */
+export class TricksterTrafficResolver {
+  readonly #nodes: DerivedMap<Rows, TricksterTrafficPolicy, TricksterTrafficNode>;
+  readonly #attached = new AttachedPolicies(placementsOf);
+  readonly #governed = new GovernedRoutes<RuleTraffic, 'reached'>('reached');
+
+  constructor(context: GraphContext) {
+    this.#nodes = new DerivedMap((policy, lookup) => examineTricksterTraffic(policy, { ...context, lookup }));
+  }
+
+  resolve({ cluster, tables, routes }: TrafficInput): TricksterTraffic {
+    const attached = this.#attached.of(this.#nodes.of(cluster.TricksterTrafficPolicy, tables), cluster);
+    const said = attached.byTarget;
+    const { rules, reach } = this.#governed.follow(said.size > 0 ? routes : [], { said }, (route, gateway) =>
+      route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute'
+        ? governRoute(route, gateway, said)
+        : undefined,
+    );
+    return { ...attached, rules, reached: reach.reached };
+  }
+}
+
+/**
+ * An access policy fails closed. If it names a section that does not exist, the intended one is unknown, so
+ * it closes the whole object.
+ */
+function placementsOf(
+  node: TricksterTrafficNode,
+  missing: Missing,
+): readonly Placement<TricksterTrafficNode>[] {
+  if (node.refused && !node.closes) return [];
+  return node.targets.flatMap((target, index) => {
+    const absence = missing[index];
+    if (absence === undefined) return [{ key: target.key, node }];
+    const key = wholeKeyOf(target);
+    if (!node.restricts || key === target.key) return [];
+    const refused = node.refused ?? tricksterTrafficConditions.targetNotFound(absence);
+    return [{ key, node: { ...node, closes: true, refused } }];
+  });
+}
+
+function governRoute(
+  route: HttpCarryingRoute,
+  gateway: string,
+  governing: TricksterTraffic['byTarget'],
+): Governed<RuleTraffic, 'reached'> | undefined {
+  const reached = new Set<string>();
+  const policiesAt = (key: string): readonly TricksterTrafficNode[] => {
+    // A Service has no access controls. A policy that sets any fails closed for the rules that send to the
+    // Service.
+    const found = (governing.get(key) ?? []).filter(({ closes }) => closes || !key.startsWith('Service/'));
+    if (found.length > 0) reached.add(key);
+    return found;
+  };
+  const govern = (listener?: ListenerNode): readonly RuleTraffic[] =>
+    route.rules.rules.flatMap(({ index, name, backends }) => {
+      const keys = [
+        `Gateway/${gateway}`,
+        ...(listener ? listenerKeysOf(listener) : []),
+        ...targetKeysOf(route),
+        ...(name === undefined ? [] : [`${route.key}/${name}`]),
+        ...backends.flatMap(serviceKeysOf),
+      ];
+      const policies = [...new Set(keys.flatMap(policiesAt))];
+      return policies.length === 0
+        ? []
+        : [{ index, ...(listener && { section: sectionOf(listener) }), policies }];
+    });
+  const listeners = new Set(
+    route.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener)),
+  );
+  const targeted = [...listeners].filter((one) => one.gateway === gateway && hasOwnPolicies(one, governing));
+  const rules = [...govern(), ...targeted.flatMap(govern)];
+  return reached.size === 0 ? undefined : { rules, reached: [...reached] };
+}
+
+export function hasOwnPolicies(listener: ListenerNode, governing: TricksterTraffic['byTarget']): boolean {
+  return governing.size > 0 && listenerKeysOf(listener).some((key) => governing.has(key));
+}
+
+function serviceKeysOf({ backend }: BackendNode): readonly string[] {
+  if (!('target' in backend)) return [];
+  const { namespace, service, portName } = backend.target;
+  return [`Service/${namespace}/${service}`, `Service/${namespace}/${service}/${portName}`];
+}

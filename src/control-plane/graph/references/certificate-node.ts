@@ -1,0 +1,17 @@
+import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
+
+/** What a Secret gives as a certificate. A pair beside a problem is the last good one, which stays in service. */
+export interface CertificateNode {
+  /** `Secret/namespace/name`. */
+  readonly key: string;
+  readonly pair?: {
+    readonly chain: string;
+    readonly privateKey: SecretBytes;
+    readonly names: readonly string[];
+  };
+  readonly problem?: string;
+  /** Which certificate is served in place of what the Secret holds now, and since when. */
+  readonly kept?: string;
+  /** It is served, but someone should look at it. */
+  readonly warning?: string;
+}

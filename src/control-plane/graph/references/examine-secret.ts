@@ -1,0 +1,49 @@
+import { describeAbsent } from './absence.js';
+import type { Secret } from '../../apis/core/secret.js';
+import { SecretBytes } from '../../../shared/util/secret-bytes.js';
+import type { Libraries } from '../libraries.js';
+import type { CertificateNode } from './certificate-node.js';
+
+/** Reads the pair out of a Secret of type kubernetes.io/tls and has it checked. */
+export function examineSecret(
+  key: string,
+  secret: Secret | undefined,
+  libraries: Libraries,
+): CertificateNode {
+  const id = `Secret/${key}`;
+  const chain = decodeBase64(secret?.data?.['tls.crt']);
+  const privateKey = decodeBase64(secret?.data?.['tls.key']);
+  if (secret === undefined) return broken(id, key, describeAbsent('Secret', key), libraries);
+  if (chain === undefined) return broken(id, key, `Secret ${key} has no tls.crt`, libraries);
+  if (privateKey === undefined) return broken(id, key, `Secret ${key} has no tls.key`, libraries);
+
+  const check = libraries.checkCertificate(chain, privateKey);
+  if (!check.ok) return broken(id, key, `Secret ${key}: ${check.problem}`, libraries);
+  const pair = {
+    chain: check.chain ?? chain,
+    privateKey: new SecretBytes(privateKey),
+    names: check.names,
+  };
+  return check.warning === undefined
+    ? { key: id, pair }
+    : { key: id, pair, warning: `Secret ${key}: ${check.warning}` };
+}
+
+function broken(id: string, key: string, problem: string, libraries: Libraries): CertificateNode {
+  const last = libraries.lastGoodCertificate?.(key);
+  const check = last && libraries.checkCertificate(last.chain, last.privateKey);
+  if (!last || !check?.ok) return { key: id, problem };
+  const pair = { chain: last.chain, privateKey: new SecretBytes(last.privateKey), names: check.names };
+  return { key: id, pair, problem, kept: `${check.identity}, in use since ${last.since}` };
+}
+
+/** The text of a value of a Secret. */
+export function decodeBase64(base64: string | undefined): string | undefined {
+  if (base64 === undefined || base64 === '') return undefined;
+  try {
+    return atob(base64);
+  } catch {
+    // Not base64: the API server would have refused it, a file may hold anything.
+    return undefined;
+  }
+}

@@ -1,0 +1,55 @@
+import { isCipherList, type TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
+
+/** Keys of `options`, of listeners and of BackendTLSPolicies. */
+export const CIPHERS = 'trickstercache.org/ciphers';
+export const MIN_VERSION = 'trickstercache.org/min-version';
+export const MAX_VERSION = 'trickstercache.org/max-version';
+/** Of listeners only. */
+export const PREFER_SERVER_CIPHERS = 'trickstercache.org/prefer-server-ciphers';
+export const SESSION_RESUMPTION = 'trickstercache.org/session-resumption';
+
+export type TlsOptions = Readonly<Record<string, string>>;
+
+/** What the value of an option means, or what it has to be. */
+type ReadOption = (value: string) => TlsParameters | string;
+
+const version =
+  (name: 'minVersion' | 'maxVersion'): ReadOption =>
+  (value) =>
+    value === '1.2' || value === '1.3' ? { [name]: `TLSv${value}` } : '"1.2" or "1.3"';
+const flag =
+  (name: 'honorCipherOrder' | 'resumesSessions'): ReadOption =>
+  (value) =>
+    value === 'true' || value === 'false' ? { [name]: value === 'true' } : '"true" or "false"';
+
+const OF_CLIENTS = new Map<string, ReadOption>([
+  [CIPHERS, (ciphers) => (isCipherList(ciphers) ? { ciphers } : 'an OpenSSL cipher list')],
+  [MIN_VERSION, version('minVersion')],
+  [MAX_VERSION, version('maxVersion')],
+]);
+const OF_SERVERS = new Map([
+  ...OF_CLIENTS,
+  [PREFER_SERVER_CIPHERS, flag('honorCipherOrder')],
+  [SESSION_RESUMPTION, flag('resumesSessions')],
+]);
+
+/**
+ * Options usually tighten TLS, so an invalid option fails closed: TLS would otherwise be weaker than
+ * requested.
+ */
+export function readTlsParameters(
+  options: TlsOptions | undefined,
+  role: 'client' | 'server',
+): { readonly parameters?: TlsParameters; readonly problem?: string } {
+  const known = role === 'server' ? OF_SERVERS : OF_CLIENTS;
+  let parameters: TlsParameters | undefined;
+  for (const [key, value] of Object.entries(options ?? {}).sort()) {
+    const meaning = known.get(key)?.(value);
+    if (meaning === undefined) return { problem: `"${key}" is not supported` };
+    if (typeof meaning === 'string') return { problem: `"${key}" must be ${meaning}, not "${value}"` };
+    parameters = { ...parameters, ...meaning };
+  }
+  if (!parameters) return {};
+  const isEmpty = parameters.minVersion === 'TLSv1.3' && parameters.maxVersion === 'TLSv1.2';
+  return isEmpty ? { problem: `"${MIN_VERSION}" is higher than "${MAX_VERSION}"` } : { parameters };
+}

@@ -1,0 +1,174 @@
+import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
+import type { HttpHeaderMatch } from '../../apis/gateway/http-route.js';
+import type { HttpRouteRule } from '../../apis/gateway/index.js';
+import type { TricksterTrafficPolicy } from '../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
+import type { TlsOptions } from '../../graph/references/tls-options.js';
+import type { RewriteInstruction } from '../../../shared/formats/http/rewrite-instruction.js';
+import type { Directive } from '../../snippets/parse-directives.js';
+import type { AnnotationProblem, AnnotationOrigin } from './annotation-reader.js';
+import { joinFilters } from './join-filters.js';
+
+/** How plain HTTP requests are redirected. */
+export interface HttpsRedirect {
+  readonly statusCode: 301 | 302 | 303 | 307 | 308;
+  /** Also redirect hosts without a certificate, because a load balancer in front terminates TLS. */
+  readonly always: boolean;
+  /** Paths that are served over plain HTTP too. */
+  readonly exceptPaths: readonly string[];
+}
+
+/** A canary gets `weight` out of `total` requests for the same paths of another Ingress. */
+export interface CanaryTraits {
+  readonly weight: number;
+  readonly total: number;
+  /** Without `match`, the values `always` and `never` decide. Any other value falls through to the cookie. */
+  readonly header?: { readonly name: string; readonly match?: Pick<HttpHeaderMatch, 'type' | 'value'> };
+  /** The values `always` and `never` decide. Any other value falls through to the weight. */
+  readonly cookie?: string;
+}
+
+export interface BackendTlsTraits {
+  readonly isVerified: boolean;
+  /** The name in the backend's certificate. Defaults to the name of its Service. */
+  readonly serverName?: string;
+  /** A Secret with the CA of the backends, a client certificate, or both. */
+  readonly secret?: string;
+  /** Further options of the BackendTLSPolicy. */
+  readonly options: TlsOptions;
+}
+
+/** Without `authentication`, the annotations are invalid and the host fails closed. */
+export interface ClientCertificateTraits {
+  readonly authentication?: NonNullable<
+    NonNullable<TricksterTrafficPolicy['spec']['authentication']>['clientCertificate']
+  >;
+}
+
+/** The directives of one snippet annotation or ConfigMap key, or those that another annotation stands for. */
+export interface SnippetPart {
+  readonly context: 'http' | 'server' | 'location' | 'auth';
+  readonly origin: AnnotationOrigin;
+  /** Set if every Ingress has it, because it comes from the ConfigMap. */
+  readonly isGlobal?: boolean;
+  readonly directives: readonly Directive[];
+}
+
+/** Another name for the hosts of an Ingress. */
+export interface HostAlias {
+  readonly host: string;
+  /** A regular expression for the whole name. `host` is then a wildcard that covers it. */
+  readonly pattern?: string;
+}
+
+/** A Service that provides error pages. */
+export interface ErrorService {
+  /** `namespace/name`. */
+  readonly key: string;
+  readonly statuses: readonly string[];
+  /** Whether backend errors are replaced too, not only the gateway's own. */
+  readonly replacesBackends: boolean;
+}
+
+/** `use-regex` and `rewrite-target` of ingress-nginx. */
+export interface PathTraits {
+  /** The paths of every Ingress of the host are case-insensitive regular expressions, anchored at the start. */
+  readonly areRegex: boolean;
+  /** The rewritten path. A path that equals it is not rewritten. */
+  readonly target?: string;
+}
+
+/** The gateway's own path annotations. They do not affect other Ingresses of the host. */
+export interface OwnPaths {
+  /** Paths of type `ImplementationSpecific` are regular expressions, anchored at the start. */
+  readonly hasRegex: boolean;
+  /** Replaces the matched part of the path. */
+  readonly replacement?: string;
+}
+
+/**
+ * The annotations of an Ingress, expressed as Gateway API fields and policies. A route can do whatever an annotation
+ * does.
+ */
+export interface IngressTraits {
+  readonly traffic?: Omit<TricksterTrafficPolicy['spec'], 'targetRefs' | 'requestRewriter' | 'mirror'>;
+  /** Becomes a separate policy, so that an invalid mirror does not disable the other settings. */
+  readonly mirror?: NonNullable<TricksterTrafficPolicy['spec']['mirror']>;
+  /** The rewrite instructions of all annotations, in order. */
+  readonly requestRewriter?: readonly RewriteInstruction[];
+  readonly cache?: Omit<TricksterCachePolicy['spec'], 'targetRefs'>;
+  /** The filters of every rule. */
+  readonly filters?: readonly HttpRouteFilter[];
+  readonly rule?: Pick<HttpRouteRule, 'timeouts' | 'retry' | 'sessionPersistence'>;
+  /** Absent if backends are reached without TLS. */
+  readonly backendTls?: BackendTlsTraits;
+  /** Listener options. They apply to the whole host. */
+  readonly tlsOptions?: TlsOptions;
+  /** The client certificate requirement. It applies to the whole host. */
+  readonly clientCertificate?: ClientCertificateTraits;
+  /** The Service that serves this path on the same host is the authentication service. */
+  readonly authPath?: string;
+  /** The `namespace/name` of the Service in `auth-url`, if it is in another namespace and the Ingress may call it. */
+  readonly grantedAuthService?: string;
+  readonly snippets?: readonly SnippetPart[];
+  readonly errorService?: ErrorService;
+  /** TLS connections are passed through to the backend. */
+  readonly passesTls?: boolean;
+  readonly canary?: CanaryTraits;
+  readonly httpsRedirect?: HttpsRedirect;
+  /** `Strict-Transport-Security` of responses over TLS. */
+  readonly strictTransport?: string | undefined;
+  readonly paths?: PathTraits;
+  readonly ownPaths?: OwnPaths;
+  /** Paths of type `ImplementationSpecific` are compared as text, as nginx compares a `location`. */
+  readonly hasTextPrefixes?: boolean;
+  /** Further names under which the hosts of the rules are served. */
+  readonly aliases?: readonly HostAlias[];
+  /** Whether `www.a.test` redirects to `a.test` or the reverse, toward the one that has a rule. */
+  readonly redirectsWww?: boolean;
+  /** The target of the redirect from `/`. */
+  readonly appRoot?: string;
+  readonly problems?: readonly AnnotationProblem[];
+}
+
+/** A later part wins for a field of a policy, of its `backends` or of a rule. Lists are concatenated. */
+export function mergeTraits(parts: readonly IngressTraits[]): IngressTraits {
+  return parts.reduce(
+    (all, part) => ({
+      ...all,
+      ...part,
+      ...((all.traffic ?? part.traffic) && { traffic: mergeGroups(all.traffic, part.traffic) }),
+      ...((all.cache ?? part.cache) && { cache: { ...all.cache, ...part.cache } }),
+      ...((all.rule ?? part.rule) && { rule: { ...all.rule, ...part.rule } }),
+      filters: joinFilters(both(all.filters, part.filters)),
+      requestRewriter: both(all.requestRewriter, part.requestRewriter),
+      snippets: both(all.snippets, part.snippets),
+      problems: both(all.problems, part.problems),
+    }),
+    {},
+  );
+}
+
+type Traffic = NonNullable<IngressTraits['traffic']>;
+
+function mergeGroups(all: Traffic = {}, part: Traffic = {}): Traffic {
+  const backends = { ...all.backends, ...part.backends };
+  const nginx = { ...all.nginx, ...part.nginx };
+  return {
+    ...all,
+    ...part,
+    ...((all.backends ?? part.backends) && { backends }),
+    ...((all.nginx ?? part.nginx) && { nginx }),
+  };
+}
+
+function both<T>(some: readonly T[] = [], more: readonly T[] = []): readonly T[] {
+  return [...some, ...more];
+}
+
+/** Makes an Ingress fail closed if one of its access restrictions cannot be applied. */
+export function closedWhereUnguarded(traits: IngressTraits): IngressTraits {
+  if (!traits.problems?.some(({ isGuard }) => isGuard)) return traits;
+  // Drop the other settings: with `satisfy: any`, a password would bypass the address list.
+  return { ...traits, traffic: { ipACL: { default: 'deny', status: 503 } } };
+}

@@ -1,0 +1,39 @@
+import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
+import { groupBy } from '../../../shared/util/collections/collections.js';
+
+/** A rule can have only one filter of each type except mirrors, so filters of the same type are merged. */
+export function joinFilters(filters: readonly HttpRouteFilter[]): readonly HttpRouteFilter[] {
+  return [...groupBy(filters, ({ type }) => type).values()].flatMap((alike) => {
+    const [first, ...others] = alike;
+    return first?.type === 'RequestMirror' || !first ? alike : [others.reduce(joined, first)];
+  });
+}
+
+function joined(a: HttpRouteFilter, b: HttpRouteFilter): HttpRouteFilter {
+  const requestHeaderModifier = joinedHeaders(a.requestHeaderModifier, b.requestHeaderModifier);
+  const responseHeaderModifier = joinedHeaders(a.responseHeaderModifier, b.responseHeaderModifier);
+  return {
+    ...a,
+    ...b,
+    ...(requestHeaderModifier && { requestHeaderModifier }),
+    ...(responseHeaderModifier && { responseHeaderModifier }),
+    ...(a.urlRewrite && { urlRewrite: { ...a.urlRewrite, ...b.urlRewrite } }),
+  };
+}
+
+type Headers = HttpRouteFilter['responseHeaderModifier'];
+
+function joinedHeaders(a: Headers, b: Headers): Headers {
+  if (!a || !b) return a ?? b;
+  const { set = [], add = [] } = a;
+  // A filter removes last, so a header that `b` sets must not stay in the list.
+  const remove = (a.remove ?? []).filter(
+    (name) => !b.set?.some((one) => one.name.toLowerCase() === name.toLowerCase()),
+  );
+  const sets = [...set, ...(b.set ?? [])].map((one) => [one.name.toLowerCase(), one] as const);
+  return {
+    set: [...new Map(sets).values()],
+    add: [...add, ...(b.add ?? [])],
+    remove: [...remove, ...(b.remove ?? [])],
+  };
+}

@@ -1,0 +1,117 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { ConfigMap } from '../apis/core/config-map.js';
+import type { Ingress } from '../apis/ingress/ingress.js';
+import { keyOf } from '../apis/meta.js';
+import { DerivedMap } from '../graph/memory/derived-map.js';
+import { type Lookup, viewOf } from '../graph/memory/lookup.js';
+import { isPermitted } from '../graph/references/reference-grant.js';
+import { amendSortedArray } from '../../shared/util/collections/amend-sorted.js';
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import { readFlag } from './annotations/annotation-reader.js';
+import type { KnownNames, ReadingContext } from './annotations/dialect.js';
+import { readTraits } from './annotations/read-traits.js';
+import { type IngressClaim, claimIngress } from './claim-ingress.js';
+import { tlsWithoutSecret } from './default-certificate.js';
+import { hostsOf } from './ingress-hosts.js';
+import { nginxDefaults } from './nginx-defaults.js';
+import type { ServedIngress } from './served-ingress.js';
+import { type IngressSettings, NGINX_CONTROLLER } from './settings.js';
+
+export interface ClaimedIngress extends IngressClaim, ServedIngress {
+  readonly key: string;
+  readonly supportsNginx: boolean;
+  /** The `namespace/name` of the Secret for its hosts that have no certificate. */
+  readonly defaultCertificate?: string;
+}
+
+interface Rows {
+  readonly configMaps: ConfigMap;
+  /** One row, because the default class concerns every Ingress. */
+  readonly classes: ClusterSnapshot['IngressClass'];
+  /** One row. Only Ingresses that refer to another namespace read it. */
+  readonly grants: ClusterSnapshot['ReferenceGrant'];
+}
+
+const ALL = '';
+
+/** The Ingresses that this controller serves, each read on its own. */
+export class ClaimedIngresses {
+  readonly #settings: IngressSettings;
+  readonly #names: KnownNames | undefined;
+  readonly #claims = new DerivedMap<Rows, Ingress, ClaimedIngress | undefined>((ingress, lookup) =>
+    this.#claim(ingress, lookup),
+  );
+  #byKey: ReadonlyMap<string, ClaimedIngress | undefined> = new Map();
+  #sorted: readonly ClaimedIngress[] = [];
+
+  constructor(settings: IngressSettings, names: KnownNames | undefined) {
+    this.#settings = settings;
+    this.#names = names;
+  }
+
+  /** Sorted by `namespace/name`. The list is the same object until one of them changes. */
+  of({ Ingress, IngressClass, ConfigMap, ReferenceGrant }: ClusterSnapshot): readonly ClaimedIngress[] {
+    const byKey = this.#claims.of(Ingress, {
+      configMaps: ConfigMap,
+      classes: new Map([[ALL, IngressClass]]),
+      grants: new Map([[ALL, ReferenceGrant]]),
+    });
+    const changes = [...changedKeys(this.#byKey, byKey)].map((key) => [key, byKey.get(key)] as const);
+    this.#byKey = byKey;
+    return (this.#sorted = amendSortedArray(this.#sorted, changes, ({ key }) => key));
+  }
+
+  #claim(ingress: Ingress, lookup: Lookup<Rows>): ClaimedIngress | undefined {
+    const settings = this.#settings;
+    const claim = claimIngress(ingress, lookup.find('classes', ALL) ?? new Map(), settings);
+    if (!claim) return undefined;
+    const supportsNginx = appliesNginxAnnotations(claim, settings);
+    const traits = readTraits(ingress, supportsNginx, this.#contextOf(ingress, supportsNginx, lookup));
+    const defaultCertificate =
+      settings.defaultCertificate ?? (supportsNginx ? settings.fallbackCertificate : undefined);
+    // Only strict mode redirects clients to a self-signed certificate that the Ingress has not asked for.
+    const standIn = settings.nginxStrict === true ? defaultCertificate : settings.defaultCertificate;
+    const withoutCertificate =
+      standIn === undefined && traits.passesTls !== true ? tlsWithoutSecret(ingress) : [];
+    return {
+      ...claim,
+      key: keyOf(ingress),
+      ingress,
+      hosts: hostsOf(ingress),
+      traits,
+      supportsNginx,
+      ...(defaultCertificate !== undefined && { defaultCertificate }),
+      ...(withoutCertificate.length > 0 && { withoutCertificate }),
+    };
+  }
+
+  #contextOf(
+    { metadata: { namespace } }: Ingress,
+    supportsNginx: boolean,
+    lookup: Lookup<Rows>,
+  ): ReadingContext {
+    const settings = this.#settings;
+    const configMaps = viewOf(lookup, 'configMaps');
+    const key = supportsNginx ? settings.nginxConfigMap : undefined;
+    const nginx = key === undefined ? undefined : nginxDefaults(key, configMaps);
+    const referrer = { group: 'networking.k8s.io', kind: 'Ingress', namespace };
+    return {
+      namespace,
+      settings,
+      configMaps,
+      nginx,
+      names: this.#names,
+      mayReference: (target) =>
+        readFlag(nginx?.values?.['allow-cross-namespace-resources'] ?? '') === true ||
+        isPermitted(referrer, { group: '', ...target }, [...(lookup.find('grants', ALL)?.values() ?? [])]),
+    };
+  }
+}
+
+/** A class that old manifests name without an IngressClass object counts as ingress-nginx if its classes are served. */
+export function appliesNginxAnnotations({ ingressClass }: IngressClaim, settings: IngressSettings): boolean {
+  if (settings.nginxAnnotations) return true;
+  return ingressClass
+    ? ingressClass.spec.controller === NGINX_CONTROLLER
+    : settings.controllers.has(NGINX_CONTROLLER);
+}

@@ -1,0 +1,92 @@
+import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { closedWhereUnguarded } from './annotations/ingress-traits.js';
+import type { CertificateGuard, ServedIngress } from './served-ingress.js';
+
+/**
+ * Applies the client certificate requirement of the oldest Ingress of a host to the whole host. Otherwise a path of
+ * another Ingress would bypass it.
+ */
+export function withClientCertificates<T extends ServedIngress>(members: readonly T[]): readonly T[] {
+  const asking = members.filter(({ traits }) => traits.clientCertificate);
+  if (asking.length === 0) return members;
+  const ordered = [...asking].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
+  const requiringByHost = groupBy(
+    ordered.flatMap((member) => hostKeysOf(member).map((key) => ({ key, member }))),
+    ({ key }) => key,
+  );
+  return members.map((member) => {
+    const found = hostKeysOf(member).map((key) => requiringByHost.get(key)?.[0]?.member);
+    const owners = new Set(found.filter((owner) => owner !== undefined));
+    // An older Ingress that requires less does not weaken this one.
+    if (member.traits.clientCertificate) owners.add(member);
+    else if (hasOnlyChallenges(member)) return member;
+    const [owner] = owners;
+    if (!owner) return member;
+    const isWider = !member.traits.clientCertificate && found.includes(undefined);
+    return guarded(isWider ? withProblem(member, owner, WIDER) : member, owners);
+  });
+}
+
+/** A certificate authority fetches only this path, and without TLS. */
+const CHALLENGE = /^\/\.well-known\/acme-challenge(\/[\w-]*)?$/;
+
+function hasOnlyChallenges({ ingress, hosts }: ServedIngress): boolean {
+  const paths = hosts.flatMap((host) => host.paths);
+  return !ingress.spec.defaultBackend && paths.length > 0 && paths.every(({ path }) => CHALLENGE.test(path));
+}
+
+function hostKeysOf({ className, hosts }: ServedIngress): readonly string[] {
+  // An Ingress with only a default backend serves every host.
+  return hosts.length === 0 ? [`${className} `] : hosts.map(({ host }) => `${className} ${host}`);
+}
+
+function guarded<T extends ServedIngress>(member: T, owners: ReadonlySet<ServedIngress>): T {
+  // The Ingress already fails closed, and that is reported.
+  if (member.traits.problems?.some(({ isGuard }) => isGuard)) return member;
+  const { namespace } = member.ingress.metadata;
+  const guards = new Map<string, CertificateGuard>();
+  for (const owner of owners) {
+    const { ingress, traits } = owner;
+    const authentication = traits.clientCertificate?.authentication;
+    // A policy cannot use the Secret of an Ingress in another namespace.
+    if (!authentication || ingress.metadata.namespace !== namespace)
+      return withProblem(member, owner, CLOSED);
+    guards.set(JSON.stringify(authentication), authentication);
+  }
+  return { ...member, certificateGuards: [...guards.values()] };
+}
+
+const WIDER = {
+  message:
+    'applies to its whole host, and therefore to the other hosts of this Ingress too: move those to an Ingress of their own',
+  isGuard: false,
+};
+const CLOSED = {
+  message:
+    'applies to the whole host but cannot be applied to this Ingress: correct it, and keep the Ingresses of the host in one namespace',
+  isGuard: true,
+};
+
+function withProblem<T extends ServedIngress>(
+  member: T,
+  { ingress: { metadata } }: ServedIngress,
+  { message, isGuard }: typeof CLOSED,
+): T {
+  const { traits } = member;
+  const problem = {
+    annotation: 'nginx.ingress.kubernetes.io/auth-tls-secret',
+    type: 'invalid',
+    message: `of Ingress ${metadata.namespace}/${metadata.name} ${message}`,
+    isGuard,
+  } as const;
+  return {
+    ...member,
+    traits: closedWhereUnguarded({ ...traits, problems: [...(traits.problems ?? []), problem] }),
+  };
+}
+
+function agedOf({ ingress }: ServedIngress) {
+  const { namespace, name } = ingress.metadata;
+  return { id: `${namespace}/${name}`, createdAt: createdAtOf(ingress) };
+}

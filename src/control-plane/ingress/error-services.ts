@@ -1,0 +1,75 @@
+import type { Service } from '../apis/core/service.js';
+import { chunksOf } from '../../shared/util/collections/collections.js';
+import type { ErrorService, IngressTraits } from './annotations/ingress-traits.js';
+import type { IngressHost } from './ingress-hosts.js';
+import type { ServedIngress } from './served-ingress.js';
+import type { Services } from './tracked-objects.js';
+
+/** The API allows this many statuses for one page. */
+const MAX_STATUSES = 64;
+
+/** Turns the error Service of each Ingress into error pages of its policy. */
+export function withErrorServices<T extends ServedIngress>(
+  members: readonly T[],
+  services: Services,
+): readonly T[] {
+  if (!members.some(({ traits }) => traits.errorService)) return members;
+  return members.map((member) => {
+    const { errorService, problems = [] } = member.traits;
+    // An Ingress that fails closed keeps its own 503.
+    if (!errorService || problems.some(({ isGuard }) => isGuard)) return member;
+    return { ...member, traits: withPages(member, errorService, services) };
+  });
+}
+
+function withPages(
+  { ingress: { metadata }, hosts, traits }: ServedIngress,
+  { key, statuses, replacesBackends }: ErrorService,
+  services: Services,
+): IngressTraits {
+  const [namespace = '', name = ''] = key.split('/');
+  const port = portOf(services.get(key));
+  if (port === undefined) {
+    const problem = {
+      annotation: `nginx.ingress.kubernetes.io/${statuses.includes('unavailable') ? 'default-backend' : 'custom-http-errors'}`,
+      type: 'invalid',
+      message: `needs Service ${key}, which does not exist, has no TCP port or is of type ExternalName; errors are not replaced`,
+      isGuard: false,
+    } as const;
+    return { ...traits, problems: [...(traits.problems ?? []), problem] };
+  }
+  const page = {
+    backendRef: {
+      group: '',
+      kind: 'Service',
+      name,
+      port,
+      ...(namespace !== metadata.namespace && { namespace }),
+    },
+    setHeaders: {
+      'X-Ingress-Name': metadata.name,
+      ...absentService(hosts, (absent) => !services.get(`${metadata.namespace}/${absent}`)),
+    },
+    ...(replacesBackends && { replaceBackends: true }),
+  };
+  const pages = chunksOf(statuses, MAX_STATUSES).map((some) => ({ statuses: some, ...page }));
+  const errorPages = [...(traits.traffic?.errorPages ?? []), ...pages];
+  return { ...traits, traffic: { ...traits.traffic, errorPages } };
+}
+
+function portOf(service: Service | undefined): number | undefined {
+  if (service?.spec.type === 'ExternalName') return undefined;
+  return service?.spec.ports.find(({ protocol }) => protocol === 'TCP')?.port;
+}
+
+/** The engine cannot name a missing Service. The page is for all paths, so this works only if they share one Service. */
+function absentService(
+  hosts: readonly IngressHost[],
+  isAbsent: (name: string) => boolean,
+): Readonly<Record<string, string>> {
+  const backends = hosts.flatMap(({ paths }) => paths.map(({ backend }) => backend.service));
+  const [first] = backends;
+  if (!first || !isAbsent(first.name) || backends.some((other) => other?.name !== first.name)) return {};
+  const port = first.port.number ?? first.port.name;
+  return { 'X-Service-Name': first.name, ...(port !== undefined && { 'X-Service-Port': String(port) }) };
+}

@@ -1,0 +1,205 @@
+/**
+ * Expresses Ingresses as Gateway API objects, so that both are processed by the same code.
+ *
+ * It takes a snapshot, and adds a class, a Gateway, ListenerSets, routes and policies that are equivalent to the
+ * Ingresses, under names that no other object can have. Unchanged objects keep their identity from the previous pass.
+ */
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { ConfigMap } from '../apis/core/config-map.js';
+import type { Secret } from '../apis/core/secret.js';
+import type { Service } from '../apis/core/service.js';
+import { keyOf } from '../apis/meta.js';
+import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.js';
+import type { PlannedEvent } from '../planning/events.js';
+import type { RegexCheck } from '../snippets/vocabulary.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { type List, joinLists } from '../../shared/util/collections/list.js';
+import type { KnownNames } from './annotations/dialect.js';
+import { withAuthServices } from './auth-services.js';
+import { withCanaries } from './canaries.js';
+import { type ClaimedIngress, ClaimedIngresses } from './claimed-ingresses.js';
+import { withClientCertificates } from './client-certificates.js';
+import { copiedSecrets } from './copied-secrets.js';
+import { grantForDefault } from './default-certificate.js';
+import { withErrorServices } from './error-services.js';
+import { IdleCanaries } from './idle-canaries.js';
+import { ignoredSettingEvents } from './ignored-settings.js';
+import { impliedBackendTls } from './implied-backend-tls.js';
+import { withClientValidation, authoritiesOf, authorityGrants } from './implied-client-certificates.js';
+import { impliedClass, impliedGateway } from './implied-listeners.js';
+import { type ImpliedObject, ImpliedObjects } from './implied-objects.js';
+import { impliedPassthrough } from './implied-passthrough.js';
+import { impliedHeaders } from './implied-policies.js';
+import { hostUses } from './ingress-routes.js';
+import { withMissingCertificates } from './missing-certificates.js';
+import { NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
+import { withOtherNames } from './other-names.js';
+import { serviceGrants } from './service-grants.js';
+import type { IngressSettings } from './settings.js';
+import { HostSnippets } from './snippets/host-snippets.js';
+import { classForStreams, streamServices } from './stream-services.js';
+import { TrackedObjects, type Services } from './tracked-objects.js';
+
+export interface ExpandedCluster {
+  readonly cluster: ClusterSnapshot;
+  /** The Ingresses that this controller serves, sorted by `namespace/name`. */
+  readonly ingresses: readonly ClaimedIngress[];
+  /** The objects that were added to `cluster`. */
+  readonly implied: List<ImpliedObject>;
+  /** Events about the ConfigMaps of ingress-nginx. */
+  readonly events: readonly PlannedEvent[];
+}
+
+export interface ExpanderOptions {
+  readonly controllerName: string;
+  readonly regexProblem: RegexCheck;
+  readonly names?: KnownNames;
+  /** Set when the result outlives the moment, as in `migrate`: missing endpoints and certificates then change nothing. */
+  readonly ignoresState?: boolean;
+}
+
+/** Most changes of these kinds concern no Ingress, so an expansion remembers which objects it has read. */
+interface Tracked {
+  readonly services: TrackedObjects<Service>;
+  readonly secrets: TrackedObjects<Secret>;
+  readonly configMaps: TrackedObjects<ConfigMap>;
+}
+
+interface Expansion extends Omit<ExpandedCluster, 'cluster'> {
+  readonly inputs: readonly unknown[];
+  readonly tracked: Tracked;
+}
+
+const NOTHING = { ingresses: [], implied: [], events: [] } as const;
+
+export class IngressExpander {
+  readonly #settings: IngressSettings;
+  readonly #options: ExpanderOptions;
+  readonly #claimed: ClaimedIngresses;
+  readonly #snippets: HostSnippets<ClaimedIngress>;
+  readonly #idleCanaries = new IdleCanaries();
+  readonly #namespaces = new GenerationCache<NamespaceExpander>();
+  readonly #others = new StableValues<ImpliedObject>();
+  readonly #implied = new ImpliedObjects();
+  #last: Expansion | undefined;
+
+  constructor(settings: IngressSettings, options: ExpanderOptions) {
+    this.#settings = settings;
+    this.#options = options;
+    this.#claimed = new ClaimedIngresses(settings, options.names);
+    this.#snippets = new HostSnippets(options.regexProblem);
+  }
+
+  expand(cluster: ClusterSnapshot): ExpandedCluster {
+    const { nginxConfigMap, tcpServicesConfigMap, udpServicesConfigMap } = this.#settings;
+    const hasConfigMaps = (nginxConfigMap ?? tcpServicesConfigMap ?? udpServicesConfigMap) !== undefined;
+    if (cluster.Ingress.size === 0 && !hasConfigMaps) return { cluster, ...NOTHING };
+    const claimed = this.#claimed.of(cluster);
+    const idle =
+      this.#options.ignoresState === true ? [] : this.#idleCanaries.of(claimed, cluster.EndpointSlice);
+    const inputs = [claimed, cluster.BackendTLSPolicy, cluster.IngressClass, idle.join()];
+    if (!this.#last || !sameItems(this.#last.inputs, inputs) || !isCurrent(this.#last.tracked, cluster)) {
+      this.#last = { inputs, ...this.#expand(claimed, new Set(idle), cluster) };
+      this.#namespaces.endGeneration();
+      this.#others.endGeneration();
+    }
+    const { ingresses, implied, events } = this.#last;
+    return { cluster: this.#implied.addTo(cluster, implied), ingresses, implied, events };
+  }
+
+  #expand(
+    claimed: readonly ClaimedIngress[],
+    idle: ReadonlySet<string>,
+    cluster: ClusterSnapshot,
+  ): Omit<Expansion, 'inputs'> {
+    const settings = this.#settings;
+    const services = new TrackedObjects(cluster.Service);
+    const secrets = new TrackedObjects(cluster.Secret);
+    const configMaps = new TrackedObjects(cluster.ConfigMap);
+    const certified =
+      this.#options.ignoresState === true ? claimed : withMissingCertificates(claimed, secrets);
+    const guarded = withClientCertificates(withAuthServices(certified, services));
+    const ingresses = this.#snippets.applyTo(
+      withOtherNames(withCanaries(withErrorServices(guarded, services), idle)),
+    );
+    const streamClass = classForStreams(cluster.IngressClass, settings);
+    const streams = streamServices(settings, { configMaps, services, className: streamClass?.className });
+    const shared = [
+      // The Ingresses of the class may replace this Gateway by one that asks for client certificates.
+      ...(streamClass && streams.objects.length > 0
+        ? [impliedClass(streamClass, this.#options.controllerName), impliedGateway(streamClass, settings)]
+        : []),
+      ...streams.objects,
+      ...copiedSecrets(ingresses, secrets),
+      ...ingresses.flatMap(serviceGrants),
+      ...impliedBackendTls(ingresses, { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services }),
+      ...ingresses
+        .flatMap((one) => impliedPassthrough(one, settings.httpsPort, services))
+        .flatMap(({ listenerSet, route }) => [listenerSet, route]),
+    ];
+    return {
+      tracked: { services, secrets, configMaps },
+      ingresses,
+      implied: this.#imply(ingresses, shared, { services, configMaps }),
+      events: [...ignoredSettingEvents(settings, configMaps), ...streams.events],
+    };
+  }
+
+  #imply(
+    claimed: readonly ClaimedIngress[],
+    shared: readonly ImpliedObject[],
+    { services, configMaps }: Omit<Tracked, 'secrets'>,
+  ): List<ImpliedObject> {
+    const namespaces: ExpandedNamespace[] = [];
+    const others: (ImpliedObject | undefined)[] = [...shared];
+    const nginx = configMaps.get(this.#settings.nginxConfigMap ?? '')?.data ?? {};
+    for (const ofClass of groupBy(claimed, ({ className }) => className).values()) {
+      const [first] = ofClass;
+      if (!first) continue;
+      const authorities = authoritiesOf(ofClass);
+      const gateway = withClientValidation(impliedGateway(first, this.#settings), authorities);
+      others.push(
+        impliedClass(first, this.#options.controllerName),
+        ...authorityGrants(gateway, authorities),
+        gateway,
+      );
+      if (first.supportsNginx) others.push(impliedHeaders(gateway, nginx));
+      for (const expanded of this.#expandNamespaces(ofClass, first.className, services)) {
+        const { listenerSet } = expanded;
+        namespaces.push(expanded);
+        if (listenerSet) others.push(listenerSet, grantForDefault(listenerSet, first.defaultCertificate));
+      }
+    }
+    // Several Ingresses or classes can need the same object.
+    const distinct = new Map(
+      others.flatMap((one) => (one ? [[`${one.kind}/${keyOf(one)}`, one] as const] : [])),
+    );
+    return joinLists([
+      ...namespaces.map(({ policies }) => policies),
+      ...namespaces.map(({ routes }) => routes),
+      [...distinct].map(([key, one]) => this.#others.keep(key, one)),
+    ]);
+  }
+
+  #expandNamespaces(
+    ofClass: readonly ClaimedIngress[],
+    className: string,
+    services: Services,
+  ): readonly ExpandedNamespace[] {
+    const environment = { hosts: hostUses(ofClass), services };
+    return [...groupBy(ofClass, ({ ingress }) => ingress.metadata.namespace)].map(([namespace, members]) => {
+      const key = `${namespace}/${className}`;
+      const expander = this.#namespaces.find(key) ?? new NamespaceExpander(this.#settings);
+      this.#namespaces.set(key, expander);
+      return expander.expand(members, environment);
+    });
+  }
+}
+
+function isCurrent({ services, secrets, configMaps }: Tracked, cluster: ClusterSnapshot): boolean {
+  return (
+    services.areSameIn(cluster.Service) &&
+    secrets.areSameIn(cluster.Secret) &&
+    configMaps.areSameIn(cluster.ConfigMap)
+  );
+}

@@ -1,0 +1,56 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { keyOf } from '../apis/meta.js';
+import type { ObjectsByKind } from '../apis/objects.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
+import { amendMap } from '../../shared/util/collections/versioned-map.js';
+import type { List } from '../../shared/util/collections/list.js';
+
+/** An object that is derived from Ingresses. */
+export type ImpliedObject = ObjectsByKind[
+  | 'GatewayClass'
+  | 'Gateway'
+  | 'ListenerSet'
+  | 'HTTPRoute'
+  | 'TricksterTrafficPolicy'
+  | 'TricksterCachePolicy'
+  | 'BackendTLSPolicy'
+  | 'TLSRoute'
+  | 'TCPRoute'
+  | 'UDPRoute'
+  | 'Secret'
+  | 'ReferenceGrant'];
+
+interface OfKind {
+  objects: ReadonlyMap<string, ImpliedObject>;
+  readonly joined: JoinedMaps<ImpliedObject>;
+}
+
+/** Adds the implied objects to a snapshot. A map stays the same object until something in it changes. */
+export class ImpliedObjects {
+  readonly #kinds = new Map<ImpliedObject['kind'], OfKind>();
+  #objects: List<ImpliedObject> = [];
+
+  /** No two objects of a kind may have the same key. */
+  addTo(cluster: ClusterSnapshot, objects: List<ImpliedObject>): ClusterSnapshot {
+    const { removed, added } = listDifference(this.#objects, objects);
+    this.#objects = objects;
+    const present = new Set(added);
+    for (const [kind, changed] of groupBy([...removed, ...added], (object) => object.kind)) {
+      const ofKind = this.#kinds.get(kind) ?? {
+        objects: new Map<string, ImpliedObject>(),
+        joined: new JoinedMaps(),
+      };
+      ofKind.objects = amendMap(
+        ofKind.objects,
+        changed.map((one) => [keyOf(one), present.has(one) ? one : undefined]),
+      );
+      this.#kinds.set(kind, ofKind);
+    }
+    const maps = [...this.#kinds].map(
+      ([kind, own]) => [kind, own.joined.of(cluster[kind], own.objects)] as const,
+    );
+    return { ...cluster, ...Object.fromEntries(maps) };
+  }
+}

@@ -1,0 +1,204 @@
+import type { Service } from '../apis/core/index.js';
+import type { HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
+import type { ParentRef } from '../apis/gateway/references.js';
+import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
+import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
+import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
+import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
+import { joinFilters } from './annotations/join-filters.js';
+import { toBackendRef } from './backend-reference.js';
+import { withCanary } from './canary-rules.js';
+import { filtersAt } from './filters-at.js';
+import { EVERY_HOST, listenerNameOf } from './implied-listeners.js';
+import type { IngressHost } from './ingress-hosts.js';
+import { forOneLabel } from './one-label.js';
+import { rewriteOf, toPathMatch } from './path-match.js';
+
+export interface RouteParts {
+  readonly ingress: Ingress;
+  readonly className: string;
+  readonly index: number;
+  readonly host: IngressHost;
+  /** Whether the host has a certificate. */
+  readonly isSecure: boolean;
+  /** Whether the host is served over TLS with the default certificate. Clients are not redirected there. */
+  readonly hasDefault: boolean;
+  /** A trusted proxy may send requests that came by https as plain HTTP. */
+  readonly isBehindProxy: boolean;
+  /** The HTTPS listeners to attach to. Defaults to all. */
+  readonly listeners?: readonly string[];
+  /** Whether its paths are regular expressions. */
+  readonly isRegexHost: boolean;
+  /** Serves the requests that no path of the host matches. */
+  readonly fallback?: IngressBackend;
+  readonly serviceOf: (name: string) => Service | undefined;
+  readonly traits: IngressTraits;
+}
+
+/** The part of a host that one route serves. */
+interface Served {
+  readonly parentRefs: readonly ParentRef[];
+  readonly rules: readonly HttpRouteRule[];
+  /** Distinguishes the routes of one host. */
+  readonly suffix?: string;
+}
+
+/** The routes for one host of an Ingress. Plain HTTP gets a separate route if it is handled differently. */
+export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
+  const { className, traits, isSecure, listeners } = parts;
+  const plain = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
+  const { httpsRedirect } = traits;
+  // Without a certificate for every host, some hosts cannot be redirected to HTTPS.
+  const isPartlySecure = listeners?.includes(EVERY_HOST) === false;
+  const rules = rulesOf(parts);
+  const set = { group: GATEWAY_GROUP, kind: 'ListenerSet', name: impliedName(className) };
+  if (!isSecure) return routesWithoutCertificate(parts, { rules, plain, set });
+  const secure = listeners?.map((sectionName) => ({ ...set, sectionName })) ?? [set];
+  const overTls = rules.map((rule) => withStrictTransport(rule, traits.strictTransport));
+  if (!httpsRedirect || (isPartlySecure && !httpsRedirect.always)) {
+    if (traits.strictTransport === undefined)
+      return [toRoute(parts, { parentRefs: [plain, ...secure], rules })];
+    return [
+      toRoute(parts, { parentRefs: secure, rules: overTls }),
+      toRoute(parts, { parentRefs: [plain], rules, suffix: ':plain' }),
+    ];
+  }
+  const redirects = parts.isBehindProxy
+    ? onlyFromHttps(rules, httpsRedirect, overTls)
+    : rules.map((rule) => toRedirect(rule, httpsRedirect));
+  return [
+    toRoute(parts, { parentRefs: secure, rules: overTls }),
+    toRoute(parts, { parentRefs: [plain], rules: redirects, suffix: ':redirect' }),
+  ];
+}
+
+/** Only `force-ssl-redirect` redirects such a host. HTTPS is served if there is a default certificate. */
+function routesWithoutCertificate(
+  parts: RouteParts,
+  {
+    rules,
+    plain,
+    set,
+  }: { readonly rules: readonly HttpRouteRule[]; readonly plain: ParentRef; readonly set: ParentRef },
+): readonly HttpRoute[] {
+  const { traits, hasDefault, host } = parts;
+  const { httpsRedirect, strictTransport } = traits;
+  const served = httpsRedirect?.always === true ? onlyFromHttps(rules, httpsRedirect) : rules;
+  if (!hasDefault) return [toRoute(parts, { parentRefs: [plain], rules: served })];
+  const overTls = rules.map((rule) => withStrictTransport(rule, strictTransport));
+  return [
+    toRoute(parts, { parentRefs: [{ ...set, sectionName: listenerNameOf(host.host) }], rules: overTls }),
+    toRoute(parts, { parentRefs: [plain], rules: served, suffix: ':plain' }),
+  ];
+}
+
+function withStrictTransport(rule: HttpRouteRule, value: string | undefined): HttpRouteRule {
+  if (value === undefined) return rule;
+  const responseHeaderModifier = { set: [{ name: 'Strict-Transport-Security', value }] };
+  const filters = [
+    { type: 'ResponseHeaderModifier', responseHeaderModifier } as const,
+    ...(rule.filters ?? []),
+  ];
+  return { ...rule, filters: joinFilters(filters) };
+}
+
+function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
+  const { host, fallback, traits } = parts;
+  if (host.isRedirected === true) return [toHost(host.standsFor)];
+  const rules = host.paths.map((path) => toRule(path, parts));
+  const chosen = host.paths.flatMap(({ canary }, index) => {
+    const rule = rules[index];
+    if (!canary || !rule?.backendRefs) return [];
+    const shared = withCanary(rule, { canary, backend: toBackendRef(canary.backend, parts.serviceOf) });
+    rules[index] = shared.rule;
+    return shared.chosen;
+  });
+  // The default backend gets the rest of the host.
+  if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
+  if (host.hasSnippetRoot === true) rules.push({ matches: [{ path: { type: 'PathPrefix', value: '/' } }] });
+  if (traits.appRoot !== undefined) rules.push(toAppRoot(traits.appRoot));
+  // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
+  return [...rules, ...chosen];
+}
+
+function toRoute(
+  { ingress: { metadata }, index, host }: RouteParts,
+  { parentRefs, rules, suffix = '' }: Served,
+): HttpRoute {
+  return {
+    apiVersion: `${GATEWAY_GROUP}/v1`,
+    kind: 'HTTPRoute',
+    metadata: { ...metadata, name: `${routeNameOf(metadata.name, index)}${suffix}` },
+    spec: {
+      parentRefs,
+      ...(host.host !== '' && { hostnames: [host.host] }),
+      rules: forOneLabel(rules, host),
+    },
+  };
+}
+
+function toRule(path: IngressPath, { serviceOf, isRegexHost, traits, ingress }: RouteParts): HttpRouteRule {
+  const match = toPathMatch(path, { traits, isRegexHost });
+
+  const own = filtersAt({ ingress, backend: path.backend }, traits.filters);
+  const isRedirect = own.some(isRedirecting);
+  const all = isRedirect ? own : [...own, ...rewriteOf(match, traits)];
+  return {
+    matches: [{ path: match }],
+    ...(all.length > 0 && { filters: all }),
+    ...(!isRedirect && { backendRefs: [toBackendRef(path.backend, serviceOf)] }),
+    ...traits.rule,
+  };
+}
+
+function toHost(hostname: string | undefined): HttpRouteRule {
+  return {
+    matches: [{ path: { type: 'PathPrefix', value: '/' } }],
+    filters: [
+      {
+        type: 'RequestRedirect',
+        requestRedirect: { ...(hostname !== undefined && { hostname }), statusCode: 308 },
+      },
+    ],
+  };
+}
+
+function toAppRoot(place: string): HttpRouteRule {
+  const path = { type: 'ReplaceFullPath', replaceFullPath: `${place}?` } as const;
+  return {
+    matches: [{ path: { type: 'Exact', value: '/' } }],
+    filters: [{ type: 'RequestRedirect', requestRedirect: { path, statusCode: 302 } }],
+  };
+}
+
+/** A load balancer in front terminates TLS, and marks the requests that came over HTTPS. */
+function onlyFromHttps(
+  rules: readonly HttpRouteRule[],
+  redirect: HttpsRedirect,
+  overTls = rules,
+): readonly HttpRouteRule[] {
+  const headers = [{ type: 'Exact', name: 'X-Forwarded-Proto', value: 'https' }] as const;
+  const secure = overTls.map((rule) => ({
+    ...rule,
+    matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), ...headers] })),
+  }));
+  return [...secure, ...rules.map((rule) => toRedirect(rule, redirect))];
+}
+
+/** A rule that redirects anyway needs no detour over HTTPS. */
+function toRedirect(rule: HttpRouteRule, { statusCode, exceptPaths }: HttpsRedirect): HttpRouteRule {
+  const isExempt = rule.matches.some((match) =>
+    exceptPaths.some((path) => isBelowPath(match.path.value, path)),
+  );
+  if (isExempt || rule.filters?.some(isRedirecting)) return rule;
+  return {
+    matches: rule.matches,
+    filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https', statusCode } }],
+  };
+}
+
+function isRedirecting({ type }: HttpRouteFilter): boolean {
+  return type === 'RequestRedirect';
+}

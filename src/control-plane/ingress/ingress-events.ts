@@ -1,0 +1,121 @@
+import { ingressOfRoute, isImplied } from '../apis/ingress/implied-names.js';
+import type { Ingress } from '../apis/ingress/index.js';
+import { objectRefOf } from '../apis/object-ref.js';
+import { describeAbsent } from '../graph/references/absence.js';
+import { type PlannedEvent, warning } from '../planning/events.js';
+import { inOrder } from '../planning/event-set.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import type { AnnotationProblem } from './annotations/annotation-reader.js';
+import { NO_DEFAULT } from './default-certificate.js';
+import { EVERY_HOST, certificatesOf, hasCertificate } from './implied-listeners.js';
+import { withFieldsOf } from './ingress-fields.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/** Implied kinds that belong to one Ingress and are named after it. */
+const INGRESS_KINDS: ReadonlySet<string> = new Set([
+  'HTTPRoute',
+  'TricksterTrafficPolicy',
+  'TricksterCachePolicy',
+]);
+
+/** Moves the Events of implied objects to their Ingresses, and adds those about annotations. */
+export function ingressEvents(
+  planned: readonly PlannedEvent[],
+  served: ReadonlyMap<string, ServedIngress>,
+): readonly PlannedEvent[] {
+  return inOrder([...messagesOfIngress(planned, served), ...[...served.values()].flatMap(ownEvents)]);
+}
+
+function messagesOfIngress(
+  events: readonly PlannedEvent[],
+  byKey: ReadonlyMap<string, ServedIngress>,
+): readonly PlannedEvent[] {
+  let certified: ReadonlyMap<string, readonly Ingress[]> | undefined;
+  return events.flatMap((event) => {
+    const { kind, namespace, name } = event.object;
+    if (!isImplied(event.object)) return [event];
+    if (kind === 'ListenerSet')
+      return certificateEvents(event, (certified ??= certifiedIngresses([...byKey.values()]))).filter(
+        // A missing Secret has its own Event. Reporting that its substitute is for another name adds nothing.
+        ({ reason, object }) =>
+          reason !== 'TLSSecret' || !byKey.get(`${object.namespace}/${object.name}`)?.missingSecrets,
+      );
+    const made = INGRESS_KINDS.has(kind) ? ingressOfRoute(name) : undefined;
+    const one = made && byKey.get(`${namespace}/${made.name}`);
+    if (!one || isAboutStandIn(event, one, made.index)) return [];
+    const message = withFieldsOf(one, made.index, event.message);
+    return [{ ...event, object: objectRefOf('Ingress', one.ingress), message }];
+  });
+}
+
+/** A route also attaches to the listener for every host, whose default certificate does not serve a host with its own. */
+function isAboutStandIn(
+  { reason, message }: PlannedEvent,
+  served: ServedIngress,
+  hostIndex: number,
+): boolean {
+  if (reason !== 'TLSSecret') return false;
+  const own = certificatesOf([served]);
+  const hasOwnListener = !own.has('') && hasCertificate(served.hosts[hostIndex]?.host ?? '', own);
+  return (
+    served.missingSecrets !== undefined || (hasOwnListener && message.includes(`listener ${EVERY_HOST} `))
+  );
+}
+
+function ownEvents({
+  ingress,
+  traits,
+  withoutCertificate = [],
+  missingSecrets = [],
+}: ServedIngress): readonly PlannedEvent[] {
+  const ref = objectRefOf('Ingress', ingress);
+  return [
+    ...(traits.problems ?? []).map((problem) =>
+      warning(
+        ref,
+        problem.type === 'invalid' ? 'InvalidAnnotation' : 'UnsupportedAnnotation',
+        describe(problem),
+      ),
+    ),
+    ...missingSecrets.map((name) =>
+      warning(
+        ref,
+        'InvalidCertificate',
+        `spec.tls: ${describeAbsent('Secret', `${ref.namespace}/${name}`)}; its hosts have the default certificate until it is created`,
+      ),
+    ),
+    ...withoutCertificate.map((field) => warning(ref, 'InvalidCertificate', `${field} ${NO_DEFAULT}`)),
+  ];
+}
+
+function describe({ annotation, configMap, message, isGuard }: AnnotationProblem): string {
+  const place =
+    configMap === undefined
+      ? `metadata.annotations["${annotation}"]`
+      : `ConfigMap ${configMap}${annotation === '' ? '' : `: ${annotation}`}`;
+  return `${place} ${message}${isGuard ? '. Requests get 503 until this is fixed' : ''}`;
+}
+
+/** Ingresses by the hosts for which they have certificates. An entry without hosts counts for every host. */
+function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<string, readonly Ingress[]> {
+  const places = served.flatMap(({ ingress }) => {
+    const { metadata, spec } = ingress;
+    const hosts = (spec.tls ?? []).flatMap(({ hosts: listed = [] }) => (listed.length > 0 ? listed : [ANY]));
+    return [...new Set(hosts)].map((host) => ({ key: `${metadata.namespace} ${host}`, ingress }));
+  });
+  return new Map(
+    [...groupBy(places, ({ key }) => key)].map(([key, some]) => [key, some.map(({ ingress }) => ingress)]),
+  );
+}
+
+const ANY = '';
+
+/** An Event about the certificate of a host goes to each Ingress that has a certificate for that host. */
+function certificateEvents(
+  event: PlannedEvent,
+  certified: ReturnType<typeof certifiedIngresses>,
+): readonly PlannedEvent[] {
+  const { namespace } = event.object;
+  const concerned = [ANY, event.part ?? ANY].flatMap((host) => certified.get(`${namespace} ${host}`) ?? []);
+  return [...new Set(concerned)].map((ingress) => ({ ...event, object: objectRefOf('Ingress', ingress) }));
+}

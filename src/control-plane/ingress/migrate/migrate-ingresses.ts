@@ -1,0 +1,178 @@
+/**
+ * Converts Ingresses to Gateway API objects that can be applied: the implied objects that serve them anyway, under
+ * valid names.
+ */
+import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
+import type { Ingress } from '../../apis/ingress/index.js';
+import { type Kind, KINDS } from '../../apis/kinds.js';
+import { keyOf, type KubernetesObject } from '../../apis/meta.js';
+import type { PlannedEvent } from '../../planning/events.js';
+import type { RegexCheck } from '../../snippets/vocabulary.js';
+import { isRecord } from '../../../shared/util/is-record.js';
+import { chunksOf, groupBy } from '../../../shared/util/collections/collections.js';
+import type { ClaimedIngress } from '../claimed-ingresses.js';
+import { IngressExpander } from '../expand-ingresses.js';
+import { certificatesOf, hostsWithout } from '../implied-listeners.js';
+import type { ImpliedObject } from '../implied-objects.js';
+import type { ServedIngress } from '../served-ingress.js';
+import type { IngressSettings } from '../settings.js';
+import { assessIngress } from './assess-ingress.js';
+import type { Finding } from './finding.js';
+import { issuersFor } from './certificate-issuers.js';
+import { withMissingClasses } from './classes-in-files.js';
+import { lostPolicies } from './lost-policies.js';
+import { MissingAuthorities } from './missing-authorities.js';
+import { withPlainCors } from './plain-cors.js';
+import { PlainNames, type Destination } from './plain-names.js';
+import { withPlainPaths } from './plain-paths.js';
+import { atParts, joinHosts, partListeners } from './within-bounds.js';
+
+export interface Migration {
+  /** In the order in which to apply them. */
+  readonly objects: readonly PlainObject[];
+  /** The converted Ingresses, with their findings. */
+  readonly served: readonly MigratedIngress[];
+  /** The Ingresses of other controllers. */
+  readonly others: readonly Ingress[];
+  /** Hosts that only the self-signed fallback certificate serves over HTTPS. No object can refer to it. */
+  readonly hostsLosingHttps: readonly string[];
+  /** Problems with the ConfigMaps of ingress-nginx. */
+  readonly events: readonly PlannedEvent[];
+}
+
+export interface MigratedIngress {
+  readonly ingress: Ingress;
+  readonly findings: readonly Finding[];
+}
+
+export interface PlainObject extends KubernetesObject {
+  readonly spec: unknown;
+}
+
+type PrintedObject = Exclude<ImpliedObject, { kind: 'Secret' }>;
+
+export interface MigrationSettings extends Destination {
+  readonly ingress: IngressSettings;
+  readonly controllerName: string;
+  readonly regexProblem: RegexCheck;
+  readonly allowsExternalNames: boolean;
+  readonly hasFallbackCertificate: boolean;
+  /** Whether the input has all Secrets, so that an absent one does not exist. */
+  readonly knowsSecrets: boolean;
+}
+
+/** The limit of the API for `targetRefs`. */
+const MAX_TARGETS = 16;
+
+/** These kinds come from several Ingresses, whose labels differ. */
+const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
+
+const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
+
+export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
+  const { ingress, controllerName, regexProblem } = settings;
+  const expander = new IngressExpander(ingress, { controllerName, regexProblem, ignoresState: true });
+  const { implied: all, ingresses, events } = expander.expand(withMissingClasses(given));
+  // The content of a Secret is never printed.
+  const implied = all.filter((one) => one.kind !== 'Secret');
+  const names = new PlainNames(settings, namesIn(given));
+  const authorities = new MissingAuthorities(given.Secret, settings.knowsSecrets);
+  const toPlain = (object: PrintedObject): PlainObject => ({
+    apiVersion: object.apiVersion,
+    kind: object.kind,
+    metadata: {
+      name: names.give(object),
+      namespace: names.namespaceOf(object.metadata),
+      ...(!SHARED.includes(object.kind) && labelsOf(object)),
+      ...(object.kind === 'ListenerSet' && issuersFor(object, ingresses)),
+    },
+    spec: names.rename(object.spec),
+  });
+  const listenerSets = new Map(
+    implied.filter((one) => one.kind === 'ListenerSet').map((set) => [keyOf(set), partListeners(set)]),
+  );
+  const routes = new Map<string, PlainObject[]>();
+  for (const route of joinHosts(
+    implied
+      .filter((one) => one.kind === 'HTTPRoute')
+      .map((one) => withPlainPaths(withPlainCors(atParts(one, listenerSets)))),
+  )) {
+    const key = `${route.metadata.namespace}/${ingressOfRoute(route.metadata.name)?.name ?? ''}`;
+    routes.set(key, [...(routes.get(key) ?? []), toPlain(route)]);
+  }
+  const namesOf = ({ metadata: { namespace, name } }: Ingress): readonly string[] =>
+    (routes.get(`${namespace}/${name}`) ?? []).map(({ metadata }) => metadata.name);
+  const others = KINDS.filter(({ kind }) => !FIRST.includes(kind) && kind !== 'GatewayClass').flatMap(
+    ({ kind }) => implied.filter((one) => one.kind === kind),
+  );
+  return {
+    objects: [
+      ...implied
+        .filter((one) => one.kind === 'Gateway')
+        .map((gateway) => toPlain(authorities.without(gateway))),
+      ...[...listenerSets.values()].flat().map(toPlain),
+      ...[...routes.values()].flat(),
+      ...others.flatMap((object) => retarget(object, routes)).map(toPlain),
+    ],
+    served: ingresses.map((served) => ({
+      ingress: served.ingress,
+      findings: [
+        ...assessIngress(served, given.Service, settings.allowsExternalNames),
+        ...authorities.assess(served),
+        ...lostPolicies(served.ingress, namesOf(served.ingress), given),
+      ],
+    })),
+    others: notServed(given, ingresses),
+    hostsLosingHttps:
+      ingress.defaultCertificate === undefined && settings.hasFallbackCertificate
+        ? hostsOnFallback(ingresses)
+        : [],
+    events,
+  };
+}
+
+/** Makes a policy for an Ingress target the routes that replace it. */
+function retarget(
+  policy: PrintedObject,
+  routes: ReadonlyMap<string, readonly PlainObject[]>,
+): readonly PrintedObject[] {
+  if (!('targetRefs' in policy.spec)) return [policy];
+  const { namespace = '' } = policy.metadata as KubernetesObject['metadata'];
+  const targets = policy.spec.targetRefs.flatMap((target): readonly object[] =>
+    target.kind === 'Ingress'
+      ? (routes.get(`${namespace}/${target.name}`) ?? []).map(({ metadata }) => ({
+          group: 'gateway.networking.k8s.io',
+          kind: 'HTTPRoute',
+          name: metadata.name,
+        }))
+      : [target],
+  );
+  return chunksOf(targets, MAX_TARGETS).map(
+    (targetRefs) => ({ ...policy, spec: { ...policy.spec, targetRefs } }) as PrintedObject,
+  );
+}
+
+function hostsOnFallback(ingresses: readonly ClaimedIngress[]): readonly string[] {
+  const byNamespace = groupBy(
+    ingresses.filter(({ supportsNginx }) => supportsNginx),
+    ({ ingress }) => ingress.metadata.namespace,
+  );
+  const hosts = [...byNamespace.values()].flatMap((members) => [
+    ...hostsWithout(certificatesOf(members), members),
+  ]);
+  return [...new Set(hosts.map((host) => host || '*'))].sort();
+}
+
+function labelsOf({ metadata: { labels } }: ImpliedObject): Pick<KubernetesObject['metadata'], 'labels'> {
+  return labels && isRecord(labels) ? { labels } : {};
+}
+
+function* namesIn(cluster: ClusterSnapshot): Iterable<string> {
+  for (const { kind } of KINDS) for (const key of cluster[kind].keys()) yield `${kind}/${key}`;
+}
+
+function notServed({ Ingress }: ClusterSnapshot, served: readonly ServedIngress[]): readonly Ingress[] {
+  const known = new Set(served.map(({ ingress }) => ingress));
+  return [...Ingress.values()].filter((ingress) => !known.has(ingress));
+}

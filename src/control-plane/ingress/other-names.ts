@@ -1,0 +1,44 @@
+import { groupBy } from '../../shared/util/collections/collections.js';
+import type { ServedIngress } from './served-ingress.js';
+
+/**
+ * Adds aliases and `www` redirects to the hosts of the Ingresses. An alias covers all paths of its host, from any
+ * Ingress. A host that has a rule is never an alias.
+ */
+export function withOtherNames<T extends ServedIngress>(members: readonly T[]): readonly T[] {
+  const pairs = members.flatMap(aliasesOf);
+  if (pairs.length === 0 && !members.some(({ traits }) => traits.redirectsWww)) return members;
+  const ruled = new Set(members.flatMap(({ hosts }) => hosts.map(({ host }) => host)));
+  const aliases = groupBy(
+    pairs.filter(({ alias }) => alias.pattern !== undefined || !ruled.has(alias.host)),
+    ({ host }) => host,
+  );
+  return members.map((member) => {
+    const { hosts, traits } = member;
+    const named = hosts.filter(({ host }) => host !== '');
+    const served = named.flatMap(({ host, paths }) =>
+      [...new Map(aliases.get(host)?.map(({ alias }) => [alias.pattern ?? alias.host, alias])).values()].map(
+        (alias) => ({
+          ...alias,
+          paths,
+          standsFor: host,
+        }),
+      ),
+    );
+    const redirected = (traits.redirectsWww === true ? named : [])
+      .filter(({ host }) => !host.startsWith('*') && !ruled.has(twinOf(host)))
+      .map(({ host }) => ({ host: twinOf(host), paths: [], standsFor: host, isRedirected: true }));
+    const others = [...served, ...redirected];
+    return others.length === 0 ? member : { ...member, hosts: [...hosts, ...others] };
+  });
+}
+
+function aliasesOf({ hosts, traits: { aliases = [] } }: ServedIngress) {
+  return hosts
+    .filter(({ host }) => host !== '')
+    .flatMap(({ host }) => aliases.map((alias) => ({ host, alias })));
+}
+
+function twinOf(host: string): string {
+  return host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`;
+}

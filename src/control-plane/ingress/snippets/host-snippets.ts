@@ -1,0 +1,172 @@
+import type { IngressPath } from '../../apis/ingress/ingress.js';
+import { keyOf } from '../../apis/meta.js';
+import { compareAge, createdAtOf } from '../../graph/conflicts/precedence.js';
+import type { Aged } from '../../graph/conflicts/aged.js';
+import type { ServerSnippet } from '../../snippets/compile-snippets.js';
+import { type Directive, printDirectives, toDirective } from '../../snippets/parse-directives.js';
+import type { RegexCheck } from '../../snippets/vocabulary.js';
+import { groupBy } from '../../../shared/util/collections/collections.js';
+import type { IngressHost } from '../ingress-hosts.js';
+import { wantsRegex } from '../path-match.js';
+import type { ServedIngress } from '../served-ingress.js';
+import { applySnippets, directivesOf } from './apply-snippets.js';
+import { isOverriddenByLocations, isPolicyDirective } from './policy-directives.js';
+
+/** What the Ingresses of one host have in common. */
+interface SharedHost {
+  /** The server snippets of the Ingresses in the namespace that owns the host, oldest first. */
+  readonly directives: readonly Directive[];
+  readonly routedPaths: readonly string[];
+  /** Set if no path serves `/`. This Ingress gets a rule for it, so that the server snippet sees every request. */
+  readonly rootOwner: ServedIngress | undefined;
+}
+
+/** Applies snippets. A `server-snippet` covers its whole host, or a path of another Ingress would be a way around it. */
+export class HostSnippets<T extends ServedIngress> {
+  readonly #regexProblem: RegexCheck;
+  readonly #applied = new WeakMap<T, { readonly signature: string; readonly member: T }>();
+
+  constructor(regexProblem: RegexCheck) {
+    this.#regexProblem = regexProblem;
+  }
+
+  applyTo(members: readonly T[]): readonly T[] {
+    const shared = sharedHosts(members);
+    return members.map((member) => {
+      const { snippets = [], problems = [], canary } = member.traits;
+      if (canary || problems.some(({ isGuard }) => isGuard) || snippets.length + shared.size === 0)
+        return member;
+      const servers = serversOf(member, shared);
+      if (servers.length + snippets.length === 0) return member;
+      const roots = member.hosts.map((host) => shared.get(hostKey(member, host))?.rootOwner === member);
+      const signature = JSON.stringify([
+        roots,
+        servers.map((one) => ({ ...one, directives: printDirectives(one.directives) })),
+      ]);
+      const known = this.#applied.get(member);
+      if (known?.signature === signature) return known.member;
+      const hosts = member.hosts.map((host, index) =>
+        roots[index] === true ? { ...host, hasSnippetRoot: true } : host,
+      );
+      const applied = { ...member, hosts, traits: applySnippets(member, servers, this.#regexProblem) };
+      this.#applied.set(member, { signature, member: applied });
+      return applied;
+    });
+  }
+}
+
+function hostKey(
+  { className }: ServedIngress,
+  { host, pattern = '' }: Pick<IngressHost, 'host' | 'pattern'>,
+): string {
+  return `${className} ${host} ${pattern}`;
+}
+
+function serverDirectives(
+  { traits: { snippets = [] } }: ServedIngress,
+  isGlobal: boolean,
+): readonly Directive[] {
+  const parts = snippets.filter((part) => (part.isGlobal ?? false) === isGlobal);
+  return directivesOf(parts, 'server').filter(
+    (one) => !isPolicyDirective(one) && !isOverriddenByLocations(one),
+  );
+}
+
+/** The hosts that have a server snippet. */
+function sharedHosts(members: readonly ServedIngress[]): ReadonlyMap<string, SharedHost> {
+  if (!members.some(({ traits }) => traits.snippets?.some(({ context }) => context === 'server')))
+    return new Map();
+  const places = members.flatMap((member) => member.hosts.map((host) => ({ member, host })));
+  return new Map(
+    [...groupBy(places, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
+      const ordered = all.toSorted((a, b) => compareAge(agedOf(a.member), agedOf(b.member)));
+      const owner = ordered[0]?.member.ingress.metadata.namespace;
+      const host = shareHost(ordered.filter(({ member }) => member.ingress.metadata.namespace === owner));
+      return host.directives.length > 0 ? [[key, host] as const] : [];
+    }),
+  );
+}
+
+function shareHost(
+  places: readonly { readonly member: ServedIngress; readonly host: IngressHost }[],
+): SharedHost {
+  const [oldest] = places;
+  const snippets = [
+    oldest ? serverDirectives(oldest.member, true) : [],
+    ...places.map(({ member }) => serverDirectives(member, false)),
+  ];
+  // Charts often repeat one snippet on every Ingress of a host.
+  const directives = [
+    ...new Map(snippets.map((snippet) => [printDirectives(snippet), snippet])).values(),
+  ].flat();
+  const isRooted = places.some(
+    ({ member, host }) =>
+      member.ingress.spec.defaultBackend !== undefined ||
+      host.isRedirected === true ||
+      host.paths.some(({ path, pathType }) => (path === '/' || path === '') && pathType !== 'Exact'),
+  );
+  const needsRoot = !isRooted && directives.some(({ name }) => /^(location|return|rewrite|if)$/.test(name));
+  const hasLocations = needsRoot || directives.some(({ name }) => name === 'location');
+  const isRegex = places.some(({ member, host }) =>
+    host.paths.some(({ path }) => wantsRegex(path, member.traits.paths)),
+  );
+  const paths = hasLocations ? places.flatMap(({ host }) => host.paths) : [];
+  return {
+    directives: needsRoot ? [...directives, NOT_FOUND] : directives,
+    routedPaths: [
+      ...new Set(
+        paths.toSorted((a, b) => b.path.length - a.path.length).flatMap((path) => toLocations(path, isRegex)),
+      ),
+    ],
+    rootOwner: needsRoot ? oldest?.member : undefined,
+  };
+}
+
+const NOT_FOUND: Directive = {
+  name: 'location',
+  words: ['/'],
+  block: [toDirective('return', '404')],
+  source: 'location / { return 404; }',
+};
+
+/** The locations that ingress-nginx writes for a path. `/` stays a prefix, so that it never hides a snippet's location. */
+function toLocations({ path, pathType }: IngressPath, isRegex: boolean): readonly string[] {
+  if (path === '' || (path === '/' && pathType !== 'Exact')) return ['/'];
+  if (isRegex) return [`~* ^${path}`];
+  if (pathType !== 'Prefix') return [pathType === 'Exact' ? `= ${path}` : path];
+  const bare = path.replace(/\/$/, '');
+  return [`= ${bare}`, `${bare}/`];
+}
+
+/** One entry for each group of hosts with the same snippet and paths, the most specific hosts first. */
+function serversOf(member: ServedIngress, shared: ReadonlyMap<string, SharedHost>): readonly ServerSnippet[] {
+  const global = { directives: serverDirectives(member, true), routedPaths: [] };
+  const hosts = member.hosts.map((host) => {
+    const { directives, routedPaths } = shared.get(hostKey(member, host)) ?? global;
+    return { hostnames: host.host === '' ? [] : [host.host], directives, routedPaths };
+  });
+  if (member.ingress.spec.defaultBackend) {
+    const directives = [...global.directives, ...(hosts.length === 0 ? serverDirectives(member, false) : [])];
+    hosts.push({ ...global, directives, hostnames: [] });
+  }
+  if (hosts.every(({ directives }) => directives.length === 0)) return [];
+  const rank = ({ hostnames: [name] }: ServerSnippet): number =>
+    name === undefined ? 2 : Number(name.startsWith('*'));
+  const contentOf = (one: ServerSnippet): string =>
+    JSON.stringify([printDirectives(one.directives), one.routedPaths]);
+  const [first] = hosts;
+  if (first && hosts.every((one) => contentOf(one) === contentOf(first)))
+    return [{ ...first, hostnames: [] }];
+  return [
+    ...groupBy(
+      hosts.toSorted((a, b) => rank(a) - rank(b)),
+      (one) => `${rank(one)} ${contentOf(one)}`,
+    ).values(),
+  ].flatMap(([head, ...rest]) =>
+    head ? [{ ...head, hostnames: [head, ...rest].flatMap(({ hostnames }) => hostnames) }] : [],
+  );
+}
+
+function agedOf({ ingress }: ServedIngress): Aged {
+  return { id: keyOf(ingress), createdAt: createdAtOf(ingress) };
+}

@@ -1,0 +1,31 @@
+import type { ConfigMap, Service } from '../apis/core/index.js';
+import type { Secret } from '../apis/core/secret.js';
+import { changedKeys } from '../../shared/util/collections/differences.js';
+
+/** Finds Services by `namespace/name`. */
+export type Services = Pick<TrackedObjects<Service>, 'get'>;
+export type Secrets = Pick<TrackedObjects<Secret>, 'get'>;
+
+export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
+
+/** Objects by key. It remembers which keys were read, because changes of the others do not matter. */
+export class TrackedObjects<T> {
+  #all: ReadonlyMap<string, T>;
+  readonly #asked = new Set<string>();
+
+  constructor(all: ReadonlyMap<string, T>) {
+    this.#all = all;
+  }
+
+  get(key: string): T | undefined {
+    this.#asked.add(key);
+    return this.#all.get(key);
+  }
+
+  /** Whether every key that was read has the same object in `all`. */
+  areSameIn(all: ReadonlyMap<string, T>): boolean {
+    for (const key of changedKeys(this.#all, all)) if (this.#asked.has(key)) return false;
+    this.#all = all;
+    return true;
+  }
+}

@@ -1,0 +1,136 @@
+import { createHash } from 'node:crypto';
+import type { RequestOptions } from 'node:https';
+
+import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
+import { HttpMethod, RequestContext } from '@kubernetes/client-node/dist/gen/http/http.js';
+import type { Dispatcher } from 'undici';
+
+import type { Clock } from '../../../shared/util/async/clock.js';
+import { createLiveAgent, type LivenessTimes } from './live-agent.js';
+import { trimEnd } from '../../../shared/util/text/trim-end.js';
+
+/** What a request to the API server needs. */
+export interface ApiAccess {
+  /** The base URL without a trailing slash. */
+  readonly server: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** Undefined selects undici's default dispatcher. */
+  readonly dispatcher: Dispatcher | undefined;
+}
+
+/**
+ * How long credentials are cached before the library reloads them (it re-reads tokens and runs exec plugins).
+ */
+const FRESH_MS = 10_000;
+/** A rejected credential reloads the configuration, but at most this often. */
+const RELOAD_EVERY_MS = 5_000;
+
+/**
+ * Obtains credentials through the library: files, service account, exec plugins, OIDC and proxies. The
+ * library creates a connection pool for every request, whereas here a pool lives as long as its TLS material.
+ */
+export class KubeAuthentication {
+  readonly #load: () => KubeConfig;
+  readonly #clock: Clock;
+  readonly #liveness: LivenessTimes | undefined;
+  #config: KubeConfig;
+  #reloadedAt = -Infinity;
+  #access: Promise<ApiAccess> | undefined;
+  #accessUntil = -Infinity;
+  #pool: { readonly identity: string; readonly dispatcher: Dispatcher | undefined } | undefined;
+
+  constructor(load: () => KubeConfig, clock: Clock, liveness?: LivenessTimes) {
+    this.#load = load;
+    this.#clock = clock;
+    this.#liveness = liveness;
+    this.#config = load();
+  }
+
+  /** Rejects when an exec plugin fails or a file cannot be read. */
+  access(): Promise<ApiAccess> {
+    if (this.#access === undefined || this.#clock.now() >= this.#accessUntil) {
+      this.#accessUntil = this.#clock.now() + FRESH_MS;
+      const access = this.#ask();
+      this.#access = access;
+      // The caller sees the rejection. The next call tries again.
+      access.catch(() => {
+        if (this.#access === access) this.#access = undefined;
+      });
+    }
+    return this.#access;
+  }
+
+  /** The API server responded with 401: a token may have been rotated. */
+  refused(): void {
+    if (this.#clock.now() - this.#reloadedAt < RELOAD_EVERY_MS) return;
+    this.#reloadedAt = this.#clock.now();
+    this.#access = undefined;
+    try {
+      this.#config = this.#load();
+    } catch {
+      // The file may be in the middle of being replaced. Keep the old configuration until the next rejection.
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#access = undefined;
+    await this.#pool?.dispatcher?.destroy();
+    this.#pool = undefined;
+  }
+
+  async #ask(): Promise<ApiAccess> {
+    const config = this.#config;
+    const cluster = config.getCurrentCluster();
+    const server = trimEnd(cluster?.server ?? '', '/');
+    const options: RequestOptions = {};
+    await config.applyToHTTPSOptions(options);
+
+    const identity = fingerprint(server, cluster?.proxyUrl ?? '', options);
+    if (this.#pool?.identity !== identity) {
+      const dispatcher = cluster?.proxyUrl
+        ? await throughProxy(config, server)
+        : createLiveAgent(options, this.#liveness);
+      const old = this.#pool;
+      this.#pool = { identity, dispatcher };
+      // The old dispatcher closes when its last watch ends.
+      void old?.dispatcher?.close();
+    }
+    return { server, headers: headersOf(options), dispatcher: this.#pool.dispatcher };
+  }
+}
+
+/** The library knows the kinds of proxies. */
+async function throughProxy(config: KubeConfig, server: string): Promise<Dispatcher | undefined> {
+  const context = new RequestContext(server, HttpMethod.GET);
+  await config.applySecurityAuthentication(context);
+  return context.getDispatcher();
+}
+
+function fingerprint(server: string, proxy: string, options: RequestOptions): string {
+  const hash = createHash('sha256');
+  for (const part of [
+    server,
+    proxy,
+    options.ca,
+    options.cert,
+    options.key,
+    options.rejectUnauthorized,
+    options.servername,
+  ]) {
+    hash.update(Buffer.isBuffer(part) ? part : JSON.stringify(part ?? null)).update('\0');
+  }
+  return hash.digest('base64');
+}
+
+function headersOf(options: RequestOptions): Record<string, string> {
+  const headers: Record<string, string> = {};
+  if (typeof options.auth === 'string') {
+    headers['authorization'] = `Basic ${Buffer.from(options.auth).toString('base64')}`;
+  }
+  if (options.headers === undefined || Array.isArray(options.headers)) return headers;
+  for (const [name, value] of Object.entries(options.headers)) {
+    // A token file may end with a line break, which no header may hold.
+    if (typeof value === 'string') headers[name.toLowerCase()] = value.trim();
+  }
+  return headers;
+}

@@ -1,0 +1,289 @@
+import {
+  asyncScheduler,
+  BehaviorSubject,
+  catchError,
+  concat,
+  concatMap,
+  defer,
+  EMPTY,
+  from,
+  mergeMap,
+  of,
+  repeat,
+  retry,
+  shareReplay,
+  takeUntil,
+  tap,
+  throwError,
+  timeout,
+  timer,
+  type Observable,
+  type SchedulerLike,
+} from 'rxjs';
+
+import type { Kind } from '../../apis/kinds.js';
+import type { KubernetesObject } from '../../apis/meta.js';
+import type { Logger } from '../../../shared/telemetry/logger.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import type { BackoffLimits } from '../queue/backoff.js';
+import { isStatus, KubeApiError, WatchBrokenError } from '../client/kube-api-error.js';
+import type { KubeMetrics, RelistReason } from '../client/kube-metrics.js';
+import type { ListWatch } from './list-watch.js';
+import { type Decode, FEW_ITEMS, type ObjectFault, ObjectStore } from './object-store.js';
+import type { ResourceSnapshot, ResourceSource } from './resource-source.js';
+import { RetryPauses } from '../queue/retry-pauses.js';
+import type { RawObserver } from './status-cache.js';
+import { parseWatchEvent } from './watch-event.js';
+
+export interface ReflectorOptions<T extends KubernetesObject> {
+  readonly kind: Kind;
+  readonly listWatch: ListWatch;
+  readonly decode: Decode<T>;
+  readonly metrics: KubeMetrics;
+  readonly logger: Logger;
+  readonly observer?: RawObserver;
+  /** Without permission to list, the kind is treated as empty until permission is granted. */
+  readonly mayBeForbidden?: boolean;
+  /** The API server says that the kind is not there (any more). */
+  readonly onMissing?: () => void;
+  /** The interval of the full relist that serves as a backstop. Default: 10 minutes, ±10 %. */
+  readonly resyncMs?: number;
+  /**
+   * A watch without an event or bookmark for this long is restarted. Default: 90 s, as bookmarks come about
+   * once a minute.
+   */
+  readonly silenceMs?: number;
+  readonly backoff?: BackoffLimits;
+  /** Emits when other requests show that the API server responds again. */
+  readonly recovered$?: Observable<unknown>;
+  readonly scheduler?: SchedulerLike;
+  readonly random?: () => number;
+}
+
+export interface SourceHealth {
+  /** Whether a complete list was received. Never returns to false. */
+  readonly synced: boolean;
+  /** Why the last list or watch ended, while it has not recovered. */
+  readonly lastError?: string;
+}
+
+const RESYNC_MS = 600_000;
+const SILENCE_MS = 90_000;
+
+/**
+ * Mirrors the objects of one kind from the API server. It reads a ListWatch and emits snapshots, the first
+ * only after a complete list. It resumes a watch where it ended, lists again if it cannot, and never
+ * completes or fails. It does not interpret the objects.
+ */
+export class Reflector<T extends KubernetesObject> implements ResourceSource<T> {
+  readonly kind: Kind;
+  readonly snapshots$: Observable<ResourceSnapshot<T>>;
+  /** Objects that cannot be read, by key. State: starts with none. */
+  readonly faults$: Observable<ReadonlyMap<string, ObjectFault>>;
+  readonly health$: Observable<SourceHealth>;
+  readonly #options: ReflectorOptions<T>;
+  readonly #faults$ = new BehaviorSubject<ReadonlyMap<string, ObjectFault>>(new Map());
+  readonly #health$ = new BehaviorSubject<SourceHealth>({ synced: false });
+
+  constructor(options: ReflectorOptions<T>) {
+    this.kind = options.kind;
+    this.#options = options;
+    this.faults$ = this.#faults$.asObservable();
+    this.health$ = this.#health$.asObservable();
+    this.snapshots$ = defer(() => this.#run()).pipe(shareReplay({ bufferSize: 1, refCount: true }));
+  }
+
+  #run(): Observable<ResourceSnapshot<T>> {
+    const run = new ReflectorRun(this.#options, this.#faults$, this.#health$);
+    return defer(() => run.step()).pipe(
+      retry({ delay: (error: unknown) => run.failed(error) }),
+      repeat({ delay: () => run.ended() }),
+    );
+  }
+}
+
+/** The state of one subscription, including the position of its watch. */
+class ReflectorRun<T extends KubernetesObject> {
+  readonly #options: ReflectorOptions<T>;
+  readonly #faults$: BehaviorSubject<ReadonlyMap<string, ObjectFault>>;
+  readonly #health$: BehaviorSubject<SourceHealth>;
+  readonly #store: ObjectStore<T>;
+  readonly #scheduler: SchedulerLike;
+  readonly #random: () => number;
+  readonly #pauses: RetryPauses;
+  /** The version to watch from; undefined: list first. */
+  #cursor: string | undefined;
+  #relistReason: RelistReason = 'initial';
+  #listed = false;
+  #resyncAt = 0;
+
+  constructor(
+    options: ReflectorOptions<T>,
+    faults$: BehaviorSubject<ReadonlyMap<string, ObjectFault>>,
+    health$: BehaviorSubject<SourceHealth>,
+  ) {
+    this.#options = options;
+    this.#faults$ = faults$;
+    this.#health$ = health$;
+    this.#store = new ObjectStore(options.decode, options.observer);
+    this.#scheduler = options.scheduler ?? asyncScheduler;
+    this.#random = options.random ?? Math.random;
+    this.#pauses = new RetryPauses({ ...options, scheduler: this.#scheduler, random: this.#random });
+  }
+
+  step(): Observable<ResourceSnapshot<T>> {
+    return this.#cursor === undefined ? this.#list() : this.#watch(this.#cursor);
+  }
+
+  /** Sets the next action after an error. The result emits when that action is due. */
+  failed(error: unknown): Observable<unknown> {
+    const { kind, metrics, logger, onMissing } = this.#options;
+    const reason = reasonOf(error);
+    const failures = this.#pauses.failed();
+    metrics.watchError(kind, reason);
+    this.#health$.next({ ...this.#health$.value, lastError: messageOf(error) });
+    logger[levelOf(reason, failures)]({ kind, reason, failures, problem: messageOf(error) }, 'watch failed');
+
+    if (isStatus(error, 404)) onMissing?.();
+    if (isStatus(error, 410)) this.#relist('expired');
+    // The position in the stream and the lost events are both unknown.
+    else if (!(error instanceof KubeApiError)) this.#relist('broken');
+    return this.#pauses.afterFailure(error);
+  }
+
+  /** Called after a list or the orderly end of a watch. The result emits when to continue. */
+  ended(): Observable<unknown> {
+    // This process ends a watch only to list again.
+    return this.#pauses.afterEnd(this.#cursor !== undefined);
+  }
+
+  #list(): Observable<ResourceSnapshot<T>> {
+    const { kind, listWatch, metrics, resyncMs = RESYNC_MS } = this.#options;
+    this.#pauses.listBegins();
+    metrics.relist(kind, this.#relistReason);
+    return listWatch.list().pipe(
+      mergeMap(({ items, resourceVersion }) => {
+        if (resourceVersion === '') {
+          return throwError(() => new WatchBrokenError('no-version', 'the list has no resourceVersion'));
+        }
+        const replaced$ =
+          items.length > FEW_ITEMS
+            ? from(this.#store.replaceInBatches(items))
+            : of(this.#store.replace(items));
+        return replaced$.pipe(
+          mergeMap((changed) => {
+            this.#cursor = resourceVersion;
+            this.#resyncAt = this.#scheduler.now() + resyncMs * (0.9 + this.#random() / 5);
+            const first = !this.#listed;
+            this.#listed = true;
+            this.#health$.next({ synced: true });
+            return changed || first ? this.#publish() : EMPTY;
+          }),
+        );
+      }),
+      catchError((error: unknown) => this.#listFailed(error)),
+    );
+  }
+
+  #listFailed(error: unknown): Observable<ResourceSnapshot<T>> {
+    const failure = throwError(() => (error instanceof Error ? error : new Error(messageOf(error))));
+    if (this.#listed || this.#options.mayBeForbidden !== true || !isStatus(error, 403)) return failure;
+    this.#listed = true;
+    return concat(this.#publish(), failure);
+  }
+
+  #watch(cursor: string): Observable<ResourceSnapshot<T>> {
+    const { listWatch, silenceMs = SILENCE_MS } = this.#options;
+    this.#pauses.watchBegins();
+    const resync = timer(Math.max(0, this.#resyncAt - this.#scheduler.now()), this.#scheduler);
+    return listWatch.watch(cursor).pipe(
+      timeout({ each: silenceMs, scheduler: this.#scheduler, with: () => throwError(() => silence()) }),
+      concatMap((lines) => this.#apply(lines)),
+      takeUntil(
+        resync.pipe(
+          tap(() => {
+            this.#relist('resync');
+          }),
+        ),
+      ),
+    );
+  }
+
+  /** The events before a malformed line are still applied. */
+  #apply(lines: readonly string[]): Observable<ResourceSnapshot<T>> {
+    let changed = false;
+    let failure: Error | undefined;
+    for (const line of lines) {
+      try {
+        changed = this.#applyLine(line) || changed;
+      } catch (error) {
+        failure = error instanceof Error ? error : new Error(messageOf(error));
+        break;
+      }
+    }
+    const snapshot = changed ? this.#publish() : EMPTY;
+    if (failure !== undefined) {
+      return concat(
+        snapshot,
+        throwError(() => failure),
+      );
+    }
+    if (this.#health$.value.lastError !== undefined) this.#health$.next({ synced: true });
+    return snapshot;
+  }
+
+  #applyLine(line: string): boolean {
+    const { kind, metrics } = this.#options;
+    const event = parseWatchEvent(line);
+    metrics.watchEvent(kind, event.type);
+    this.#cursor = event.version;
+    return event.type !== 'bookmark' && this.#store.apply(event);
+  }
+
+  #publish(): Observable<ResourceSnapshot<T>> {
+    this.#reportFaults();
+    return of(this.#store.snapshot());
+  }
+
+  #reportFaults(): void {
+    const { kind, logger } = this.#options;
+    const before = this.#faults$.value;
+    const faults = this.#store.faults();
+    if (before.size === 0 && faults.size === 0) return;
+    for (const [key, { problem, keptLastGood }] of faults) {
+      if (before.get(key)?.problem !== problem) {
+        logger.warn({ kind, key, problem, keptLastGood }, 'object cannot be read');
+      }
+    }
+    this.#faults$.next(faults);
+  }
+
+  #relist(reason: RelistReason): void {
+    this.#cursor = undefined;
+    // Until a list has succeeded, every list is the first.
+    if (this.#listed) this.#relistReason = reason;
+  }
+}
+
+/**
+ * A long outage is logged at its start and then at growing intervals. Bookmarks arrive about once a minute,
+ * so the watch of a quiet kind reconnects occasionally, which needs no action.
+ */
+function levelOf(reason: string, failures: number): 'warn' | 'debug' {
+  return reason !== 'silent' && isPowerOfTwo(failures) ? 'warn' : 'debug';
+}
+
+function silence(): KubeApiError {
+  return new KubeApiError('the watch timed out without events', { status: 0, reason: 'silent' });
+}
+
+/** Label of the error metric: from a small set. */
+function reasonOf(error: unknown): string {
+  if (error instanceof WatchBrokenError) return error.reason;
+  if (error instanceof KubeApiError) return error.status === 0 ? error.reason : String(error.status);
+  return 'internal';
+}
+
+function isPowerOfTwo(count: number): boolean {
+  return (count & (count - 1)) === 0;
+}

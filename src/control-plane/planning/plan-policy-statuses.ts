@@ -1,0 +1,157 @@
+import type { ObjectRef } from '../apis/object-ref.js';
+import type { Graph } from '../graph/graph.js';
+import { StableValues } from '../graph/memory/memo.js';
+import type { XBackendNode } from '../graph/nodes/backend-node.js';
+import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
+import type { Policies } from '../graph/policies/policies.js';
+import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
+import { gatewayAncestor } from './gateway-ancestor.js';
+import {
+  cachePolicyAncestors,
+  type CacheReachRows,
+  policyEvents,
+  type ReachRows,
+} from './policy-statuses.js';
+import { backendTlsAncestors } from './backend-tls-ancestors.js';
+import { tricksterTrafficAncestors } from './trickster-traffic-ancestors.js';
+import type { PlannedEvent } from './events.js';
+import type { AncestorStatus, PlannedStatus } from './status-plan.js';
+import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
+import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
+import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
+import { DerivedMap } from '../graph/memory/derived-map.js';
+import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import { EventSet } from './event-set.js';
+
+/** The API server takes no more of them. */
+const MAX_ANCESTORS = 16;
+
+interface PlannedPolicy {
+  readonly status: PlannedStatus;
+  readonly events: readonly PlannedEvent[];
+}
+
+interface PlannedPolicies {
+  readonly statuses: List<PlannedStatus>;
+  readonly events: readonly PlannedEvent[];
+}
+
+/** Says what the status of every policy should be; the same object while nothing of it changed. */
+export class PolicyStatusPlanner {
+  readonly #controllerName: string;
+  readonly #stable = new StableValues<PlannedPolicy>();
+  readonly #cache = new DerivedMap<CacheReachRows, AttachedPolicy<CachePolicyNode>, PlannedPolicy>(
+    (policy, reach) => planPolicy(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName)),
+  );
+  readonly #traffic = new DerivedMap<ReachRows, AttachedPolicy<TricksterTrafficNode>, PlannedPolicy>(
+    (policy, reach) =>
+      planPolicy(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName)),
+  );
+  readonly #lists = {
+    tls: new PolicyList(),
+    cache: new PolicyList(),
+    traffic: new PolicyList(),
+    backends: new PolicyList(),
+    telemetry: new PolicyList(),
+  };
+
+  constructor(controllerName: string) {
+    this.#controllerName = controllerName;
+  }
+
+  /** One for each kind. */
+  plan({ policies, backends: xbackends }: Graph): readonly PlannedPolicies[] {
+    const { cache, cacheReach, tricksterTraffic: traffic } = policies;
+    const backends = policies.backends.reached;
+    const planned = [
+      this.#lists.tls.of(this.#planTls(policies)),
+      this.#lists.cache.of(
+        this.#cache.of(cache.policies, { ...cacheReach, backends, byTarget: cache.byTarget }),
+      ),
+      this.#lists.traffic.of(this.#traffic.of(traffic.policies, { reached: traffic.reached, backends })),
+      this.#lists.backends.of(this.#planBackends(xbackends, policies)),
+      this.#lists.telemetry.of(this.#planTelemetry(policies)),
+    ];
+    this.#stable.endGeneration();
+    return planned;
+  }
+
+  #planTls({ backendTls, backendUse }: Policies): ReadonlyMap<string, PlannedPolicy> {
+    const planned = backendTls.policies.map((node) => {
+      const ancestors = backendTlsAncestors(node, backendTls, backendUse, this.#controllerName);
+      return this.#entry(node, ancestors);
+    });
+    return new Map(planned);
+  }
+
+  /** An XBackend has ancestors as a policy does. */
+  #planBackends(
+    nodes: readonly XBackendNode[],
+    { backendUse }: Policies,
+  ): ReadonlyMap<string, PlannedPolicy> {
+    const planned = nodes.map((node) => {
+      const gateways = [...backendUse.gatewaysOf(`${node.target.namespace}/${node.target.service}`)].sort();
+      return this.#entry(
+        node,
+        gateways.map((gateway) => gatewayAncestor(gateway, this.#controllerName, [node.accepted])),
+      );
+    });
+    return new Map(planned);
+  }
+
+  #planTelemetry({ telemetry }: Policies): ReadonlyMap<string, PlannedPolicy> {
+    const planned = telemetry.policies.map(({ node, accepted }) =>
+      this.#entry(
+        node,
+        [...accepted].map(([gateway, verdict]) =>
+          gatewayAncestor(gateway, this.#controllerName, [verdict, node.resolvedRefs]),
+        ),
+      ),
+    );
+    return new Map(planned);
+  }
+
+  #entry(
+    node: BackendTlsNode | XBackendNode | TelemetryNode,
+    ancestors: readonly AncestorStatus[],
+  ): readonly [string, PlannedPolicy] {
+    return [node.id, this.#stable.keep(`${node.ref.kind}/${node.id}`, planPolicy(node, ancestors))];
+  }
+}
+
+function planPolicy(
+  node: WithIgnoredFields & { readonly ref: ObjectRef; readonly generation: number },
+  ancestors: readonly AncestorStatus[],
+): PlannedPolicy {
+  const status = { shape: 'policy', ancestors: ancestors.slice(0, MAX_ANCESTORS) } as const;
+  return {
+    status: { object: node.ref, generation: node.generation, status },
+    events: policyEvents(node, ancestors),
+  };
+}
+
+/** What is planned for the policies of a kind, by `namespace/name`, as lists. */
+class PolicyList {
+  readonly #events = new EventSet();
+  #planned: ReadonlyMap<string, PlannedPolicy> = new Map();
+  #statuses: List<PlannedStatus> = [];
+
+  of(planned: ReadonlyMap<string, PlannedPolicy>): PlannedPolicies {
+    const changes = new Map<string, PlannedStatus | undefined>();
+    for (const id of changedKeys(this.#planned, planned)) {
+      const { status, events } = planned.get(id) ?? {};
+      changes.set(id, status);
+      this.#events.set(id, events);
+    }
+    this.#planned = planned;
+    this.#statuses = amendSorted(
+      this.#statuses,
+      changes,
+      ({ object }) => `${object.namespace}/${object.name}`,
+    );
+    return { statuses: this.#statuses, events: this.#events.events };
+  }
+}

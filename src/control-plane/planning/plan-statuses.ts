@@ -1,0 +1,200 @@
+import type { Kind } from '../apis/kinds.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { reuseMap } from '../graph/memory/reuse-map.js';
+import { KeptOrder } from '../../shared/util/collections/kept-order.js';
+import { planEvents } from './plan-events.js';
+import { PolicyStatusPlanner } from './plan-policy-statuses.js';
+import { RoutePlanner } from './route-planner.js';
+import type { ClassNode } from '../graph/nodes/class-node.js';
+import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
+import { gatewayConditionsOf, listenerStatusOf } from './gateway-status.js';
+import { JoinedLists } from '../graph/memory/joined-lists.js';
+import { Memories } from '../graph/memory/memories.js';
+import { Memo } from '../graph/memory/memo.js';
+import type { GraphSettings } from '../graph/settings.js';
+import type { PlannedEvent } from './events.js';
+import type { PlannedStatus } from './status-plan.js';
+import { supportedFeatures } from './supported-features.js';
+import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
+import { type TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
+import { trafficPolicyAncestors } from './policy-statuses.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { EventSet } from './event-set.js';
+import { compareObjects } from './plan-order.js';
+
+export interface PlannedStatuses {
+  readonly statuses: List<PlannedStatus>;
+  readonly events: readonly PlannedEvent[];
+}
+
+/** What decides about listeners besides themselves. */
+interface ResolutionInputs {
+  readonly graph: Graph;
+  readonly hasListenerSets: boolean;
+  /** By Gateway. */
+  readonly siblings: ReadonlyMap<string, readonly ResolvedListenerSet[]>;
+  /** Of all listeners of a Gateway, among themselves and with those of others. */
+  readonly overlapsOf: (gateway: ResolvedGateway) => TlsOverlaps;
+}
+
+/** Says what the status of every object should be; the same object while nothing of it changed. */
+export class StatusPlanner {
+  readonly #settings: GraphSettings;
+  readonly #memories = new Memories();
+  readonly #classes = this.#memories.keep(new Memo<PlannedStatus>());
+  readonly #gateways = this.#memories.keep(new Memo<PlannedStatus>());
+  readonly #listenerSets = this.#memories.keep(new Memo<PlannedStatus>());
+  readonly #routes: RoutePlanner;
+  readonly #traffic = this.#memories.keep(new Memo<PlannedStatus>());
+  readonly #events = new EventSet();
+  readonly #ownerEvents = this.#memories.keep(new Memo<readonly PlannedEvent[]>());
+  readonly #overlapsAcross = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #overlaps = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #statuses = new JoinedLists<PlannedStatus>();
+  readonly #order = new KeptOrder<PlannedStatus>((a, b) => compareObjects(a.object, b.object));
+  readonly #policies: PolicyStatusPlanner;
+
+  constructor(settings: GraphSettings) {
+    this.#settings = settings;
+    this.#routes = new RoutePlanner(settings.controllerName);
+    this.#policies = new PolicyStatusPlanner(settings.controllerName);
+  }
+
+  plan(graph: Graph, { installedKinds }: { readonly installedKinds: ReadonlySet<Kind> }): PlannedStatuses {
+    const features = supportedFeatures(installedKinds);
+    const siblings = groupBy(graph.listenerSets, ({ node }) => node.gateway);
+    const across = this.#overlapsAcross.get('all', [...graph.gateways, ...graph.listenerSets], () =>
+      overlapsAcross(graph),
+    );
+    const resolutionInputs: ResolutionInputs = {
+      graph,
+      hasListenerSets: installedKinds.has('ListenerSet'),
+      siblings,
+      overlapsOf: (gateway) => {
+        const sets = siblings.get(gateway.node.id) ?? [];
+        return this.#overlaps.get(gateway.node.id, [across, gateway, ...sets], () => {
+          const listeners = [gateway, ...sets].flatMap((owner) => owner.listeners);
+          return new Map([...overlapsWithin(listeners), ...across]);
+        });
+      },
+    };
+    const policies = this.#policies.plan(graph);
+    const ofRoutes = this.#routes.plan(graph.routes);
+    const others = [
+      ...graph.classes.map((node) => this.#planClass(node, features)),
+      ...graph.gateways.map((gateway) => this.#planGateway(gateway, resolutionInputs)),
+      ...this.#planListenerSets(resolutionInputs),
+      ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
+    ];
+    this.#events.set('owners', this.#planEvents(graph));
+    for (const [place, { events }] of [ofRoutes, ...policies].entries())
+      this.#events.follow(String(place), events);
+    const lists = [ofRoutes.statuses, others, ...policies.map(({ statuses }) => statuses)];
+    this.#memories.endGeneration();
+    return { statuses: this.#order.sort(this.#statuses.of(lists)), events: this.#events.events };
+  }
+
+  #planClass(node: ClassNode, features: readonly string[]): PlannedStatus {
+    return this.#classes.get(node.name, [node, features.join()], () => ({
+      object: node.ref,
+      generation: node.generation,
+      status: { shape: 'gatewayclass', conditions: [node.accepted], supportedFeatures: features },
+    }));
+  }
+
+  #planGateway(
+    gateway: ResolvedGateway,
+    { graph, hasListenerSets, siblings, overlapsOf }: ResolutionInputs,
+  ): PlannedStatus {
+    const { node, address, listeners } = gateway;
+    const sets = siblings.get(node.id) ?? [];
+    const overlaps = overlapsOf(gateway);
+    const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
+    const attachedSets = hasListenerSets ? (graph.attachedListenerSets.get(node.id) ?? 0) : undefined;
+    const inputs = [
+      gateway,
+      attachedSets,
+      ...counts,
+      ...sets,
+      ...listeners.map((one) => overlaps.get(one.node.key)),
+    ];
+    return this.#gateways.get(node.id, inputs, () => {
+      return {
+        object: node.ref,
+        generation: node.generation,
+        status: {
+          shape: 'gateway',
+          conditions: gatewayConditionsOf(gateway, sets),
+          // Also while no listener is valid: what is assigned is adopted from here after a restart.
+          addresses: node.refused ? [] : address.addresses,
+          listeners: listeners.map((listener, index) =>
+            listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
+          ),
+          ...(attachedSets !== undefined && { attachedListenerSets: attachedSets }),
+        },
+      };
+    });
+  }
+
+  #planListenerSets(resolutionInputs: ResolutionInputs): readonly PlannedStatus[] {
+    const { gateways: all, listenerSets } = resolutionInputs.graph;
+    const gateways = new Map(all.map((gateway) => [gateway.node.id, gateway]));
+    return listenerSets.flatMap((set) => {
+      const gateway = gateways.get(set.node.gateway);
+      return gateway ? [this.#planListenerSet(set, gateway, resolutionInputs)] : [];
+    });
+  }
+
+  #planListenerSet(
+    set: ResolvedListenerSet,
+    gateway: ResolvedGateway,
+    { graph, overlapsOf }: ResolutionInputs,
+  ): PlannedStatus {
+    const { node, accepted, programmed, listeners } = set;
+    const overlaps = overlapsOf(gateway);
+    const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
+    const inputs = [set, gateway, ...counts, ...listeners.map((one) => overlaps.get(one.node.key))];
+    return this.#listenerSets.get(node.id, inputs, () => {
+      return {
+        object: node.ref,
+        generation: node.generation,
+        status: {
+          shape: 'listenerset',
+          conditions: [accepted, programmed],
+          listeners: listeners.map((listener, index) =>
+            listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
+          ),
+        },
+      };
+    });
+  }
+
+  #planTraffic(node: TrafficPolicyNode): PlannedStatus {
+    const { ref, generation } = node;
+    return this.#traffic.get(`${ref.namespace}/${ref.name}`, [node], () => ({
+      object: ref,
+      generation,
+      status: { shape: 'policy', ancestors: trafficPolicyAncestors(node, this.#settings.controllerName) },
+    }));
+  }
+
+  #planEvents(graph: Graph): readonly PlannedEvent[] {
+    const inputs = [
+      ...graph.classes,
+      ...graph.gateways,
+      ...graph.listenerSets,
+      ...graph.policies.traffic,
+      ...graph.nearMisses,
+    ];
+    return this.#ownerEvents.get('all', inputs, () => planEvents(graph));
+  }
+}
+
+/** Those that equal their predecessors are the same objects. */
+function keepConditions(before: TlsOverlaps | undefined, after: TlsOverlaps): TlsOverlaps {
+  const kept = [...after].map(
+    ([key, condition]) => [key, shareStructure(before?.get(key), condition)] as const,
+  );
+  return reuseMap(before ?? after, new Map(kept));
+}

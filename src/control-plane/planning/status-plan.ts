@@ -1,0 +1,105 @@
+import type { Condition } from '../apis/meta.js';
+import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
+import type { StatusAddress } from '../graph/addresses/address-outcome.js';
+import type { OwnService } from '../graph/addresses/own-service.js';
+import type { PodSelection } from '../graph/nodes/backend-node.js';
+import type { List } from '../../shared/util/collections/list.js';
+
+/**
+ * The planned status of every object that this controller manages. `Programmed` assumes that every listener
+ * can be opened. The engine's apply result is overlaid before anything is written.
+ */
+export type StatusPlan = List<PlannedStatus>;
+
+/** The status of one object. Sorted by kind, namespace, name in the plan; the same object while nothing changed. */
+export interface PlannedStatus {
+  readonly object: ObjectRef;
+  /** The generation that was translated: the status may be written onto no other. */
+  readonly generation: number;
+  readonly status: DesiredStatus;
+}
+
+export type DesiredStatus =
+  GatewayClassStatus | GatewayStatus | ListenerSetStatus | RouteStatus | PolicyStatus | IngressStatus;
+
+/** An Ingress has no status field for conditions. This process shows them, and publishes them as Events. */
+export interface IngressStatus {
+  readonly shape: 'ingress';
+  readonly addresses: readonly StatusAddress[];
+  readonly conditions: readonly Condition[];
+}
+
+export interface GatewayClassStatus {
+  readonly shape: 'gatewayclass';
+  readonly conditions: readonly Condition[];
+  /** Sorted. */
+  readonly supportedFeatures: readonly string[];
+}
+
+export interface GatewayStatus {
+  readonly shape: 'gateway';
+  readonly conditions: readonly Condition[];
+  readonly addresses: readonly StatusAddress[];
+  readonly listeners: readonly ListenerStatus[];
+  /** Absent when the field is not to be written (the ListenerSet CRD is not installed). */
+  readonly attachedListenerSets?: number;
+}
+
+export interface ListenerSetStatus {
+  readonly shape: 'listenerset';
+  readonly conditions: readonly Condition[];
+  readonly listeners: readonly ListenerStatus[];
+}
+
+export interface ListenerStatus {
+  readonly name: string;
+  readonly supportedKinds: readonly { readonly group: string; readonly kind: string }[];
+  readonly attachedRoutes: number;
+  readonly conditions: readonly Condition[];
+  /** Keys of the IR listeners (sockets) that carry it; when one cannot be opened it is not programmed. */
+  readonly sockets: readonly string[];
+}
+
+/** `status.parents[]`; entries of other controllers are kept. */
+export interface RouteStatus {
+  readonly shape: 'route';
+  readonly parents: readonly ParentStatus[];
+}
+
+/** `parentRef` is copied from the spec with group, kind and namespace filled in. */
+export interface ParentStatus {
+  readonly parentRef: ParentReference;
+  readonly controllerName: string;
+  readonly conditions: readonly Condition[];
+}
+
+/** `status.ancestors[]`; entries of other controllers are kept. */
+export interface PolicyStatus {
+  readonly shape: 'policy';
+  readonly ancestors: readonly AncestorStatus[];
+}
+
+export interface AncestorStatus {
+  readonly ancestorRef: ParentReference;
+  readonly controllerName: string;
+  readonly conditions: readonly Condition[];
+}
+
+/**
+ * The infrastructure of a Gateway: the labels and annotations that it must carry (GEP-1867), and the Service
+ * that provides its address if its class requires one per Gateway. Planned only for Gateways that have any of
+ * these.
+ */
+export interface PlannedInfrastructure {
+  readonly gateway: ObjectRef;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly service?: OwnService;
+}
+
+/** The Service that lists the pods of an XBackend. */
+export interface PlannedSelection extends PodSelection {
+  readonly backend: ObjectRef;
+}
+
+export type PlannedService = PlannedInfrastructure | PlannedSelection;

@@ -1,0 +1,118 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { CachePurge } from '../apis/infra/cache-purge.js';
+import { keyOf } from '../apis/meta.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import { type CachePurger, describePurge, purgeProblems } from '../../shared/ir/purge-request.js';
+import { WorkQueue } from '../kube/queue/work-queue.js';
+import type { HeldStatus } from '../status/status-store.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Clock } from '../../shared/util/async/clock.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { OwnResults } from './own-results.js';
+import type { PurgeReports, ReplicaResult } from './purge-report.js';
+import { requestOf, strangeHosts } from './purge-scope.js';
+
+interface CachePurgesOptions {
+  readonly purger: CachePurger;
+  readonly reports: PurgeReports;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** What there is, and what is served. */
+interface ServedCluster {
+  readonly cluster: Pick<ClusterSnapshot, 'CachePurge'>;
+  readonly configuration: ProxyConfiguration;
+}
+
+const RETRY_MS = 5_000;
+
+/**
+ * Carries out each CachePurge once in this process. A purge that finished before this process started is
+ * carried out too, for objects stored up to that time, because the second tier may still have them.
+ */
+export class CachePurges {
+  readonly #options: CachePurgesOptions;
+  readonly #queue: WorkQueue<CachePurge>;
+  readonly #results = new OwnResults();
+  /** Those that were begun. */
+  #known: ReadonlySet<string> = new Set();
+  #configuration: ProxyConfiguration | undefined;
+
+  constructor(options: CachePurgesOptions) {
+    this.#options = options;
+    this.#queue = new WorkQueue({
+      handle: (_, purge) => this.#handle(purge),
+      concurrency: 4,
+      clock: options.clock,
+    });
+  }
+
+  publish({ cluster: { CachePurge: purges }, configuration }: ServedCluster): void {
+    this.#configuration = configuration;
+    this.#results.retain(purges);
+    const before = this.#known;
+    this.#known = new Set([...purges.values()].map(identityOf));
+    this.#queue.retain((identity) => this.#known.has(identity));
+    for (const purge of purges.values()) {
+      const identity = identityOf(purge);
+      if (!before.has(identity)) this.#queue.add(identity, purge);
+    }
+  }
+
+  /** Of this process. */
+  statuses(): readonly HeldStatus[] {
+    return this.#results.list();
+  }
+
+  stop(): void {
+    this.#queue.stop();
+  }
+
+  async #handle(purge: CachePurge): Promise<number | undefined> {
+    const { reports } = this.#options;
+    const finishedMs = reports.finishedMs(purge);
+    const result = await this.#carryOut(purge, finishedMs);
+    this.#results.note(purge, result, this.#options.clock.now());
+    // A purge that finished before this process started has already been reported.
+    if (finishedMs === undefined) reports.report(purge, result);
+    return result.result === 'Failed' ? RETRY_MS : undefined;
+  }
+
+  async #carryOut(purge: CachePurge, atMs: number | undefined): Promise<ReplicaResult> {
+    const { purger, logger } = this.#options;
+    const request = requestOf(purge);
+    const message = this.#refusalOf(purge);
+    if (message !== undefined) {
+      logger.warn({ purge: keyOf(purge), problem: message }, 'CachePurge refused');
+      return { result: 'Refused', message };
+    }
+    try {
+      const { objects } = await purger.purge({ ...request, ...(atMs !== undefined && { atMs }) });
+      logger.info(
+        { by: `CachePurge ${keyOf(purge)}`, purged: describePurge(request), objects },
+        'cache purged',
+      );
+      return { result: 'Purged', objects };
+    } catch (error) {
+      logger.warn({ purge: keyOf(purge), problem: messageOf(error) }, 'cache purge failed');
+      return { result: 'Failed', message: messageOf(error) };
+    }
+  }
+
+  #refusalOf(purge: CachePurge): string | undefined {
+    const request = requestOf(purge);
+    const problems = purgeProblems(request);
+    if (problems.length > 0) return problems.join('; ');
+    const hosts = this.#configuration ? strangeHosts(request, this.#configuration) : [];
+    return hosts.length === 0
+      ? undefined
+      : `no route in namespace ${request.namespace} serves ${hosts.join(', ')}; a CachePurge applies only to its own namespace`;
+  }
+}
+
+/** In files there is no uid, and another content is another purge. */
+function identityOf({ metadata, spec }: CachePurge): string {
+  const { uid, namespace, name } = metadata;
+  return uid ?? JSON.stringify([namespace, name, spec]);
+}

@@ -1,0 +1,29 @@
+import { issueCertificate } from '../../shared/formats/tls/issue-certificate.js';
+import type { DefaultCertificate } from '../ingress/default-certificate.js';
+import { SecretBytes } from '../../shared/util/secret-bytes.js';
+
+const DAY_MS = 86_400_000;
+
+let issued: DefaultCertificate | undefined;
+
+/** A self-signed certificate for hosts that have none, as ingress-nginx has one. It lasts as long as the process. */
+export function fallbackCertificate(): DefaultCertificate {
+  if (issued) return issued;
+  const { certificate, privateKey } = issueCertificate({
+    commonName: 'trickster-gateway fallback certificate',
+    dnsNames: ['ingress.local'],
+    usage: 'server',
+    notBefore: new Date(Date.now() - DAY_MS),
+    notAfter: new Date(Date.now() + 3650 * DAY_MS),
+  });
+  return (issued = {
+    file: 'fallback-certificate',
+    chain: certificate,
+    privateKey: new SecretBytes(privateKey),
+  });
+}
+
+/** Whether a PEM text is that certificate, which differs in each process. */
+export function isFallbackCertificate(chain: unknown): boolean {
+  return issued !== undefined && 'chain' in issued && issued.chain === chain;
+}

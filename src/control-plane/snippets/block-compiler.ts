@@ -1,0 +1,212 @@
+import type { Block, BlockSettings, IfStatement, Location, Statement } from '../../shared/ir/snippet.js';
+import { addSettings, inheritSettings, pairOf, SETTINGS, compileMethodLimit } from './compile-settings.js';
+import { compileCondition, compileLocationMatch, STATEMENTS } from './compile-statements.js';
+import { hasNoEffect, overwrittenHeaders, restrictsAccess } from './directive-kinds.js';
+import type { Directive } from './parse-directives.js';
+import { assignedBy, Unsupported, type Vocabulary } from './vocabulary.js';
+
+/** A directive that is not applied. */
+export interface SnippetProblem {
+  readonly directive: Directive;
+  readonly reason: string;
+  /** The requests that get 503 because of it, such as `location /admin`. `''` is all that the snippet covers. */
+  readonly closes?: string;
+  /** Request headers that are removed, because the directive would have overwritten them. */
+  readonly removedHeaders: readonly string[];
+}
+
+/** `route` is the location of the route's own paths, and `auth` that of the authentication request. */
+export type BlockKind = 'server' | 'route' | 'location' | 'auth';
+
+interface Place {
+  readonly kind: BlockKind;
+  /** The head of the enclosing `location` or `if`; `''` at the top of a snippet. */
+  readonly label: string;
+}
+
+/** The upstream through which ingress-nginx reaches the Services of an Ingress. */
+const OWN_BACKEND = /^(https?|grpcs?):\/\/upstream_balancer$/;
+
+/** Directives that produce the response of a location from somewhere else. */
+const CONTENT_HANDLER = /^(\w+_pass|content_by_\w+|root|alias|try_files|stub_status)$/;
+
+/** Compiles blocks of directives. Unsupported directives fail closed as narrowly as possible. */
+export class BlockCompiler {
+  readonly problems: SnippetProblem[] = [];
+  readonly #vocabulary: Vocabulary;
+
+  constructor(vocabulary: Vocabulary) {
+    this.#vocabulary = vocabulary;
+  }
+
+  compile(directives: readonly Directive[], outer: BlockSettings, kind: BlockKind, label = ''): Block {
+    const place = { kind, label };
+    const own = this.#settings(directives, place);
+    // Every location of ingress-nginx has `proxy_set_header` directives, so it inherits none.
+    const inherited = inheritSettings(kind === 'route' ? { ...outer, proxyHeaders: [] } : outer, own);
+    const { statements, failed } = this.#statements(directives, inherited, place);
+    const settings = addSettings(inherited, failed);
+    return {
+      statements: failed.inputHeaders ? statements.map((one) => withRemovals(one, failed)) : statements,
+      settings,
+      locations: directives.flatMap((directive) => this.#location(directive, settings, place)),
+      isProxied: kind === 'route' || directives.some(passesToOwnBackend),
+    };
+  }
+
+  /** Compiles one directive. If it is not supported, records why and returns `fallback` of the settings that replace it. */
+  attempt<T>(
+    directive: Directive,
+    place: Place,
+    compile: () => T,
+    fallback: (failed: BlockSettings) => T,
+  ): T {
+    try {
+      return compile();
+    } catch (error) {
+      if (!(error instanceof Unsupported)) throw error;
+      this.#vocabulary.discard(directive);
+      const closes = mustClose(directive, place);
+      const removedHeaders = closes ? [] : overwrittenHeaders(directive);
+      this.problems.push({
+        directive,
+        reason: error.message,
+        ...(closes && { closes: place.label }),
+        removedHeaders,
+      });
+      const inputHeaders = removedHeaders.map((name) => ({ name, value: [] }));
+      return fallback({
+        ...(closes && { isClosed: true }),
+        ...(inputHeaders.length > 0 && { inputHeaders }),
+      });
+    }
+  }
+
+  #settings(directives: readonly Directive[], place: Place): BlockSettings {
+    return directives
+      .filter((one) => !isStatement(one) && one.name !== 'location' && !hasNoEffect(one))
+      .map((one) =>
+        this.attempt(
+          one,
+          place,
+          () => this.#setting(one, place),
+          (failed) => failed,
+        ),
+      )
+      .reduce(addSettings, {});
+  }
+
+  #setting(directive: Directive, { kind }: Place): BlockSettings {
+    const { name, words, block } = directive;
+    const ofAuth = kind === 'auth' ? this.#authSetting(directive) : undefined;
+    if (ofAuth) return ofAuth;
+    if (passesToOwnBackend(directive)) return {};
+    if (name === 'limit_except' && kind !== 'auth') return compileMethodLimit(directive);
+    const compile = block ? undefined : SETTINGS.get(name);
+    if (!compile) throw new Unsupported('the directive is not supported');
+    return compile(words, this.#vocabulary);
+  }
+
+  #authSetting(directive: Directive): BlockSettings | undefined {
+    const { name, words } = directive;
+    if (name === 'auth_request_set') {
+      const value = this.#vocabulary.template(pairOf(words)[1]);
+      return { exports: [{ variable: assignedBy(directive) ?? '', value }] };
+    }
+    if (name === 'allow' || name === 'deny') throw new Unsupported('use it in configuration-snippet instead');
+    const [target = ''] = words;
+    return name === 'proxy_pass' && target.startsWith('/')
+      ? { proxyTarget: this.#vocabulary.template(target) }
+      : undefined;
+  }
+
+  #statements(directives: readonly Directive[], settings: BlockSettings, place: Place) {
+    let failed: BlockSettings = {};
+    const statements = directives.filter(isStatement).flatMap((directive) =>
+      this.attempt<readonly Statement[]>(
+        directive,
+        place,
+        () => [this.#statement(directive, settings, place)],
+        ({ isClosed, ...removals }) => {
+          failed = addSettings(failed, removals);
+          return isClosed === true ? [{ type: 'close' }] : [];
+        },
+      ),
+    );
+    return { statements, failed };
+  }
+
+  #statement(directive: Directive, settings: BlockSettings, place: Place): Statement {
+    const compile = STATEMENTS.get(directive.name);
+    return compile ? compile(directive.words, this.#vocabulary) : this.#if(directive, settings, place);
+  }
+
+  #if(directive: Directive, outer: BlockSettings, { kind }: Place): IfStatement {
+    const { words, block = [] } = directive;
+    const condition = compileCondition(words, this.#vocabulary);
+    if (block.some(({ name }) => name === 'if' || name === 'location'))
+      throw new Unsupported('nginx allows no "if" or "location" inside "if"');
+    const place = { kind, label: headOf(directive) };
+    const { isClosed, ...own } = this.#settings(block, place);
+    const { statements } = this.#statements(block, outer, place);
+    return {
+      type: 'if',
+      condition,
+      statements: isClosed === true ? [{ type: 'close' }] : statements,
+      ...(Object.keys(own).length > 0 && { settings: inheritSettings(outer, own) }),
+    };
+  }
+
+  #location(directive: Directive, outer: BlockSettings, place: Place): readonly Location[] {
+    const { name, words, block = [] } = directive;
+    // Only `error_page` and `try_files` lead to a named location, and those are reported.
+    if (name !== 'location' || words[0]?.startsWith('@') === true) return [];
+    return this.attempt<readonly Location[]>(
+      directive,
+      place,
+      () => [
+        {
+          match: compileLocationMatch(words, this.#vocabulary),
+          block: this.compile(block, outer, 'location', headOf(directive)),
+        },
+      ],
+      // The paths that it protects are unknown, so it claims all of them.
+      ({ isClosed }) => (isClosed === true ? [CLOSED_EVERYWHERE] : []),
+    );
+  }
+}
+
+const CLOSED_EVERYWHERE: Location = {
+  match: { type: 'regex', value: '' },
+  block: { statements: [{ type: 'close' }], settings: {}, locations: [], isProxied: false },
+};
+
+/** Identifies a directive in messages. Values are left out, because they may be secrets. */
+export function headOf({ name, words }: Directive): string {
+  if (name === 'location') return [name, ...words].join(' ');
+  if (name === 'if') return `if (${/\$\w+|-\w\b/.exec(words.join(' '))?.[0] ?? ''} …)`;
+  const [first, ...others] = words;
+  const subject = first?.split(/[:?]/, 1)[0];
+  const isComplete = subject === first && others.length === 0;
+  return [name, ...(subject === undefined ? [] : [subject]), ...(isComplete ? [] : ['…'])].join(' ');
+}
+
+function mustClose(directive: Directive, { kind, label }: Place): boolean {
+  // Anything in the authentication request may be what the service bases its decision on.
+  if (kind === 'auth') return directive.name !== 'auth_request_set';
+  return restrictsAccess(directive) || (label !== '' && CONTENT_HANDLER.test(directive.name));
+}
+
+function isStatement({ name }: Directive): boolean {
+  return name === 'if' || STATEMENTS.has(name);
+}
+
+function passesToOwnBackend({ name, words }: Directive): boolean {
+  return (name === 'proxy_pass' || name === 'grpc_pass') && OWN_BACKEND.test(words[0] ?? '');
+}
+
+/** Headers that an unsupported `if` would have set are also removed when another `if` supplies the settings. */
+function withRemovals(statement: Statement, removals: BlockSettings): Statement {
+  if (statement.type !== 'if' || !statement.settings) return statement;
+  return { ...statement, settings: addSettings(statement.settings, removals) };
+}

@@ -1,0 +1,164 @@
+import { parseIpRange } from '../../shared/formats/network/ip-range.js';
+import type { BlockSettings, HeaderEdit } from '../../shared/ir/snippet.js';
+import { isManagedHeader } from './directive-kinds.js';
+import { parseNginxTime, toBytes } from './nginx-values.js';
+import type { Directive } from './parse-directives.js';
+import { Unsupported, type Vocabulary } from './vocabulary.js';
+
+type Compile = (words: readonly string[], vocabulary: Vocabulary) => BlockSettings;
+
+const COOKIE_FLAG = /^((no)?(secure|httponly)|nosamesite|samesite=(strict|lax|none))$/;
+
+const setProxyHeader: Compile = (words, vocabulary) => {
+  const [name, value] = pairOf(words);
+  if (isManagedHeader(name)) return {};
+  return { proxyHeaders: [{ name: headerName(name), value: vocabulary.template(value) }] };
+};
+
+const hideHeader: Compile = (words) => ({ hiddenHeaders: [headerName(onlyOf(words))] });
+
+/** The supported directives that are not statements, by name. */
+export const SETTINGS: ReadonlyMap<string, Compile> = new Map(
+  Object.entries<Compile>({
+    add_header: (words, vocabulary) => {
+      const always = words.length === 3 && words[2] === 'always';
+      const [name, value] = pairOf(always ? words.slice(0, 2) : words);
+      return { addedHeaders: [{ name: headerName(name), value: vocabulary.template(value), always }] };
+    },
+    allow: (words) => addressRule(true, onlyOf(words)),
+    default_type: (words) => ({ defaultType: toBytes(onlyOf(words)) }),
+    deny: (words) => addressRule(false, onlyOf(words)),
+    expires: (words) => ({ expires: expiryOf(onlyOf(words)) }),
+    grpc_hide_header: hideHeader,
+    grpc_set_header: setProxyHeader,
+    internal: () => ({ isInternal: true }),
+    more_clear_headers: (words, vocabulary) => ({
+      outputHeaders: headerEdits(words, vocabulary).map(cleared),
+    }),
+    more_clear_input_headers: (words, vocabulary) => ({
+      inputHeaders: headerEdits(words, vocabulary).map(cleared),
+    }),
+    more_set_headers: (words, vocabulary) => ({ outputHeaders: headerEdits(words, vocabulary) }),
+    more_set_input_headers: (words, vocabulary) => ({ inputHeaders: headerEdits(words, vocabulary) }),
+    proxy_cookie_flags: ([cookie = '', ...given], vocabulary) => {
+      const flags = given.map((flag) => flag.toLowerCase());
+      const unknown = flags.find((flag) => !COOKIE_FLAG.test(flag));
+      if (unknown !== undefined) throw new Unsupported(`"${unknown}" is not a cookie flag`);
+      if (flags.length === 0) return { cookieFlags: [] };
+      const match = cookie.startsWith('~')
+        ? { pattern: vocabulary.pattern(cookie.slice(1), true) }
+        : { name: cookie.toLowerCase() };
+      return { cookieFlags: [{ cookie: match, flags }] };
+    },
+    proxy_cookie_path: (words, vocabulary) => {
+      if (words[0] === 'off') return { cookiePaths: [] };
+      const [from, to] = pairOf(words);
+      if (/^~|\$/.test(from)) throw new Unsupported('the path to replace must be plain text');
+      return { cookiePaths: [{ from: toBytes(from), to: vocabulary.template(to) }] };
+    },
+    proxy_hide_header: hideHeader,
+    // The gateway passes every end-to-end response header.
+    proxy_pass_header: () => ({}),
+    proxy_set_header: setProxyHeader,
+    sub_filter: (words, vocabulary) => {
+      const [search, replacement] = pairOf(words);
+      return {
+        substitutions: [
+          { search: vocabulary.template(search), replacement: vocabulary.template(replacement) },
+        ],
+      };
+    },
+    sub_filter_once: (words) => ({ substitutesOnce: onlyOf(words) === 'on' }),
+    sub_filter_types: (words) => ({ substitutionTypes: words.map((type) => type.toLowerCase()) }),
+  }),
+);
+
+/** `limit_except` with `allow` and `deny` in its block. */
+export function compileMethodLimit({ words, block = [] }: Directive): BlockSettings {
+  const addresses = block.flatMap(({ name, words: given }) => {
+    if (name !== 'allow' && name !== 'deny') throw new Unsupported('its block can have only allow and deny');
+    return addressRule(name === 'allow', onlyOf(given)).addresses ?? [];
+  });
+  const methods = words.map((method) => method.toUpperCase());
+  return addresses.length === 0
+    ? {}
+    : { methodLimit: { methods: methods.includes('GET') ? [...methods, 'HEAD'] : methods, addresses } };
+}
+
+/** Combines two directives of one block: lists grow, and a single value is replaced. */
+export function addSettings(settings: BlockSettings, more: BlockSettings): BlockSettings {
+  const before = new Map<string, unknown>(Object.entries(settings));
+  const joined = Object.entries(more).map(([key, value]: [string, unknown]): [string, unknown] => {
+    const earlier = before.get(key);
+    return [key, Array.isArray(earlier) ? earlier.concat(value) : value];
+  });
+  return { ...settings, ...Object.fromEntries(joined) };
+}
+
+/** nginx inherits a directive only if the inner block has none of that name. The `more_…` directives add up instead. */
+export function inheritSettings(outer: BlockSettings, own: BlockSettings): BlockSettings {
+  const { inputHeaders, outputHeaders, ...replacing } = own;
+  return addSettings(
+    { ...outer, ...replacing },
+    { ...(inputHeaders && { inputHeaders }), ...(outputHeaders && { outputHeaders }) },
+  );
+}
+
+export function pairOf(words: readonly string[]): readonly [string, string] {
+  const [first, second] = words;
+  if (first === undefined || second === undefined || words.length > 2)
+    throw new Unsupported('it takes two arguments');
+  return [first, second];
+}
+
+function onlyOf([word, ...others]: readonly string[]): string {
+  if (word === undefined || others.length > 0) throw new Unsupported('it takes one argument here');
+  return word;
+}
+
+function headerName(name: string): string {
+  // `add_header X-Name: value` is a common slip. Clients end the name at the colon.
+  const bare = name.replace(/:$/, '');
+  if (!/^[\w!#%&'*+.^`|~-]+$/.test(bare)) throw new Unsupported(`"${name}" is not a header name`);
+  return bare.toLowerCase();
+}
+
+function addressRule(allows: boolean, network: string): BlockSettings {
+  if (network !== 'all' && !parseIpRange(network))
+    throw new Unsupported(`"${network}" is not an IP address or CIDR`);
+  return { addresses: [{ allows, network }] };
+}
+
+function expiryOf(text: string): NonNullable<BlockSettings['expires']> {
+  if (text === 'off' || text === 'epoch' || text === 'max') return text;
+  const seconds = parseNginxTime(text.replace(/^[+-]/, ''));
+  if (seconds === undefined) throw new Unsupported('the value must be a time, epoch, max or off');
+  return text.startsWith('-') ? -seconds : seconds;
+}
+
+/** The arguments of the headers-more module: `[-s statuses] [-t types] [-r] "Name: value"…`. */
+function headerEdits(words: readonly string[], vocabulary: Vocabulary): readonly HeaderEdit[] {
+  const optionValues = (option: string): readonly string[] =>
+    words.flatMap((word, index) => (words[index - 1] === option ? word.trim().split(/\s+/) : []));
+  const [statuses, types] = [optionValues('-s').map(Number), optionValues('-t')];
+  const restrictions = {
+    ...(statuses.length > 0 && { statuses }),
+    ...(types.length > 0 && { types }),
+    ...(words.includes('-r') && { onlyIfPresent: true }),
+  };
+  return words
+    .filter((word, index) => !/^-[str]$/.test(word) && !/^-[st]$/.test(words[index - 1] ?? ''))
+    .map((word) => {
+      if (word.startsWith('-')) throw new Unsupported(`the option ${word} is not available`);
+      const [name = '', ...value] = word.split(':');
+      return {
+        name: headerName(name.trim()),
+        value: vocabulary.template(value.join(':').trim()),
+        ...restrictions,
+      };
+    });
+}
+
+function cleared(edit: HeaderEdit): HeaderEdit {
+  return { ...edit, value: [] };
+}

@@ -1,0 +1,38 @@
+import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
+import { listDifference } from '../../shared/util/collections/differences.js';
+import { textOfObject } from './status-key.js';
+
+/** The differences between a plan and the previous one, by object key. */
+interface PlanChanges {
+  readonly changed: ReadonlyMap<string, PlannedStatus>;
+  readonly gone: readonly string[];
+}
+
+/**
+ * The newest plan, indexed by object. A plan changes only a few of thousands of statuses, and only those are
+ * examined.
+ */
+export class NewestPlan {
+  #plan: StatusPlan = [];
+  readonly #byObject = new Map<string, PlannedStatus>();
+
+  /** Keyed by `textOfObject`. */
+  get byObject(): ReadonlyMap<string, PlannedStatus> {
+    return this.#byObject;
+  }
+
+  /** In the order of the plan. */
+  get statuses(): StatusPlan {
+    return this.#plan;
+  }
+
+  update(plan: StatusPlan): PlanChanges {
+    const { removed, added } = listDifference(this.#plan, plan);
+    this.#plan = plan;
+    const changed = new Map(added.map((planned) => [textOfObject(planned.object), planned]));
+    const gone = removed.map(({ object }) => textOfObject(object)).filter((text) => !changed.has(text));
+    for (const text of gone) this.#byObject.delete(text);
+    for (const [text, planned] of changed) this.#byObject.set(text, planned);
+    return { changed, gone };
+  }
+}

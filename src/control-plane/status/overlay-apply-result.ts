@@ -1,0 +1,121 @@
+import type { Condition } from '../apis/meta.js';
+import { HTTP3_CONDITION, http3Conditions } from '../graph/conditions/http3.js';
+import type {
+  GatewayStatus,
+  ListenerSetStatus,
+  ListenerStatus,
+  StatusPlan,
+} from '../planning/status-plan.js';
+import type { ApplyResult } from '../../shared/ir/proxy-engine.js';
+import { servingConditions } from './status-conditions.js';
+import { SERVED_KINDS, mapStatuses } from './statuses-of-kind.js';
+
+/**
+ * Status plans assume that every socket can be opened. This overlays the engine's result: a listener is
+ * programmed if all its sockets serve. Unchanged statuses keep their identity.
+ */
+export function overlayApplyResult(plan: StatusPlan, result: ApplyResult): StatusPlan {
+  return mapServed(plan, (status) => {
+    const listeners = mapSame(status.listeners, (listener) =>
+      overlayListener(overlayHttp3(listener, result), result),
+    );
+    if (listeners === status.listeners) return status;
+    return { ...status, listeners, conditions: replaceCondition(status.conditions, summary(listeners)) };
+  });
+}
+
+/** The engine rejected the whole configuration, so the plan does not describe what is served. */
+export function overlayRejection(plan: StatusPlan, problem: string): StatusPlan {
+  const condition = servingConditions.rejected(problem);
+  return mapServed(plan, (status) => ({
+    ...status,
+    listeners: mapSame(status.listeners, (listener) => lower(listener, condition)),
+    conditions: replaceCondition(status.conditions, condition),
+  }));
+}
+
+function mapServed(
+  plan: StatusPlan,
+  change: <S extends GatewayStatus | ListenerSetStatus>(status: S) => S,
+): StatusPlan {
+  return mapStatuses(plan, SERVED_KINDS, (status) =>
+    status.shape === 'gateway' || status.shape === 'listenerset' ? change(status) : status,
+  );
+}
+
+function overlayListener(listener: ListenerStatus, { listeners }: ApplyResult): ListenerStatus {
+  for (const socket of listener.sockets) {
+    const outcome = listeners.get(socket);
+    if (outcome?.state === 'serving') continue;
+    const { name } = listener;
+    const condition =
+      outcome === undefined
+        ? servingConditions.pending(`Listener ${name}`)
+        : failure(`Listener ${name}`, outcome.code, outcome.message);
+    return lower(listener, condition);
+  }
+  return listener;
+}
+
+/** A socket may be shared with listeners that do not offer HTTP/3. Their conditions stay as they are. */
+function overlayHttp3(listener: ListenerStatus, { listeners }: ApplyResult): ListenerStatus {
+  const { conditions, sockets } = listener;
+  if (!conditions.some(({ type, status }) => type === HTTP3_CONDITION && status === 'True')) return listener;
+  for (const socket of sockets) {
+    const outcome = listeners.get(socket);
+    const problem = outcome?.state === 'failed' ? outcome.message : outcome?.http3Problem;
+    if (problem !== undefined)
+      return { ...listener, conditions: setCondition(conditions, http3Conditions.unavailable(problem)) };
+  }
+  return listener;
+}
+
+function failure(listener: string, code: string, message: string): Condition {
+  switch (code) {
+    case 'EADDRINUSE':
+    case 'EACCES':
+      return servingConditions.portUnavailable(listener, message);
+    case 'EADDRNOTAVAIL':
+      return servingConditions.addressNotUsable(listener, message);
+    default:
+      return servingConditions.invalid(listener, message);
+  }
+}
+
+/** A problem that translation already found is the more useful reason. */
+function lower(listener: ListenerStatus, condition: Condition): ListenerStatus {
+  const programmed = listener.conditions.find(({ type }) => type === 'Programmed');
+  if (programmed?.status === 'False') return listener;
+  return { ...listener, conditions: setCondition(listener.conditions, condition) };
+}
+
+/** The Gateway is programmed while a listener is, except that an address of its own that does not work is reported. */
+function summary(listeners: readonly ListenerStatus[]): Condition | undefined {
+  const programmed = listeners.map(({ conditions }) => conditions.find(({ type }) => type === 'Programmed'));
+  const address = programmed.find((condition) => condition?.reason === 'AddressNotUsable');
+  if (address !== undefined) return address;
+  return programmed.some((condition) => condition?.status === 'True')
+    ? undefined
+    : servingConditions.noListenerServes();
+}
+
+function replaceCondition(
+  conditions: readonly Condition[],
+  condition: Condition | undefined,
+): readonly Condition[] {
+  const before = conditions.find(({ type }) => type === 'Programmed');
+  if (condition === undefined || before?.status === 'False') return conditions;
+  return setCondition(conditions, condition);
+}
+
+function setCondition(conditions: readonly Condition[], condition: Condition): readonly Condition[] {
+  return conditions.some(({ type }) => type === condition.type)
+    ? conditions.map((other) => (other.type === condition.type ? condition : other))
+    : [...conditions, condition];
+}
+
+/** The list itself when no element changed. */
+function mapSame<V>(values: readonly V[], change: (value: V) => V): readonly V[] {
+  const changed = values.map(change);
+  return changed.every((value, index) => value === values[index]) ? values : changed;
+}

@@ -1,0 +1,58 @@
+import { ingressOfRoute } from '../apis/ingress/implied-names.js';
+import type { Condition } from '../apis/meta.js';
+import type { ParentReference } from '../apis/object-ref.js';
+import type { StoringState } from '../../shared/ir/storing-state.js';
+import type { AncestorStatus, StatusPlan } from '../planning/status-plan.js';
+import { servingConditions } from './status-conditions.js';
+import { describeRefusal } from './storing-refusals.js';
+import { mapStatuses } from './statuses-of-kind.js';
+
+/**
+ * Reports on a cache policy that it is in force but has never stored a response. Unchanged statuses keep
+ * their identity.
+ */
+export function overlayStoring(plan: StatusPlan, states: readonly StoringState[]): StatusPlan {
+  if (states.every(({ refusal }) => refusal === undefined)) return plan;
+  return mapStatuses(plan, ['TricksterCachePolicy'], (status) => {
+    if (status.shape !== 'policy') return status;
+    const ancestors = status.ancestors.map((ancestor) => overlayAncestor(ancestor, states));
+    const isSame = ancestors.every((ancestor, index) => ancestor === status.ancestors[index]);
+    return isSame ? status : { ...status, ancestors };
+  });
+}
+
+function overlayAncestor(ancestor: AncestorStatus, states: readonly StoringState[]): AncestorStatus {
+  const refusal = refusalFor(ancestor.ancestorRef, states);
+  if (refusal === undefined) return ancestor;
+  const replace = (condition: Condition): Condition =>
+    condition.type === 'Effective' && condition.status === 'True'
+      ? servingConditions.nothingStored(describeRefusal(refusal))
+      : condition;
+  return { ...ancestor, conditions: ancestor.conditions.map(replace) };
+}
+
+/** Undefined if some responses under the target are cached, or if that is unknown. */
+function refusalFor(target: ParentReference, states: readonly StoringState[]): string | undefined {
+  const governed = states.filter((state) => isGoverned(state, target));
+  return governed.some(({ refusal }) => refusal === undefined) ? undefined : governed[0]?.refusal;
+}
+
+function isGoverned(
+  { route, ruleName, upstream }: StoringState,
+  { kind, namespace = '', name, sectionName }: ParentReference,
+): boolean {
+  const object = `${kind}/${namespace}/${name}`;
+  const [ownRoute, gateway] = route.split('@');
+  switch (kind) {
+    case 'Gateway':
+      return `${String(gateway)}/`.startsWith(`${object}/`);
+    case 'HTTPRoute':
+      return ownRoute === object && (sectionName === undefined || sectionName === ruleName);
+    case 'Ingress': {
+      const [, ownNamespace, ownName = ''] = ownRoute?.split('/') ?? [];
+      return ownNamespace === namespace && ingressOfRoute(ownName)?.name === name;
+    }
+    default:
+      return upstream.startsWith(`${object}/`);
+  }
+}

@@ -1,0 +1,160 @@
+import type { Kind } from '../apis/kinds.js';
+import type { PlannedStatus } from '../planning/status-plan.js';
+import { backoffMs } from '../kube/queue/backoff.js';
+import { isJsonObject, type JsonObject, valueAt } from '../kube/client/json.js';
+import { isStatus, KubeApiError } from '../kube/client/kube-api-error.js';
+import type { LeadershipTerm } from '../kube/election/leadership.js';
+import { objectPath, type ServedKind } from '../kube/client/resource-path.js';
+import { textOf, type ObservedStatus, type StatusKey } from '../kube/watch/status-cache.js';
+import type { TokenBucket } from '../kube/client/token-bucket.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { mergeStatus } from './merge-status.js';
+import type { StatusWriterOptions } from './status-writer-options.js';
+
+export type StatusWriteOutcome =
+  /** The status is as planned; `stored` is what the API server holds. */
+  | { readonly result: 'synced'; readonly stored: unknown; readonly wrote: boolean }
+  /** There is no target for the write: the object was recreated, or has a newer generation. */
+  | { readonly result: 'dropped' }
+  /** The API server does not have the object. */
+  | { readonly result: 'absent' }
+  | { readonly result: 'retry'; readonly afterMs: number };
+
+/**
+ * Built-in kinds, for which a status write also replaces labels, annotations and owners. Custom resources
+ * keep theirs.
+ */
+const WITH_METADATA: ReadonlySet<Kind> = new Set(['Ingress']);
+
+const DROPPED: StatusWriteOutcome = { result: 'dropped' };
+
+/**
+ * After a conflict with another writer, retry soon: at most a few times a second, and never only after
+ * minutes.
+ */
+const CONFLICT_BACKOFF = { initialMs: 100, maxMs: 2_000 };
+const ERROR_BACKOFF = { initialMs: 500, maxMs: 60_000 };
+
+/** One object's read, replace and write. */
+export class StatusWrite {
+  readonly #options: StatusWriterOptions;
+  readonly #limiter: TokenBucket;
+  /** Consecutive failures, by object. */
+  readonly #failures = new Map<string, number>();
+
+  constructor(options: StatusWriterOptions, limiter: TokenBucket) {
+    this.#options = options;
+    this.#limiter = limiter;
+  }
+
+  /** Never rejects. */
+  async attempt(key: StatusKey, planned: PlannedStatus, term: LeadershipTerm): Promise<StatusWriteOutcome> {
+    const served = this.#options.findKind(key.kind);
+    if (served === undefined) return DROPPED;
+    try {
+      const outcome = await this.#write(key, planned, { served, term });
+      this.#failures.delete(textOf(key));
+      return outcome;
+    } catch (error) {
+      return this.#failed(key, error, term);
+    }
+  }
+
+  async #write(
+    key: StatusKey,
+    planned: PlannedStatus,
+    { served, term }: { readonly served: ServedKind; readonly term: LeadershipTerm },
+  ): Promise<StatusWriteOutcome> {
+    const { client, statuses, controllerName, clock, metrics } = this.#options;
+    const path = objectPath(served, planned.object);
+    const current = await this.#current(key, planned, { path, term });
+    if (!isAbout(planned, current)) return DROPPED;
+    const status = mergeStatus(current.status, planned, { controllerName, now: clock.now() });
+    if (status === undefined) return { result: 'synced', stored: current.status, wrote: false };
+
+    const metadata = WITH_METADATA.has(key.kind) ? await this.#metadataAt(path, term) : undefined;
+    await this.#limiter.take(term.signal);
+    // Last check before the write: a replica that has lost the Lease meanwhile must not write.
+    if (!term.isCurrent()) return DROPPED;
+    const body = toBody(planned, current, { status, metadata });
+    const stored = await statuses.learn(key, client.replace(`${path}/status`, body, term.signal));
+    metrics.written(key.kind);
+    return { result: 'synced', stored: stored.status, wrote: true };
+  }
+
+  async #metadataAt(path: string, term: LeadershipTerm): Promise<unknown> {
+    await this.#limiter.take(term.signal);
+    return valueAt(await this.#options.client.get(path, term.signal), 'metadata');
+  }
+
+  /**
+   * The object from the watch. After a conflict, or if the watch is behind the plan, it is read from the API
+   * server.
+   */
+  async #current(
+    key: StatusKey,
+    planned: PlannedStatus,
+    { path, term }: { readonly path: string; readonly term: LeadershipTerm },
+  ): Promise<ObservedStatus> {
+    const { client, statuses } = this.#options;
+    const known = statuses.get(key);
+    const failed = this.#failures.has(textOf(key));
+    if (known !== undefined && known.generation >= planned.generation && !failed) return known;
+    await this.#limiter.take(term.signal);
+    return statuses.learn(key, client.get(path, term.signal));
+  }
+
+  #failed(key: StatusKey, error: unknown, term: LeadershipTerm): StatusWriteOutcome {
+    if (!term.isCurrent()) return DROPPED;
+    const { logger, metrics, random = Math.random } = this.#options;
+    const text = textOf(key);
+    if (isStatus(error, 404)) {
+      this.#failures.delete(text);
+      return { result: 'absent' };
+    }
+    const failures = this.#failures.get(text) ?? 0;
+    this.#failures.set(text, failures + 1);
+    if (isStatus(error, 409)) {
+      metrics.conflicted(key.kind);
+      return { result: 'retry', afterMs: backoffMs(failures, CONFLICT_BACKOFF, random) };
+    }
+
+    metrics.failed(key.kind);
+    const fields = { kind: key.kind, key: key.key, problem: messageOf(error) };
+    if (error instanceof KubeApiError && (error.status === 400 || error.status === 422)) {
+      // A retry would be rejected again, so the status stays as it is until something changes.
+      logger.error(fields, 'status update rejected by the API server');
+      this.#failures.delete(text);
+      return { result: 'synced', stored: this.#options.statuses.get(key)?.status, wrote: false };
+    }
+    logger.warn(fields, 'status update failed');
+    const wanted = error instanceof KubeApiError ? (error.retryAfterMs ?? 0) : 0;
+    return { result: 'retry', afterMs: Math.max(wanted, backoffMs(failures, ERROR_BACKOFF, random)) };
+  }
+}
+
+/** A status does not apply to a new object of the same name, or to a later generation. */
+function isAbout({ object, generation }: PlannedStatus, current: ObservedStatus): boolean {
+  return current.uid === object.uid && current.generation === generation;
+}
+
+/** The resourceVersion is the one that the status was built from, so newer metadata causes a conflict. */
+function toBody(
+  { object }: PlannedStatus,
+  current: ObservedStatus,
+  { status, metadata }: { readonly status: JsonObject; readonly metadata: unknown },
+): object {
+  const { kind, namespace, name, uid } = object;
+  return {
+    apiVersion: current.apiVersion,
+    kind,
+    metadata: {
+      ...(isJsonObject(metadata) && metadata),
+      name,
+      ...(namespace === '' ? {} : { namespace }),
+      uid,
+      resourceVersion: current.resourceVersion,
+    },
+    status,
+  };
+}

@@ -1,0 +1,32 @@
+import type { Kind } from '../apis/kinds.js';
+import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
+import { firstPlace, spliceList } from '../../shared/util/collections/list.js';
+
+/** The kinds that have sockets. */
+export const SERVED_KINDS: readonly Kind[] = ['Gateway', 'ListenerSet'];
+
+/** Yields the statuses with their indexes. A plan is sorted by kind, so no others are examined. */
+export function* statusesOf(
+  plan: StatusPlan,
+  kinds: readonly Kind[],
+): Generator<readonly [PlannedStatus, number]> {
+  for (const kind of kinds) {
+    let place = firstPlace(plan, ({ object }) => object.kind < kind);
+    for (let planned = plan.at(place); planned?.object.kind === kind; planned = plan.at(++place))
+      yield [planned, place];
+  }
+}
+
+/** Returns the same plan if no status changed. */
+export function mapStatuses(
+  plan: StatusPlan,
+  kinds: readonly Kind[],
+  change: (status: PlannedStatus['status']) => PlannedStatus['status'],
+): StatusPlan {
+  let mapped = plan;
+  for (const [planned, place] of statusesOf(plan, kinds)) {
+    const status = change(planned.status);
+    if (status !== planned.status) mapped = spliceList(mapped, place, 1, { ...planned, status });
+  }
+  return mapped;
+}

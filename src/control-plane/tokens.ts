@@ -1,0 +1,59 @@
+import type { ServiceIdentifier } from 'inversify';
+
+import type { Aggregator } from './aggregation/aggregator.js';
+import { byKind, type Kind } from './apis/kinds.js';
+import type { ObjectsByKind } from './apis/objects.js';
+import type { StoringReport } from '../engine/cache/admin/storing-report.js';
+import type { MessageBus } from '../engine/threads/message-bus.js';
+import type { TierState } from '../engine/cache/tiers/tier-state.js';
+import type { CacheInspector } from '../shared/ir/cache-survey.js';
+import type { WatchedBackends } from '../shared/ir/endpoint-health.js';
+import type { ProxyEngine } from '../shared/ir/proxy-engine.js';
+import type { CachePurger } from '../shared/ir/purge-request.js';
+import type { ResourceSource } from './kube/watch/resource-source.js';
+import type { StatusStore } from './status/status-store.js';
+import type { Logger } from '../shared/telemetry/logger.js';
+import type { PrometheusMetrics } from '../shared/telemetry/metrics.js';
+import type { TrafficSource } from '../shared/telemetry/traffic-metrics.js';
+import type { Tracing } from '../shared/telemetry/tracing/tracing.js';
+import type { Clock } from '../shared/util/async/clock.js';
+import type { Libraries } from './graph/libraries.js';
+
+type SourceTokens = { readonly [K in Kind]: ServiceIdentifier<ResourceSource<ObjectsByKind[K]>> };
+
+// Which kind's objects a source gives is known by its token.
+const sources = byKind((kind) => token(`${kind}Source`)) as SourceTokens;
+
+/** What the container knows, each with the type of what it gives. */
+export const TOKENS = {
+  Clock: token<Clock>('Clock'),
+  Logger: token<Logger>('Logger'),
+  Metrics: token<PrometheusMetrics>('Metrics'),
+  Engine: token<
+    ProxyEngine &
+      CachePurger &
+      CacheInspector &
+      TrafficSource & {
+        readonly livenessProblem: string | undefined;
+        readonly bus: MessageBus;
+        readonly endpoints: WatchedBackends;
+        caches(): readonly TierState[];
+      }
+  >('Engine'),
+  Tracing: token<Tracing>('Tracing'),
+  /** Whether backends with a cache policy actually get responses stored. */
+  StoringReport: token<StoringReport>('StoringReport'),
+  /** Parsers for regular expressions, certificates and addresses, which the pure layers do not import. */
+  Libraries: token<Libraries>('Libraries'),
+  Aggregator: token<Aggregator>('Aggregator'),
+  /** What this process would write, for the management port. */
+  StatusStore: token<StatusStore>('StatusStore'),
+  /** The reconcilers of all kinds, to be injected as many. */
+  Reconciler: token<ResourceSource>('Reconciler'),
+  /** Where the objects of a kind come from, before anything is filtered: the API server or files. */
+  sources,
+} as const;
+
+function token<T>(name: string): ServiceIdentifier<T> {
+  return Symbol(name);
+}

@@ -1,0 +1,157 @@
+import { withoutAuthentication, withoutCredentials } from '../../controls/authentication/definition.js';
+import type { ControlDefinition, PolicyContext, ServiceSettings } from '../../controls/control-definition.js';
+import { controlFieldsOf, CONTROLS } from '../../controls/definitions.js';
+import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { HttpRule } from '../../shared/ir/http.js';
+import { type Stage, STAGES } from '../../shared/ir/request-order.js';
+import { shownName } from '../apis/ingress/implied-names.js';
+import { CLASS_CONTROLS } from '../graph/nodes/class-controls.js';
+import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
+import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
+import { comesBack } from './comes-back.js';
+import { withRuleSettings } from './rule-settings.js';
+import { toServiceAddress } from './service-address.js';
+import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
+
+export interface GuardedRules {
+  readonly rules: readonly HttpRule[];
+  /** The controls that policies produced. One may occur several times. */
+  readonly controls: readonly AccessControl[];
+  /** The Services that these controls call. */
+  readonly requests: readonly UpstreamRequest[];
+}
+
+/** The access controls that run before the rules of a route. */
+interface Guards {
+  /** The keys of the class's controls. */
+  readonly ofClass: readonly string[] | undefined;
+  readonly ofPolicies: readonly RuleTraffic[];
+  readonly optionalTelemetry?: boolean | undefined;
+  /** The route serves nothing but ACME HTTP-01 tokens. */
+  readonly isChallengeSolver?: boolean;
+}
+
+const AUTHENTICATORS = 'authenticators/';
+
+/**
+ * Adds to each rule the keys of all controls that run before it: class, Gateway, route, rule. No level
+ * overrides another.
+ */
+export function guardRules(
+  rules: readonly HttpRule[],
+  { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false }: Guards,
+): GuardedRules {
+  if (ofClass.length === 0 && ofPolicies.length === 0) return { rules, controls: [], requests: [] };
+  const controls: AccessControl[] = [];
+  // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
+  const upstreams = new UpstreamNames({ routingMode: 'endpoint' });
+  const policiesOf = new Map(ofPolicies.map(({ index, policies }) => [index, policies]));
+  const guarded = rules.map((rule): HttpRule => {
+    if (rule.refusal) return rule;
+    const policies = policiesOf.get(rule.index) ?? [];
+    const closing = policies.find(({ closes }) => closes);
+    if (closing) return closeRule(rule, closing);
+    // A redirect requires no authentication, least of all one to https: the password would be sent in clear
+    // text first.
+    const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
+    // A certificate authority has no credentials. A policy of the route's own could rewrite the path, so it ends the exemption.
+    const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
+    const keepsPath = comesBack(rule);
+    const controlsOf = (policy: TricksterTrafficNode, stage: Stage): readonly AccessControl[] => {
+      const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
+      if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
+      if (isChallenge) return all.flatMap(withoutAuthentication);
+      return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
+    };
+    const classKeys =
+      isRedirect || isChallenge ? ofClass.filter((key) => !key.startsWith(AUTHENTICATORS)) : ofClass;
+    const accessControls = stagesOf(isRedirect, keepsPath).flatMap((stage) => {
+      const ordered = stage === 'access' ? withSnippetsLast(policies) : policies;
+      const own = [...new Set(ordered.flatMap((policy) => controlsOf(policy, stage)))];
+      controls.push(...own);
+      return [...keysInStage(classKeys, stage), ...own.map(({ key }) => key)];
+    });
+    const set = withRuleSettings(rule, policies, optionalTelemetry);
+    return accessControls.length === 0 ? set : { ...set, accessControls };
+  });
+  return { rules: guarded, controls, requests: upstreams.requests };
+}
+
+const STAGE_OF_SECTION = new Map(CLASS_CONTROLS.map(({ section, stage }) => [section, stage]));
+
+function targetsOnlyListeners({ targets }: TricksterTrafficNode): boolean {
+  return targets.every(({ kind }) => kind === 'Gateway' || kind === 'ListenerSet');
+}
+
+function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): boolean {
+  const paths = settings.authentication?.exceptPaths ?? [];
+  return matches.every((match) => paths.some((path) => isBelowPath(match.path.value, path)));
+}
+
+/**
+ * Invariant 6: fail closed. A client that would have been denied must not get in because the control is
+ * unusable.
+ */
+function closeRule({ index, name, matches }: HttpRule, { id, refused }: TricksterTrafficNode): HttpRule {
+  const reason = `TricksterTrafficPolicy ${id} cannot be applied: ${refused?.message ?? ''}`;
+  return {
+    index,
+    ...(name !== undefined && { name }),
+    matches,
+    filters: [],
+    backends: [],
+    timeouts: {},
+    refusal: { status: 500, reason },
+  };
+}
+
+function stagesOf(isRedirect: boolean, keepsPath: boolean): readonly Stage[] {
+  return STAGES.filter((stage) => {
+    if (stage === 'request') return !keepsPath;
+    return !isRedirect || (stage !== 'dispatch' && stage !== 'response');
+  });
+}
+
+/** Selects from the keys of a class's controls, which are `section/name`. */
+function keysInStage(keys: readonly string[], stage: Stage): readonly string[] {
+  return keys.filter((key) => stage === (STAGE_OF_SECTION.get(key.slice(0, key.indexOf('/'))) ?? 'access'));
+}
+
+/** A snippet can respond by itself, so the access controls of the other policies come before it. */
+function withSnippetsLast(policies: readonly TricksterTrafficNode[]): readonly TricksterTrafficNode[] {
+  const rank = ({ settings }: TricksterTrafficNode): number => Number(settings.nginx?.program !== undefined);
+  return policies.toSorted((a, b) => rank(a) - rank(b));
+}
+
+interface ControlsRequest {
+  readonly stage: Stage;
+  readonly upstreams: UpstreamNames;
+  readonly keepsPath: boolean;
+}
+
+/** The controls of a policy in one stage, in the order in which they run. */
+export function toPolicyControls(
+  { id, settings }: Pick<TricksterTrafficNode, 'id' | 'settings'>,
+  { stage, upstreams, keepsPath }: ControlsRequest,
+  definitions: readonly ControlDefinition[] = CONTROLS,
+): readonly AccessControl[] {
+  const context: PolicyContext = {
+    id,
+    name: shownName(id.slice(id.indexOf('/') + 1)),
+    settings,
+    keepsPath,
+    upstreamOf: (target: BackendTarget) => upstreams.http(target),
+    addressOf: (service: ServiceSettings<BackendTarget>, key) => toServiceAddress(service, key, upstreams),
+  };
+  const inStage = definitions.filter((definition) => definition.stage === stage);
+  const fields = controlFieldsOf(settings, inStage);
+  const absorbed = fields.flatMap(([control, value]) => control.absorbs?.(value) ?? []);
+  return [
+    ...fields.flatMap(([control, value]) =>
+      absorbed.includes(control.field) ? [] : control.build(value, context),
+    ),
+    ...inStage.flatMap((definition) => definition.derive?.(context) ?? []),
+  ];
+}

@@ -1,0 +1,105 @@
+import type { EndpointSlice, Endpoint } from '../apis/core/endpoint-slice.js';
+import type { Service } from '../apis/core/service.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import { compareText } from '../../shared/util/collections/collections.js';
+import { type Locality, distancesOf } from './locality.js';
+
+/** A dual-stack Service lists every pod once in each family; counting both would weigh it twice. */
+type Family = 'IPv4' | 'IPv6';
+
+export interface EndpointSources {
+  readonly service: Service | undefined;
+  readonly slices: readonly EndpointSlice[];
+  readonly locality: Locality;
+}
+
+interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port'> {
+  readonly family: Family;
+  readonly source: Endpoint;
+  readonly isReady: boolean;
+  /** Still serving while it terminates. */
+  readonly isLeaving: boolean;
+}
+
+/**
+ * The endpoints of a Service port: the ready ones, plus terminating ones that still serve, for their existing
+ * sessions. If none is ready, the terminating endpoints serve all requests.
+ */
+export function selectEndpoints(
+  target: BackendTarget,
+  { service, slices, locality }: EndpointSources,
+): readonly UpstreamEndpoint[] {
+  const candidates = slices.flatMap((slice) => candidatesOf(slice, target));
+  const ready = candidates.filter(({ isReady }) => isReady);
+  const leaving = candidates.filter(({ isLeaving }) => isLeaving);
+  const usable = ready.length > 0 ? ready : leaving;
+  const wanted = preferredFamily(service);
+  const family = usable.some((one) => one.family === wanted) ? wanted : usable[0]?.family;
+  return distinct(
+    [
+      ...(ready.length > 0 ? leaving.map((one) => ({ ...one, isOnlyForSessions: true })) : []),
+      ...usable,
+    ].filter((one) => one.family === family),
+    distancesOf(
+      usable.flatMap((one) => (one.family === family ? [one.source] : [])),
+      service,
+      locality,
+    ),
+  );
+}
+
+function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly RankedEndpoint[] {
+  const { addressType, endpoints, ports } = slice;
+  // FQDN slices are ignored, because a name could resolve to an address that bypasses every policy.
+  if (addressType !== 'IPv4' && addressType !== 'IPv6') return [];
+  // The port's name ties slice and Service together, its number may differ from pod to pod.
+  const port = ports.find(({ name, protocol }) => name === target.portName && protocol === target.transport);
+  if (port?.port === undefined) return [];
+  const number = port.port;
+  return endpoints.flatMap((source) => {
+    const {
+      addresses: [address],
+      conditions = {},
+    } = source;
+    if (address === undefined) return [];
+    const { ready = true, serving = ready, terminating = false } = conditions;
+    return [
+      {
+        address,
+        port: number,
+        source,
+        family: addressType,
+        isReady: ready,
+        isLeaving: serving && terminating,
+      },
+    ];
+  });
+}
+
+function preferredFamily(service: Service | undefined): Family {
+  const [first = service?.spec.clusterIP] = service?.spec.clusterIPs ?? [];
+  return first?.includes(':') === true ? 'IPv6' : 'IPv4';
+}
+
+/** Sorted by address, then port; the same endpoint may stand in two slices while they are rebalanced. */
+function distinct(
+  candidates: readonly (RankedEndpoint & { readonly isOnlyForSessions?: boolean })[],
+  distanceOf: (endpoint: Endpoint) => number,
+): readonly UpstreamEndpoint[] {
+  const byKey = new Map(
+    candidates.map(({ address, port, source, isOnlyForSessions = false }) => {
+      const distance = isOnlyForSessions ? 0 : distanceOf(source);
+      return [
+        `${address}|${port}`,
+        {
+          address,
+          port,
+          ...(isOnlyForSessions && { isLeaving: true as const }),
+          ...(distance > 0 && { distance }),
+        },
+      ];
+    }),
+  );
+  return [...byKey.values()].sort((a, b) => compareText(a.address, b.address) || a.port - b.port);
+}

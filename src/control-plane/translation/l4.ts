@@ -1,0 +1,88 @@
+import { compareAge } from '../graph/conflicts/precedence.js';
+import type { BackendNode } from '../graph/nodes/http-rule.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
+import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
+import type { RouteNode } from '../graph/nodes/route.js';
+import { warning, type PlannedEvent } from '../planning/events.js';
+import type { WeightedBackend } from '../../shared/ir/http.js';
+import type { StreamApplication } from '../../shared/ir/listener.js';
+import type { RoutesByHostname } from './attached-routes.js';
+import { byHostnamePrecedence } from './hostname-precedence.js';
+import type { UpstreamNames } from './upstream-request.js';
+
+/** A hostname of a listener that carries bytes, with the route that gets them. */
+export interface StreamServerDraft {
+  readonly hostname: string;
+  readonly listener: ListenerNode;
+  /** The most specific, then the oldest, of those that want the hostname; all are accepted, one serves (GEP-2644). */
+  readonly route?: RouteNode;
+  /** The routes that get no traffic. */
+  readonly losers: readonly RouteNode[];
+}
+
+/** The listener's own hostname is always there: a host without a route must not fall to a broader listener. */
+export function draftStreamServers(
+  listener: ListenerNode,
+  routes: RoutesByHostname,
+): readonly StreamServerDraft[] {
+  const hostnames = new Set([listener.hostname, ...routes.keys()]);
+  return [...hostnames].sort().map((hostname) => {
+    const attached = (routes.get(hostname) ?? []).map((route) => ({ route, listener }));
+    const [route, ...losers] = byHostnamePrecedence(attached, hostname).flatMap((group) =>
+      group.map((one) => one.route),
+    );
+    return { hostname, listener, ...(route && { route }), losers };
+  });
+}
+
+/** Status must say that they are accepted, so this is the only place where their authors read it. */
+export function loserEvents({
+  hostname,
+  listener,
+  route,
+  losers,
+}: StreamServerDraft): readonly PlannedEvent[] {
+  if (!route) return [];
+  const { owner, name } = listener;
+  const where = `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
+  const what = hostname === '' ? 'connections' : `connections to ${hostname}`;
+  return losers.map((loser) =>
+    warning(
+      loser.ref,
+      'RouteConflict',
+      `The ${compareAge(route, loser) < 0 ? 'older' : 'more specific'} ${route.kind} ${route.id} receives all ${what} on ${where}; this route receives none`,
+    ),
+  );
+}
+
+export function toStreamApplication(
+  { listener, route }: StreamServerDraft,
+  upstreams: UpstreamNames,
+  settings: RuleBackendSettings | undefined,
+): StreamApplication {
+  if (!route || route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute')
+    return { type: 'stream', backends: [] };
+  const isTerminated = listener.tls?.mode === 'terminate';
+  return {
+    type: 'stream',
+    route: route.key,
+    backends: route.rules.backends.map((backend, index) =>
+      toBackend(backend, (target) => {
+        const own = settings?.backends.get(index) ?? settings?.rule;
+        return isTerminated ? upstreams.terminated(target, own) : upstreams.relayed(target, own);
+      }),
+    ),
+    ...(settings?.rule.balancing === 'hrw' && { isByClient: true }),
+  };
+}
+
+function toBackend(
+  { weight, backend }: BackendNode,
+  name: (target: BackendTarget) => string,
+): WeightedBackend {
+  if (!('target' in backend)) {
+    return { weight, filters: [], refusal: { status: 500, reason: backend.problem.message } };
+  }
+  return { weight, filters: [], upstream: name(backend.target) };
+}

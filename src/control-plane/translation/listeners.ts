@@ -1,0 +1,200 @@
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
+import { JoinedLists } from '../graph/memory/joined-lists.js';
+import { Memories } from '../graph/memory/memories.js';
+import { Memo } from '../graph/memory/memo.js';
+import type {
+  BackendGovernance,
+  RuleBackendSettings,
+} from '../graph/policies/backends/backend-settings-resolver.js';
+import type { PlannedEvent } from '../planning/events.js';
+import type { VirtualHost } from '../../shared/ir/http.js';
+import type { Listener, ListenerSettings, Server } from '../../shared/ir/listener.js';
+import { compareText } from '../../shared/util/collections/collections.js';
+import { KeptOrder } from '../../shared/util/collections/kept-order.js';
+import type { RoutesByHostname } from './attached-routes.js';
+import type { ConfiguredHealthChecks } from './backend-settings.js';
+import { draftHttpServers, type RoutesOfListener } from './http-servers.js';
+import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
+import { draftStreamServers, loserEvents, toStreamApplication, type StreamServerDraft } from './l4.js';
+import { type ListenerTraits, toListenerTraits } from './listener-traits.js';
+import type { Socket } from './sockets.js';
+import { toServerTls } from './tls.js';
+import { UpstreamNames, type UpstreamRequest, type UpstreamTraits } from './upstream-request.js';
+import type { List } from '../../shared/util/collections/list.js';
+
+/** What the listeners of a pass consist of. */
+interface ListenerParts {
+  readonly sockets: readonly Socket[];
+  readonly routesOf: (listener: ListenerNode) => RoutesByHostname;
+  /** Whether policies target the listener or its ListenerSet. */
+  readonly isTargeted: (listener: ListenerNode) => boolean;
+  readonly traitsOf: (gateway: string) => UpstreamTraits;
+  readonly settingsOf: (socket: Socket) => ListenerSettings;
+  /** For clients of HTTPS ports whose SNI name matches no listener. */
+  readonly defaultServer: Server | undefined;
+  /** Restricts the default server to this port. */
+  readonly defaultServerPort?: number;
+  /** How the endpoints of backends are chosen and watched. */
+  readonly backends: BackendGovernance['rules'];
+}
+
+interface WrittenListeners {
+  readonly listeners: readonly Listener[];
+  readonly virtualHosts: List<VirtualHost>;
+  /** The hosts that have routes. */
+  readonly hosts: List<HostWithRoutes>;
+  /** Upstreams of stream applications and of listener filters. */
+  readonly requests: readonly UpstreamRequest[];
+  /** About routes whose matches are never reached. */
+  readonly events: readonly PlannedEvent[];
+}
+
+interface StreamServer {
+  readonly server: Server;
+  readonly requests: readonly UpstreamRequest[];
+  /** Whether the hostname is the listener's, not only that of a route. */
+  readonly isOwn: boolean;
+  readonly events: readonly PlannedEvent[];
+}
+
+/**
+ * Translates sockets, their servers and virtual hosts. Unchanged elements are the same objects as in the
+ * previous pass.
+ */
+export class ListenerWriter {
+  readonly #healthChecks: ConfiguredHealthChecks;
+  readonly #memories = new Memories();
+  readonly #listeners = this.#memories.keep(new Memo<Listener>((_, listener) => listener));
+  readonly #httpServers = this.#memories.keep(new HttpServerWriter());
+  readonly #traits = this.#memories.keep(new Memo<ListenerTraits>());
+  readonly #streamServers = this.#memories.keep(new Memo<StreamServer>());
+  readonly #virtualHosts = new JoinedLists<VirtualHost>();
+  readonly #hosts = new JoinedLists<HostWithRoutes>();
+  readonly #hostOrder = new KeptOrder<VirtualHost>((a, b) => compareText(a.key, b.key));
+
+  constructor(healthChecks: ConfiguredHealthChecks) {
+    this.#healthChecks = healthChecks;
+  }
+
+  write(parts: ListenerParts): WrittenListeners {
+    const listeners: Listener[] = [];
+    const written: WrittenServer[] = [];
+    const requests: UpstreamRequest[] = [];
+    const events: PlannedEvent[] = [];
+    for (const socket of parts.sockets) {
+      const servers = new Map<string, Server>();
+      for (const { server, requests: needed, isOwn, events: ofServer } of this.#writeStreams(socket, parts)) {
+        // A listener's own hostname beats the same hostname of another listener's route.
+        if (servers.has(server.hostname) && !isOwn) continue;
+        servers.set(server.hostname, server);
+        requests.push(...needed);
+        events.push(...ofServer);
+      }
+      const describe = (listener: ListenerNode): RoutesOfListener => {
+        const traits = this.#traitsOf(listener, parts);
+        requests.push(...(traits?.requests ?? []));
+        return { listener, traits, routes: parts.routesOf(listener) };
+      };
+      for (const draft of draftHttpServers(onlyHttp(socket), describe)) {
+        const server = this.#httpServers.write(socket.key, draft);
+        written.push(server);
+        events.push(...server.events);
+        servers.set(draft.hostname, server.server);
+      }
+      const defaultServer = defaultServerAt(socket, parts);
+      if (defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', defaultServer);
+      listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket)));
+    }
+    this.#memories.endGeneration();
+    const virtualHosts = this.#virtualHosts.of(written.map((server) => server.virtualHosts));
+    return {
+      listeners,
+      virtualHosts: this.#hostOrder.sort(virtualHosts),
+      hosts: this.#hosts.of(written.map(({ hosts }) => hosts)),
+      requests,
+      events,
+    };
+  }
+
+  #traitsOf(listener: ListenerNode, parts: ListenerParts): ListenerTraits | undefined {
+    const isTargeted = parts.isTargeted(listener);
+    if (!isTargeted && !listener.filters) return undefined;
+    const gateway = parts.traitsOf(listener.gateway);
+    return this.#traits.get(listener.key, [listener, isTargeted, gateway], () =>
+      toListenerTraits(listener, isTargeted, gateway),
+    );
+  }
+
+  #writeSocket(socket: Socket, servers: ReadonlyMap<string, Server>, settings: ListenerSettings): Listener {
+    const { key, address, port, publicPort, protocol } = socket;
+    const sorted = [...servers.keys()].sort().flatMap((hostname) => servers.get(hostname) ?? []);
+    return this.#listeners.get(key, [protocol, publicPort, settings, ...sorted], () => ({
+      key,
+      address,
+      port,
+      ...(publicPort !== port && { publicPort }),
+      transport: protocol === 'udp' ? 'udp' : 'tcp',
+      protocol,
+      servers: sorted,
+      settings,
+    }));
+  }
+
+  #writeStreams(socket: Socket, parts: ListenerParts): readonly StreamServer[] {
+    const drafts = socket.members.flatMap((listener) =>
+      carriesHttp(listener) ? [] : draftStreamServers(listener, parts.routesOf(listener)),
+    );
+    return drafts.map((draft) => {
+      const { hostname, listener, route, losers } = draft;
+      const traits = parts.traitsOf(listener.gateway);
+      const key = `${socket.key}|${hostname}|${listener.key}`;
+      const [settings] = (route && parts.backends.get(listener.gateway)?.get(route.key)) ?? [];
+      return this.#streamServers.get(key, [listener, route, traits, settings, ...losers], () =>
+        toStreamServer(draft, new UpstreamNames(traits, this.#healthChecks), settings),
+      );
+    });
+  }
+}
+
+function toStreamServer(
+  draft: StreamServerDraft,
+  upstreams: UpstreamNames,
+  settings: RuleBackendSettings | undefined,
+): StreamServer {
+  const { hostname, listener } = draft;
+  const tls = listener.tls && toServerTls(listener.tls);
+  const server: Server = {
+    hostname,
+    listeners: [listener.key],
+    ...(tls && { tls }),
+    application: toStreamApplication(draft, upstreams, settings),
+  };
+  return {
+    server,
+    requests: upstreams.requests,
+    isOwn: hostname === listener.hostname,
+    events: loserEvents(draft),
+  };
+}
+
+function endsHttps(servers: ReadonlyMap<string, Server>): boolean {
+  return [...servers.values()].some(({ tls, application }) => tls && application.type === 'http');
+}
+
+function carriesHttp({ protocol, tls }: ListenerNode): boolean {
+  return protocol === 'http' || tls?.carries === 'http';
+}
+
+function onlyHttp(socket: Socket): Socket {
+  return { ...socket, members: socket.members.filter(carriesHttp) };
+}
+
+function defaultServerAt(
+  { publicPort }: Socket,
+  {
+    defaultServer,
+    defaultServerPort = publicPort,
+  }: Pick<ListenerParts, 'defaultServer' | 'defaultServerPort'>,
+): Server | undefined {
+  return publicPort === defaultServerPort ? defaultServer : undefined;
+}

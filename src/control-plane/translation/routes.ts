@@ -1,0 +1,271 @@
+import { isChallengeSolver } from '../graph/conflicts/challenge-routes.js';
+import type { Libraries } from '../graph/libraries.js';
+import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
+import { Links } from '../../shared/util/collections/links.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { Interner } from '../../shared/util/collections/interner.js';
+import { sameItems } from '../graph/memory/memo.js';
+import { servedKey, servedRouteKey, type CacheSettingsByGateway } from '../graph/policies/policies.js';
+import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
+import type {
+  RuleTraffic,
+  TricksterTraffic,
+} from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import type {
+  BackendGovernance,
+  RuleBackendSettings,
+} from '../graph/policies/backends/backend-settings-resolver.js';
+import type { ObjectRef } from '../apis/object-ref.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
+import type { ConfiguredHealthChecks } from './backend-settings.js';
+import { guardRules } from './access-controls.js';
+import { governRules } from './cache-policies.js';
+import type { GatewayTrait } from './gateway-traits.js';
+import type { HostWithRoutes } from './http-server-writer.js';
+import { toRules, type HttpCarryingRoute } from './http-rules.js';
+import { SharedElements } from './shared-elements.js';
+import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
+import type { List } from '../../shared/util/collections/list.js';
+
+/** A route as one Gateway serves it, and what it needs. */
+export interface WrittenRoute {
+  readonly ref: ObjectRef;
+  readonly route: HttpRoute;
+  readonly requests: readonly UpstreamRequest[];
+  readonly policies: readonly CachePolicy[];
+  readonly controls: readonly AccessControl[];
+}
+
+/** All parts of a configuration that come from routes. Each list is sorted by key. */
+interface WrittenRoutes {
+  readonly routes: List<HttpRoute>;
+  readonly requests: List<UpstreamRequest>;
+  readonly policies: List<CachePolicy>;
+  readonly controls: List<AccessControl>;
+}
+
+/** The inputs of a route's translation other than the route itself. */
+interface Shaping {
+  readonly trait: GatewayTrait;
+  readonly settings: readonly RuleCacheSettings[];
+  readonly traffic: readonly RuleTraffic[];
+  readonly backends: readonly RuleBackendSettings[] | undefined;
+}
+
+/** The inputs of route translation other than the routes themselves, by Gateway. */
+interface Governance {
+  readonly settings: CacheSettingsByGateway;
+  readonly traffic: TricksterTraffic['rules'];
+  readonly backends: BackendGovernance['rules'];
+  readonly traits: ReadonlyMap<string, GatewayTrait>;
+}
+
+/** A route at a Gateway, used by at least one host. */
+interface ServedRoute {
+  readonly gateway: string;
+  readonly section: string | undefined;
+  readonly route: HttpCarryingRoute;
+  /** The number of hosts that use the route. */
+  readonly hostCount: number;
+  readonly inputs: readonly unknown[];
+  readonly written?: WrittenRoute;
+}
+
+const NO_SETTINGS: readonly RuleCacheSettings[] = [];
+const NO_TRAFFIC: readonly RuleTraffic[] = [];
+
+const NO_TRAIT: GatewayTrait = { routingMode: 'endpoint' };
+
+/**
+ * Translates each route once per Gateway that serves it. The routes that hosts start or stop using determine
+ * which ones to revisit.
+ */
+export class RouteWriter {
+  readonly #libraries: Libraries;
+  readonly #healthChecks: ConfiguredHealthChecks;
+  /** By key of the written route. */
+  readonly #served = new Map<string, ServedRoute>();
+  /** Keys of the routes that are written for one listener, by the key of the route at its Gateway. */
+  readonly #ofListeners = new Links();
+  readonly #requests = new SharedElements<UpstreamRequest>();
+  readonly #policies = new SharedElements<CachePolicy>();
+  readonly #controls = new SharedElements<AccessControl>();
+  /** Keys of upstreams. */
+  #changedUsage = new Set<string>();
+  readonly #interner = new Interner();
+  #hosts: List<HostWithRoutes> = [];
+  #governance: Governance = {
+    settings: new Map(),
+    traffic: new Map(),
+    backends: new Map(),
+    traits: new Map(),
+  };
+  #routes: List<HttpRoute> = [];
+
+  constructor(libraries: Libraries, healthChecks: ConfiguredHealthChecks) {
+    this.#libraries = libraries;
+    this.#healthChecks = healthChecks;
+  }
+
+  /** All routes that virtual hosts use, sorted by key. Upstream requests are deduplicated. */
+  write(hosts: List<HostWithRoutes>, governance: Governance): WrittenRoutes {
+    const touched = this.#follow(hosts);
+    for (const key of this.#changedGovernance(governance))
+      for (const one of [key, ...this.#ofListeners.of(key)]) touched.add(one);
+    this.#governance = governance;
+    const changes = new Map<string, HttpRoute | undefined>();
+    for (const key of touched) {
+      const before = this.#served.get(key);
+      if (before && this.#renew(key, before, governance))
+        changes.set(key, this.#served.get(key)?.written?.route);
+    }
+    this.#routes = amendSorted(this.#routes, changes, ({ key }) => key);
+    return {
+      routes: this.#routes,
+      requests: this.#requests.settle(),
+      policies: this.#policies.settle(),
+      controls: this.#controls.settle(),
+    };
+  }
+
+  /** The routes that need an upstream. */
+  usersOf(upstream: string): readonly WrittenRoute[] {
+    return [...this.#requests.usersOf(upstream)].flatMap((key) => this.#served.get(key)?.written ?? []);
+  }
+
+  /** The keys of the upstreams for which `usersOf` may have changed since the last call. */
+  takeChangedUsage(): ReadonlySet<string> {
+    const keys = this.#changedUsage;
+    this.#changedUsage = new Set();
+    return keys;
+  }
+
+  /** The keys of the routes that a host starts or stops using. */
+  #follow(hosts: List<HostWithRoutes>): Set<string> {
+    const { removed, added } = listDifference(this.#hosts, hosts);
+    this.#hosts = hosts;
+    const touched = new Set<string>();
+    const count = (host: HostWithRoutes, amount: number): void => {
+      for (const {
+        listener: { gateway },
+        traits,
+        routes,
+      } of host.hostRoutes) {
+        const section = traits?.section;
+        for (const route of routes) {
+          if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') continue;
+          const key = servedRouteKey(route, gateway, section);
+          if (section !== undefined) this.#ofListeners.add(servedRouteKey(route, gateway), key);
+          const known = this.#served.get(key) ?? { gateway, section, route, hostCount: 0, inputs: [] };
+          this.#served.set(key, { ...known, route, hostCount: known.hostCount + amount });
+          touched.add(key);
+        }
+      }
+    };
+    for (const host of removed) count(host, -1);
+    for (const host of added) count(host, 1);
+    return touched;
+  }
+
+  /** The keys of the routes whose governing settings changed. */
+  #changedGovernance(governance: Governance): readonly string[] {
+    const { traits } = governance;
+    const governed = (['settings', 'traffic', 'backends'] as const).flatMap((part) => {
+      const [was, is]: readonly GovernedRoutes[] = [this.#governance[part], governance[part]];
+      return was && is && was !== is ? changedRoutes(was, is) : [];
+    });
+    const gateways = changedKeys(this.#governance.traits, traits);
+    if (gateways.size === 0) return governed;
+    const ofGateways = [...this.#served].filter(([, { gateway }]) => gateways.has(gateway));
+    return [...governed, ...ofGateways.map(([key]) => key)];
+  }
+
+  /** Returns whether the translation of the route changed. */
+  #renew(key: string, served: ServedRoute, governance: Governance): boolean {
+    const { written: before, hostCount, route, gateway, section } = served;
+    if (hostCount === 0) {
+      this.#served.delete(key);
+      if (section !== undefined) this.#ofListeners.remove(servedRouteKey(route, gateway), key);
+      this.#exchange(key, before, undefined);
+      return before !== undefined;
+    }
+    const trait = governance.traits.get(gateway) ?? NO_TRAIT;
+    const settings = governance.settings.get(gateway)?.get(route.key) ?? NO_SETTINGS;
+    const traffic = governance.traffic.get(gateway)?.get(route.key) ?? NO_TRAFFIC;
+    const backends = governance.backends.get(gateway)?.get(route.key);
+    const inputs = [route.rules, route.ref.uid, route.createdAt, trait, settings, traffic, backends];
+    if (sameItems(served.inputs, inputs)) return false;
+    const written = shareStructure(
+      before,
+      this.#write(route, key, {
+        trait,
+        settings,
+        traffic: traffic.filter((one) => one.section === section),
+        backends,
+      }),
+    );
+    this.#served.set(key, { ...served, inputs, written });
+    this.#exchange(key, before, written);
+    return written !== before;
+  }
+
+  #exchange(user: string, before: WrittenRoute | undefined, after: WrittenRoute | undefined): void {
+    for (const written of [before, after])
+      for (const { key } of written?.requests ?? []) this.#changedUsage.add(key);
+    this.#requests.exchange(user, before?.requests, after?.requests);
+    this.#policies.exchange(user, before?.policies, after?.policies);
+    this.#controls.exchange(user, before?.controls, after?.controls);
+  }
+
+  #write(route: HttpCarryingRoute, key: string, shaping: Shaping): WrittenRoute {
+    const { trait, settings, traffic, backends } = shaping;
+    const upstreams = new UpstreamNames(trait, this.#healthChecks);
+    const { kind, namespace, name, createdAt } = route;
+    const traits = {
+      ...trait,
+      regexProblem: (pattern: string) => this.#libraries.regexProblem(pattern),
+      ...(backends && { backendSettings: new Map(backends.map((one) => [one.index, one])) }),
+    };
+    const governed = governRules(toRules(route, traits, upstreams), settings);
+    const { rules, controls, requests } = guardRules(governed.rules, {
+      ofClass: trait.accessControls,
+      ofPolicies: traffic,
+      isChallengeSolver: isChallengeSolver(route),
+      optionalTelemetry: trait.optionalTelemetry,
+    });
+    return {
+      ref: route.ref,
+      route: { key, kind, namespace, name, createdAt, rules: this.#share(rules) },
+      requests: this.#interner.of([...upstreams.requests, ...requests]),
+      policies: governed.policies,
+      controls,
+    };
+  }
+
+  /**
+   * Workers receive shared parts once. A retry budget belongs to its policy object, so every rule keeps its
+   * own policy.
+   */
+  #share(rules: readonly HttpRule[]): readonly HttpRule[] {
+    if (!rules.some(({ retry }) => retry)) return this.#interner.of(rules);
+    return rules.map((rule) => ({
+      ...this.#interner.parts(rule),
+      ...(rule.retry && { retry: rule.retry }),
+    }));
+  }
+}
+
+/** By Gateway, then key of the route. */
+type GovernedRoutes = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
+
+const NONE: ReadonlyMap<string, unknown> = new Map();
+
+function changedRoutes(before: GovernedRoutes, after: GovernedRoutes): readonly string[] {
+  return [...changedKeys(before, after)].flatMap((gateway) => {
+    const changed = changedKeys(before.get(gateway) ?? NONE, after.get(gateway) ?? NONE);
+    return [...changed].map((route) => servedKey(route, gateway));
+  });
+}

@@ -1,0 +1,271 @@
+/**
+ * Translation: converts the objects of the cluster into the engine's configuration and their statuses.
+ *
+ * It takes a `TranslationInput` and returns a `Translation`. It reads nothing else and never throws on bad
+ * input. A translator remembers the previous pass and returns the same objects (`===`) for unchanged parts,
+ * which is how the engine and the status writer find the changes. The result equals that of a fresh
+ * translator.
+ */
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { Kind } from '../apis/kinds.js';
+import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import { IngressTranslation } from '../ingress/ingress-translation.js';
+import type { DefaultCertificate } from '../ingress/default-certificate.js';
+import type { IngressSettings } from '../ingress/settings.js';
+import type { PublishedAddresses } from '../graph/addresses/gateway-address.js';
+import type { PublishedPorts } from '../graph/addresses/address-outcome.js';
+import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
+import { GraphBuilder } from '../graph/build-graph.js';
+import type { CertificateNode } from '../graph/references/certificate-node.js';
+import type { Graph } from '../graph/graph.js';
+import { ObsoleteServices } from '../planning/obsolete-services.js';
+import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
+import type { Libraries } from '../graph/libraries.js';
+import { Memo } from '../graph/memory/memo.js';
+import { StatusPlanner, type PlannedStatuses } from '../planning/plan-statuses.js';
+import type { PlannedService } from '../planning/status-plan.js';
+import type { GraphSettings } from '../graph/settings.js';
+import { controlsOfClass } from '../graph/nodes/class-controls.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { ListenerSettings } from '../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { Certificate } from '../../shared/ir/tls.js';
+import type { HealthCheck } from '../../shared/ir/upstream.js';
+import { sortedBy } from '../../shared/util/collections/collections.js';
+import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
+import { DefaultServers } from './default-certificate.js';
+import { GatewayTraits } from './gateway-traits.js';
+import { ListenerWriter } from './listeners.js';
+import type { ReplicaIdentity } from './locality.js';
+import { NoEndpointsEvents } from './no-endpoints-events.js';
+import { OutsideUpstreams } from './outside-upstreams.js';
+import { RouteWriter } from './routes.js';
+import { nginxAddressHeader, SocketSettings } from './socket-settings.js';
+import { SocketCollector } from './sockets.js';
+import { toCertificate } from './tls.js';
+import type { Translation } from './translation.js';
+import type { UpstreamRequest } from './upstream-request.js';
+import { UpstreamWriter } from './upstream-writer.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { EventSet } from '../planning/event-set.js';
+
+export interface TranslationSettings extends GraphSettings {
+  /** Tuning of the sockets of a port; the same object for the same port. */
+  readonly listenerSettings: (port: number) => ListenerSettings;
+  readonly defaultCertificate?: DefaultCertificate;
+  /** Stands in for the default certificate, for classes of ingress-nginx only. */
+  readonly fallbackCertificate?: DefaultCertificate;
+  /** `healthchecks` of the configuration file, by name. */
+  readonly healthChecks: ReadonlyMap<string, HealthCheck>;
+  /** `healthcheck` of the configuration file. */
+  readonly defaultHealthCheck?: HealthCheck;
+  readonly ingress: IngressSettings;
+  /** For zone-aware routing; absent: all endpoints are equally near. */
+  readonly replica?: ReplicaIdentity;
+}
+
+export interface TranslationInput {
+  readonly cluster: ClusterSnapshot;
+  /** Of the published Service; undefined when none is configured. */
+  readonly publishedAddresses: PublishedAddresses;
+  readonly publishedPorts?: PublishedPorts;
+  /** Kinds whose CRD is there. */
+  readonly installedKinds: ReadonlySet<Kind>;
+  /** Those of the configuration file, by key; what has not changed is the same object. */
+  readonly accessControls: ReadonlyMap<string, AccessControl>;
+}
+
+/** Translates one input after the other; remembers what it can use again. */
+export type Translator = (input: TranslationInput) => Translation;
+
+export function createTranslator(settings: TranslationSettings, libraries: Libraries): Translator {
+  const state = new TranslatorState(settings, libraries);
+  const ingresses = new IngressTranslation(settings, (pattern) => libraries.regexProblem(pattern));
+  const leaving = new LeavingObjects();
+  return (input) =>
+    ingresses.translate({ ...input, cluster: leaving.mark(input.cluster) }, (expanded) =>
+      state.translate(expanded),
+    );
+}
+
+/** One pass without a memory. */
+export function translate(
+  settings: TranslationSettings,
+  libraries: Libraries,
+  input: TranslationInput,
+): Translation {
+  return createTranslator(settings, libraries)(input);
+}
+
+const NO_ROUTES: RoutesByHostname = new Map();
+
+/** What one graph came to. */
+interface Written {
+  readonly graph: Graph;
+  readonly addressHeader: string | undefined;
+  readonly installedKinds: ReadonlySet<Kind>;
+  readonly planned: PlannedStatuses;
+  readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
+  readonly requests: List<UpstreamRequest>;
+  readonly infrastructure: readonly PlannedService[];
+  readonly obsoleteServices: readonly string[];
+}
+
+class TranslatorState {
+  readonly #settings: TranslationSettings;
+  readonly #graph: GraphBuilder;
+  readonly #statuses: StatusPlanner;
+  readonly #infrastructure = new InfrastructurePlanner();
+  readonly #obsoleteServices = new ObsoleteServices();
+  readonly #traits = new GatewayTraits();
+  readonly #routes: RouteWriter;
+  readonly #attached = new AttachedRoutes();
+  readonly #sockets = new SocketCollector();
+  readonly #socketSettings: SocketSettings;
+  readonly #listeners: ListenerWriter;
+  readonly #upstreams: UpstreamWriter;
+  readonly #outside = new OutsideUpstreams();
+  readonly #events = new EventSet();
+  readonly #noEndpoints = new NoEndpointsEvents();
+  readonly #certificates = new Memo<Certificate | undefined>();
+  readonly #defaultServers: DefaultServers;
+  #last: Written | undefined;
+
+  constructor(settings: TranslationSettings, libraries: Libraries) {
+    this.#settings = settings;
+    this.#socketSettings = new SocketSettings(settings.listenerSettings);
+    this.#listeners = new ListenerWriter(settings);
+    this.#upstreams = new UpstreamWriter(settings.replica);
+    this.#graph = new GraphBuilder(settings, libraries);
+    this.#statuses = new StatusPlanner(settings);
+    this.#defaultServers = new DefaultServers(
+      settings.defaultCertificate ?? settings.fallbackCertificate,
+      libraries,
+    );
+    this.#routes = new RouteWriter(libraries, settings);
+  }
+
+  translate(input: TranslationInput): Translation {
+    const graph = this.#graph.build(input);
+    const last = this.#last;
+    const addressHeader = nginxAddressHeader(input.cluster, this.#settings.ingress);
+    const isSame =
+      last?.graph === graph &&
+      last.addressHeader === addressHeader &&
+      last.installedKinds === input.installedKinds;
+    const written = isSame ? last : this.#write(graph, input, addressHeader);
+    this.#last = written;
+    const { configuration, planned, requests, infrastructure, obsoleteServices } = written;
+    const { listeners, virtualHosts, routes, certificates, policies } = configuration;
+    const ofClasses = this.#operatorControls(graph, input.accessControls);
+    const accessControls = withElements(configuration.accessControls, ofClasses);
+    const services = this.#upstreams.write(requests, input.cluster, graph.policies.backendTls.winners);
+    const upstreams = withElements(services, this.#outside.of(accessControls));
+    this.#events.follow('endpoints', this.#noEndpoints.of(upstreams, this.#routes));
+    return {
+      configuration: {
+        listeners,
+        virtualHosts,
+        routes,
+        upstreams,
+        certificates,
+        policies,
+        accessControls,
+      },
+      statuses: planned.statuses,
+      events: this.#events.events,
+      infrastructure,
+      obsoleteServices,
+    };
+  }
+
+  /** Everything but upstreams, which alone depend on endpoints. */
+  #write(
+    graph: Graph,
+    { installedKinds, cluster }: TranslationInput,
+    addressHeader: string | undefined,
+  ): Written {
+    const planned = this.#statuses.plan(graph, { installedKinds });
+    const traits = this.#traits.of(graph);
+    const attached = this.#attached.collect(graph);
+    const defaultServer = this.#defaultServers.of(cluster.Secret);
+    const listeners = this.#listeners.write({
+      sockets: this.#sockets.collect(graph),
+      routesOf: ({ key, isClosed }) => (isClosed ? undefined : attached.get(key)) ?? NO_ROUTES,
+      isTargeted: (listener) => hasOwnPolicies(listener, graph.policies.tricksterTraffic.byTarget),
+      traitsOf: (gateway) => traits.get(gateway) ?? { routingMode: 'endpoint' },
+      settingsOf: (socket) => this.#socketSettings.of(socket, addressHeader),
+      defaultServer: defaultServer?.server,
+      ...(this.#settings.fallbackCertificate && { defaultServerPort: this.#settings.ingress.httpsPort }),
+      backends: graph.policies.backends.rules,
+    });
+    const routes = this.#routes.write(listeners.hosts, {
+      settings: graph.policies.cacheSettings,
+      traffic: graph.policies.tricksterTraffic.rules,
+      backends: graph.policies.backends.rules,
+      traits,
+    });
+    const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
+    this.#events.follow('plan', planned.events);
+    this.#events.set('listeners', listeners.events);
+    this.#events.set('default certificate', this.#defaultServers.events(cluster.Secret, graph.classes));
+    this.#certificates.endGeneration();
+    return {
+      graph,
+      addressHeader,
+      installedKinds,
+      planned,
+      configuration: {
+        listeners: listeners.listeners,
+        virtualHosts: listeners.virtualHosts,
+        routes: routes.routes,
+        certificates,
+        policies: routes.policies,
+        accessControls: routes.controls,
+      },
+      requests: withElements(routes.requests, listeners.requests),
+      infrastructure: this.#infrastructure.plan(graph),
+      obsoleteServices: this.#obsoleteServices.find(graph, cluster),
+    };
+  }
+
+  /** Only the controls that a class selects, so that a long unused list is not sent to the workers. */
+  #operatorControls(
+    { gateways }: Graph,
+    configured: TranslationInput['accessControls'],
+  ): readonly AccessControl[] {
+    const chosen = new Set(gateways.flatMap(({ node }) => controlsOfClass(node.parameters)));
+    return [...chosen].flatMap((key) => configured.get(key) ?? []);
+  }
+
+  /**
+   * The certificates of all served listeners, the client certificates that Gateways and policies present to
+   * backends, and the default certificate.
+   */
+  #writeCertificates(graph: Graph, another: CertificateNode | undefined): readonly Certificate[] {
+    const nodes = new Map<string, CertificateNode>();
+    const add = (node: CertificateNode): void => {
+      nodes.set(node.key, node);
+    };
+    for (const owner of [...graph.gateways, ...graph.listenerSets]) {
+      for (const { node, served } of owner.listeners) if (served) node.tls?.certificates.forEach(add);
+    }
+    for (const { node } of graph.gateways) if (node.clientCertificate) add(node.clientCertificate);
+    for (const { certificate } of graph.policies.backendTls.policies) if (certificate) add(certificate);
+    for (const { certificate } of graph.backends) if (certificate) add(certificate);
+    if (another) add(another);
+    return sortedBy(nodes.values(), ({ key }) => key).flatMap(
+      (node) => this.#certificates.get(node.key, [node], () => toCertificate(node)) ?? [],
+    );
+  }
+}
+
+/** Some more in a list that is sorted by key, without a look at the others. */
+function withElements<V extends { readonly key: string }>(list: List<V>, more: readonly V[]): List<V> {
+  return amendSorted(
+    list,
+    more.map((element) => [element.key, element] as const),
+    ({ key }) => key,
+  );
+}

@@ -1,0 +1,114 @@
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
+import type { BackendSettings as MergedSettings } from '../graph/policies/backends/backend-settings.js';
+import type { BackendSettings, Upstream } from '../../shared/ir/upstream.js';
+import { type ConfiguredHealthChecks, suffixOf, toBackendSettings } from './backend-settings.js';
+
+/** An upstream that something refers to; what it consists of is found out apart from routes, so that endpoints can change alone. */
+export interface UpstreamRequest {
+  readonly key: string;
+  readonly target: BackendTarget;
+  readonly protocol: Upstream['protocol'];
+  /** `service` dials the ClusterIP. */
+  readonly routingMode: 'endpoint' | 'service';
+  /** Whether a BackendTLSPolicy of the Service applies: not to bytes that are relayed as they are. */
+  readonly allowsTls: boolean;
+  /** The key of the client certificate to present over TLS. */
+  readonly clientCertificate?: string;
+  /** How its endpoints are chosen and watched; nothing of it is the default. */
+  readonly settings?: BackendSettings;
+}
+
+/** What of a Gateway shapes the upstreams of its routes. */
+export interface UpstreamTraits {
+  readonly routingMode: 'endpoint' | 'service';
+  readonly clientCertificate?: string;
+}
+
+const NONE: ConfiguredHealthChecks = { healthChecks: new Map() };
+
+interface Naming {
+  readonly suffix: string;
+  readonly allowsTls: boolean;
+  readonly settings: MergedSettings | undefined;
+}
+
+/** Names upstreams for one user of them and remembers which were named. */
+export class UpstreamNames {
+  readonly #traits: UpstreamTraits;
+  readonly #healthChecks: ConfiguredHealthChecks;
+  readonly #requests = new Map<string, UpstreamRequest>();
+
+  constructor(traits: UpstreamTraits, healthChecks: ConfiguredHealthChecks = NONE) {
+    this.#traits = traits;
+    this.#healthChecks = healthChecks;
+  }
+
+  /** Sorted by key. */
+  get requests(): readonly UpstreamRequest[] {
+    return [...this.#requests.keys()].sort().flatMap((key) => this.#requests.get(key) ?? []);
+  }
+
+  /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
+  http(target: BackendTarget, settings?: MergedSettings): string {
+    const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');
+    if (protocol === 'fastcgi')
+      return this.#name(target, protocol, { suffix: '/fastcgi', allowsTls: true, settings });
+    return protocol === 'http2'
+      ? this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true, settings })
+      : this.#name(target, 'http', { suffix: '', allowsTls: true, settings });
+  }
+
+  /** gRPC is HTTP/2 whatever appProtocol says. */
+  grpc(target: BackendTarget, settings?: MergedSettings): string {
+    return this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true, settings });
+  }
+
+  /** TLS has ended at the gateway: bytes may be encrypted again. */
+  terminated(target: BackendTarget, settings?: MergedSettings): string {
+    return this.#name(target, 'stream', { suffix: '/stream', allowsTls: true, settings });
+  }
+
+  /** Bytes or datagrams as they came. */
+  relayed(target: BackendTarget, settings?: MergedSettings): string {
+    return this.#name(target, 'stream', { suffix: '/relay', allowsTls: false, settings });
+  }
+
+  #name(
+    target: BackendTarget,
+    protocol: Upstream['protocol'],
+    { suffix, allowsTls, settings: merged }: Naming,
+  ): string {
+    const routingMode = merged?.routingMode ?? this.#traits.routingMode;
+    const clientCertificate = allowsTls && !target.backend ? this.#traits.clientCertificate : undefined;
+    const isUdp = target.transport === 'UDP';
+    const settings = merged && toBackendSettings(merged, { protocol, isUdp }, this.#healthChecks);
+    const key = [
+      baseKeyOf(target),
+      suffix,
+      isUdp ? '/udp' : '',
+      routingMode === 'service' ? '/cluster-ip' : '',
+      clientCertificate === undefined ? '' : `/as/${clientCertificate}`,
+      settings ? suffixOf(settings) : '',
+    ].join('');
+    this.#requests.set(key, {
+      key,
+      target,
+      protocol,
+      routingMode,
+      allowsTls,
+      ...(clientCertificate !== undefined && { clientCertificate }),
+      ...(settings && { settings }),
+    });
+    return key;
+  }
+}
+
+/** The key without the suffixes that distinguish the users of a backend. */
+function baseKeyOf({ namespace, service, port, backend }: BackendTarget): string {
+  return backend ? `XBackend/${namespace}/${backend.name}` : `Service/${namespace}/${service}/${port}`;
+}
+
+/** The `Host` of a request that the gateway itself sends to a backend. */
+export function authorityOf({ namespace, service, port, backend }: BackendTarget): string {
+  return backend?.endpoint?.address ?? `${service}.${namespace}:${port}`;
+}

@@ -1,0 +1,59 @@
+import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
+import { selectEndpoints, type EndpointSources } from './endpoints.js';
+import { externalEndpoints } from './external-endpoints.js';
+import type { UpstreamRequest } from './upstream-request.js';
+
+/** Time in ms to open a connection to an endpoint. */
+const CONNECT_TIMEOUT_MS = 5_000;
+
+/** What an upstream is made from. */
+interface UpstreamParts extends EndpointSources {
+  /** The BackendTLSPolicy that governs the port. */
+  readonly backendTls: BackendTlsNode | undefined;
+}
+
+export function toUpstream(request: UpstreamRequest, { backendTls, ...sources }: UpstreamParts): Upstream {
+  const { key, protocol, target } = request;
+  const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS, ...request.settings } as const;
+  if (target.backend) return { ...common, ...ofBackend(target, sources) };
+  const endpoints = endpointsOf(request, sources);
+  if (!request.allowsTls) return { ...common, endpoints };
+  // Where TLS cannot be made as it has to be nothing may be sent, least of all in clear text.
+  if (target.fault !== undefined) {
+    const reason = `Service ${target.namespace}/${target.service} port ${target.port}: ${target.fault}`;
+    return { ...common, endpoints, refusal: { status: 500, reason } };
+  }
+  if (!backendTls?.tls) return { ...common, endpoints };
+  const clientCertificate = backendTls.tls.clientCertificate ?? request.clientCertificate;
+  const tls = { ...backendTls.tls, ...(clientCertificate !== undefined && { clientCertificate }) };
+  return { ...common, endpoints, tls };
+}
+
+function endpointsOf(request: UpstreamRequest, sources: EndpointSources): Upstream['endpoints'] {
+  const { service, slices } = sources;
+  if (service?.spec.type === 'ExternalName') return externalEndpoints(request.target, service, slices);
+  return request.routingMode === 'service'
+    ? toClusterIp(request, sources)
+    : selectEndpoints(request.target, sources);
+}
+
+/** A headless Service has no address of its own, so its endpoints are dialled in both modes. */
+function toClusterIp({ target }: UpstreamRequest, sources: EndpointSources): Upstream['endpoints'] {
+  const address = sources.service?.spec.clusterIP;
+  return address === undefined || address === '' || address === 'None'
+    ? selectEndpoints(target, sources)
+    : [{ address, port: target.port }];
+}
+
+/** An XBackend has its own TLS settings, which also apply to relayed bytes. */
+function ofBackend(
+  target: BackendTarget,
+  sources: EndpointSources,
+): Pick<Upstream, 'endpoints' | 'tls' | 'refusal'> {
+  const { namespace, fault, backend: { name = '', endpoint, tls } = {} } = target;
+  if (fault !== undefined)
+    return { endpoints: [], refusal: { status: 500, reason: `XBackend ${namespace}/${name}: ${fault}` } };
+  return { endpoints: endpoint ? [endpoint] : selectEndpoints(target, sources), ...(tls && { tls }) };
+}

@@ -1,0 +1,47 @@
+import type { Exchange } from '../../../engine/exchange/exchange.js';
+
+export interface SignIn {
+  /**
+   * The sign-in URL: absolute, or a path on the requested host. `{host}`, `{scheme}`, `{method}`, `{path}`
+   * and `{url}` are replaced with the values of the request. The last two are encoded for use in a query
+   * string.
+   */
+  readonly url: string;
+  /** The query parameter that receives the return URL, unless `url` already has it. */
+  readonly parameter: string;
+}
+
+/**
+ * Whether the request is a page navigation. Images and script calls cannot sign in. Browsers mark them
+ * (https://www.w3.org/TR/fetch-metadata/), which keeps them from starting the sign-in repeatedly.
+ */
+export function isNavigation({ request }: Exchange): boolean {
+  const mode = request.fields.get('sec-fetch-mode');
+  return mode === undefined || mode === 'navigate';
+}
+
+/** The redirect location for a client that must sign in. */
+export function signInLocation({ url, parameter }: SignIn, exchange: Exchange): string {
+  const { scheme, authority } = exchange.client;
+  const back = encoded(`${scheme}://${authority}${exchange.originalPath}`);
+  const values = new Map([
+    ['host', authority],
+    ['scheme', scheme],
+    ['method', exchange.originalMethod],
+    ['path', encoded(exchange.originalPath)],
+    ['url', back],
+  ]);
+  const location = url.replace(/\{(\w+)\}/g, (whole, name: string) => values.get(name) ?? whole);
+  if (/\{(path|url)\}/.test(url) || hasParameter(url, parameter)) return location;
+  return `${location}${url.includes('?') ? '&' : '?'}${encodeURIComponent(parameter)}=${back}`;
+}
+
+function hasParameter(url: string, name: string): boolean {
+  const [, query = ''] = url.split('?', 2);
+  return query.split('&').some((pair) => pair.startsWith(`${name}=`));
+}
+
+/** Fields and paths are bytes as latin-1 text. */
+function encoded(text: string): string {
+  return encodeURIComponent(Buffer.from(text, 'latin1').toString('utf8'));
+}

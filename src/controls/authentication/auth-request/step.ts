@@ -1,0 +1,260 @@
+import type { ServiceFault, ServiceResponse } from '../../../engine/exchange/attempts/service-call.js';
+import type { UpstreamTarget } from '../../../engine/exchange/contracts/upstream.js';
+import type { Exchange } from '../../../engine/exchange/exchange.js';
+import { writeCdnLoop } from '../../../engine/exchange/message/cdn-loop.js';
+import { withHyphens } from '../../../engine/exchange/message/field-spellings.js';
+import { FieldList, type Fields } from '../../../engine/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../engine/exchange/message/heads.js';
+import {
+  forwardableNames,
+  isAboutContent,
+  isForwardable,
+} from '../../../engine/filters/external-auth/forwardable-fields.js';
+import { AuthSnippetRun } from '../../../engine/snippets/auth-snippet.js';
+import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
+import type { Block } from '../../../shared/ir/snippet.js';
+import { ANONYMOUS, type Authenticator, denial, type MethodStep, type Verdict } from '../authenticator.js';
+import { callService } from '../call-service.js';
+import { ExpiringMap } from '../expiring-map.js';
+import { IdentityFields } from '../identity-fields.js';
+import type { AuthRequest } from './config.js';
+import { requestKey, type RequestPart } from './request-key.js';
+import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
+
+export interface AuthRequestOptions {
+  readonly upstream: () => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+  readonly scheme: 'http' | 'https';
+  /** The `Host` of the authentication request. Default: that of the client's request. */
+  readonly authority?: string | undefined;
+  /** The path and query string of the authentication request. */
+  readonly path: string;
+  /** Default: the method of the client's request. */
+  readonly method?: string | undefined;
+  readonly timeoutMs: number;
+  /** The request headers that are forwarded to the service. Default: all. */
+  readonly requestHeaders?: readonly string[] | undefined;
+  /** Additional headers sent to the service. */
+  readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
+  /** The headers of the service's response that are passed to the backend. */
+  readonly responseHeaders: readonly string[];
+  /** The headers of the service's response that are added to the backend's response for the client. */
+  readonly clientHeaders: readonly string[];
+  /** The header of the service's response that names the user. */
+  readonly userHeader?: string | undefined;
+  readonly signIn?: SignIn | undefined;
+  readonly snippet?: Block | undefined;
+  readonly memory?: DecisionCache | undefined;
+  /** Whether requests are allowed while the service does not respond. */
+  readonly failOpen: boolean;
+  readonly now: () => number;
+}
+
+export interface DecisionCache {
+  readonly key: readonly RequestPart[];
+  /** How long a response is cached, by its status. */
+  readonly durations: ReadonlyMap<number, number>;
+}
+
+type Outcome = ServiceResponse | ServiceFault;
+
+/** The maximum size of a denial's body that is sent to the client. */
+const MAX_DENIAL_BYTES = 64 * 1024;
+const MAX_REMEMBERED = 20_000;
+
+/**
+ * Checks each request with a service, like nginx's `auth_request`. Any 2xx allows the request, and 5xx counts
+ * as no response. Otherwise the client gets the service's response, or a redirect to the sign-in URL.
+ */
+export class ServiceAuthenticator implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly #options: AuthRequestOptions;
+  readonly #known = new ExpiringMap<Outcome>(MAX_REMEMBERED);
+  readonly #pending = new Map<string, Promise<Outcome>>();
+  readonly #responseHeaders: readonly string[];
+  readonly #clientHeaders: readonly string[];
+  /** Undefined means all headers. */
+  readonly #requestHeaders: ReadonlySet<string> | undefined;
+
+  constructor(options: AuthRequestOptions) {
+    this.#options = options;
+    this.#responseHeaders = forwardableNames(options.responseHeaders);
+    this.#clientHeaders = forwardableNames(options.clientHeaders);
+    const { requestHeaders } = options;
+    this.#requestHeaders = requestHeaders && new Set(requestHeaders.map((name) => name.toLowerCase()));
+    this.identityFields = new IdentityFields(this.#responseHeaders);
+  }
+
+  async authenticate(exchange: Exchange): Promise<Verdict> {
+    const { snippet } = this.#options;
+    const run = snippet && new AuthSnippetRun(snippet, exchange);
+    const outcome =
+      run?.status === undefined ? await this.#responseFor(exchange, run) : decidedBySnippet(run.status);
+    if ('fields' in outcome) run?.exportVariables(outcome.status, outcome.fields);
+    return this.#evaluate(outcome, exchange);
+  }
+
+  #responseFor(exchange: Exchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
+    const { memory, now } = this.#options;
+    if (!memory) return this.#ask(exchange, run);
+    const key = requestKey(memory.key, exchange);
+    return (
+      this.#known.get(key, now()) ??
+      this.#pending.get(key)?.then((outcome) =>
+        // Clients that merely share an address or a path must not get each other's session cookie.
+        setsCookie(outcome) && !namesCredentials(memory.key) && !exchange.closed
+          ? this.#ask(exchange, run)
+          : outcome,
+      ) ??
+      this.#learn(key, this.#ask(exchange, run), memory.durations)
+    );
+  }
+
+  /** Requests with the same key wait for the same response. */
+  #learn(key: string, response: Promise<Outcome>, durations: ReadonlyMap<number, number>): Promise<Outcome> {
+    const learnt = response.then((outcome) => {
+      this.#pending.delete(key);
+      const durationMs = durations.get(outcome.status) ?? 0;
+      // A response that sets a cookie is not cached, because the cookie is meant for one response only.
+      if (durationMs > 0 && 'fields' in outcome && !setsCookie(outcome))
+        this.#known.set(key, outcome, this.#options.now() + durationMs);
+      return outcome;
+    });
+    this.#pending.set(key, learnt);
+    return learnt;
+  }
+
+  #ask(exchange: Exchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
+    const { upstream, wheel, timeoutMs } = this.#options;
+    const needsBody = (status: number): boolean => status >= 300 && status < 500;
+    const request = this.#queryAbout(exchange);
+    run?.editRequest(request);
+    return callService(upstream(), request, {
+      wheel,
+      timeoutMs,
+      namespace: exchange.rule?.namespace,
+      maxBytes: MAX_DENIAL_BYTES,
+      needsBody,
+    });
+  }
+
+  #queryAbout(exchange: Exchange): PlainRequestHead {
+    const { request } = exchange;
+    const { authority, method, path, scheme } = this.#options;
+    const fields = this.#fieldsAbout(exchange);
+    writeCdnLoop(fields, exchange.cdnLoop);
+    return new PlainRequestHead({
+      method: method ?? request.method,
+      scheme,
+      authority: authority ?? request.authority,
+      path,
+      fields,
+    });
+  }
+
+  #fieldsAbout(exchange: Exchange): FieldList {
+    const { setHeaders } = this.#options;
+    const allowed = this.#requestHeaders;
+    const { request, client } = exchange;
+    const fields = new FieldList();
+    request.fields.forEach((name, value) => {
+      const isReported = isForwardable(name) && !isAboutContent(name) && !this.#isClaim(name);
+      if (isReported && (allowed?.has(name) ?? true)) fields.add(name, value);
+    });
+    // The names that services for nginx and for Traefik read.
+    // The service decides about the host that selected the backend. A proxy may pass on a forged `X-Forwarded-Host`.
+    fields.set('x-original-url', `${client.scheme}://${exchange.originalAuthority}${exchange.originalPath}`);
+    fields.set('x-original-method', exchange.originalMethod);
+    fields.set('x-forwarded-method', exchange.originalMethod);
+    fields.set('x-forwarded-uri', exchange.originalPath);
+    fields.set('x-auth-request-redirect', exchange.originalPath);
+    fields.set('x-real-ip', client.address);
+    for (const { name, value } of setHeaders) fields.set(name.toLowerCase(), value);
+    // A service that reads headers as CGI variables must not find the client's spelling beside the gateway's.
+    for (const name of fields.underscoredNames())
+      if (fields.has(withHyphens(name)) && request.fields.has(name)) fields.remove(name);
+    return fields;
+  }
+
+  /**
+   * Headers that only the service may set must not reach it from the client, unless they carry the client's
+   * credentials.
+   */
+  #isClaim(name: string): boolean {
+    return name !== 'authorization' && name !== 'cookie' && this.identityFields.has(name);
+  }
+
+  #evaluate(outcome: Outcome, exchange: Exchange): Verdict {
+    const { failOpen, signIn } = this.#options;
+    const { status } = outcome;
+    if (!('fields' in outcome) || status >= 500 || status < 200) {
+      const detail = 'detail' in outcome ? outcome.detail : `returned status ${String(status)}`;
+      return failOpen ? ANONYMOUS : denial(503, `authentication service failed: ${detail}`);
+    }
+    const { fields } = outcome;
+    if (status < 300) return this.#admission(fields);
+    return status === 401 && signIn && isNavigation(exchange)
+      ? redirection(signInLocation(signIn, exchange), fields)
+      : refusal(outcome);
+  }
+
+  #admission(fields: Fields): Verdict {
+    const { userHeader } = this.#options;
+    const user = userHeader === undefined ? '' : (fields.get(userHeader.toLowerCase()) ?? '');
+    return {
+      allowed: true,
+      user,
+      principal: user === '' ? '' : `service ${user}`,
+      identity: chosen(fields, this.#responseHeaders),
+      response: chosen(fields, this.#clientHeaders),
+    };
+  }
+}
+
+/** Relays the service's own response, except for a 304, which would make the client use its cache. */
+function refusal({ status, fields, body }: ServiceResponse): Verdict {
+  return {
+    ...denial(status === 304 ? 403 : status, DENIED, ...fields.getAll('www-authenticate')),
+    // Copied, because the response may serve several requests, and each sender adds headers to it.
+    response: { fields: fields.toList(), body },
+  };
+}
+
+function decidedBySnippet(status: number): Outcome {
+  return { status, fields: new FieldList(), body: Buffer.alloc(0), isCut: false };
+}
+
+const DENIED = 'the authentication service denied the request';
+
+function redirection(location: string, response: Fields): Verdict {
+  const fields = new FieldList(['location', location, 'cache-control', 'no-store']);
+  for (const cookie of response.getAll('set-cookie')) fields.add('set-cookie', cookie);
+  return { ...denial(302, 'the user must sign in'), response: { fields, body: Buffer.alloc(0) } };
+}
+
+function setsCookie(outcome: Outcome): boolean {
+  return 'fields' in outcome && outcome.fields.has('set-cookie');
+}
+
+function namesCredentials(key: readonly RequestPart[]): boolean {
+  return key.some(({ type }) => type === 'cookie' || type === 'header' || type === 'query');
+}
+
+function chosen(fields: Fields, names: readonly string[]): readonly string[] {
+  return names.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
+}
+
+export const authRequestStep: MethodStep<AuthRequest> = {
+  compile: ({ service, memory, ...rest }, services) =>
+    new ServiceAuthenticator({
+      ...rest,
+      ...service,
+      upstream: () => services.upstream(service.upstream),
+      wheel: services.wheel,
+      memory: memory && {
+        key: memory.key,
+        durations: new Map(memory.durations.map(({ status, durationMs }) => [status, durationMs])),
+      },
+      now: () => performance.now(),
+    }),
+};

@@ -1,0 +1,88 @@
+import { messageOf } from '../../shared/util/errors.js';
+import { joinCallers } from '../../engine/exchange/client/caller.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { FieldList } from '../../engine/exchange/message/fields.js';
+import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
+import { PlainResponseHead, type ResponseHead } from '../../engine/exchange/message/heads.js';
+import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../../engine/exchange/contracts/step-outcome.js';
+import type { CompiledControl } from '../../engine/access/compiled-control.js';
+import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
+import type { IdentityFields } from './identity-fields.js';
+
+/** Allows a request if its authenticator does, and passes the caller's identity to the backend. */
+export class AuthenticationGuard implements CompiledControl {
+  readonly identityFields: IdentityFields;
+  readonly #authenticator: Authenticator;
+  readonly #isObserver: boolean;
+  readonly #responseFields = new WeakMap<Exchange, readonly string[]>();
+
+  /** An observer identifies the caller but denies no request. */
+  constructor(authenticator: Authenticator, isObserver = false) {
+    this.identityFields = authenticator.identityFields;
+    this.#authenticator = authenticator;
+    this.#isObserver = isObserver;
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const verdict = this.#authenticator.authenticate(exchange);
+    if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : RESPONDED;
+    verdict
+      .then((later) => {
+        if (!exchange.closed && this.#settle(exchange, later)) exchange.proceed();
+      })
+      .catch((fault: unknown) => {
+        exchange.refuse(500, `authentication failed: ${messageOf(fault)}`);
+      });
+    return SUSPENDED;
+  }
+
+  release({ request }: Exchange): void {
+    this.#authenticator.strip?.(request);
+  }
+
+  respond(exchange: Exchange, head: ResponseHead): void {
+    addAll(head.fields, this.#responseFields.get(exchange) ?? NOTHING);
+  }
+
+  /** Returns whether the request may continue. */
+  #settle(exchange: Exchange, verdict: Verdict): boolean {
+    if (!verdict.allowed && !this.#isObserver) {
+      refuse(exchange, verdict);
+      return false;
+    }
+    // Not earlier, because the identity headers may replace the credentials themselves.
+    this.identityFields.removeFrom(exchange.request.fields);
+    if (verdict.allowed) this.#introduce(exchange, verdict);
+    return true;
+  }
+
+  #introduce(exchange: Exchange, admission: Admission): void {
+    const { identity, response = NOTHING } = admission;
+    addAll(exchange.request.fields, identity);
+    if (admission.authorization !== undefined)
+      exchange.request.fields.set('authorization', admission.authorization);
+    exchange.caller = joinCallers(exchange.caller, admission);
+    if (response.length > 0) this.#responseFields.set(exchange, response);
+  }
+}
+
+const NOTHING: readonly string[] = [];
+
+function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
+  for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+}
+
+function refuse(exchange: Exchange, { status, detail, challenges, response: reply }: Denial): void {
+  // A gRPC client can neither sign in nor read a non-gRPC response.
+  if (reply && !isGrpc(exchange.request)) {
+    const { fields, body } = reply;
+    fields.set('content-length', String(body.length));
+    exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, true);
+    return;
+  }
+  exchange.refuse(
+    status < 400 ? 401 : status,
+    detail,
+    challenges.flatMap((challenge) => ['www-authenticate', challenge]),
+  );
+}

@@ -1,0 +1,54 @@
+import { hash, timingSafeEqual } from 'node:crypto';
+import { compareSync } from 'bcryptjs';
+import { passwordFormatOf } from '../../../../shared/formats/credentials/htpasswd.js';
+import { md5Crypt } from './md5-crypt.js';
+import { SHA256, SHA512, shaCrypt } from './sha-crypt.js';
+
+/** The minimum and maximum number of rounds that `crypt(3)` accepts. */
+const LEAST_ROUNDS = 1_000;
+const USUAL_ROUNDS = 5_000;
+
+/**
+ * Whether a password matches the stored one. A wrong password takes equally long. Some formats take a tenth of a
+ * second.
+ */
+export function verifyPassword(password: string, stored: string): boolean {
+  const bytes = Buffer.from(password);
+  const [, , salt = '', digest = ''] = stored.split('$');
+  switch (passwordFormatOf(stored)) {
+    case 'bcrypt':
+      return compareSync(password, stored);
+    case 'apr1':
+      return isSame(md5Crypt(bytes, Buffer.from(salt), '$apr1$'), digest);
+    case 'md5-crypt':
+      return isSame(md5Crypt(bytes, Buffer.from(salt), '$1$'), digest);
+    case 'sha':
+      return isSame(hash('sha1', bytes, 'base64'), stored.slice('{SHA}'.length));
+    case 'ssha':
+      return isSalted(bytes, Buffer.from(stored.slice('{SSHA}'.length), 'base64'));
+    case 'sha256-crypt':
+    case 'sha512-crypt':
+      return isShaCrypt(bytes, stored);
+    default:
+      return isSame(password, stored);
+  }
+}
+
+const SHA1_BYTES = 20;
+
+function isSalted(password: Buffer, stored: Buffer): boolean {
+  const salted = Buffer.concat([password, stored.subarray(SHA1_BYTES)]);
+  return isSame(hash('sha1', salted, 'hex'), stored.subarray(0, SHA1_BYTES).toString('hex'));
+}
+
+function isShaCrypt(password: Buffer, stored: string): boolean {
+  const [, variant, rounds, salt = '', digest = ''] =
+    /^\$([56])\$(?:rounds=(\d+)\$)?([^$]*)\$(.*)$/.exec(stored) ?? [];
+  const count = rounds === undefined ? USUAL_ROUNDS : Math.max(LEAST_ROUNDS, Number(rounds));
+  return isSame(shaCrypt(password, Buffer.from(salt), variant === '5' ? SHA256 : SHA512, count), digest);
+}
+
+/** The digests of both have the same length, so the comparison time reveals nothing about either. */
+function isSame(one: string, other: string): boolean {
+  return timingSafeEqual(hash('sha256', one, 'buffer'), hash('sha256', other, 'buffer'));
+}

@@ -1,0 +1,83 @@
+import { type Caller, joinCallers } from '../../engine/exchange/client/caller.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { RequestHead } from '../../engine/exchange/message/heads.js';
+import {
+  type Admission,
+  ANONYMOUS,
+  type Authenticator,
+  type Denial,
+  denial,
+  type Verdict,
+} from './authenticator.js';
+import { IdentityFields } from './identity-fields.js';
+
+/** Combines several authentication methods, which are tried in order. Cheap ones should come first. */
+export class Combined implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly #ways: readonly Authenticator[];
+  readonly #isOneEnough: boolean;
+
+  constructor(satisfy: 'all' | 'any', ways: readonly Authenticator[]) {
+    this.#ways = ways;
+    this.#isOneEnough = satisfy === 'any';
+    const strips = ways.flatMap(({ strip }) => strip ?? []);
+    this.strip =
+      strips.length === 0
+        ? undefined
+        : (request) => {
+            for (const strip of strips) strip(request);
+          };
+    this.identityFields = IdentityFields.joined(ways.map(({ identityFields }) => identityFields));
+  }
+
+  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+    return this.#from(0, exchange, []);
+  }
+
+  #from(first: number, exchange: Exchange, before: readonly Verdict[]): Verdict | Promise<Verdict> {
+    const verdicts = [...before];
+    for (let index = first; index < this.#ways.length; index++) {
+      const verdict = this.#ways[index]?.authenticate(exchange);
+      if (verdict instanceof Promise) {
+        return verdict.then((later) =>
+          later.allowed === this.#isOneEnough ? later : this.#from(index + 1, exchange, [...verdicts, later]),
+        );
+      }
+      if (verdict?.allowed === this.#isOneEnough) return verdict;
+      if (verdict) verdicts.push(verdict);
+    }
+    // No method that could have allowed the request was tried.
+    if (this.#isOneEnough || verdicts.length === 0)
+      return refusalOf(verdicts.filter((each) => !each.allowed));
+    return admissionOf(verdicts.filter((each) => each.allowed));
+  }
+}
+
+/** Merges the identities from all methods. If several name the user, the last one wins. */
+function admissionOf(admissions: readonly Admission[]): Admission {
+  return {
+    ...admissions.reduce<Caller>(joinCallers, ANONYMOUS),
+    allowed: true,
+    authorization: admissions.findLast(({ authorization }) => authorization !== undefined)?.authorization,
+    response: admissions.flatMap(({ response = [] }) => response),
+  };
+}
+
+/**
+ * Picks the denial that is most useful to the client: a sign-in redirect, or a challenge from every method
+ * that accepts credentials. If a method was unavailable, it is unknown whether the client would have been
+ * allowed.
+ */
+function refusalOf(denials: readonly Denial[]): Denial {
+  const final = denials.find(({ isFinal }) => isFinal);
+  if (final) return final;
+  const best =
+    denials.find(({ status }) => status >= 300 && status < 400) ??
+    denials.find(({ status }) => status === 401) ??
+    denials.find(({ status }) => status >= 500) ??
+    denials[0] ??
+    denial(403, 'no authentication method accepted the request');
+  const challenges = denials.filter(({ status }) => status === 401).flatMap((each) => each.challenges);
+  return best.status === 401 ? { ...best, challenges } : best;
+}

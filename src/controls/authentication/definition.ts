@@ -1,0 +1,220 @@
+import { Type } from '@sinclair/typebox';
+
+import { problemWhen } from '../../control-plane/apis/rules/rule.js';
+import { type Described, oneOf } from '../../control-plane/apis/schema.js';
+import type { FieldProblem } from '../../control-plane/apis/validation/field-problem.js';
+import { section, value } from '../../shared/formats/options/fields.js';
+import { oneOf as readOneOf } from '../../shared/formats/options/readers.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import {
+  configSection,
+  defineControl,
+  type PolicyContext,
+  type References,
+  resolvedField,
+  settingsOf,
+} from '../control-definition.js';
+import { ipAcl, toIpAcl } from '../ip-acl/definition.js';
+import { nginxSnippets } from '../nginx/definition.js';
+import { texts } from '../schema-parts.js';
+import { serviceKeys, serviceMethod, serviceSchema } from './auth-request/definition.js';
+import { basicKeys, basicMethod, basicSchema } from './basic/definition.js';
+import {
+  clientCertificateKeys,
+  clientCertificateMethod,
+  clientCertificateSchema,
+} from './client-certificate/definition.js';
+import type { Authentication, Identification } from './config.js';
+import { digestMethod, digestSchema } from './digest/definition.js';
+import { jwtKeys, jwtMethod, jwtSchema } from './jwt/definition.js';
+import type { MethodDefinition } from './method-definition.js';
+import { oidcKeys, oidcMethod, oidcSchema } from './oidc/definition.js';
+import { commonKeys, defined } from './options.js';
+
+/** The methods, in the order in which they are tried: the cheapest first. */
+const METHODS: readonly MethodDefinition[] = [
+  clientCertificateMethod,
+  jwtMethod,
+  basicMethod,
+  digestMethod,
+  oidcMethod,
+  serviceMethod,
+];
+const METHOD_FIELDS = METHODS.map(({ field }) => field);
+
+/** Access control by the identity of the client. */
+const policySchema = Type.Optional(
+  Type.Object(
+    {
+      satisfy: Type.Optional(
+        oneOf(['all', 'any'], {
+          description:
+            'Whether a request must pass every method (all, the default) or only one (any). With any, a client IP that ipACL allows is also sufficient.',
+        }),
+      ),
+      exceptPaths: texts(
+        'Rules that match only these paths, or paths under them, skip authentication.',
+        1024,
+      ),
+      clientCertificate: clientCertificateSchema,
+      jwt: jwtSchema,
+      basic: basicSchema,
+      digest: digestSchema,
+      oidc: oidcSchema,
+      service: serviceSchema,
+    },
+    {
+      description: 'Requires clients to authenticate.',
+      'x-kubernetes-validations': [
+        {
+          rule: METHOD_FIELDS.map((field) => `has(self.${field})`).join(' || '),
+          message: `one of ${METHOD_FIELDS.join(', ')} is required`,
+        },
+        {
+          rule: '!has(self.oidc) || !has(self.digest)',
+          message: 'oidc must not be set together with digest',
+        },
+      ],
+    },
+  ),
+);
+
+const authenticatorSection = section(
+  {
+    provider: value(readOneOf(['basic', 'jwt', 'oidc', 'auth_request', 'client_certificate']), {
+      default: 'basic',
+      meaning:
+        'The method: `basic` (password), `jwt` (bearer token), `oidc` (single sign-on), `auth_request` (external service) or `client_certificate` (mTLS).',
+    }),
+    ...basicKeys,
+    ...commonKeys,
+    ...jwtKeys,
+    ...oidcKeys,
+    ...serviceKeys,
+    ...clientCertificateKeys,
+  },
+  (given) => given,
+);
+
+type Spec = Described<typeof policySchema>;
+
+interface AuthenticationSettings extends Pick<Spec, 'satisfy' | 'exceptPaths'> {
+  /** The resolved settings of each method, by its field. */
+  readonly methods: Readonly<Record<string, unknown>>;
+}
+
+/** Requires clients to authenticate. */
+export const authentication = defineControl({
+  stage: 'access',
+  types: {
+    authentication: {
+      title: 'authentication',
+      protects: ({ observeOnly }) => observeOnly !== true,
+      services: ({ ways }) =>
+        ways.flatMap((way) => (way.type === 'ip-acl' ? [] : (methodOf(way)?.services?.(way) ?? []))),
+    },
+    'identity-removal': { title: 'removal of identity headers', protects: () => false },
+  },
+  policy: resolvedField({
+    field: 'authentication',
+    schema: policySchema,
+    problems: authenticationProblems,
+    secrets: (spec) => methodsOf(spec).flatMap(([method, given]) => method.secrets?.(given) ?? []),
+    patterns: (spec) => methodsOf(spec).flatMap(([method, given]) => method.patterns?.(given) ?? []),
+    resolve: resolveAuthentication,
+    absorbs: ({ satisfy }) => (satisfy === 'any' ? [ipAcl.policy.field] : []),
+    build: (settings, context) => [toAuthentication(settings, context)],
+  }),
+  config: configSection({
+    section: 'authenticators',
+    entry: authenticatorSection,
+    parameter: {
+      name: 'authenticator_name',
+      field: 'authenticatorName',
+      meaning: 'The [authenticator](../guides/class-controls.md#authenticators) for all routes of the class.',
+    },
+    files: (options) => METHODS.flatMap(({ config }) => config?.files(options) ?? []),
+    build: (options, context) => ({
+      key: context.key,
+      type: 'authentication',
+      satisfy: 'all',
+      ways: METHODS.flatMap((method) =>
+        method.config?.provider === options.provider
+          ? [method.build(method.config.read(options, context.readFile), context)]
+          : [],
+      ),
+      ...(options.observe_only && { observeOnly: true }),
+    }),
+  }),
+});
+
+/** The methods that have a field in `fields`, each with its value. */
+function methodsOf(fields: object): readonly (readonly [MethodDefinition, unknown])[] {
+  return METHODS.flatMap((method) => {
+    const given: unknown = Reflect.get(fields, method.field);
+    return given === undefined ? [] : [[method, given] as const];
+  });
+}
+
+function methodOf(way: Identification): MethodDefinition | undefined {
+  return METHODS.find(({ type }) => type === way.type);
+}
+
+function* authenticationProblems(spec: Spec): Generator<FieldProblem> {
+  const methods = methodsOf(spec);
+  yield* problemWhen(
+    methods.length === 0,
+    'spec.authentication',
+    `must have one of ${METHOD_FIELDS.join(', ')}`,
+  );
+  yield* problemWhen(
+    spec.oidc !== undefined && spec.digest !== undefined,
+    'spec.authentication.oidc',
+    'must not be set together with digest',
+  );
+  for (const [method, given] of methods) yield* method.problems?.(given) ?? [];
+}
+
+function resolveAuthentication(spec: Spec, references: References): AuthenticationSettings {
+  const { satisfy, exceptPaths } = spec;
+  const methods = methodsOf(spec).map(
+    ([method, given]) => [method.field, method.resolve(given, references)] as const,
+  );
+  return { ...defined({ satisfy, exceptPaths }), methods: Object.fromEntries(methods) };
+}
+
+function toAuthentication(
+  { satisfy = 'all', methods }: AuthenticationSettings,
+  context: PolicyContext,
+): Authentication {
+  const key = `authentication/${context.id}`;
+  const snippet = settingsOf(context, nginxSnippets.policy)?.auth;
+  // With `any`, a listed address can replace credentials. An unlisted one cannot, or no client would need
+  // credentials.
+  const addresses = satisfy === 'any' ? settingsOf(context, ipAcl.policy) : undefined;
+  const ways = [
+    ...(addresses ? [toIpAcl(`ip-acl/${context.id}`, { default: 'deny', ...addresses })] : []),
+    ...methodsOf(methods).map(([method, settings]) => method.build(settings, { ...context, key, snippet })),
+  ];
+  return { key, type: 'authentication', satisfy, ways };
+}
+
+/** Also drops the addresses that `satisfy: any` accepts instead of credentials. */
+export function withoutAuthentication(control: AccessControl): readonly AccessControl[] {
+  return control.type === 'authentication'
+    ? withoutCredentials(control).filter(({ type }) => type !== 'ip-acl')
+    : [control];
+}
+
+/** An address list that can replace credentials still applies where no credentials are required. */
+export function withoutCredentials(control: AccessControl): readonly AccessControl[] {
+  if (control.type !== 'authentication') return [control];
+  const addresses = control.ways.filter((way) => way.type === 'ip-acl');
+  const headers = control.ways.flatMap((way) =>
+    way.type === 'ip-acl' ? [] : (methodOf(way)?.identityHeaders(way) ?? []),
+  );
+  const key = control.key.replace('authentication/', 'identity-removal/');
+  if (control.ways.some(({ type }) => type === 'oidc'))
+    return [...addresses, { key, type: 'identity-removal', headers, hasSessions: true }];
+  return headers.length === 0 ? addresses : [...addresses, { key, type: 'identity-removal', headers }];
+}

@@ -1,0 +1,94 @@
+import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
+
+import type { Exchange } from '../../../engine/exchange/exchange.js';
+import type { RequestHead } from '../../../engine/exchange/message/heads.js';
+import { normalisePath } from '../../../engine/http/normalise-path.js';
+import { createCountMemory } from '../../rate-limit/count-memory.js';
+import {
+  type Authenticator,
+  type Denial,
+  denial,
+  type MethodStep,
+  quoted,
+  usersOf,
+  type Verdict,
+} from '../authenticator.js';
+import { IdentityFields } from '../identity-fields.js';
+import { onlyValue } from '../only-value.js';
+import type { DigestAuth } from './config.js';
+import { Nonces } from './digest-nonces.js';
+
+interface DigestOptions {
+  readonly realm: string;
+  /** User → MD5 of `user:realm:password`. */
+  readonly users: ReadonlyMap<string, string>;
+  readonly nonces: Nonces;
+}
+
+const PARAMETER = /[ ,]+([\w*-]+) *= *(?:"((?:[^"\\]|\\.)*)"|([^ ,"]+))/gy;
+
+/** RFC 7616 with MD5, which is what htdigest files hold. An unknown user takes as long as a wrong password. */
+export class DigestAuthenticator implements Authenticator {
+  readonly identityFields = new IdentityFields([]);
+  readonly #options: DigestOptions;
+  readonly #nobody = randomBytes(16).toString('hex');
+
+  constructor(options: DigestOptions) {
+    this.#options = options;
+  }
+
+  readonly strip = ({ fields }: RequestHead): void => {
+    if (/^digest /i.test(fields.get('authorization') ?? '')) fields.remove('authorization');
+  };
+
+  authenticate({ request, originalMethod, originalPath }: Exchange): Verdict {
+    const { users, nonces } = this.#options;
+    const given = parametersOf(onlyValue(request.fields, 'authorization') ?? '');
+    const user = Buffer.from(given('username'), 'latin1').toString();
+    // Section 3.4.1.
+    const expected = md5(
+      users.get(user) ?? this.#nobody,
+      ...['nonce', 'nc', 'cnonce'].map(given),
+      'auth',
+      md5(originalMethod, given('uri')),
+    );
+    const isRight = timingSafeEqual(
+      hash('sha256', expected, 'buffer'),
+      hash('sha256', given('response'), 'buffer'),
+    );
+    if (!isRight || !isSameTarget(given('uri'), originalPath)) return this.#challenge('');
+    // Section 3.3: with `stale`, a browser retries without prompting its user.
+    if (!nonces.use(given('nonce'), given('nc'))) return this.#challenge(', stale=true');
+    return { allowed: true, user, identity: [], principal: `password ${user}` };
+  }
+
+  #challenge(more: string): Denial {
+    const { realm, nonces } = this.#options;
+    const challenge = `Digest realm=${quoted(realm)}, qop="auth", algorithm=MD5, nonce="${nonces.issue()}"`;
+    return denial(401, 'invalid username or password', challenge + more);
+  }
+}
+
+function parametersOf(credentials: string): (name: string) => string {
+  const parameters = new Map<string, string>();
+  const list = /^digest /i.test(credentials) ? credentials.slice('digest'.length) : '';
+  for (const [, name = '', text, token = ''] of list.matchAll(PARAMETER))
+    parameters.set(name.toLowerCase(), text?.replace(/\\(.)/g, '$1') ?? token);
+  return (name) => parameters.get(name) ?? '';
+}
+
+/** Section 3.4.6: credentials are for one resource. */
+function isSameTarget(uri: string, path: string): boolean {
+  const target = normalisePath(uri);
+  return 'path' in target && target.path === path;
+}
+
+function md5(...parts: readonly string[]): string {
+  return hash('md5', Buffer.from(parts.join(':'), 'latin1'));
+}
+
+export const digestStep: MethodStep<DigestAuth> = {
+  compile: ({ realm, users }, { signer, memory }) =>
+    new DigestAuthenticator({ realm, users: usersOf(users), nonces: new Nonces(signer, memory) }),
+  createMemory: () => createCountMemory(true),
+};

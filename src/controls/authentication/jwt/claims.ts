@@ -1,0 +1,79 @@
+import type { JWTPayload } from 'jose';
+import { isRecord } from '../../../shared/util/is-record.js';
+import { fieldValueOf } from '../identity-fields.js';
+
+/** A claim, or a member of one: `email`, `realm_access.roles`. */
+export type ClaimName = string;
+
+/** A claim that a token must have. */
+export interface RequiredClaim {
+  readonly claim: ClaimName;
+  /** The claim must equal one of these values, or contain one if it is a list. If empty, any value is accepted. */
+  readonly values: readonly string[];
+}
+
+/** What a policy does with the claims of a token. */
+export interface ClaimRules {
+  readonly requiredClaims: readonly RequiredClaim[];
+  readonly claimHeaders: readonly { readonly claim: ClaimName; readonly header: string }[];
+  readonly userClaim: ClaimName;
+}
+
+declare global {
+  interface JSON {
+    rawJSON(text: string): object;
+  }
+}
+
+/** The claims of a verified token, with each number as it is written. As a double, an ID above 2^53 equals its neighbours. */
+export function exactClaimsOf(token: string): JWTPayload {
+  const [, payload = ''] = token.split('.');
+  const keepSource = (_name: string, value: unknown, context?: { readonly source?: string }): unknown =>
+    typeof value === 'number' && context?.source !== undefined ? JSON.rawJSON(context.source) : value;
+  const claims: unknown = JSON.parse(Buffer.from(payload, 'base64url').toString(), keepSource);
+  return isRecord(claims) ? claims : {};
+}
+
+/** A claim name may itself contain dots, as in `https://a.test/roles`. */
+export function claimOf(claims: JWTPayload, name: ClaimName): unknown {
+  if (Object.hasOwn(claims, name)) return claims[name];
+  let value: unknown = claims;
+  for (const part of name.split('.')) {
+    if (typeof value !== 'object' || value === null || !Object.hasOwn(value, part)) return undefined;
+    value = Reflect.get(value, part);
+  }
+  return value;
+}
+
+export function hasClaim(claims: JWTPayload, { claim, values }: RequiredClaim): boolean {
+  const found = claimOf(claims, claim);
+  if (found === undefined || found === null) return false;
+  return values.length === 0 || textsOf(found).some((text) => values.includes(text));
+}
+
+/** Scopes of OAuth 2.0 (RFC 8693 section 4.2), also as the list that some issuers write. */
+export function missingScopes(claims: JWTPayload, wanted: readonly string[]): readonly string[] {
+  if (wanted.length === 0) return wanted;
+  const given = [claims['scope'], claims['scp']].flatMap(textsOf).flatMap((text) => text.split(' '));
+  return wanted.filter((scope) => !given.includes(scope));
+}
+
+/** Formats a claim as a header value. Lists are joined with commas, and other non-string values become JSON. */
+export function claimText(claims: JWTPayload, name: ClaimName): string | undefined {
+  const value = claimOf(claims, name);
+  return value === undefined || value === null ? undefined : textsOf(value).join(',');
+}
+
+/** name, value, …: the claim headers that have a value. */
+export function identityOf(claims: JWTPayload, headers: ClaimRules['claimHeaders']): readonly string[] {
+  return headers.flatMap(({ claim, header }) => {
+    const value = fieldValueOf(claimText(claims, claim) ?? '');
+    return value === undefined || value === '' ? [] : [header.toLowerCase(), value];
+  });
+}
+
+function textsOf(value: unknown): readonly string[] {
+  if (value === undefined || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap(textsOf);
+  return [typeof value === 'string' ? value : JSON.stringify(value)];
+}

@@ -1,0 +1,341 @@
+import { Type } from '@sinclair/typebox';
+
+import { atomicList, type Described, duration, oneOf } from '../../../control-plane/apis/schema.js';
+import { type FieldProblem, itemPath } from '../../../control-plane/apis/validation/field-problem.js';
+import { publicKeysOf } from '../../../shared/formats/credentials/public-keys.js';
+import { list, named, section, value } from '../../../shared/formats/options/fields.js';
+import { oneOf as readOneOf, readName, readText } from '../../../shared/formats/options/readers.js';
+import { parseDuration } from '../../../shared/util/text/duration.js';
+import { type References, type ServiceSettings, Unresolved } from '../../control-definition.js';
+import {
+  flag,
+  headersFor,
+  keyOf,
+  notExactlyOne,
+  oneOfFields,
+  requestPartList,
+  serviceAddress,
+  text,
+  texts,
+  unknownParts,
+} from '../../schema-parts.js';
+import {
+  DEFAULT_REALM,
+  type MethodContext,
+  type MethodDefinition,
+  toRequestPart,
+} from '../method-definition.js';
+import {
+  addressOption,
+  caOf,
+  defined,
+  durationOption,
+  type MethodOptions,
+  nameOption,
+  namesOption,
+  type ReadFile,
+  readPart,
+} from '../options.js';
+import type { JwtAuth, TokenLocation } from './config.js';
+
+export const JWT_ALGORITHMS = [
+  'RS256',
+  'RS384',
+  'RS512',
+  'PS256',
+  'PS384',
+  'PS512',
+  'ES256',
+  'ES384',
+  'ES512',
+  'EdDSA',
+  'Ed25519',
+] as const;
+
+const keys = Type.Object(
+  {
+    inline: text('A JSON Web Key Set, or public keys in PEM.', 65_536),
+    configMap: keyOf('Reads the keys from a ConfigMap in the same namespace.', 'jwks.json'),
+    secret: keyOf('Reads the keys from a Secret in the same namespace.', 'jwks.json'),
+    ...serviceAddress,
+  },
+  {
+    description: "The issuer's public keys. Remote key sets are refreshed every five minutes.",
+    'x-kubernetes-validations': [oneOfFields(['inline', 'configMap', 'secret', 'backendRef', 'url'])],
+  },
+);
+
+const additionalIssuer = Type.Object({
+  issuer: Type.String({ minLength: 1, maxLength: 1024, description: 'The value of the claim iss.' }),
+  audiences: texts('The claim aud must contain one of these. Default: jwt.audiences.'),
+  keys: Type.Optional({ ...keys, description: 'The public keys of this issuer. Default: jwt.keys.' }),
+});
+
+export const requiredClaim = Type.Object({
+  claim: Type.String({ minLength: 1, maxLength: 253 }),
+  values: texts(
+    'The claim must equal one of these values, or contain one if it is a list. If omitted, any value is accepted.',
+  ),
+});
+
+/** JSON Web Tokens. */
+export const jwtSchema = Type.Optional(
+  Type.Object(
+    {
+      issuer: text('The required value of the iss claim.'),
+      audiences: texts('The aud claim must contain one of these values.'),
+      algorithms: Type.Optional(
+        atomicList(oneOf(JWT_ALGORITHMS), {
+          maxItems: JWT_ALGORITHMS.length,
+          description: 'The allowed signature algorithms. Defaults to all of the listed ones.',
+        }),
+      ),
+      keys,
+      additionalIssuers: Type.Optional(
+        atomicList(additionalIssuer, {
+          maxItems: 8,
+          description: 'Further issuers whose tokens are accepted. The claim iss selects the issuer.',
+        }),
+      ),
+      leeway: Type.Optional({
+        ...duration(),
+        description: 'The allowed clock skew. Defaults to 30s.',
+      }),
+      tokenFrom: Type.Optional(
+        requestPartList(
+          ['header', 'cookie', 'query'],
+          [],
+          'Where to look for the token, in order. Defaults to header:Authorization.',
+        ),
+      ),
+      requiredClaims: Type.Optional(
+        atomicList(requiredClaim, {
+          maxItems: 16,
+          description:
+            'Claims that the token must have, such as email. Use dots for nested claims: realm_access.roles.',
+        }),
+      ),
+      requiredScopes: texts('Scopes that the token must all have.'),
+      claimHeaders: headersFor(
+        'Passes claims to the backend. Each key is a claim, and its value is the request header.',
+      ),
+      userClaim: text('The claim that identifies the user. Defaults to sub.', 253),
+      forwardToken: flag('Whether the token is forwarded to the backend. Defaults to true.'),
+      realm: text('The realm in the WWW-Authenticate header. Defaults to "Restricted".', 256),
+    },
+    { description: 'Authentication with JSON Web Tokens as bearer tokens (RFC 7519, RFC 6750).' },
+  ),
+);
+
+const readAlgorithm = readOneOf(
+  JWT_ALGORITHMS,
+  new Map(JWT_ALGORITHMS.map((each) => [each.toLowerCase(), each])),
+);
+
+const jwtSection = section(
+  {
+    issuer: nameOption('The required value of the `iss` claim.'),
+    additional_issuers: namesOption('Additional accepted values of `iss`, with the same keys and audiences.'),
+    audiences: namesOption('The `aud` claim must contain one of these values.'),
+    algorithms: Type.Optional(
+      list(value(readAlgorithm, { meaning: '' }), {
+        meaning: 'The allowed signature algorithms.',
+        otherwise: 'all asymmetric algorithms',
+      }),
+    ),
+    keys_url: addressOption("The URL of the issuer's key set (JWKS)."),
+    keys_file: nameOption(
+      'A file with a JSON Web Key Set or PEM keys, instead of `keys_url`. Reloaded when it changes.',
+    ),
+    ca_file: nameOption('CA certificates that verify `keys_url`.'),
+    leeway: durationOption('The allowed clock skew.', '`30s`'),
+    token_from: Type.Optional(
+      list(value(readPart([]), { meaning: '' }), {
+        meaning: 'Where to look for the token: `header:NAME`, `cookie:NAME` or `query:NAME`.',
+        otherwise: '`[header:Authorization]`',
+      }),
+    ),
+    required_claims: Type.Optional(
+      named(list(value(readText, { meaning: '' }), { meaning: '' }), {
+        named: 'claim',
+        meaning: 'Claims that the token must have, each with one of the listed values.',
+      }),
+    ),
+    required_scopes: namesOption('Scopes that the token must have.'),
+    claim_headers: Type.Optional(
+      named(value(readName, { meaning: '' }), {
+        named: 'claim',
+        meaning: 'The request header that passes this claim to the backend.',
+      }),
+    ),
+    user_claim: Type.Optional(
+      value(readName, { meaning: 'The claim that identifies the user.', otherwise: '`sub`' }),
+    ),
+  },
+  (given) => given,
+  {},
+);
+
+export const jwtKeys = { jwt: Type.Optional(jwtSection) };
+
+type Options = MethodOptions<typeof jwtKeys>;
+type Spec = Described<typeof jwtSchema>;
+
+interface JwtSettings extends Omit<Spec, 'keys' | 'leeway' | 'additionalIssuers'> {
+  /** A key set of public keys, or the service that publishes it. */
+  readonly keys: string | ServiceSettings;
+  readonly leewayMs?: number;
+  readonly additionalIssuers?: readonly {
+    readonly issuer: string;
+    readonly audiences?: readonly string[];
+    readonly keys?: string | ServiceSettings;
+  }[];
+}
+
+export const jwtMethod: MethodDefinition<Spec, JwtSettings, JwtAuth, Options> = {
+  field: 'jwt',
+  type: 'jwt',
+  problems: jwtProblems,
+  secrets: (spec) => [spec, ...(spec.additionalIssuers ?? [])].map((issuer) => issuer.keys?.secret?.name),
+  resolve: resolveJwt,
+  build: toJwt,
+  identityHeaders: ({ claimHeaders }) => claimHeaders.map(({ header: name }) => name),
+  services: (method) =>
+    [method, ...(method.additionalIssuers ?? [])].flatMap((issuer) =>
+      typeof issuer.keys === 'object' ? [issuer.keys] : [],
+    ),
+  config: { provider: 'jwt', files: ({ jwt }) => [jwt?.keys_file, jwt?.ca_file], read: jwtOf },
+};
+
+const TOKEN_LOCATION = /^(header|cookie|query):[\w!#$%&*+.~-]+$/;
+
+function* jwtProblems(jwt: Spec): Generator<FieldProblem> {
+  const path = 'spec.authentication.jwt';
+  const sources = ['inline', 'configMap', 'secret', 'backendRef', 'url'];
+  yield* notExactlyOne(`${path}.keys`, jwt.keys, sources);
+  for (const [index, issuer] of (jwt.additionalIssuers ?? []).entries())
+    if (issuer.keys)
+      yield* notExactlyOne(`${itemPath(`${path}.additionalIssuers`, index)}.keys`, issuer.keys, sources);
+  yield* unknownParts(`${path}.tokenFrom`, jwt.tokenFrom, TOKEN_LOCATION);
+}
+
+function resolveJwt({ keys, leeway, additionalIssuers, ...rest }: Spec, references: References): JwtSettings {
+  const field = 'spec.authentication.jwt';
+  return {
+    ...rest,
+    keys: resolveKeys(keys, `${field}.keys`, references),
+    ...(additionalIssuers && {
+      additionalIssuers: additionalIssuers.map(({ keys: own, ...issuer }, index) => ({
+        ...issuer,
+        ...(own && { keys: resolveKeys(own, `${field}.additionalIssuers[${index}].keys`, references) }),
+      })),
+    }),
+    ...(leeway !== undefined && { leewayMs: parseDuration(leeway) ?? 0 }),
+  };
+}
+
+function resolveKeys(
+  { inline, configMap, secret, ...address }: Spec['keys'],
+  field: string,
+  references: References,
+): string | ServiceSettings {
+  if (inline !== undefined) return usableKeys(inline, `${field}.inline`);
+  const read = (kind: 'ConfigMap' | 'Secret', ref: NonNullable<typeof secret>, path: string): string =>
+    usableKeys(references.value(kind, ref, path), `${path}: ${kind} ${references.namespace}/${ref.name}`);
+  if (configMap) return read('ConfigMap', configMap, `${field}.configMap`);
+  return secret ? read('Secret', secret, `${field}.secret`) : references.service(address, field);
+}
+
+/** Only public parts are kept. */
+function usableKeys(text: string, source: string): string {
+  const keys = publicKeysOf(text);
+  if (typeof keys === 'string') throw new Unresolved(`${source}: ${keys}`);
+  return JSON.stringify({ keys });
+}
+
+const JWT_DEFAULTS: Required<Omit<JwtSettings, 'issuer' | 'keys' | 'additionalIssuers'>> = {
+  realm: DEFAULT_REALM,
+  audiences: [],
+  algorithms: JWT_ALGORITHMS,
+  leewayMs: 30_000,
+  tokenFrom: ['header:Authorization'],
+  requiredClaims: [],
+  requiredScopes: [],
+  claimHeaders: {},
+  userClaim: 'sub',
+  forwardToken: true,
+};
+
+function toJwt(settings: JwtSettings, context: MethodContext): JwtAuth {
+  const {
+    issuer,
+    keys,
+    additionalIssuers,
+    tokenFrom,
+    requiredClaims,
+    requiredScopes,
+    claimHeaders,
+    ...rest
+  } = {
+    ...JWT_DEFAULTS,
+    ...settings,
+  };
+  const toKeys = (given: JwtSettings['keys'], name: string): JwtAuth['keys'] =>
+    typeof given === 'string' ? given : context.addressOf(given, `${context.key}/${name}`);
+  return {
+    type: 'jwt',
+    ...rest,
+    ...(issuer !== undefined && { issuer }),
+    keys: toKeys(keys, 'keys'),
+    ...(additionalIssuers && {
+      additionalIssuers: additionalIssuers.map((other, index) => ({
+        issuer: other.issuer,
+        audiences: other.audiences ?? rest.audiences,
+        ...(other.keys !== undefined && { keys: toKeys(other.keys, `keys/${index}`) }),
+      })),
+    }),
+    places: tokenFrom.map(toTokenLocation),
+    requiredClaims: requiredClaims.map(({ claim, values = [] }) => ({ claim, values })),
+    scopes: requiredScopes,
+    claimHeaders: Object.entries(claimHeaders).map(([claim, header]) => ({ claim, header })),
+  };
+}
+
+function toTokenLocation(text: string): TokenLocation {
+  const { type, name } = toRequestPart(text);
+  if (type === 'cookie' || type === 'query') return { type, name };
+  const header = name.toLowerCase();
+  // Only this header has a scheme before the credentials (RFC 9110 section 11.6.2).
+  return { type: 'header', name: header, prefix: header === 'authorization' ? 'Bearer ' : '' };
+}
+
+function jwtOf({ jwt, proxy_preserve: forwardToken, config }: Options, readFile: ReadFile): JwtSettings {
+  if (!jwt) throw new Error('must have a jwt section for the provider jwt');
+  const { issuer, audiences, algorithms, leeway: leewayMs, token_from: tokenFrom } = jwt;
+  const { required_scopes: requiredScopes, claim_headers: claimHeaders, user_claim: userClaim } = jwt;
+  return {
+    keys: keysOf(jwt, readFile),
+    ...defined({ additionalIssuers: jwt.additional_issuers?.map((name) => ({ issuer: name })) }),
+    ...defined({
+      issuer,
+      audiences,
+      algorithms,
+      leewayMs,
+      tokenFrom,
+      requiredScopes,
+      claimHeaders,
+      userClaim,
+    }),
+    ...defined({ forwardToken, realm: config?.realm }),
+    requiredClaims: Object.entries(jwt.required_claims ?? {}).map(([claim, values]) => ({ claim, values })),
+  };
+}
+
+function keysOf(jwt: NonNullable<Options['jwt']>, readFile: ReadFile): JwtSettings['keys'] {
+  const { keys_url: url, keys_file: file, ca_file: caFile } = jwt;
+  if (url !== undefined) return { url, ...caOf(caFile, readFile) };
+  if (file === undefined) throw new Error('must have jwt.keys_url or jwt.keys_file');
+  const keys = publicKeysOf(readFile(file));
+  if (typeof keys === 'string') throw new Error(`${file}: ${keys}`);
+  return JSON.stringify({ keys });
+}

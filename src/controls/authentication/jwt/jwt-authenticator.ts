@@ -1,0 +1,205 @@
+import { hash } from 'node:crypto';
+import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
+import type { Exchange } from '../../../engine/exchange/exchange.js';
+import type { RequestHead } from '../../../engine/exchange/message/heads.js';
+import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
+import { ExpiringMap } from '../expiring-map.js';
+import { IdentityFields } from '../identity-fields.js';
+import { claimText, exactClaimsOf, hasClaim, identityOf, type ClaimRules, missingScopes } from './claims.js';
+import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
+import { headerOf, removeToken, tokenAt, type TokenLocation, withoutParameter } from './token-locations.js';
+
+export interface TrustedIssuer {
+  /** If undefined, any issuer is accepted. */
+  readonly issuer: string | undefined;
+  /** The token must name one of these audiences. If empty, any audience is accepted. */
+  readonly audiences: readonly string[];
+  readonly keys: SigningKeys;
+}
+
+export interface JwtOptions extends TrustedIssuer, ClaimRules {
+  readonly realm: string;
+  readonly additionalIssuers?: readonly TrustedIssuer[] | undefined;
+  readonly algorithms: readonly string[];
+  readonly leewaySeconds: number;
+  /** The first location that has a token is used. */
+  readonly places: readonly TokenLocation[];
+  readonly scopes: readonly string[];
+  readonly forwardToken: boolean;
+  /** In ms since 1970. */
+  readonly now: () => number;
+}
+
+const MAX_REMEMBERED = 20_000;
+/** In characters. */
+const LONGEST_DIGEST = 44;
+const LONGEST_KEY = 1_500;
+/** For tokens that never expire. */
+const LONGEST_MS = 3_600_000;
+
+/**
+ * Authenticates JSON Web Tokens (RFC 7519) as bearer tokens (RFC 6750). A valid token is verified once, then cached
+ * until it expires.
+ */
+export class JwtAuthenticator implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly #options: JwtOptions;
+  readonly #challenge: string;
+  readonly #keySets: readonly SigningKeys[];
+  readonly #known = new ExpiringMap<Verdict>(MAX_REMEMBERED);
+  #revision = 0;
+
+  constructor(options: JwtOptions) {
+    const { additionalIssuers = [], claimHeaders, forwardToken, places, realm } = options;
+    this.#options = options;
+    this.strip = forwardToken
+      ? undefined
+      : (request) => {
+          for (const place of places) if (tokenAt(place, request) !== undefined) removeToken(place, request);
+        };
+    this.#challenge = `Bearer realm=${quoted(realm)}`;
+    this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
+    this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];
+  }
+
+  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+    const { request } = exchange;
+    const { now, places } = this.#options;
+    this.#refreshKeys();
+    for (const place of places) {
+      const token = tokenAt(place, request);
+      if (token === undefined) continue;
+      // The access log records the original path, which must not reveal the token.
+      if (place.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, place.name);
+      const key = keyOf(token);
+      return this.#known.get(key, now()) ?? this.#verify(token, key, place);
+    }
+    // RFC 6750 section 3.1: a request without a token gets no error code.
+    return denial(401, 'the token is missing', this.#challenge);
+  }
+
+  #refreshKeys(): void {
+    let revision = 0;
+    for (const keys of this.#keySets) {
+      keys.refresh();
+      revision += keys.revision;
+    }
+    if (revision === this.#revision) return;
+    this.#revision = revision;
+    this.#known.clear();
+  }
+
+  /** The unverified `iss` only selects the keys, so one issuer cannot sign for another. */
+  #verified(token: string): Promise<JWTVerifyResult> {
+    const { additionalIssuers = [], algorithms, leewaySeconds, now } = this.#options;
+    const { iss } = decodeJwt(token);
+    const { issuer, audiences, keys } = additionalIssuers.find((one) => one.issuer === iss) ?? this.#options;
+    return verified(token, keys, {
+      algorithms: [...algorithms],
+      clockTolerance: leewaySeconds,
+      ...(audiences.length > 0 && { audience: [...audiences] }),
+      ...(issuer !== undefined && { issuer }),
+      get currentDate() {
+        return new Date(now());
+      },
+    });
+  }
+
+  async #verify(token: string, key: string, place: TokenLocation): Promise<Verdict> {
+    const { leewaySeconds, now } = this.#options;
+    try {
+      const { payload } = await this.#verified(token);
+      const verdict = this.#evaluate(token, place);
+      const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
+      // If the keys changed meanwhile, either the new keys verified the token or the next request clears the cache.
+      this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
+      return verdict;
+    } catch (error) {
+      if (error instanceof KeysUnavailable) return denial(503, error.message);
+      return this.#refusal(401, 'invalid_token', reasonOf(error));
+    }
+  }
+
+  #evaluate(token: string, place: TokenLocation): Verdict {
+    const claims = exactClaimsOf(token);
+    const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
+    if (missingScopes(claims, scopes).length > 0) {
+      const wanted = `scope=${quoted(scopes.join(' '))}`;
+      return this.#refusal(403, 'insufficient_scope', 'the token lacks a required scope', wanted);
+    }
+    if (!requiredClaims.every((required) => hasClaim(claims, required)))
+      return this.#refusal(403, 'insufficient_scope', 'a required claim is missing or has the wrong value');
+    const identity = identityOf(claims, claimHeaders);
+    const user = claimText(claims, userClaim) ?? '';
+    return {
+      allowed: true,
+      user,
+      identity,
+      principal: JSON.stringify(['token', claims.iss, user === '' ? hash('sha256', token) : user]),
+      credentialHeader: headerOf(place),
+      claim: (name) => claimText(claims, name),
+    };
+  }
+
+  #refusal(status: number, code: string, description: string, ...more: readonly string[]): Denial {
+    const parts = [this.#challenge, `error="${code}"`, `error_description=${quoted(description)}`, ...more];
+    return denial(status, description, parts.join(', '));
+  }
+}
+
+/**
+ * A token is its own cache key, because hashing costs more than the rest of the lookup. Long tokens are hashed to save
+ * memory, and very short ones so that they cannot be mistaken for a digest.
+ */
+function keyOf(token: string): string {
+  return token.length > LONGEST_DIGEST && token.length <= LONGEST_KEY
+    ? token
+    : hash('sha256', token, 'base64');
+}
+
+async function verified(
+  token: string,
+  { find }: SigningKeys,
+  options: JWTVerifyOptions,
+): Promise<JWTVerifyResult> {
+  try {
+    return await jwtVerify(token, find, options);
+  } catch (error) {
+    if (error instanceof errors.JWKSMultipleMatchingKeys) return verifiedByAny(token, error, options);
+    throw error;
+  }
+}
+
+/** The token names no key, so every suitable key is tried. */
+async function verifiedByAny(
+  token: string,
+  keys: errors.JWKSMultipleMatchingKeys,
+  options: JWTVerifyOptions,
+): Promise<JWTVerifyResult> {
+  for await (const key of keys) {
+    try {
+      return await jwtVerify(token, key, options);
+    } catch (fault) {
+      if (!(fault instanceof errors.JWSSignatureVerificationFailed)) throw fault;
+    }
+  }
+  throw new errors.JWSSignatureVerificationFailed();
+}
+
+/** Tells the client what is wrong, without revealing the expected value. */
+function reasonOf(error: unknown): string {
+  if (error instanceof errors.JWTExpired) return 'the token has expired';
+  if (error instanceof errors.JWTClaimValidationFailed)
+    return CLAIM_FAULTS.get(error.claim) ?? 'the token has an invalid claim';
+  if (error instanceof errors.JOSEAlgNotAllowed) return "the token's signature algorithm is not allowed";
+  if (error instanceof errors.JWKSNoMatchingKey) return 'the token is signed with an unknown key';
+  if (error instanceof errors.JWSSignatureVerificationFailed) return "the token's signature is invalid";
+  return 'the token is malformed';
+}
+
+const CLAIM_FAULTS: ReadonlyMap<string, string> = new Map([
+  ['iss', 'the token is from another issuer'],
+  ['aud', 'the token is for another audience'],
+  ['nbf', 'the token is not valid yet'],
+]);

@@ -1,0 +1,286 @@
+import { Type } from '@sinclair/typebox';
+
+import { problemWhen } from '../../../control-plane/apis/rules/rule.js';
+import { atomicList, type Described, duration, objectName } from '../../../control-plane/apis/schema.js';
+import { providerOrigins } from '../../../shared/formats/credentials/provider-origins.js';
+import { list, named, section, value } from '../../../shared/formats/options/fields.js';
+import { type Reader, readName, readText } from '../../../shared/formats/options/readers.js';
+import { SecretBytes } from '../../../shared/util/secret-bytes.js';
+import { parseDuration } from '../../../shared/util/text/duration.js';
+import { type References, type ServiceSettings, Unresolved } from '../../control-definition.js';
+import { flag, headersFor, serviceAddress, text, texts } from '../../schema-parts.js';
+import { requiredClaim } from '../jwt/definition.js';
+import type { MethodContext, MethodDefinition } from '../method-definition.js';
+import {
+  addressOption,
+  caOf,
+  defined,
+  durationOption,
+  flagOption,
+  type MethodOptions,
+  nameOption,
+  readAddress,
+  type ReadFile,
+} from '../options.js';
+import type { OidcAuth } from './config.js';
+
+const patterned = (pattern: string, form: string, description: string) =>
+  Type.String({ minLength: 1, maxLength: 1024, pattern, form, description });
+
+const HOST = '[A-Za-z0-9.-]+(:[0-9]{1,5})?';
+const PATH = '/[A-Za-z0-9._~/-]*';
+
+/** Single sign-on with OpenID Connect. */
+export const oidcSchema = Type.Optional(
+  Type.Object(
+    {
+      issuer: patterned(
+        `^https?://${HOST}(/[^\\s?#]*)?$`,
+        'a URL such as "https://login.example.com"',
+        'The issuer URL, from which the endpoints are discovered. http needs backendRef.',
+      ),
+      clientID: Type.String({ minLength: 1, maxLength: 1024, description: 'The client ID at the provider.' }),
+      clientSecret: Type.Object(
+        { name: objectName(), key: Type.String({ default: 'client-secret', minLength: 1, maxLength: 253 }) },
+        { description: 'The client secret, from a Secret in the same namespace.' },
+      ),
+      scopes: texts('The scopes to request in addition to openid. Defaults to profile and email.'),
+      redirectURL: Type.Optional(
+        patterned(
+          `^(https?://${HOST})?${PATH}$`,
+          'a path or a URL without a query',
+          "The redirect URI, or its path on the request's host. A rule of the policy must match it. Defaults to /oauth2/callback.",
+        ),
+      ),
+      logoutPath: Type.Optional(
+        patterned(`^${PATH}$`, 'a path', 'The path that ends the session. Defaults to /oauth2/logout.'),
+      ),
+      postLogoutURL: Type.Optional(
+        patterned(
+          `^https?://${HOST}(/[!-~]*)?$`,
+          'a URL',
+          'Where users go after logout. It must be registered at the provider.',
+        ),
+      ),
+      cookieDomain: Type.Optional(
+        patterned(
+          '^[a-z0-9][a-z0-9.-]*$',
+          'a domain such as "example.com"',
+          "Shares the session among the policy's hosts in this domain. By default, it is for one host.",
+        ),
+      ),
+      sessionLifetime: Type.Optional({
+        ...duration(),
+        description: 'The time after which a user must sign in again. Defaults to 24h.',
+      }),
+      leeway: Type.Optional({ ...duration(), description: 'The allowed clock skew. Defaults to 60s.' }),
+      requiredClaims: Type.Optional(
+        atomicList(requiredClaim, {
+          maxItems: 16,
+          description: 'Claims that the ID token must have, such as groups.',
+        }),
+      ),
+      claimHeaders: headersFor('Maps claims of the ID token to request headers for the backend.'),
+      userClaim: text('The claim with the username. Defaults to sub.', 253),
+      forwardAccessToken: flag(
+        'Whether the backend gets the access token as a bearer token. Defaults to false.',
+      ),
+      tokenOrigin: Type.Optional(
+        patterned(
+          `^https://${HOST}$`,
+          'an origin such as "https://auth.example.com"',
+          "The origin of the token endpoint, if it is not the issuer's.",
+        ),
+      ),
+      backendRef: {
+        ...serviceAddress.backendRef,
+        description: "A Service that the gateway connects to instead of the issuer's host.",
+      },
+      caFrom: {
+        ...serviceAddress.caFrom,
+        description:
+          "A ConfigMap in the same namespace whose ca.crt verifies the provider's certificate. Defaults to the system CAs.",
+      },
+    },
+    {
+      description: 'Single sign-on with OpenID Connect.',
+      'x-kubernetes-validations': [
+        {
+          rule: "self.issuer.startsWith('https:') || has(self.backendRef)",
+          message: 'an http issuer needs backendRef',
+        },
+      ],
+    },
+  ),
+);
+
+const readPath: Reader<string> = (given) =>
+  typeof given === 'string' && /^\/[\w.~/-]*$/.test(given)
+    ? { value: given }
+    : { problem: 'must be a path, such as /oauth2/logout' };
+
+const readRedirect: Reader<string> = (given) =>
+  String(given).startsWith('/') ? readPath(given) : readAddress(given);
+
+const oidcSection = section(
+  {
+    issuer: value(readAddress, { meaning: 'The issuer URL, from which the endpoints are discovered.' }),
+    client_id: value(readName, { meaning: 'The client ID at the provider.' }),
+    client_secret_file: value(readName, {
+      meaning: 'A file with the client secret. Reloaded when it changes.',
+    }),
+    scopes: Type.Optional(
+      list(value(readName, { meaning: '' }), {
+        meaning: 'The scopes to request in addition to `openid`.',
+        otherwise: '`[profile, email]`',
+      }),
+    ),
+    redirect_url: Type.Optional(
+      value(readRedirect, {
+        meaning: "The redirect URI, or its path on the request's host.",
+        otherwise: '`/oauth2/callback`',
+      }),
+    ),
+    logout_path: Type.Optional(
+      value(readPath, { meaning: 'The path that ends the session.', otherwise: '`/oauth2/logout`' }),
+    ),
+    post_logout_url: addressOption('Where users go after logout.'),
+    cookie_domain: nameOption('Shares the session among all hosts in this domain.'),
+    session_lifetime: durationOption('The time after which a user must sign in again.', '`24h`'),
+    leeway: durationOption('The allowed clock skew.', '`60s`'),
+    required_claims: Type.Optional(
+      named(list(value(readText, { meaning: '' }), { meaning: '' }), {
+        named: 'claim',
+        meaning: 'The ID token must have this claim, with one of the listed values.',
+      }),
+    ),
+    claim_headers: Type.Optional(
+      named(value(readName, { meaning: '' }), {
+        named: 'claim',
+        meaning: 'The request header that carries this claim to the backend.',
+      }),
+    ),
+    user_claim: Type.Optional(
+      value(readName, { meaning: 'The claim with the username.', otherwise: '`sub`' }),
+    ),
+    forward_access_token: flagOption('Sends the access token to the backend as a bearer token.', '`false`'),
+    token_origin: addressOption("The origin of the token endpoint, if it is not the issuer's."),
+    ca_file: nameOption("CA certificates that verify the provider's certificate."),
+  },
+  (given) => given,
+  {},
+);
+
+export const oidcKeys = { oidc: Type.Optional(oidcSection) };
+
+type Options = MethodOptions<typeof oidcKeys>;
+type Spec = Described<typeof oidcSchema>;
+
+interface OidcSettings extends Omit<
+  Spec,
+  'clientID' | 'clientSecret' | 'backendRef' | 'caFrom' | 'tokenOrigin' | 'sessionLifetime' | 'leeway'
+> {
+  readonly origins: readonly { readonly origin: string; readonly address: ServiceSettings }[];
+  readonly clientId: string;
+  readonly clientSecret: SecretBytes;
+  readonly sessionLifetimeMs?: number;
+  readonly leewayMs?: number;
+}
+
+export const oidcMethod: MethodDefinition<Spec, OidcSettings, OidcAuth, Options> = {
+  field: 'oidc',
+  type: 'oidc',
+  problems: ({ issuer, backendRef }) =>
+    problemWhen(
+      !issuer.startsWith('https:') && !backendRef,
+      'spec.authentication.oidc.issuer',
+      'must be an https URL unless backendRef is set',
+    ),
+  secrets: ({ clientSecret }) => [clientSecret.name],
+  resolve: resolveOidc,
+  build: toOidc,
+  identityHeaders: ({ claimHeaders }) => claimHeaders.map(({ header }) => header),
+  services: ({ origins }) => origins.map(({ service }) => service),
+  config: { provider: 'oidc', files: ({ oidc }) => [oidc?.client_secret_file, oidc?.ca_file], read: oidcOf },
+};
+
+function resolveOidc(spec: Spec, references: References): OidcSettings {
+  const field = 'spec.authentication.oidc';
+  const { clientID, clientSecret, backendRef, caFrom, tokenOrigin, sessionLifetime, leeway, ...same } = spec;
+  const invalid = [spec.issuer, tokenOrigin].find((url) => url !== undefined && !URL.canParse(url));
+  if (invalid !== undefined) throw new Unresolved(`${field}: "${invalid}" is not a valid URL`);
+  const secret = references.value('Secret', clientSecret, `${field}.clientSecret`);
+  const addressOf = (url: string, isIssuer: boolean): ServiceSettings =>
+    references.service(backendRef && isIssuer ? { backendRef } : { url, ...(caFrom && { caFrom }) }, field);
+  return {
+    ...same,
+    origins: providerOrigins(spec.issuer, tokenOrigin).map((origin, index) => ({
+      origin,
+      address: addressOf(origin, index === 0),
+    })),
+    clientId: clientID,
+    // A Secret that was made from a file often ends with a line break.
+    clientSecret: new SecretBytes(secret.trim()),
+    ...(sessionLifetime !== undefined && { sessionLifetimeMs: parseDuration(sessionLifetime) ?? 0 }),
+    ...(leeway !== undefined && { leewayMs: parseDuration(leeway) ?? 0 }),
+  };
+}
+
+const DEFAULTS = {
+  scopes: ['profile', 'email'],
+  redirectURL: '/oauth2/callback',
+  logoutPath: '/oauth2/logout',
+  sessionLifetimeMs: 24 * 3_600_000,
+  leewayMs: 60_000,
+  requiredClaims: [],
+  claimHeaders: {},
+  userClaim: 'sub',
+  forwardAccessToken: false,
+} satisfies Partial<OidcSettings>;
+
+function toOidc(settings: OidcSettings, context: MethodContext): OidcAuth {
+  const { origins, scopes, redirectURL, postLogoutURL, requiredClaims, claimHeaders, ...same } = {
+    ...DEFAULTS,
+    ...settings,
+  };
+  return {
+    type: 'oidc',
+    ...same,
+    origins: origins.map(({ origin, address }, index) => ({
+      origin,
+      service: context.addressOf(address, `${context.key}/oidc/${index}`),
+    })),
+    scopes: [...new Set(['openid', ...scopes])],
+    redirectUrl: redirectURL,
+    ...(postLogoutURL !== undefined && { postLogoutUrl: postLogoutURL }),
+    requiredClaims: requiredClaims.map(({ claim, values = [] }) => ({ claim, values })),
+    claimHeaders: Object.entries<string>(claimHeaders).map(([claim, header]) => ({ claim, header })),
+  };
+}
+
+function oidcOf({ oidc }: Options, readFile: ReadFile): OidcSettings {
+  if (!oidc) throw new Error('the provider oidc requires an oidc section');
+  const { issuer, scopes, client_id: clientId } = oidc;
+  return {
+    issuer,
+    clientId,
+    clientSecret: new SecretBytes(readFile(oidc.client_secret_file).trim()),
+    origins: providerOrigins(issuer, oidc.token_origin).map((origin) => ({
+      origin,
+      address: { url: origin, ...caOf(oidc.ca_file, readFile) },
+    })),
+    requiredClaims: Object.entries(oidc.required_claims ?? {}).map(([claim, values]) => ({ claim, values })),
+    ...defined({
+      scopes,
+      redirectURL: oidc.redirect_url,
+      logoutPath: oidc.logout_path,
+      postLogoutURL: oidc.post_logout_url,
+      cookieDomain: oidc.cookie_domain,
+      sessionLifetimeMs: oidc.session_lifetime,
+      leewayMs: oidc.leeway,
+      claimHeaders: oidc.claim_headers,
+      userClaim: oidc.user_claim,
+      forwardAccessToken: oidc.forward_access_token,
+    }),
+  };
+}

@@ -1,0 +1,91 @@
+import { randomBytes } from 'node:crypto';
+
+import type { Exchange } from '../../../engine/exchange/exchange.js';
+import { hostnameOf } from '../../../engine/exchange/message/heads.js';
+import type { LoginProof } from './provider.js';
+import type { OwnCookies, SessionCookies } from './session-cookies.js';
+import { randomId, type Sealer } from './session.js';
+
+/** A login in progress. It travels encrypted in the `state` parameter, so any number of tabs can sign in at once. */
+export interface Login extends Omit<LoginProof, 'state'> {
+  /** The login cookie that the browser must show. It stops an attacker from completing their login in another browser. */
+  readonly cookie: string;
+  readonly secret: string;
+  readonly returnUrl: string;
+  /** In ms since 1970. */
+  readonly expiresAtMs: number;
+}
+
+export interface LoginOptions {
+  readonly redirectUrl: string;
+  readonly cookieDomain: string | undefined;
+  readonly cookies: SessionCookies;
+  readonly sealer: Sealer<Login>;
+  readonly now: () => number;
+}
+
+const LOGIN_COOKIE = 'login-';
+const LIFETIME_MS = 30 * 60_000;
+/** Only tabs that start at the same moment create a cookie each. */
+const MAX_LOGIN_COOKIES = 16;
+/** Providers limit the length of their URLs. */
+const MAX_RETURN_PATH_LENGTH = 4_096;
+
+/** Starts logins and recognises their callbacks. */
+export class Logins {
+  readonly #options: LoginOptions;
+
+  constructor(options: LoginOptions) {
+    this.#options = options;
+  }
+
+  /** All logins of a browser share one cookie, so unfinished ones do not pile up. */
+  begin(
+    exchange: Exchange,
+    own: OwnCookies,
+  ): { readonly proof: LoginProof; readonly cookies: readonly string[] } {
+    const { cookies, sealer, now } = this.#options;
+    const known = [...own].filter(([name, value]) => /^login-\w{8}$/.test(name) && /^[\w-]{22}$/.test(value));
+    const [cookie, secret] = known.at(-1) ?? [LOGIN_COOKIE + randomBytes(4).toString('hex'), randomId()];
+    const redirectUri = this.redirectUriOf(exchange);
+    const login = {
+      cookie,
+      secret,
+      redirectUri,
+      nonce: randomId(),
+      verifier: randomId() + randomId(),
+      returnUrl: this.#returnUrlOf(exchange, redirectUri),
+      expiresAtMs: now() + LIFETIME_MS,
+    };
+    const surplus = known.slice(0, -MAX_LOGIN_COOKIES).map(([name]) => name);
+    return {
+      proof: { ...login, state: sealer.seal(login) },
+      cookies: [cookies.write(exchange, cookie, secret, LIFETIME_MS), ...cookies.remove(exchange, surplus)],
+    };
+  }
+
+  /** Undefined unless this browser started the login recently. */
+  find(state: string, own: OwnCookies): Login | undefined {
+    const login = this.#options.sealer.open(state);
+    return login && login.expiresAtMs > this.#options.now() && own.get(login.cookie) === login.secret
+      ? login
+      : undefined;
+  }
+
+  redirectUriOf({ client }: Exchange): string {
+    const { redirectUrl } = this.#options;
+    return redirectUrl.startsWith('/') ? `${client.scheme}://${client.authority}${redirectUrl}` : redirectUrl;
+  }
+
+  /** Absolute, so that a path such as `//other.example` stays a path, and only to a host that gets the session cookie. */
+  #returnUrlOf({ client, originalPath }: Exchange, redirectUri: string): string {
+    const { cookieDomain } = this.#options;
+    const callback = new URL(redirectUri);
+    const host = hostnameOf(client.authority);
+    const isOwn =
+      host === callback.hostname || (cookieDomain !== undefined && `.${host}`.endsWith(`.${cookieDomain}`));
+    if (!isOwn) return `${callback.origin}/`;
+    const isUsable = originalPath.startsWith('/') && originalPath.length <= MAX_RETURN_PATH_LENGTH;
+    return `${client.scheme}://${client.authority}${isUsable ? originalPath : '/'}`;
+  }
+}

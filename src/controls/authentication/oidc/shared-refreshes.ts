@@ -1,0 +1,100 @@
+import { hash, randomBytes } from 'node:crypto';
+
+import { type MessageBus, Topic } from '../../../engine/threads/message-bus.js';
+import { ExpiringMap } from '../expiring-map.js';
+import { PROVIDER_TIMEOUT_MS } from './provider-fetch.js';
+
+export type RefreshOutcome =
+  | { readonly type: 'refreshed'; readonly sealed: string }
+  /** The provider rejected the refresh token. */
+  | { readonly type: 'ended' }
+  | { readonly type: 'unavailable' };
+
+interface Announcement {
+  readonly session: string;
+  readonly outcome: RefreshOutcome;
+}
+
+const REFRESHES = new Topic<Announcement>('session refreshes');
+const UNAVAILABLE: RefreshOutcome = { type: 'unavailable' };
+const REPLICA_BYTES = 8;
+const CLAIM_SLOTS = 16_384;
+/** How long a claim holds, and so how soon a failed refresh is repeated. */
+const CLAIM_SECONDS = 30;
+/** Discovery and the token request. */
+const WAIT_MS = 2 * PROVIDER_TIMEOUT_MS + 1_000;
+/** A browser that missed the response with the new cookie gets it with a later one. */
+const OUTCOME_MS = 3_600_000;
+const MAX_OUTCOMES = 2_000;
+
+/** Shared by the workers of a process, for one policy. */
+export function createClaimMemory(): SharedArrayBuffer {
+  const memory = new SharedArrayBuffer(REPLICA_BYTES + CLAIM_SLOTS * BigUint64Array.BYTES_PER_ELEMENT);
+  new Uint8Array(memory).set(randomBytes(REPLICA_BYTES));
+  return memory;
+}
+
+/** Names the workers that share this memory, and so can agree on a refresh. */
+export function replicaOf(memory: SharedArrayBuffer): string {
+  return Buffer.from(memory, 0, REPLICA_BYTES).toString('base64url');
+}
+
+/** Whether this thread is the one to refresh a session. A slot holds a hash of the session and the time of its claim. */
+export function claimRefresh(memory: SharedArrayBuffer, session: string, nowMs: number): boolean {
+  const slots = new BigUint64Array(memory, REPLICA_BYTES);
+  const digest = hash('sha256', session, 'buffer');
+  const [slot, tag] = [digest.readUInt32BE(0) % slots.length, BigInt(digest.readUInt32BE(4))];
+  const seconds = BigInt(Math.floor(nowMs / 1000));
+  const held = Atomics.load(slots, slot);
+  if (held >> 32n === tag && seconds - BigInt.asUintN(32, held) < CLAIM_SECONDS) return false;
+  return Atomics.compareExchange(slots, slot, held, (tag << 32n) | seconds) === held;
+}
+
+/** The outcomes of the refreshes of all workers. A rotating refresh token must be used only once. */
+export class SharedRefreshes {
+  readonly #bus: MessageBus;
+  readonly #outcomes = new ExpiringMap<RefreshOutcome>(MAX_OUTCOMES);
+  readonly #waiting = new Map<
+    string,
+    { readonly outcome: Promise<RefreshOutcome>; readonly settle: (outcome: RefreshOutcome) => void }
+  >();
+
+  constructor(bus: MessageBus) {
+    this.#bus = bus;
+    bus.subscribe(REFRESHES, (announcement) => {
+      this.#learn(announcement);
+    });
+  }
+
+  outcomeOf(session: string): RefreshOutcome | undefined {
+    return this.#outcomes.get(session, Date.now());
+  }
+
+  publish(session: string, outcome: RefreshOutcome): void {
+    this.#learn({ session, outcome });
+    this.#bus.publish(REFRESHES, { session, outcome });
+  }
+
+  /** Resolves as `unavailable` if the worker that holds the claim dies. */
+  wait(session: string): Promise<RefreshOutcome> {
+    const known = this.#waiting.get(session);
+    if (known) return known.outcome;
+    const { promise: outcome, resolve } = Promise.withResolvers<RefreshOutcome>();
+    const timer = setTimeout(() => {
+      this.#learn({ session, outcome: UNAVAILABLE });
+    }, WAIT_MS).unref();
+    const settle = (result: RefreshOutcome): void => {
+      clearTimeout(timer);
+      resolve(result);
+    };
+    this.#waiting.set(session, { outcome, settle });
+    return outcome;
+  }
+
+  #learn({ session, outcome }: Announcement): void {
+    const keepMs = outcome.type === 'unavailable' ? CLAIM_SECONDS * 1000 : OUTCOME_MS;
+    this.#outcomes.set(session, outcome, Date.now() + keepMs);
+    this.#waiting.get(session)?.settle(outcome);
+    this.#waiting.delete(session);
+  }
+}

@@ -1,0 +1,59 @@
+import type { ControlStep } from '../../engine/access/compiled-control.js';
+import { AddressGuard } from '../ip-acl/step.js';
+import { authRequestStep } from './auth-request/step.js';
+import { AuthenticationGuard } from './authentication-guard.js';
+import { ANONYMOUS, type Authenticator, denial, type MethodStep } from './authenticator.js';
+import { basicStep } from './basic/step.js';
+import { clientCertificateStep } from './client-certificate/step.js';
+import { Combined } from './combined.js';
+import type { Authentication, IdentityRemoval } from './config.js';
+import { digestStep } from './digest/step.js';
+import { IdentityFields } from './identity-fields.js';
+import { IdentityRemover } from './identity-removal.js';
+import { jwtStep } from './jwt/step.js';
+import { oidcStep } from './oidc/step.js';
+
+type Method = Authentication['ways'][number];
+
+/** This does not compile if a method has no step. */
+const METHODS: { readonly [M in Method as M['type']]: MethodStep<M> } = {
+  'auth-request': authRequestStep,
+  'basic-auth': basicStep,
+  'client-certificate': clientCertificateStep,
+  'digest-auth': digestStep,
+  'ip-acl': { compile: (acl) => addressAuthenticator(new AddressGuard(acl)) },
+  jwt: jwtStep,
+  oidc: oidcStep,
+};
+
+const stepOf = ({ type }: Pick<Method, 'type'>): MethodStep<Method> => METHODS[type];
+
+export const authenticationStep: ControlStep<Authentication> = {
+  restricts: true,
+  responds: 'always',
+  releases: true,
+  compile: ({ key, satisfy, ways, observeOnly }, services, memory) => {
+    const all = ways.map((method) => stepOf(method).compile(method, { ...services, key, memory }));
+    const [only] = all;
+    return new AuthenticationGuard(only && all.length === 1 ? only : new Combined(satisfy, all), observeOnly);
+  },
+  createMemory: ({ ways }) =>
+    ways
+      .map(stepOf)
+      .find((step) => 'createMemory' in step)
+      ?.createMemory?.(),
+};
+
+export const identityRemovalStep: ControlStep<IdentityRemoval> = {
+  restricts: true,
+  releases: true,
+  compile: (control) => new IdentityRemover(control),
+};
+
+function addressAuthenticator(guard: AddressGuard): Authenticator {
+  const refusal = denial(403, 'the client IP is not allowed');
+  return {
+    identityFields: new IdentityFields([]),
+    authenticate: (exchange) => (guard.isAllowed(exchange) ? ANONYMOUS : refusal),
+  };
+}

@@ -1,0 +1,13 @@
+import type { KeyedControl } from '../../shared/ir/access-control.js';
+
+declare module '../../shared/ir/access-control.js' {
+  interface AccessControlTypes {
+    'body-limit': BodyLimit;
+  }
+}
+
+/** Limits the size of request bodies. The limit of the listener also applies. */
+export interface BodyLimit extends KeyedControl {
+  readonly type: 'body-limit';
+  readonly maxBytes: number;
+}

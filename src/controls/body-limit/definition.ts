@@ -1,0 +1,26 @@
+import { Type } from '@sinclair/typebox';
+
+import { parseSize } from '../../shared/util/text/size.js';
+import { size } from '../../control-plane/apis/policy/cache-policy-parts.js';
+import { defineControl, policyField } from '../control-definition.js';
+
+const policySchema = Type.Optional(
+  Type.Object(
+    { maxSize: size("Requests with a larger body get 413. The listener's limit also applies.") },
+    { description: 'Limits the size of request bodies.' },
+  ),
+);
+
+/** Limits the size of request bodies. */
+export const bodyLimit = defineControl({
+  stage: 'access',
+  types: { 'body-limit': { title: 'body limit', protects: () => false } },
+  policy: policyField({
+    field: 'requestBody',
+    schema: policySchema,
+    build: ({ maxSize = '' }, { id }) => {
+      const maxBytes = parseSize(maxSize);
+      return maxBytes === undefined ? [] : [{ key: `body-limit/${id}`, type: 'body-limit', maxBytes }];
+    },
+  }),
+});

@@ -1,0 +1,22 @@
+import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { BodyLimit } from './config.js';
+
+/** Rejects oversized bodies: immediately if the length is known, and otherwise once the limit is exceeded. */
+export class BodyGuard implements CompiledControl {
+  readonly #maxBytes: number;
+
+  constructor({ maxBytes }: BodyLimit) {
+    this.#maxBytes = maxBytes;
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    return exchange.limitBody(this.#maxBytes) ? CONTINUE : RESPONDED;
+  }
+}
+
+export const bodyLimitStep: ControlStep<BodyLimit> = {
+  restricts: true,
+  compile: (control) => new BodyGuard(control),
+};

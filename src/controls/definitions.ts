@@ -1,0 +1,78 @@
+/** The registry of controls for the control plane. `steps.ts` is its counterpart for the workers. */
+
+import type { AccessControl } from '../shared/ir/access-control.js';
+import { authentication } from './authentication/definition.js';
+import { bodyLimit } from './body-limit/definition.js';
+import type { ControlDefinition, ControlDescription, PolicyField } from './control-definition.js';
+import { directResponse } from './direct-response/definition.js';
+import { errorPages } from './error-pages/definition.js';
+import { headerAcl } from './header-acl/definition.js';
+import { ipAcl } from './ip-acl/definition.js';
+import { mirror } from './mirror/definition.js';
+import { nginxSnippets, snippetProxyHeaders, underscoreHeaders } from './nginx/definition.js';
+import { rateLimit } from './rate-limit/definition.js';
+import { requestRewriter } from './request-rewriter/definition.js';
+import { requestRule } from './request-rule/definition.js';
+import { responseRate } from './response-rate/definition.js';
+import { responseRewriter } from './response-rewriter/definition.js';
+
+/** Every control. Those of one stage run in this order. */
+export const CONTROLS = [
+  underscoreHeaders,
+  errorPages,
+  nginxSnippets,
+  ipAcl,
+  headerAcl,
+  // Limits run before authentication, to slow down password guessing.
+  rateLimit,
+  bodyLimit,
+  responseRate,
+  authentication,
+  mirror,
+  directResponse,
+  requestRewriter,
+  requestRule,
+  responseRewriter,
+  snippetProxyHeaders,
+] as const;
+
+export type KnownControl = (typeof CONTROLS)[number];
+
+type TypesOf<D> = D extends { readonly types: infer T } ? keyof T : never;
+
+function descriptionsOf<D extends ControlDefinition>(
+  definitions: readonly D[],
+): Readonly<Record<TypesOf<D>, ControlDescription>>;
+function descriptionsOf(definitions: readonly ControlDefinition[]): object {
+  return Object.fromEntries(definitions.flatMap(({ types }) => Object.entries(types)));
+}
+
+/** This does not compile if a configuration type has no definition in {@link CONTROLS}. */
+const DESCRIPTIONS: Readonly<Record<AccessControl['type'], ControlDescription>> = descriptionsOf(CONTROLS);
+
+export function descriptionOf({ type }: Pick<AccessControl, 'type'>): ControlDescription {
+  return DESCRIPTIONS[type];
+}
+
+/** The controls that a policy's `spec` sets, each with the value of its field. */
+export function controlFieldsOf(
+  spec: object,
+  definitions: readonly ControlDefinition[] = CONTROLS,
+): readonly (readonly [field: PolicyField, value: unknown])[] {
+  return definitions.flatMap(({ policy }) => {
+    const value: unknown = policy && Reflect.get(spec, policy.field);
+    return policy && value !== undefined ? [[policy, value] as const] : [];
+  });
+}
+
+/** The names of the Secrets that the controls of a policy read. */
+export function secretsOfPolicy(spec: object): readonly string[] {
+  return controlFieldsOf(spec)
+    .flatMap(([field, value]) => field.secrets?.(value) ?? [])
+    .filter((name) => name !== undefined);
+}
+
+/** The RE2 patterns in the controls of a policy, each after its field path. */
+export function patternsOfControls(spec: object): readonly (readonly [path: string, pattern: string])[] {
+  return controlFieldsOf(spec).flatMap(([field, value]) => field.patterns?.(value) ?? []);
+}

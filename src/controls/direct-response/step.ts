@@ -1,0 +1,36 @@
+import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
+import { RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import { FieldList } from '../../engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../engine/exchange/message/heads.js';
+import type { DirectResponse } from './config.js';
+
+/** Responds instead of a backend. */
+export class DirectResponseStep implements CompiledControl {
+  readonly #control: DirectResponse;
+  readonly #body: Buffer;
+
+  constructor(control: DirectResponse) {
+    this.#control = control;
+    this.#body = Buffer.from(control.body);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const { status, contentType } = this.#control;
+    const { length } = this.#body;
+    const fields = new FieldList([
+      ...(length > 0 ? ['content-type', contentType] : []),
+      // RFC 9110 section 8.6: a 204 response has no Content-Length.
+      ...(status === 204 ? [] : ['content-length', String(length)]),
+    ]);
+    const head = new PlainResponseHead(status, fields, length);
+
+    exchange.sendResponse(head, this.#body);
+    return RESPONDED;
+  }
+}
+
+export const directResponseStep: ControlStep<DirectResponse> = {
+  restricts: true,
+  compile: (control) => new DirectResponseStep(control),
+};

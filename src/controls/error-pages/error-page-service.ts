@@ -1,0 +1,100 @@
+import type { UpstreamTarget } from '../../engine/exchange/contracts/upstream.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import { writeCdnLoop } from '../../engine/exchange/message/cdn-loop.js';
+import { FieldList } from '../../engine/exchange/message/fields.js';
+import { PlainRequestHead, PlainResponseHead } from '../../engine/exchange/message/heads.js';
+import { newRequestId } from '../../engine/exchange/message/request-id.js';
+import type { PageCause, PageService } from '../../engine/exchange/responses/error-pages.js';
+import type { GatewayResponse } from '../../engine/exchange/responses/gateway-response.js';
+import { isAboutContent, isForwardable } from '../../engine/filters/external-auth/forwardable-fields.js';
+import type { TimerWheel } from '../../engine/time/timer-wheel.js';
+import { callService } from '../authentication/call-service.js';
+import type { ErrorPageSource } from './config.js';
+
+/** The services needed to fetch error pages. */
+export interface PageServices {
+  readonly upstream: (key: string) => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+}
+
+/** The client has waited for the backend already. */
+const TIMEOUT_MS = 3_000;
+const MAX_BYTES = 1024 * 1024;
+/** These headers are meant only for the original backend. */
+const CREDENTIALS: ReadonlySet<string> = new Set(['authorization', 'proxy-authorization']);
+
+/** A Service that provides error pages. It is called the way ingress-nginx calls its default backend. */
+export class ErrorPageService implements PageService {
+  readonly #source: ErrorPageSource;
+  readonly #services: PageServices;
+
+  constructor(source: ErrorPageSource, services: PageServices) {
+    this.#source = source;
+    this.#services = services;
+  }
+
+  async ask(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined> {
+    const { upstream, wheel } = this.#services;
+    const response = await callService(upstream(this.#source.upstream), this.#query(exchange, cause), {
+      wheel,
+      timeoutMs: TIMEOUT_MS,
+      namespace: exchange.rule?.namespace,
+      maxBytes: MAX_BYTES,
+      needsBody: () => true,
+    });
+    if ('detail' in response || response.isCut) return undefined;
+    const { status, body } = response;
+    const fields = new FieldList();
+    response.fields.forEach((name, value) => {
+      if (isForwardable(name)) fields.add(name, value);
+    });
+    // Also for HEAD, whose body is not sent.
+    if (status !== 204) fields.set('content-length', String(body.length));
+    return { head: new PlainResponseHead(status, fields, body.length), body };
+  }
+
+  #query(exchange: Exchange, cause: PageCause): PlainRequestHead {
+    const { path, queryStart } = exchange.request;
+    const fields = this.#fields(exchange, cause);
+    writeCdnLoop(fields, exchange.cdnLoop);
+    return new PlainRequestHead({
+      method: 'GET',
+      scheme: 'http',
+      authority: exchange.originalAuthority,
+      // A service that replaces the whole backend may have more than one page.
+      path: cause.isUnavailable ? path : `/${path.slice(queryStart)}`,
+      fields,
+    });
+  }
+
+  #fields(exchange: Exchange, { status, isUnavailable }: PageCause): FieldList {
+    const { request, originalPath, rule } = exchange;
+    const fields = new FieldList();
+    request.fields.forEach((name, value) => {
+      if (isForwardable(name) && !isAboutContent(name) && !CREDENTIALS.has(name)) fields.add(name, value);
+    });
+    const [service, port] = backendOf(exchange);
+    const published = {
+      'x-code': String(isUnavailable ? 503 : status),
+      'x-format': request.fields.get('accept'),
+      'x-original-uri': originalPath,
+      'x-namespace': rule?.namespace,
+      'x-service-name': service,
+      'x-service-port': port,
+      'x-request-id': request.fields.get('x-request-id') ?? newRequestId(),
+    };
+    for (const [name, value] of Object.entries(published)) {
+      // If the value is unknown, the client must not be able to supply it.
+      if (value === undefined) fields.remove(name);
+      else fields.set(name, value);
+    }
+    for (const { name, value } of this.#source.setHeaders) fields.set(name.toLowerCase(), value);
+    return fields;
+  }
+}
+
+/** The name and port of the Service that the request was routed to: `Service/namespace/name/port…`. */
+function backendOf({ backend, rule }: Exchange): readonly string[] {
+  const { upstream } = backend ?? rule?.backends.entries[0] ?? {};
+  return /^Service\/[^/]+\/([^/]+)\/([0-9]+)/.exec(upstream?.key ?? '')?.slice(1) ?? [];
+}

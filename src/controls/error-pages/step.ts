@@ -1,0 +1,41 @@
+import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
+import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import { ErrorPages, type GivenPage } from '../../engine/exchange/responses/error-pages.js';
+import type { ErrorPageSet } from './config.js';
+import { ErrorPageService, type PageServices } from './error-page-service.js';
+
+/**
+ * Sets the error pages of an exchange. More general page sets ran earlier, and their pages remain for other
+ * statuses.
+ */
+export class ErrorPageStep implements CompiledControl {
+  readonly #given: readonly GivenPage[];
+  /** The more general page sets are usually the same from request to request. */
+  #above: ErrorPages | undefined = undefined;
+  #pages: ErrorPages;
+
+  constructor({ pages }: ErrorPageSet, services: PageServices) {
+    this.#given = pages.map(({ service, ...page }) => ({
+      ...page,
+      service: service && new ErrorPageService(service, services),
+    }));
+    this.#pages = new ErrorPages(this.#given);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const above = exchange.errorPages;
+    if (above !== this.#above) {
+      this.#above = above;
+      this.#pages = new ErrorPages(this.#given, above);
+    }
+    exchange.errorPages = this.#pages;
+    return CONTINUE;
+  }
+}
+
+export const errorPagesStep: ControlStep<ErrorPageSet> = {
+  restricts: false,
+  prepares: true,
+  compile: (control, services) => new ErrorPageStep(control, services),
+};

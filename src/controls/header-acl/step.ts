@@ -1,0 +1,32 @@
+import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import { compilePatternSet, type PatternSet } from '../../engine/routing/pattern.js';
+import type { HeaderAcl } from './config.js';
+
+/** Denies requests by their headers. */
+export class HeaderGuard implements CompiledControl {
+  readonly #key: string;
+  readonly #denied: readonly (readonly [name: string, patterns: PatternSet])[];
+
+  constructor({ key, deny }: HeaderAcl) {
+    this.#key = key;
+    this.#denied = deny.map(({ name, patterns }) => [name.toLowerCase(), compilePatternSet(patterns)]);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const { request } = exchange;
+    for (const [name, patterns] of this.#denied) {
+      const values = name === 'host' ? [request.hostname] : request.fields.getAll(name);
+      if (values.every((value) => patterns.matching(value).length === 0)) continue;
+      exchange.refuse(403, `header ${name} is denied by ${this.#key}`);
+      return RESPONDED;
+    }
+    return CONTINUE;
+  }
+}
+
+export const headerAclStep: ControlStep<HeaderAcl> = {
+  restricts: true,
+  compile: (control) => new HeaderGuard(control),
+};

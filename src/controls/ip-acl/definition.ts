@@ -1,0 +1,208 @@
+import { Type } from '@sinclair/typebox';
+
+import { type Described, objectName, oneOf } from '../../control-plane/apis/schema.js';
+import { parseNetworkList } from '../../shared/formats/network/network-list.js';
+import { list, section, value } from '../../shared/formats/options/fields.js';
+import {
+  integerWithin,
+  oneOf as readOneOf,
+  readAddressRange,
+  readName,
+} from '../../shared/formats/options/readers.js';
+import {
+  type ConfigContext,
+  configSection,
+  defineControl,
+  type References,
+  resolvedField,
+  Unresolved,
+} from '../control-definition.js';
+import { badNetworks, networks } from '../schema-parts.js';
+import type { IpAcl } from './config.js';
+
+/** The settings of an IP ACL, from a policy or from the configuration file. */
+type IpAclInput = { readonly [K in keyof Omit<IpAcl, 'key' | 'type'>]?: IpAcl[K] | undefined };
+
+const IP_ACL_DEFAULTS = {
+  match: 'longest',
+  source: 'client_ip',
+  action: 'reject',
+  status: 403,
+} as const;
+
+/** An allow list, even an empty one, denies unlisted addresses by default. */
+export function toIpAcl(key: string, input: IpAclInput): IpAcl {
+  const { allow, deny = [] } = input;
+  const { match = IP_ACL_DEFAULTS.match, source = IP_ACL_DEFAULTS.source } = input;
+  const { action = IP_ACL_DEFAULTS.action, status = IP_ACL_DEFAULTS.status } = input;
+  const otherwise = input.default ?? (allow ? 'deny' : 'allow');
+  return { key, type: 'ip-acl', allow: allow ?? [], deny, match, default: otherwise, source, action, status };
+}
+
+const networksFrom = (description: string) =>
+  Type.Optional(
+    Type.Object(
+      {
+        name: objectName(),
+        key: Type.String({
+          default: 'networks',
+          minLength: 1,
+          maxLength: 253,
+          description: 'The key with one IP address or CIDR per line. # starts a comment.',
+        }),
+      },
+      { description },
+    ),
+  );
+
+const policySchema = Type.Optional(
+  Type.Object(
+    {
+      allow: networks(1024, 'IP addresses and CIDRs to allow.'),
+      deny: networks(1024, 'IP addresses and CIDRs to deny.'),
+      allowFrom: networksFrom('Reads the list from a ConfigMap in the same namespace.'),
+      denyFrom: networksFrom('Reads the list from a ConfigMap in the same namespace.'),
+      match: Type.Optional(
+        oneOf(['longest', 'ordered'], {
+          description:
+            'Which entry decides if several match: the most specific (longest, the default), or any deny before any allow (ordered).',
+        }),
+      ),
+      default: Type.Optional(
+        oneOf(['allow', 'deny'], {
+          description:
+            'The action for unlisted addresses. Defaults to deny if there is an allow list, and to allow otherwise.',
+        }),
+      ),
+      source: Type.Optional(
+        oneOf(['client_ip', 'peer'], {
+          description:
+            "The address to check: the client IP behind trusted proxies (client_ip, the default) or the connection's peer (peer).",
+        }),
+      ),
+      status: Type.Optional(
+        Type.Integer({
+          minimum: 400,
+          maximum: 599,
+          description: 'The status for denied requests. Defaults to 403.',
+        }),
+      ),
+    },
+    { description: 'Allows or denies requests by IP address.' },
+  ),
+);
+
+/** An access list. The files that it names are read by their watcher. */
+interface IpAclOptions extends IpAclInput {
+  readonly allowFile?: string;
+  readonly denyFile?: string;
+}
+
+const ranges = (meaning: string) =>
+  Type.Optional(list(value(readAddressRange, { meaning: '' }), { meaning }));
+
+const ipAclSection = section(
+  {
+    allow: ranges('IP addresses and CIDRs to allow.'),
+    deny: ranges('IP addresses and CIDRs to deny.'),
+    allow_file: Type.Optional(
+      value(readName, {
+        meaning:
+          'A file with one IP address or CIDR per line; `#` starts a comment. Reloaded when it changes.',
+      }),
+    ),
+    deny_file: Type.Optional(value(readName, { meaning: 'A deny list in the same format as `allow_file`.' })),
+    match: value(readOneOf(['longest', 'ordered']), {
+      default: IP_ACL_DEFAULTS.match,
+      meaning:
+        'Which entry decides if several match: the most specific (`longest`), or any deny before any allow (`ordered`).',
+    }),
+    default: Type.Optional(
+      value(readOneOf(['allow', 'deny']), {
+        otherwise: '`deny` if there is an allow list, otherwise `allow`',
+        meaning: 'The action for unlisted addresses.',
+      }),
+    ),
+    source: value(readOneOf(['client_ip', 'peer']), {
+      default: IP_ACL_DEFAULTS.source,
+      meaning:
+        "The address to check: the client IP behind `trusted_proxies` (`client_ip`) or the connection's peer (`peer`).",
+    }),
+    action: value(readOneOf(['reject', 'drop']), {
+      default: IP_ACL_DEFAULTS.action,
+      meaning: '`reject` responds with `status`. `drop` closes the connection without a response.',
+    }),
+    status: value(integerWithin(400, 599), {
+      default: IP_ACL_DEFAULTS.status,
+      meaning: 'The status for denied requests.',
+    }),
+  },
+  ({ allow_file: allowFile, deny_file: denyFile, ...given }): IpAclOptions => ({
+    ...given,
+    ...(allowFile !== undefined && { allowFile }),
+    ...(denyFile !== undefined && { denyFile }),
+  }),
+);
+
+/** Allows or denies clients by IP address. */
+export const ipAcl = defineControl({
+  stage: 'access',
+  types: { 'ip-acl': { title: 'IP ACL', protects: () => true } },
+  policy: resolvedField({
+    field: 'ipACL',
+    schema: policySchema,
+    *problems({ allow = [], deny = [] }) {
+      yield* badNetworks('spec.ipACL.allow', allow);
+      yield* badNetworks('spec.ipACL.deny', deny);
+    },
+    resolve: resolveIpAcl,
+    build: (settings, { id }) => [toIpAcl(`ip-acl/${id}`, settings)],
+  }),
+  config: configSection({
+    section: 'ip_acls',
+    entry: ipAclSection,
+    parameter: {
+      name: 'ip_acl_name',
+      field: 'ipAclName',
+      meaning: 'The [IP ACL](../guides/class-controls.md) for all routes of the class.',
+    },
+    files: ({ allowFile, denyFile }) => [allowFile, denyFile],
+    build: readIpAcl,
+  }),
+});
+
+function readIpAcl(
+  { allowFile, denyFile, ...options }: IpAclOptions,
+  { key, readFile }: ConfigContext,
+): IpAcl {
+  const networksOf = (file: string | undefined): readonly string[] => {
+    if (file === undefined) return [];
+    const read = parseNetworkList(readFile(file));
+    if ('problem' in read) throw new Error(`${file}: ${read.problem}`);
+    return read.networks;
+  };
+  const { allow, deny = [] } = options;
+  return toIpAcl(key, {
+    ...options,
+    allow: allowFile === undefined ? allow : [...(allow ?? []), ...networksOf(allowFile)],
+    deny: [...deny, ...networksOf(denyFile)],
+  });
+}
+
+/** Adds the networks of the ConfigMaps to the lists. An empty list is still a list: it allows no client. */
+function resolveIpAcl(
+  { allowFrom, denyFrom, ...spec }: Described<typeof policySchema>,
+  references: References,
+): IpAclInput {
+  const joined = (list: 'allow' | 'deny', source: typeof allowFrom): IpAclInput => {
+    if (!source) return {};
+    const field = `spec.ipACL.${list}From`;
+    const read = parseNetworkList(references.value('ConfigMap', source, field));
+    if ('problem' in read)
+      throw new Unresolved(
+        `${field}: ConfigMap ${references.namespace}/${source.name}, key ${source.key}: ${read.problem}`,
+      );
+    return { [list]: [...(spec[list] ?? []), ...read.networks] };
+  };
+  return { ...spec, ...joined('allow', allowFrom), ...joined('deny', denyFrom) };
+}

@@ -1,0 +1,31 @@
+import type { CompiledControl, ControlServices, ControlStep } from '../../engine/access/compiled-control.js';
+import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { RequestMirrors } from './config.js';
+
+/** Mirrors the request as the client sent it, before any changes. */
+export class RequestMirrorStep implements CompiledControl {
+  readonly #control: RequestMirrors;
+  readonly #services: ControlServices;
+  /** The prefix for the path of each request. */
+  readonly #base: string;
+
+  constructor(control: RequestMirrors, services: ControlServices) {
+    this.#control = control;
+    this.#services = services;
+    this.#base = control.service.path.replace(/\/$/, '');
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const { service, host: authority, hasBody } = this.#control;
+    const upstream = this.#services.upstream(service.upstream);
+    const path = this.#base + exchange.originalPath;
+    if (upstream) this.#services.mirror.send(exchange, upstream, { authority, path, hasBody });
+    return CONTINUE;
+  }
+}
+
+export const mirrorStep: ControlStep<RequestMirrors> = {
+  restricts: false,
+  compile: (control, services) => new RequestMirrorStep(control, services),
+};

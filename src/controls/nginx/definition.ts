@@ -1,0 +1,145 @@
+import { Type } from '@sinclair/typebox';
+
+import { atomicList, type Described } from '../../control-plane/apis/schema.js';
+import { type CompiledSnippets, compileSnippets } from '../../control-plane/snippets/compile-snippets.js';
+import { describeSnippetProblem } from '../../control-plane/snippets/describe-problem.js';
+import { type Directive, parseDirectives } from '../../control-plane/snippets/parse-directives.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import { defineControl, resolvedField, settingsOf, Unresolved } from '../control-definition.js';
+
+const MAX_LENGTH = 262_144;
+
+const snippet = (description: string) => Type.Optional(Type.String({ maxLength: MAX_LENGTH, description }));
+
+const serverSnippet = Type.Object({
+  hostnames: Type.Optional(
+    atomicList(Type.String({ minLength: 1, maxLength: 253 }), {
+      maxItems: 256,
+      description: 'Exact names or *.suffix. Defaults to every host.',
+    }),
+  ),
+  snippet: Type.String({ maxLength: MAX_LENGTH, description: 'Directives of an nginx server block.' }),
+  routedPaths: Type.Optional(
+    atomicList(Type.String({ minLength: 1, maxLength: 1030 }), {
+      maxItems: 1024,
+      description:
+        'The paths of the routes on these hosts, written like the arguments of location. They compete with the locations of the snippet.',
+    }),
+  ),
+});
+
+/** The behaviour of ingress-nginx that standard filters cannot express. */
+const policySchema = Type.Optional(
+  Type.Object(
+    {
+      httpSnippet: snippet('nginx map blocks that define variables for the other snippets.'),
+      serverSnippets: Type.Optional(
+        atomicList(serverSnippet, {
+          maxItems: 64,
+          description: 'The first entry that matches the host of a request runs before locationSnippet.',
+        }),
+      ),
+      locationSnippet: snippet('Directives of an nginx location block, applied to the paths of the target.'),
+      authSnippet: snippet('Directives for the request to authentication.service of this policy.'),
+      cors: Type.Optional(
+        Type.Boolean({
+          description:
+            'Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS headers on every response. Defaults to false.',
+        }),
+      ),
+      dropUnderscoreHeaders: Type.Optional(
+        Type.Boolean({
+          description:
+            'Whether request headers with an underscore in their name are removed. Defaults to false.',
+        }),
+      ),
+    },
+    {
+      description:
+        'nginx snippets and other behavior of ingress-nginx. The migrate command writes this field.',
+    },
+  ),
+);
+
+/** Runs nginx snippets before the other access controls of their policy, like nginx's rewrite phase. */
+export const nginxSnippets = defineControl({
+  stage: 'access',
+  types: { snippets: { title: 'nginx snippet', protects: () => true } },
+  policy: resolvedField({
+    field: 'nginx',
+    schema: policySchema,
+    resolve: (spec, references) => {
+      const settings = readNginxSettings(spec, (pattern) => references.regexProblem(pattern));
+      if (typeof settings === 'string') throw new Unresolved(settings);
+      if (settings.warning !== undefined) references.warn(settings.warning);
+      return settings;
+    },
+    build: ({ program }, { id, keepsPath }) =>
+      program
+        ? [{ key: `snippets/${id}${keepsPath ? '/redirect' : ''}`, type: 'snippets', program, keepsPath }]
+        : [],
+  }),
+});
+
+/** Removes request headers with an underscore in their name. One control serves every policy. */
+export const underscoreHeaders = defineControl({
+  stage: 'normalize',
+  types: { 'underscore-headers': { title: 'removal of headers with underscores', protects: () => false } },
+  derive: (context) =>
+    settingsOf(context, nginxSnippets.policy)?.dropUnderscoreHeaders === true ? [UNDERSCORE_HEADERS] : [],
+});
+
+/** Applies `proxy_set_header` of the snippets that ran. One control serves every policy. */
+export const snippetProxyHeaders = defineControl({
+  stage: 'forward',
+  types: { 'snippet-proxy-headers': { title: 'proxy_set_header of snippets', protects: () => false } },
+  derive: (context) => (settingsOf(context, nginxSnippets.policy)?.program ? [PROXY_HEADERS] : []),
+});
+
+const UNDERSCORE_HEADERS: AccessControl = { key: 'underscore-headers', type: 'underscore-headers' };
+const PROXY_HEADERS: AccessControl = { key: 'snippet-proxy-headers', type: 'snippet-proxy-headers' };
+
+type NginxSpec = Described<typeof policySchema>;
+
+/** `spec.nginx` with its snippets compiled. */
+export interface NginxSettings extends Pick<NginxSpec, 'cors' | 'dropUnderscoreHeaders'> {
+  /** Absent if there is no snippet for the requests themselves. */
+  readonly program?: CompiledSnippets['program'];
+  readonly auth?: CompiledSnippets['auth'];
+  /** Names the first directive that is not applied. */
+  readonly warning?: string;
+}
+
+/** Returns a message if a snippet has a syntax error. */
+export function readNginxSettings(
+  spec: NginxSpec,
+  regexProblem: (pattern: string) => string | undefined,
+): NginxSettings | string {
+  const { httpSnippet, serverSnippets, locationSnippet, authSnippet, ...flags } = spec;
+  const errors: string[] = [];
+  const parse = (field: string, text = ''): readonly Directive[] => {
+    const parsed = parseDirectives(text);
+    if ('directives' in parsed) return parsed.directives;
+    errors.push(`spec.nginx.${field} has a syntax error: ${parsed.error}`);
+    return [];
+  };
+  const snippets = {
+    maps: parse('httpSnippet', httpSnippet),
+    servers: (serverSnippets ?? []).map(({ hostnames = [], snippet, routedPaths = [] }, index) => ({
+      hostnames,
+      routedPaths,
+      directives: parse(`serverSnippets[${index}].snippet`, snippet),
+    })),
+    location: parse('locationSnippet', locationSnippet),
+    auth: parse('authSnippet', authSnippet),
+  };
+  if (errors.length > 0) return errors.join('; ');
+  const { program, auth, problems } = compileSnippets(snippets, regexProblem);
+  const [problem] = problems;
+  return {
+    ...flags,
+    ...((httpSnippet ?? serverSnippets ?? locationSnippet) !== undefined && { program }),
+    ...(authSnippet !== undefined && { auth }),
+    ...(problem && { warning: `spec.nginx ${describeSnippetProblem(problem)}` }),
+  };
+}

@@ -1,0 +1,29 @@
+import type { KeyedControl } from '../../shared/ir/access-control.js';
+
+declare module '../../shared/ir/access-control.js' {
+  interface AccessControlTypes {
+    'rate-limit': RateLimit;
+  }
+}
+
+/** Limits the request rate and the number of concurrent requests. */
+export interface RateLimit extends KeyedControl {
+  readonly type: 'rate-limit';
+  /** The name that clients see in `RateLimit`. */
+  readonly name: string;
+  /**
+   * Each combination of key values has its own counter. Keys: `client_ip`, `host`, `route`, `user`,
+   * `claim:NAME`, `header:NAME`, `cookie:NAME`, `query:NAME`. Without keys, all requests share one counter.
+   */
+  readonly keys: readonly string[];
+  /** Requests per sliding window. 0 means no limit. */
+  readonly requests: number;
+  readonly windowMs: number;
+  /** Concurrent requests, including tunnels. 0 means no limit. */
+  readonly connections: number;
+  /** Addresses and CIDRs of clients that are not counted. */
+  readonly exceptAddresses?: readonly string[];
+  readonly status: number;
+  /** Whether responses report the remaining quota (`RateLimit`, `RateLimit-Policy`). */
+  readonly headers: boolean;
+}

@@ -1,0 +1,176 @@
+import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
+import type { Captures } from '../../engine/exchange/contracts/path-captures.js';
+import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import { removeEverySpelling } from '../../engine/exchange/message/field-spellings.js';
+import type { RequestHead } from '../../engine/exchange/message/heads.js';
+import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../engine/filters/literal.js';
+import {
+  instructionProblem,
+  type RewriteInstruction,
+} from '../../shared/formats/http/rewrite-instruction.js';
+import type { Rewriter } from './config.js';
+import { QueryEdit } from './query-edit.js';
+import { Template } from './template.js';
+
+type Edit = (request: RequestHead, exchange: Exchange, captures?: Captures) => void;
+
+/** Changes requests by the instructions of a rewriter, one after the other. */
+export class RequestRewriter implements CompiledControl {
+  readonly #edits: readonly Edit[];
+
+  constructor({ instructions }: Pick<Rewriter, 'instructions'>) {
+    this.#edits = instructions.map(compile);
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    this.rewrite(exchange);
+    return CONTINUE;
+  }
+
+  /** Templates use `captures`, or else the groups captured by the rule's path. */
+  rewrite(exchange: Exchange, captures?: Captures): void {
+    for (const edit of this.#edits) edit(exchange.request, exchange, captures);
+  }
+}
+
+function compile(instruction: RewriteInstruction): Edit {
+  const problem = instructionProblem(instruction);
+  if (problem !== undefined) throw new Error(problem);
+  const [what = '', how = '', ...words] = instruction;
+  switch (what) {
+    case 'header':
+      return headerEdit(how, words);
+    case 'path':
+      return pathEdit(how, words);
+    case 'param':
+      return queryEdit(how, words);
+    case 'params':
+      return (request) => {
+        const query = request.path.slice(request.queryStart + 1);
+        setQuery(request, changed(query, how, words));
+      };
+    case 'method':
+      return (request) => {
+        request.method = words[0] ?? '';
+      };
+    case 'scheme':
+      return (request) => {
+        request.scheme = words[0] === 'https' ? 'https' : 'http';
+      };
+    default:
+      return authorityEdit(what, how, words);
+  }
+}
+
+/** `set` returns the first word, `replace` replaces the first word with the second, and `delete` leaves nothing. */
+function changed(text: string, how: string, [first = '', second = '']: readonly string[]): string {
+  if (how === 'delete') return '';
+  // Uses a function, because `$&` has a special meaning in a replacement string.
+  return how === 'set' ? first : text.replaceAll(first, () => second);
+}
+
+/** Rewriters must not change framing or connection-specific headers. */
+const UNTOUCHED = new Set(['connection', 'content-length', 'te', 'trailer', 'transfer-encoding', 'upgrade']);
+
+function headerEdit(how: string, [header = '', ...words]: readonly string[]): Edit {
+  const name = header.toLowerCase();
+  if (name === 'host') return authorityEdit('host', how, words);
+  if (UNTOUCHED.has(name)) throw new Error(`the header ${name} cannot be changed`);
+  const [first = '', second = ''] = words.map(toFieldValue);
+  if (how === 'expand') return expandHeader(name, first);
+  return ({ fields }) => {
+    const values = fields.getAll(name);
+    if (how === 'delete' || how === 'set') removeEverySpelling(fields, name);
+    if (how === 'delete') return;
+    if (how === 'set') fields.add(name, first);
+    else if (how === 'append') fields.set(name, [...values, first].join(', '));
+    else if (values.length > 0)
+      fields.set(
+        name,
+        values.join(', ').replaceAll(first, () => second),
+      );
+  };
+}
+
+function expandHeader(name: string, text: string): Edit {
+  const template = new Template(text);
+  return ({ fields }, exchange, captures) => {
+    const value = template.expand(exchange, captures);
+    if (value === undefined) return;
+    removeEverySpelling(fields, name);
+    fields.add(name, value);
+  };
+}
+
+/** The request's query string is kept, after that of the template. */
+function expandPath(text: string): Edit {
+  const [path = '', ...query] = text.split('?');
+  const [paths, queries] = [new Template(path), new Template(query.join('?'))];
+  return (request, exchange, captures) => {
+    if (!captures && !exchange.route?.pattern) return;
+    const both = [queries.expand(exchange, captures) ?? '', request.path.slice(request.queryStart + 1)];
+    request.path = toPathLiteral(paths.expand(exchange, captures) ?? '') || '/';
+    setQuery(request, both.filter((one) => one !== '').join('&'));
+  };
+}
+
+function pathEdit(how: string, words: readonly string[]): Edit {
+  const [first = '', second = ''] = words;
+  if (how === 'expand') return expandPath(first);
+  const position = how === 'set' ? words[1] : words[2];
+  const edit = (text: string): string => changed(text, how, [first, second]);
+  return (request) => {
+    const { path, queryStart } = request;
+    if (path === '*') return;
+    const own = path.slice(0, queryStart);
+    let result: string;
+    if (position === undefined) result = edit(own);
+    else {
+      const segments = own.split('/');
+      const at = Number(position) + 1;
+      // There is nothing at the position, so nothing is changed.
+      if (at >= segments.length) return;
+      segments[at] = edit(segments[at] ?? '');
+      result = segments.join('/');
+    }
+    const literal = toPathLiteral(result);
+    request.path = (literal === '' ? '/' : literal) + path.slice(queryStart);
+  };
+}
+
+function queryEdit(how: string, [name = '', first = '', second = '']: readonly string[]): Edit {
+  return (request) => {
+    const query = new QueryEdit(request.path.slice(request.queryStart + 1));
+    if (how === 'set') query.set(name, first);
+    else if (how === 'append') query.append(name, first);
+    else if (how === 'delete') query.delete(name);
+    else query.replace(name, first, second);
+    setQuery(request, query.toString());
+  };
+}
+
+function setQuery(request: RequestHead, query: string): void {
+  if (request.path === '*') return;
+  const path = request.path.slice(0, request.queryStart);
+  request.path = query === '' ? path : `${path}?${toQueryLiteral(query)}`;
+}
+
+/** Edits `host` (with its port), `hostname` or `port`. */
+function authorityEdit(what: string, how: string, words: readonly string[]): Edit {
+  return (request) => {
+    const [, name = '', port = ''] = /^(.*?)(?::(\d*))?$/.exec(request.authority) ?? [];
+    if (what === 'host') request.authority = changed(request.authority, how, words);
+    else if (what === 'hostname') request.authority = joined(changed(name, how, words), port);
+    else request.authority = joined(name, changed(port, how, words));
+  };
+}
+
+function joined(name: string, port: string): string {
+  return port === '' ? name : `${name}:${port}`;
+}
+
+export const requestRewriterStep: ControlStep<Rewriter> = {
+  restricts: false,
+  compile: (control) => new RequestRewriter(control),
+};

@@ -1,0 +1,54 @@
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { Captures } from '../../engine/exchange/contracts/path-captures.js';
+import { newRequestId } from '../../engine/exchange/message/request-id.js';
+
+/** The request variables that a template may use. A capture group of the same name takes precedence. */
+const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
+  client_ip: ({ client }) => client.address,
+  host: ({ request }) => request.authority,
+  method: ({ request }) => request.method,
+  path: ({ originalPath }) => originalPath,
+  port: ({ client }) => String(client.port),
+  request_id: ({ request }) => request.fields.get('x-request-id') ?? newRequestId(),
+  scheme: ({ client }) => client.scheme,
+};
+
+type Part = (exchange: Exchange, captures: Captures | undefined) => string;
+
+/** A text with parts of requests in it: `$1`, `${1}`, `${name}`. */
+export class Template {
+  readonly #parts: readonly Part[];
+  /** Whether the template refers to capture groups, which require a regular expression. */
+  readonly #needsCaptures: boolean;
+
+  constructor(text: string) {
+    let needsCaptures = false;
+    this.#parts = text.split(/(\$[0-9]|\$\{[A-Za-z0-9_]+\})/).map((part, index): Part => {
+      if (index % 2 === 0) return () => part;
+      const name = part.replace(/[${}]/g, '');
+      const variable = Object.hasOwn(VARIABLES, name) ? VARIABLES[name] : undefined;
+      if (variable) return (exchange) => variable(exchange);
+      needsCaptures = true;
+      return (_exchange, captures) => captures?.(name) ?? '';
+    });
+    this.#needsCaptures = needsCaptures;
+  }
+
+  /**
+   * Undefined if the template uses capture groups and the rule has no regular expression. `captures` take
+   * precedence over those of the rule.
+   */
+  expand(exchange: Exchange, captures?: Captures): string | undefined {
+    const { request, route } = exchange;
+    if (captures || !this.#needsCaptures) return this.#join(exchange, captures);
+    return (
+      route?.pattern && this.#join(exchange, route.pattern.capture(request.path.slice(0, request.queryStart)))
+    );
+  }
+
+  #join(exchange: Exchange, captures: Captures | undefined): string {
+    let text = '';
+    for (const part of this.#parts) text += part(exchange, captures);
+    return text;
+  }
+}

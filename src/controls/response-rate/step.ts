@@ -1,0 +1,24 @@
+import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
+import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { ResponseRate } from './config.js';
+
+/** Limits the bandwidth of responses. It denies no request. */
+export class ResponsePacer implements CompiledControl {
+  readonly #rate: ResponseRate;
+
+  constructor(rate: ResponseRate) {
+    this.#rate = rate;
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    exchange.limitPace(this.#rate);
+    return CONTINUE;
+  }
+}
+
+export const responseRateStep: ControlStep<ResponseRate> = {
+  restricts: false,
+  prepares: true,
+  compile: (control) => new ResponsePacer(control),
+};

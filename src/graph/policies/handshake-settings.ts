@@ -1,7 +1,0 @@
-import type { TlsParameters } from '../../formats/tls/tls-parameters.js';
-
-export interface HandshakeSettings {
-  readonly isUnverified?: boolean;
-  readonly isForHttpsOnly?: boolean;
-  readonly parameters?: TlsParameters;
-}

@@ -1,0 +1,33 @@
+import type { Upstream } from './upstream.js';
+
+/** Each control adds its configuration type here, from the `config.ts` in its folder below `src/controls`. */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- filled by declaration merging
+export interface AccessControlTypes {}
+
+/**
+ * A check between a client and a rule. The controls of a rule run in order, before its filters and the cache.
+ * A control is sent to the workers once, however many rules refer to it, and its content can change
+ * independently of those rules.
+ */
+export type AccessControl = AccessControlTypes[keyof AccessControlTypes];
+
+export interface KeyedControl {
+  /**
+   * `ip_acls/office` for the configuration file, or `ip-acl/namespace/policy`. Unique, and its `type` never
+   * changes.
+   */
+  readonly key: string;
+}
+
+/** An HTTP resource that the gateway itself requests. */
+export interface ServiceAddress {
+  /** Key into `ProxyConfiguration.upstreams`. */
+  readonly upstream: string;
+  readonly scheme: 'http' | 'https';
+  /** The `Host` header. Default: that of the client's request. */
+  readonly authority?: string;
+  /** Path and query. */
+  readonly path: string;
+  /** Set for a host that is not a Service. The upstream is built from it. */
+  readonly outside?: Pick<Upstream, 'endpoints' | 'tls'>;
+}

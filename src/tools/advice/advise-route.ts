@@ -1,0 +1,174 @@
+/**
+ * Advice: what a cache policy would have saved on a route.
+ *
+ * In: samples of live traffic. Out: a prediction, the obstacles, and a policy. Pure.
+ */
+import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
+import type { Obstacle, RouteAdvice } from '../management/api/advice.js';
+import { percentText } from '../management/api/format.js';
+import type { Steps } from '../../shared/util/async/steps.js';
+import { credentialHeaders, MAX_CREDENTIAL_HEADERS, objectPolicy, seriesPolicy } from './policy-text.js';
+import { predict } from './predict.js';
+import { REFUSALS, REMEDIES, type Remedy } from './remedies.js';
+import type { RouteTraffic } from './sample-store.js';
+import { refusalUnder, type Scenario } from './scenario.js';
+import { sharingRisk } from './sharing-risk.js';
+
+const MIB = 1024 * 1024;
+const CACHE_SIZES = [4, 16, 64, 256, 1024, 4096].map((size) => size * MIB);
+const MIN_SAMPLES = 200;
+/** Smaller shares of the requests, and smaller gains, are not reported. */
+const MIN_SHARE = 0.01;
+const CONFIRM_SAMPLED =
+  'Cacheable responses do not depend on who requests them. Only a sample of the traffic was checked.';
+
+export function* adviseRoute(traffic: RouteTraffic, cacheBytes: number): Steps<RouteAdvice> {
+  const { route, requests, cachedRequests, hits, atRandom } = traffic;
+  const base = { route, requests: requests + cachedRequests, bySize: [], obstacles: [], confirm: [] };
+  if (cachedRequests > 0) {
+    return {
+      ...base,
+      verdict: 'cached',
+      summary: `Already has a cache policy, with a hit ratio of ${percentText(hits / cachedRequests)}. The cache command lists the reasons for its misses.`,
+    };
+  }
+  if (atRandom.length < MIN_SAMPLES) {
+    return {
+      ...base,
+      verdict: 'too-little-traffic',
+      summary: `Too little traffic: ${atRandom.length} requests were sampled, and ${MIN_SAMPLES} are needed. Observe for longer, or only this route.`,
+    };
+  }
+  if (credentialHeaders([...traffic.byUrl, ...atRandom]).length > MAX_CREDENTIAL_HEADERS) {
+    return {
+      ...base,
+      verdict: 'unsafe',
+      summary: 'No policy is suggested: requests have too many different headers that look like credentials.',
+    };
+  }
+  return { ...base, ...(adviseSeries(traffic) ?? (yield* adviseObjects(traffic, cacheBytes))) };
+}
+
+type Verdict = Pick<RouteAdvice, 'verdict' | 'summary'> & Partial<RouteAdvice>;
+
+function adviseSeries({ route, atRandom, byUrl }: RouteTraffic): Verdict | undefined {
+  const [provider, queries = []] =
+    [...Map.groupBy(atRandom, (sample) => sample.provider)]
+      .filter(([name]) => name)
+      .sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
+  const share = queries.length / atRandom.length;
+  if (provider === undefined || share < 0.2) return undefined;
+  return {
+    verdict: 'time-series',
+    summary: `${percentText(share)} of the requests are ${provider} range queries. With a provider, only their newest points are fetched. That saving is not predicted.`,
+    policy: seriesPolicy(route, provider, [...byUrl, ...atRandom]),
+    confirm: [
+      'Clients with the same credentials may see the same series.',
+      'Points older than 90 seconds do not change any more.',
+    ],
+  };
+}
+
+function* adviseObjects(traffic: RouteTraffic, cacheBytes: number): Steps<Verdict> {
+  const plain = safeForm(traffic, {});
+  if (typeof plain === 'string') return { verdict: 'unsafe', summary: `No policy is suggested: ${plain}.` };
+  const hitRatioOf = (scenario: Scenario): number => predict(traffic, scenario, cacheBytes).hitRatio;
+  const relevant = REMEDIES.filter((remedy) => shareOf(traffic, affectedBy(remedy)) >= MIN_SHARE);
+  const risks = new Map<Remedy, string>();
+  const chosen = yield* chooseRemedies(traffic, relevant, { hitRatioOf, risks });
+  const scenario = scenarioOf(traffic, chosen) ?? plain;
+  const savings = predict(traffic, scenario, cacheBytes);
+  const obstacles: Obstacle[] = [];
+  for (const remedy of relevant) {
+    yield;
+    const without = chosen.includes(remedy)
+      ? scenarioOf(
+          traffic,
+          chosen.filter((other) => other !== remedy),
+        )
+      : undefined;
+    const outcome = without
+      ? { remedy: remedy.remedy, gain: savings.hitRatio - hitRatioOf(without) }
+      : { whyNot: risks.get(remedy) ?? 'it would gain nothing' };
+    obstacles.push({ obstacle: remedy.obstacle, share: shareOf(traffic, affectedBy(remedy)), ...outcome });
+  }
+  obstacles.push(...remainingObstacles(traffic, scenario));
+  if (savings.hitRatio < MIN_SHARE)
+    return { verdict: 'no-gain', summary: 'A cache would have saved nearly nothing.', savings, obstacles };
+  const bySize = [];
+  for (const bytes of CACHE_SIZES) {
+    yield;
+    bySize.push({ bytes, hitRatio: predict(traffic, scenario, bytes).hitRatio });
+  }
+  return {
+    verdict: 'cache',
+    summary: `A cache would have served ${percentText(savings.hitRatio)} of the requests.`,
+    savings,
+    bySize,
+    obstacles,
+    policy: objectPolicy(traffic.route, scenario, [...traffic.byUrl, ...traffic.atRandom]),
+    confirm: [CONFIRM_SAMPLED, ...chosen.map(({ confirm }) => confirm)],
+  };
+}
+
+interface Search {
+  readonly hitRatioOf: (scenario: Scenario) => number;
+  /** Receives the reason for each remedy that is unsafe. */
+  readonly risks: Map<Remedy, string>;
+}
+
+/** One remedy may gain only together with another, so all combinations are tried. Each remedy must pay for itself. */
+function* chooseRemedies(
+  traffic: RouteTraffic,
+  remedies: readonly Remedy[],
+  { hitRatioOf, risks }: Search,
+): Steps<readonly Remedy[]> {
+  let best = { chosen: new Array<Remedy>(), score: -Infinity };
+  for (let bits = 0; bits < 2 ** remedies.length; bits++) {
+    yield;
+    const chosen = remedies.filter((_remedy, index) => (bits >> index) & 1);
+    const scenario = safeForm(traffic, merged(chosen));
+    if (typeof scenario === 'string') {
+      const last = chosen.at(-1);
+      if (last && !chosen.some((remedy) => risks.has(remedy))) risks.set(last, scenario);
+      continue;
+    }
+    const score = hitRatioOf(scenario) - chosen.length * MIN_SHARE;
+    if (score > best.score) best = { chosen, score };
+  }
+  return best.chosen;
+}
+
+/** The scenario, with a bypass for cookies if that is what makes it safe. Otherwise the risk. */
+function safeForm(traffic: RouteTraffic, scenario: Scenario): Scenario | string {
+  const risk = sharingRisk(traffic, scenario);
+  if (risk === undefined) return scenario;
+  const bypassing = { ...scenario, bypassesCookies: true };
+  return sharingRisk(traffic, bypassing) ?? bypassing;
+}
+
+function scenarioOf(traffic: RouteTraffic, remedies: readonly Remedy[]): Scenario | undefined {
+  const scenario = safeForm(traffic, merged(remedies));
+  return typeof scenario === 'string' ? undefined : scenario;
+}
+
+function merged(remedies: readonly Remedy[]): Scenario {
+  return remedies.reduce((scenario: Scenario, { change }) => ({ ...scenario, ...change }), {});
+}
+
+function affectedBy({ isAffected }: Remedy): (sample: TrafficSample) => boolean {
+  return (sample) => sample.refusal === '' && isAffected(sample);
+}
+
+function shareOf({ atRandom }: RouteTraffic, isMeant: (sample: TrafficSample) => boolean): number {
+  return atRandom.filter(isMeant).length / atRandom.length;
+}
+
+function remainingObstacles(traffic: RouteTraffic, scenario: Scenario): readonly Obstacle[] {
+  return Object.entries(REFUSALS)
+    .map(([refusal, obstacle]) => ({
+      obstacle,
+      share: shareOf(traffic, (sample) => refusalUnder(scenario, sample) === refusal),
+    }))
+    .filter(({ share }) => share >= MIN_SHARE);
+}

@@ -1,0 +1,110 @@
+import { randomInt } from 'node:crypto';
+import { setImmediate, setTimeout } from 'node:timers/promises';
+
+import { SAMPLE_BATCHES, SAMPLING } from '../../engine/sampling/traffic-sampler.js';
+import type { MessageBus } from '../../engine/threads/message-bus.js';
+import type { Sampling } from '../../shared/ir/traffic-sample.js';
+import type { AdviceRequest, AdviceSource } from '../management/advice-handlers.js';
+import type { Advice, AdviceState, RouteAdvice } from '../management/api/advice.js';
+import { adviseRoute } from './advise-route.js';
+import { SampleStore } from './sample-store.js';
+
+/** The busiest routes get advice. */
+const MAX_ADVISED_ROUTES = 100;
+
+export interface AdvisorSettings {
+  readonly replica: string;
+  /** Resolves when every worker has handled the messages that were sent to it before. */
+  readonly roundTrip: () => Promise<unknown>;
+  /** The size of the default cache. */
+  readonly cacheBytes: () => number;
+  /** The object that a route's key belongs to. */
+  readonly routeOf: (key: string) => string;
+  readonly routePrefixes: (route: string) => readonly string[] | undefined;
+}
+
+/** The main thread's part of `advise`: runs one observation at a time, and keeps the advice of the last one. */
+export class Advisor implements AdviceSource {
+  readonly routePrefixes: AdvisorSettings['routePrefixes'];
+  readonly #bus: MessageBus;
+  readonly #settings: AdvisorSettings;
+  #current: { readonly store: SampleStore; sampling: Sampling; isOver: boolean } | undefined;
+  #state: AdviceState = {};
+  #observations = 0;
+
+  constructor(bus: MessageBus, settings: AdvisorSettings) {
+    this.#bus = bus;
+    this.#settings = settings;
+    this.routePrefixes = settings.routePrefixes;
+    bus.subscribe(SAMPLE_BATCHES, (batch) => {
+      const current = this.#current;
+      if (current?.sampling.observation !== batch.observation) return;
+      current.store.add(batch);
+      const { urlRate, requestRate } = current.store;
+      if (
+        current.isOver ||
+        (urlRate === current.sampling.urlRate && requestRate === current.sampling.requestRate)
+      )
+        return;
+      current.sampling = { ...current.sampling, urlRate, requestRate };
+      bus.publish(SAMPLING, current.sampling);
+    });
+  }
+
+  get state(): AdviceState {
+    return this.#state;
+  }
+
+  async observe({ durationMs, routePrefixes }: AdviceRequest, signal: AbortSignal): Promise<Advice> {
+    const startedAtMs = Date.now();
+    const sampling = {
+      observation: ++this.#observations,
+      seed: randomInt(2 ** 31),
+      urlRate: 1,
+      requestRate: 1,
+      ...(routePrefixes && { routePrefixes }),
+    };
+    const current = { store: new SampleStore(this.#settings.routeOf), sampling, isOver: false };
+    this.#current = current;
+    this.#state = { ...this.#state, observingUntilMs: startedAtMs + durationMs };
+    this.#bus.publish(SAMPLING, sampling);
+    // An observation that is cut short still gives advice.
+    await setTimeout(durationMs, undefined, { signal, ref: false }).catch(() => undefined);
+    const observedMs = Date.now() - startedAtMs;
+    current.isOver = true;
+    this.#bus.publish(SAMPLING, undefined);
+    // Without the last batch of a stuck worker the advice is still good.
+    await this.#settings.roundTrip().catch(() => undefined);
+    this.#current = undefined;
+    const { replica, cacheBytes } = this.#settings;
+    try {
+      const advice = {
+        replica,
+        startedAtMs,
+        observedMs,
+        cacheBytes: cacheBytes(),
+        routes: await adviseRoutes(current.store, cacheBytes()),
+      };
+      this.#state = { advice };
+      return advice;
+    } catch (error) {
+      this.#state = {};
+      throw error;
+    }
+  }
+}
+
+/** Yields to the event loop between simulations, so that probes and changes are not held up. */
+async function adviseRoutes(store: SampleStore, cacheBytes: number): Promise<readonly RouteAdvice[]> {
+  const busiest = store
+    .routes()
+    .toSorted((a, b) => b.requests + b.cachedRequests - a.requests - a.cachedRequests);
+  const advice: RouteAdvice[] = [];
+  for (const traffic of busiest.slice(0, MAX_ADVISED_ROUTES)) {
+    const steps = adviseRoute(traffic, cacheBytes);
+    let step = steps.next();
+    for (; step.done !== true; step = steps.next()) await setImmediate();
+    advice.push(step.value);
+  }
+  return advice.sort((a, b) => (b.savings?.backendMs ?? -1) - (a.savings?.backendMs ?? -1));
+}

@@ -1,0 +1,37 @@
+/** What the two programs, `trickster-gateway` and `kubectl trickster`, have in common. */
+import { type Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+
+import { messageOf } from '../../shared/util/errors.js';
+import { EXIT, exitCodeOf } from './exit-codes.js';
+
+/** Runs one command and resolves with the exit status. Never rejects. */
+export async function runCommandLine(program: Command, argv: readonly string[]): Promise<number> {
+  try {
+    await program.parseAsync([...argv], { from: 'user' });
+    return EXIT.fine;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.usage;
+    process.stderr.write(`${messageOf(error)}\n`);
+    return exitCodeOf(error);
+  }
+}
+
+/** A flag that the variable `TRICKSTER_<NAME>` can set as well. The flag wins. */
+export function fromEnvironment(flags: string, description: string): Option {
+  const [, name = ''] = /^--([a-z-]+)/.exec(flags) ?? [];
+  const variable = `TRICKSTER_${name.toUpperCase().replaceAll('-', '_')}`;
+  const option = new Option(flags, description);
+  // Compose files and Helm values write an unset variable as an empty one.
+  return process.env[variable] === '' ? option : option.env(variable);
+}
+
+export function collect(value: string, before: readonly string[]): readonly string[] {
+  return [...before, value];
+}
+
+export function toPort(text: string): number {
+  const port = Number(text);
+  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+    throw new InvalidArgumentError('must be a port from 1 to 65535');
+  return port;
+}

@@ -1,0 +1,27 @@
+import { once } from 'node:events';
+
+import { DemoOrigin } from '../demo/demo-origin.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
+
+export interface DemoOriginFlags {
+  readonly port: number;
+  readonly address: string;
+}
+
+/** `trickster-gateway demo-origin`: a backend for trying out routes and caches. Resolves on a stop signal. */
+export async function demoOriginCommand({ port, address }: DemoOriginFlags): Promise<void> {
+  const stopped = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+  let origin: DemoOrigin;
+  try {
+    origin = await DemoOrigin.listen(address, [port]);
+  } catch (cause) {
+    throw new OperatorError(
+      'ERR_LISTENER_BIND',
+      `cannot listen on ${address} port ${String(port)}: ${messageOf(cause)}`,
+      { cause },
+    );
+  }
+  process.stdout.write(`listening on ${address}, port ${String(port)}\n`);
+  await stopped;
+  await origin.close();
+}

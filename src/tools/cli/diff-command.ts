@@ -1,0 +1,94 @@
+import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
+import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { overlay, withAges } from '../diff/apply-objects.js';
+import { diffTranslations } from '../diff/diff-translations.js';
+import type { Diff, Inconclusive } from '../diff/finding.js';
+import { type DiffFormat, printDiff } from '../diff/print-diff.js';
+import { formatProblem } from '../../control-plane/files/file-problem.js';
+import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
+import { loadOptions } from '../../options/load-options.js';
+import type { Options } from '../../options/options.js';
+import { OperatorError } from '../../shared/util/errors.js';
+import { EXIT } from './exit-codes.js';
+import { addMissingResources } from './missing-resources.js';
+import { memoized } from '../diff/canonical.js';
+import { readDocument } from '../../control-plane/files/read-document.js';
+
+export interface DiffOptions {
+  readonly output?: DiffFormat;
+  /** Kinds of findings, `inconclusive` or `any`. */
+  readonly failOn?: readonly string[];
+  /** Manifests that belong to both sides. */
+  readonly common?: readonly string[];
+  readonly addMissingResources?: boolean;
+  readonly config?: string;
+  /** What the caller knows to be missing from the inputs. */
+  readonly notes?: readonly Inconclusive[];
+  /** What the path `-` stands for. */
+  readonly standardInput?: Buffer;
+}
+
+export interface DiffReport {
+  readonly text: string;
+  readonly exitCode: number;
+}
+
+/** `trickster-gateway diff OLD NEW`. */
+export function diffCommand(oldPath: string, newPath: string, options: DiffOptions): DiffReport {
+  const { common = [], standardInput } = options;
+  if ([oldPath, newPath, ...common].filter((path) => path === STANDARD_INPUT).length > 1) {
+    throw new OperatorError('ERR_USAGE', 'Only one input can be standard input (-)');
+  }
+  // Most documents are the same on both sides, and parsing is most of the work.
+  const read = memoized(readDocument);
+  const shared = common.length > 0 ? readObjects(common, standardInput, read) : EMPTY_CLUSTER;
+  const before = overlay(shared, readObjects([oldPath], standardInput, read));
+  const after = overlay(shared, readObjects([newPath], standardInput, read));
+  return diffClusters([before, after], loadOptions(options.config).options, options);
+}
+
+export function diffClusters(
+  [before, after]: readonly [ClusterSnapshot, ClusterSnapshot],
+  settings: Options,
+  options: DiffOptions,
+): DiffReport {
+  const translate = (cluster: ClusterSnapshot) =>
+    translateSnapshot(
+      settings,
+      options.addMissingResources === true
+        ? addMissingResources(cluster, settings.kubernetes.controllerName)
+        : cluster,
+    );
+  const [old, changed] = [translate(before), translate(withAges(after, before, new Date().toISOString()))];
+  const diff = diffTranslations(old, changed);
+  const isNothingServed = old.configuration.listeners.length + changed.configuration.listeners.length === 0;
+  const notes = [...(options.notes ?? []), ...(isNothingServed ? [NOTHING_SERVED] : [])];
+  const reported = { ...diff, inconclusive: [...notes, ...diff.inconclusive] };
+  return {
+    text: printDiff(reported, options.output ?? 'text'),
+    exitCode: fails(reported, options.failOn ?? []) ? EXIT.input : EXIT.fine,
+  };
+}
+
+const NOTHING_SERVED = {
+  subject: 'all traffic',
+  reason:
+    'neither input has a listener that is served; add the Gateway and its class with --common, or use --add-missing-resources',
+};
+
+/** A manifest that cannot be read would show as lost traffic, or hide a change. So it ends the comparison. */
+export function readObjects(
+  paths: readonly string[],
+  standardInput: Buffer | undefined,
+  read = readDocument,
+): ClusterSnapshot {
+  const { cluster, problems } = readFiles(paths, standardInput, read);
+  const errors = problems.filter(({ severity }) => severity === 'error');
+  if (errors.length > 0) throw new OperatorError('ERR_CONFIG_INVALID', errors.map(formatProblem).join('\n'));
+  return cluster;
+}
+
+function fails({ findings, inconclusive }: Diff, failOn: readonly string[]): boolean {
+  const found = [...findings.map(({ kind }) => kind), ...inconclusive.map(() => 'inconclusive')];
+  return found.some((kind) => failOn.includes(kind) || failOn.includes('any'));
+}

@@ -1,0 +1,47 @@
+import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
+import type { Options } from '../../options/options.js';
+import type { EventReason, PlannedEvent } from '../../control-plane/planning/events.js';
+
+/** What an Event would report about an Ingress, or about a ConfigMap of ingress-nginx. */
+export interface IngressFault {
+  readonly object: ObjectRef;
+  readonly message: string;
+  /** Whether some requests fail until it is fixed. */
+  readonly failsRequests: boolean;
+}
+
+/** With these reasons requests are still served, unless the message announces a 503. */
+const STILL_SERVED: ReadonlySet<EventReason> = new Set([
+  'IgnoredSetting',
+  'InvalidAnnotation',
+  'InvalidCertificate',
+  'PathConflict',
+  'TLSSecret',
+  'UnsupportedAnnotation',
+]);
+
+export function ingressFaults(events: readonly PlannedEvent[]): readonly IngressFault[] {
+  return (
+    events
+      .filter(
+        ({ type, object }) =>
+          type === 'Warning' && (object.kind === 'Ingress' || object.kind === 'ConfigMap'),
+      )
+      // Endpoints are the state of a cluster, not a property of a manifest.
+      .filter(({ reason }) => reason !== 'NoEndpoints')
+      .map(({ object, reason, message }) => ({
+        object,
+        message,
+        failsRequests: STILL_SERVED.has(reason)
+          ? message.includes('get 503 until')
+          : !message.includes('/mirror-target'),
+      }))
+  );
+}
+
+/** The same options, with the classes of further controllers served. */
+export function servingControllers(options: Options, controllers: readonly string[]): Options {
+  const { kubernetes } = options;
+  const ingress = { ...kubernetes.ingress, controllers: [...kubernetes.ingress.controllers, ...controllers] };
+  return { ...options, kubernetes: { ...kubernetes, ingress } };
+}

@@ -1,0 +1,27 @@
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { NO_OBJECT } from '../../control-plane/files/identify.js';
+
+const MAX_KINDS = 5;
+
+/** One line about everything that is not ours; empty when there is nothing. */
+export function leftAlone({ files }: FilesState): string {
+  const counts = new Map<string, number>();
+  for (const { foreign } of files.values())
+    for (const { kind } of foreign) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  const others = counts.get(NO_OBJECT) ?? 0;
+  counts.delete(NO_OBJECT);
+  const kinds = [...counts].sort(([a, x], [b, y]) => y - x || a.localeCompare(b, 'en'));
+  const objects = kinds.reduce((sum, [, count]) => sum + count, 0);
+  const shown = kinds.slice(0, MAX_KINDS).map(([kind, count]) => `${String(count)} ${kind}`);
+  if (kinds.length > MAX_KINDS) shown.push(`${String(kinds.length - MAX_KINDS)} more kinds`);
+  const parts = [
+    ...(objects > 0 ? [`${count(objects, 'object')} of other kinds (${shown.join(', ')})`] : []),
+    ...(others > 0 ? [`${count(others, 'document')} for other programs`] : []),
+  ];
+  return parts.length > 0 ? `skipped: ${parts.join(' and ')}\n` : '';
+}
+
+/** `1 object`, `2 objects`. */
+export function count(number: number, noun: string, plural = `${noun}s`): string {
+  return `${String(number)} ${number === 1 ? noun : plural}`;
+}

@@ -1,0 +1,149 @@
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { parseObject } from '../../control-plane/apis/validate.js';
+import { isRecord } from '../../shared/util/is-record.js';
+
+const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
+type RouteKind = (typeof ROUTE_KINDS)[number];
+const CLASS_NAME = 'trickster';
+
+/**
+ * Invents what lone routes need, so that their translation can be looked at: the Services and Gateways that they name,
+ * and their classes. Only what is not there is made.
+ */
+export function addMissingResources(cluster: ClusterSnapshot, controllerName: string): ClusterSnapshot {
+  const services = new Map(cluster.Service);
+  for (const [key, ports] of wantedServices(cluster))
+    if (!services.has(key)) add(services, key, inventService(key, ports));
+  return addMissingParents({ ...cluster, Service: services }, controllerName);
+}
+
+/** The same for Gateways and their classes only. */
+export function addMissingParents(cluster: ClusterSnapshot, controllerName: string): ClusterSnapshot {
+  const gateways = new Map(cluster.Gateway);
+  for (const [key, listeners] of wantedGateways(cluster))
+    if (!gateways.has(key)) add(gateways, key, inventGateway(key, [...listeners.values()]));
+  const classes = new Map(cluster.GatewayClass);
+  for (const { spec } of gateways.values()) {
+    const name = spec.gatewayClassName;
+    if (!classes.has(name)) add(classes, name, inventClass(name, controllerName));
+  }
+  return { ...cluster, Gateway: gateways, GatewayClass: classes };
+}
+
+function add<T>(objects: Map<string, T>, key: string, object: T | undefined): void {
+  if (object !== undefined) objects.set(key, object);
+}
+
+interface WantedListener {
+  readonly name: string;
+  readonly protocol: 'HTTP' | 'TLS' | 'TCP' | 'UDP';
+  readonly port: number;
+}
+
+const PROTOCOLS: Readonly<Record<RouteKind, Omit<WantedListener, 'name'>>> = {
+  HTTPRoute: { protocol: 'HTTP', port: 80 },
+  GRPCRoute: { protocol: 'HTTP', port: 80 },
+  TLSRoute: { protocol: 'TLS', port: 443 },
+  TCPRoute: { protocol: 'TCP', port: 9000 },
+  UDPRoute: { protocol: 'UDP', port: 9000 },
+};
+
+/** The listeners that routes require of each Gateway, by name. Without hostnames, each needs its own port. */
+function wantedGateways(cluster: ClusterSnapshot): ReadonlyMap<string, Map<string, WantedListener>> {
+  const gateways = new Map<string, Map<string, WantedListener>>();
+  for (const { kind, metadata, spec } of routesOf(cluster))
+    for (const parent of (spec.parentRefs ?? []).filter((one) => one.kind === 'Gateway')) {
+      const key = `${parent.namespace ?? metadata.namespace}/${parent.name}`;
+      const listeners = gateways.get(key) ?? new Map<string, WantedListener>();
+      const { protocol, port } = PROTOCOLS[kind];
+      const name = parent.sectionName ?? protocol.toLowerCase();
+      const wanted = { name, protocol, port: parent.port ?? freePort(port, listeners) };
+      gateways.set(key, listeners.set(name, listeners.get(name) ?? wanted));
+    }
+  return gateways;
+}
+
+function routesOf(cluster: ClusterSnapshot) {
+  return ROUTE_KINDS.flatMap((kind) => [...cluster[kind].values()]);
+}
+
+function freePort(first: number, listeners: ReadonlyMap<string, WantedListener>): number {
+  const taken = new Set([...listeners.values()].map(({ port }) => port));
+  let port = first;
+  while (taken.has(port)) port++;
+  return port;
+}
+
+/** Ports that are wanted of each Service, by `namespace/name`. */
+function wantedServices(cluster: ClusterSnapshot): ReadonlyMap<string, Set<number>> {
+  const services = new Map<string, Set<number>>();
+  for (const { metadata, spec } of routesOf(cluster))
+    for (const { namespace = metadata.namespace, name, port } of serviceRefsIn(spec.rules)) {
+      const key = `${namespace}/${name}`;
+      services.set(key, (services.get(key) ?? new Set()).add(port));
+    }
+  return services;
+}
+
+interface ServiceRef {
+  readonly namespace?: string;
+  readonly name: string;
+  readonly port: number;
+}
+
+/** Wherever rules have them: as backends, and in filters. */
+function serviceRefsIn(value: unknown): readonly ServiceRef[] {
+  if (Array.isArray(value)) return value.flatMap(serviceRefsIn);
+  if (!isRecord(value)) return [];
+  return isServiceRef(value) ? [value] : Object.values(value).flatMap(serviceRefsIn);
+}
+
+function isServiceRef(value: object): value is ServiceRef {
+  return (
+    'kind' in value &&
+    value.kind === 'Service' &&
+    'name' in value &&
+    'port' in value &&
+    typeof value.port === 'number'
+  );
+}
+
+function inventGateway(key: string, listeners: readonly WantedListener[]) {
+  const allowedRoutes = { namespaces: { from: 'All' } };
+  return parsed('Gateway', {
+    metadata: metadataOf(key),
+    spec: {
+      gatewayClassName: CLASS_NAME,
+      listeners: listeners.map((listener) => ({
+        ...listener,
+        allowedRoutes,
+        ...(listener.protocol === 'TLS' && { tls: { mode: 'Passthrough' } }),
+      })),
+    },
+  });
+}
+
+function inventService(key: string, ports: ReadonlySet<number>) {
+  return parsed('Service', {
+    metadata: metadataOf(key),
+    spec: { ports: [...ports].sort((a, b) => a - b).map((port) => ({ name: `port-${String(port)}`, port })) },
+  });
+}
+
+function inventClass(name: string, controllerName: string) {
+  return parsed('GatewayClass', { metadata: { name, ...invented(name) }, spec: { controllerName } });
+}
+
+function metadataOf(key: string) {
+  const [namespace = '', name = ''] = key.split('/');
+  return { namespace, name, ...invented(key) };
+}
+
+function invented(key: string) {
+  return { uid: `invented/${key}`, generation: 1, creationTimestamp: '1970-01-01T00:00:00Z' };
+}
+
+function parsed<K extends 'Gateway' | 'Service' | 'GatewayClass'>(kind: K, raw: object) {
+  const result = parseObject(kind, raw);
+  return 'object' in result ? result.object : undefined;
+}

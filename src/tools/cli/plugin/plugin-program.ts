@@ -1,0 +1,146 @@
+/** `kubectl trickster`: the operator commands, for all replicas in a cluster. */
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { buffer } from 'node:stream/consumers';
+
+import { Command, Option } from 'commander';
+
+import { DASHBOARD_PATH } from '../../management/dashboard-files.js';
+import { tolerateLostOutput } from '../../../shared/telemetry/standard-output.js';
+import { productVersion } from '../../../shared/util/version.js';
+import { fromEnvironment, runCommandLine, toPort } from '../command-line.js';
+import type { DiffOptions } from '../diff-command.js';
+import { withDiffFlags } from '../diff-flags.js';
+import { addQueryCommands, purgeDefinition } from '../operator-commands.js';
+import { describePurges, purgeAt, type PurgeFlags, purgeRequestOf } from '../purge-command.js';
+import { readToken } from '../query-management.js';
+import { Kubectl, type KubectlFlags } from './kubectl.js';
+import { serveMerged } from './merged-server.js';
+import { PodForwards, type PodFlags } from './pod-forwards.js';
+import { purgeByResource } from './purge-by-resource.js';
+
+type ClusterFlags = KubectlFlags & PodFlags;
+
+/** Resolves with the exit status. Never rejects. */
+export async function runPlugin(argv: readonly string[]): Promise<number> {
+  tolerateLostOutput();
+  // Node runs no exit handlers on these signals by default, and the handlers end the port forwards.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.once(signal, () => process.exit(128 + constants.signals[signal]));
+  let exitCode = 0;
+  const failure = await runCommandLine(
+    createPlugin((code) => {
+      exitCode = code;
+    }),
+    argv,
+  );
+  return failure || exitCode;
+}
+
+export function createPlugin(exit: (code: number) => void = () => undefined): Command {
+  const program = new Command('kubectl trickster')
+    .description('Inspect all replicas of trickster-gateway through the Kubernetes API server')
+    .version(productVersion())
+    .exitOverride()
+    .showHelpAfterError();
+  addQueryCommands<ClusterFlags>(program, {
+    options: clusterOptions,
+    connect: (flags, use) => withMergedPort(flags, 0, (mgmt) => use({ mgmt })),
+  });
+  withClusterOptions(purgeDefinition(program))
+    .option(
+      '--token-file <file>',
+      'purge through the management ports with this token, instead of creating a CachePurge',
+    )
+    .action(async (urls: string[], flags: ClusterFlags & PurgeFlags) => {
+      process.stdout.write(await purge(urls, flags));
+    });
+  withClusterOptions(program.command('dashboard'))
+    .description('serve the dashboard for all replicas on localhost')
+    .option('--port <port>', 'local port (default: any free port)', toPort)
+    .action((flags: ClusterFlags & { readonly port?: number }) =>
+      withMergedPort(flags, flags.port ?? 0, async (mgmt) => {
+        process.stdout.write(`Dashboard: ${mgmt}${DASHBOARD_PATH}\nPress Ctrl-C to stop.\n`);
+        await once(process, 'SIGINT');
+      }),
+    );
+  addDiff(program, exit);
+  return program;
+}
+
+function addDiff(program: Command, exit: (code: number) => void): void {
+  withClusterOptions(withDiffFlags(program.command('diff')))
+    .description('report what applying manifests would do to the traffic of the live cluster')
+    .argument('<paths...>', 'files or directories; - reads standard input')
+    .option('--config <file>', "the gateway's configuration file (default: the one that its pods mount)")
+    .action(async (paths: string[], flags: ClusterFlags & DiffOptions) => {
+      const { diffLive } = await import('./diff-live.js');
+      const input = paths.includes('-') && { standardInput: await buffer(process.stdin) };
+      const { text, exitCode } = await diffLive(new Kubectl(flags), paths, { ...flags, ...input });
+      process.stdout.write(text);
+      exit(exitCode);
+    });
+}
+
+function clusterOptions(): readonly Option[] {
+  return [
+    new Option('--kubeconfig <file>', 'the kubeconfig file to use'),
+    new Option('--context <name>', 'the kubeconfig context to use'),
+    // Not all namespaces: any tenant could give a pod these labels, and would be sent the purge token.
+    fromEnvironment('--gateway-namespace <namespace>', 'the namespace of the gateway pods').default(
+      'trickster-gateway',
+    ),
+    new Option('-l, --selector <selector>', 'the labels of the gateway pods').default(
+      'app.kubernetes.io/name=trickster-gateway',
+    ),
+    new Option('--pod <name>', 'only this pod'),
+  ];
+}
+
+function withClusterOptions(command: Command): Command {
+  return clusterOptions().reduce((each, option) => each.addOption(option), command);
+}
+
+/** Calls `use` with the URL of a local management port that merges the replicas. */
+function withMergedPort(
+  flags: ClusterFlags,
+  port: number,
+  use: (mgmt: string) => Promise<void>,
+): Promise<void> {
+  return withPods(flags, async (pods) => {
+    const server = await serveMerged(pods, port, (line) => process.stderr.write(`${line}\n`));
+    try {
+      await use(`http://127.0.0.1:${server.port}`);
+    } finally {
+      await server.close();
+    }
+  });
+}
+
+async function withPods<T>(flags: ClusterFlags, use: (pods: PodForwards) => Promise<T>): Promise<T> {
+  const pods = new PodForwards(new Kubectl(flags), flags);
+  try {
+    await pods.start();
+    return await use(pods);
+  } finally {
+    pods.close();
+  }
+}
+
+async function purge(urls: readonly string[], flags: ClusterFlags & PurgeFlags): Promise<string> {
+  const request = purgeRequestOf(urls, flags);
+  const token = await readToken(flags.tokenFile);
+  if (token === undefined) return purgeByResource(new Kubectl(flags), request);
+  const outcomes = await withPods(flags, (pods) =>
+    Promise.all(
+      pods
+        .list()
+        .map(async (replica) =>
+          'mgmt' in replica
+            ? purgeAt(replica, request, token)
+            : { replica: replica.name, problem: replica.error },
+        ),
+    ),
+  );
+  return describePurges(outcomes, request);
+}

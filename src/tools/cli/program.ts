@@ -1,0 +1,254 @@
+/**
+ * The command line: it takes arguments and the environment, and produces text and an exit status. This file
+ * only declares the commands. Each is implemented in its own file.
+ */
+import { buffer } from 'node:stream/consumers';
+
+import { Command, InvalidArgumentError, type Option } from 'commander';
+
+import { integerWithin, type Reader } from '../../shared/formats/options/readers.js';
+import { MAX_WORKERS, readTransport } from '../../options/sections/engine.js';
+import { readLogLevel } from '../../options/sections/logging.js';
+import { STANDARD_INPUT } from '../../control-plane/files/read-files.js';
+import { mappedStack } from '../../shared/telemetry/mapped-stack.js';
+import { OperatorError } from '../../shared/util/errors.js';
+import { isOutputLost } from '../../shared/util/process/output-lost.js';
+import { productVersion } from '../../shared/util/version.js';
+import { fromEnvironment, runCommandLine, toPort } from './command-line.js';
+import { EXIT } from './exit-codes.js';
+import { addQueryCommands, purgeDefinition } from './operator-commands.js';
+import { readToken } from './query-management.js';
+import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
+import { migrateCommand, type MigrateOptions } from './migrate-command.js';
+import { purgeCommand, type PurgeOptions } from './purge-command.js';
+import { runCommand, type RunFlags } from './run-command.js';
+import { translateCommand, type TranslateOptions } from './translate-command.js';
+import { validateCommand, type ValidateOptions } from './validate-command.js';
+import type { DiffOptions } from './diff-command.js';
+import { withDiffFlags } from './diff-flags.js';
+
+/** Runs one command; resolves with the exit status. Never rejects. */
+export async function runProgram(argv: readonly string[]): Promise<number> {
+  let exitCode: number = EXIT.fine;
+  const program = createProgram((code) => {
+    exitCode = code;
+  });
+  return (await runCommandLine(program, argv)) || exitCode;
+}
+
+export function createProgram(exit: Exit): Command {
+  const program = new Command('trickster-gateway')
+    .description('A Kubernetes Gateway API and Ingress controller with a built-in caching proxy')
+    .exitOverride()
+    .showHelpAfterError();
+  addRun(program, exit);
+  addOffline(program, exit);
+  addDiff(program, exit);
+  addMigrate(program, exit);
+  addOperatorCommands(program);
+  addDemoOrigin(program);
+  return program;
+}
+
+type Exit = (code: number) => void;
+
+function addRun(program: Command, exit: Exit): void {
+  program
+    .command('run', { isDefault: true })
+    .description('serve the objects of a cluster or of a directory of YAML files')
+    .addOption(config())
+    .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to serve'))
+    .addOption(fromEnvironment('--source <dir>', 'serve the YAML files in this directory, without a cluster'))
+    .addOption(
+      fromEnvironment('--workers <n>', 'number of worker threads').argParser(
+        readBy(integerWithin(1, MAX_WORKERS)),
+      ),
+    )
+    .addOption(
+      fromEnvironment(
+        '--default-ssl-certificate <source>',
+        'certificate for clients with a missing or unknown server name: a Secret (namespace/name) or a file',
+      ),
+    )
+    .addOption(
+      fromEnvironment('--transport <name>', 'socket implementation: auto, epoll, handle or net').argParser(
+        readBy(readTransport),
+      ),
+    )
+    .addOption(
+      fromEnvironment('--wire <name>', 'former name of --transport').argParser(readBy(readTransport)),
+    )
+    .addOption(
+      fromEnvironment('--log-level <level>', 'trace, debug, info, warn, error or silent').argParser(
+        readBy(readLogLevel),
+      ),
+    )
+    .action(async (flags: RunFlags) => {
+      exit(await runCommand(flags));
+    });
+}
+
+const PATHS = 'files or directories; - reads standard input';
+
+async function standardInputFor(paths: readonly string[]): Promise<{ standardInput?: Buffer }> {
+  if (!paths.includes(STANDARD_INPUT)) return {};
+  if (process.stdin.isTTY) process.stderr.write('reading standard input; press Ctrl-D to finish\n');
+  return { standardInput: await buffer(process.stdin) };
+}
+
+/** Commands that read files and need no running process. */
+function addOffline(program: Command, exit: Exit): void {
+  program
+    .command('validate')
+    .description('check manifests and report every problem; exit 1 on errors')
+    .argument('<paths...>', PATHS)
+    .option('--strict', 'also exit 1 on warnings, such as missing references and unfilled templates')
+    .addOption(config())
+    .action(async (paths: string[], options: ValidateOptions) => {
+      const report = validateCommand(paths, { ...options, ...(await standardInputFor(paths)) });
+      process.stdout.write(report.text);
+      exit(report.exitCode);
+    });
+  program
+    .command('translate')
+    .description('print the configuration and statuses that manifests produce')
+    .argument('<paths...>', PATHS)
+    .option('-o, --output <format>', 'yaml or json', 'yaml')
+    .option(
+      '--add-missing-resources',
+      'generate the Gateways, GatewayClasses and Services that routes reference',
+    )
+    .addOption(config())
+    .action(async (paths: string[], options: TranslateOptions) => {
+      const { text, problems, exitCode } = translateCommand(paths, {
+        ...options,
+        ...(await standardInputFor(paths)),
+      });
+      process.stdout.write(text);
+      for (const problem of problems) process.stderr.write(`${problem}\n`);
+      exit(exitCode);
+    });
+}
+
+function addDiff(program: Command, exit: Exit): void {
+  withDiffFlags(program.command('diff'))
+    .description('report what a change of manifests does to traffic')
+    .argument('<old>', 'a file or directory; - reads standard input')
+    .argument('<new>', 'the same, after the change')
+    .option(
+      '--common <path>',
+      'manifests that belong to both sides; can be repeated',
+      (path: string, before: readonly string[] | undefined) => [...(before ?? []), path],
+    )
+    .option(
+      '--add-missing-resources',
+      'generate the Gateways, GatewayClasses and Services that routes reference',
+    )
+    .addOption(config())
+    .action(async (before: string, after: string, options: DiffOptions) => {
+      const { diffCommand } = await import('./diff-command.js');
+      const input = await standardInputFor([before, after, ...(options.common ?? [])]);
+      const { text, exitCode } = diffCommand(before, after, { ...options, ...input });
+      process.stdout.write(text);
+      exit(exitCode);
+    });
+}
+
+function addMigrate(program: Command, exit: Exit): void {
+  program
+    .command('migrate')
+    .description(
+      'convert Ingresses to a Gateway, HTTPRoutes and policies, and report what cannot be converted',
+    )
+    .argument('[paths...]', `${PATHS}; by default, the Ingresses of the cluster`)
+    .option('--check', 'only print a summary of how many Ingresses convert unchanged')
+    .option(
+      '--report',
+      'print a table instead: which Ingresses work unchanged, which differ, and which need action',
+    )
+    .option('--class <name>', 'only convert Ingresses of this class, regardless of its controller')
+    .option('--gateway-class <name>', 'GatewayClass of the generated Gateways', 'trickster')
+    .option('--gateway-namespace <namespace>', 'namespace of the generated Gateways', 'trickster-gateway')
+    .option('-o, --output <format>', 'yaml or json', 'yaml')
+    .addOption(config())
+    .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'))
+    .action(async (paths: string[], options: MigrateOptions) => {
+      const { text, report, exitCode } = await migrateCommand(paths, {
+        ...options,
+        ...(await standardInputFor(paths)),
+      });
+      process.stdout.write(text);
+      process.stderr.write(report);
+      exit(exitCode);
+    });
+}
+
+/** A backend to try the gateway with, so that a first route needs no other image. */
+function addDemoOrigin(program: Command): void {
+  program
+    .command('demo-origin')
+    .description('run a demo backend that echoes requests; responses under /cached are cacheable')
+    .option('--port <port>', 'port to listen on', toPort, 8080)
+    .option('--address <address>', 'address to listen on', '0.0.0.0')
+    .action(async (flags: DemoOriginFlags) => {
+      await demoOriginCommand(flags);
+    });
+}
+
+/** The commands that query a running gateway at its management port. */
+function addOperatorCommands(program: Command): void {
+  const tokenFile = (purpose: string): Option =>
+    fromEnvironment('--token-file <file>', `${purpose}; - for standard input`);
+  addQueryCommands<{ readonly mgmt: string; readonly tokenFile?: string }>(program, {
+    options: (needsRequestData) => [
+      mgmt(),
+      ...(needsRequestData ? [tokenFile('the token that is needed unless --mgmt is on loopback')] : []),
+    ],
+    connect: async (flags, use) => use({ mgmt: flags.mgmt, token: await optionalToken(flags.tokenFile) }),
+  });
+  purgeDefinition(program)
+    .option('--all-replicas', 'purge at every address of the hostname in --mgmt, as for a headless Service')
+    .addOption(tokenFile('the token that permits the purge'))
+    .addOption(mgmt())
+    .action(async (urls: string[], options: PurgeOptions) => {
+      process.stdout.write(await purgeCommand(urls, options));
+    });
+  program
+    .command('version')
+    .description('print the version')
+    .action(() => {
+      process.stdout.write(`trickster-gateway ${productVersion()} (Node ${process.version})\n`);
+    });
+}
+
+/** In a pod the variable names the file of an optional Secret, and loopback needs no token. */
+function optionalToken(file: string | undefined): Promise<string | undefined> {
+  return file === process.env['TRICKSTER_TOKEN_FILE']
+    ? readToken(file).catch(() => undefined)
+    : readToken(file);
+}
+
+function mgmt(): Option {
+  return fromEnvironment('--mgmt <url>', 'URL of the management port').default('http://127.0.0.1:8484');
+}
+
+function config(): Option {
+  return fromEnvironment('--config <file>', 'configuration file (docs/configuration.md)');
+}
+
+/** Flags take what the same keys of the configuration file take. */
+function readBy<T>(reader: Reader<T>): (text: string) => T {
+  return (text) => {
+    const reading = reader(text);
+    if ('problem' in reading) throw new InvalidArgumentError(reading.problem);
+    return reading.value;
+  };
+}
+
+/** For uncaught errors. Such a bug is reported in one line, and the process continues (invariant 10). */
+export function reportBug(error: unknown): void {
+  if (isOutputLost(error)) return;
+  const text = error instanceof Error ? mappedStack(error.stack ?? error.message) : String(error);
+  const code = error instanceof OperatorError ? ` (${error.code})` : '';
+  process.stderr.write(`unexpected error${code}: ${text}\n`);
+}

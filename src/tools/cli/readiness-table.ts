@@ -1,0 +1,107 @@
+import type { Ingress } from '../../control-plane/apis/ingress/ingress.js';
+import { keyOf } from '../../control-plane/apis/meta.js';
+import type { MigratedIngress, Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
+import type { IngressSettings } from '../../control-plane/ingress/settings.js';
+import type { PlannedEvent } from '../../control-plane/planning/events.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { type IngressFault, ingressFaults } from './ingress-faults.js';
+import { absentObjectIn } from './ingress-problems.js';
+import { count } from './left-alone.js';
+
+type Verdict = 'needs action' | 'differs' | 'unchanged';
+
+interface Row {
+  readonly name: string;
+  readonly verdict: Verdict;
+  readonly details: readonly string[];
+}
+
+const ORDER: readonly Verdict[] = ['needs action', 'differs', 'unchanged'];
+const HEADER = ['INGRESS', 'RESULT', 'DETAILS'];
+
+/** `migrate --report`: how the gateway serves each Ingress as it is, worst first. */
+export function readinessTable(
+  migration: Migration,
+  events: readonly PlannedEvent[],
+  settings: IngressSettings,
+): string {
+  if (migration.served.length + migration.others.length === 0) return 'no Ingress found\n';
+  // A missing object fails in the same way under ingress-nginx, and Secrets are not read at all.
+  const all = ingressFaults(events.filter(({ reason }) => reason !== 'TLSSecret')).filter(
+    ({ message }) => !absentObjectIn(message),
+  );
+  const faults = groupBy(all, ({ object }) => `${object.kind} ${object.namespace}/${object.name}`);
+  const rows = migration.served
+    .map((one) => toRow(one, faults.get(`Ingress ${keyOf(one.ingress)}`) ?? [], settings))
+    .sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
+  const counts = ORDER.toReversed().map(
+    (verdict) => `${String(rows.filter((row) => row.verdict === verdict).length)} ${verdict}`,
+  );
+  const others =
+    migration.others.length > 0
+      ? `; ${String(migration.others.length)} of other controllers not checked`
+      : '';
+  return [
+    ...format(rows),
+    '',
+    ...all
+      .filter(({ object }) => object.kind === 'ConfigMap')
+      .map(({ object, message }) => `ConfigMap ${object.namespace}/${object.name}: ${message}`),
+    `${count(rows.length, 'Ingress', 'Ingresses')}: ${counts.join(', ')}${others}\n`,
+  ].join('\n');
+}
+
+function toRow(
+  { ingress, findings }: MigratedIngress,
+  faults: readonly IngressFault[],
+  settings: IngressSettings,
+): Row {
+  const differences = [
+    ...faults.map(({ message }) => shortened(message)),
+    ...deliberateDifferences(ingress, settings),
+  ];
+  const ofConversion = findings
+    .filter(({ isOfMigration }) => isOfMigration)
+    .map(({ what, message }) => `only when converted to the Gateway API: ${what} ${message}`);
+  const verdict = faults.some(({ failsRequests }) => failsRequests)
+    ? 'needs action'
+    : differences.length > 0
+      ? 'differs'
+      : 'unchanged';
+  return { name: keyOf(ingress), verdict, details: [...new Set([...differences, ...ofConversion])] };
+}
+
+/** Differences that are kept on purpose and concern only some Ingresses. */
+function deliberateDifferences({ metadata, spec }: Ingress, settings: IngressSettings): readonly string[] {
+  const authUrl = metadata.annotations?.['nginx.ingress.kubernetes.io/auth-url'] ?? '';
+  const isVerified = /^https:\/\/[^$]/.test(authUrl) && settings.verifiesAuthUrl !== false;
+  const takesAllHosts =
+    spec.defaultBackend !== undefined && (spec.rules ?? []).length > 0 && settings.nginxStrict !== true;
+  return [
+    ...(isVerified
+      ? [
+          'auth-url: its certificate is verified; for a self-signed one, set kubernetes.ingress.verify_auth_url: false',
+        ]
+      : []),
+    ...(takesAllHosts
+      ? [
+          'spec.defaultBackend also serves unknown hosts; set kubernetes.ingress.nginx_strict: true to prevent that',
+        ]
+      : []),
+  ];
+}
+
+function shortened(message: string): string {
+  return message.replace(/^metadata\.annotations\["(?:nginx\.ingress\.kubernetes\.io\/)?(.*?)"\]/, '$1');
+}
+
+function format(rows: readonly Row[]): readonly string[] {
+  const lines = rows.flatMap(({ name, verdict, details: [first = '', ...more] }) => [
+    [name, verdict, first],
+    ...more.map((detail) => ['', '', detail]),
+  ]);
+  const width = rows.reduce((widest, { name }) => Math.max(widest, name.length), 'INGRESS'.length);
+  return [HEADER, ...lines].map(([name = '', verdict = '', detail = '']) =>
+    `${name.padEnd(width)}  ${verdict.padEnd('needs action'.length)}  ${detail}`.trimEnd(),
+  );
+}

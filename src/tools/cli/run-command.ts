@@ -1,0 +1,97 @@
+import { lowerControlPriority } from '../../app/process/control-priority.js';
+import { GatewayProcess } from '../../app/gateway-process.js';
+import { optionReloads } from '../../options/option-reloads.js';
+import type { OptionValues } from '../../options/option-values.js';
+import { OptionsFile } from '../../options/options-file.js';
+import type { Options } from '../../options/options.js';
+import type { Input } from '../../options/run-options.js';
+import { trimAllocator } from '../../app/process/trim-allocator.js';
+import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
+import { OperatorError } from '../../shared/util/errors.js';
+import { compactHeap } from '../../shared/util/process/heap.js';
+import { productVersion } from '../../shared/util/version.js';
+import { EXIT } from './exit-codes.js';
+import { listenToSignals } from './signals.js';
+import { welcome } from './welcome.js';
+
+export interface RunFlags {
+  readonly config?: string;
+  readonly kubeconfig?: string;
+  readonly source?: string;
+  readonly workers?: number;
+  readonly transport?: Options['engine']['transport'];
+  /** The former name of `transport`. */
+  readonly wire?: Options['engine']['transport'];
+  readonly defaultSslCertificate?: string;
+  readonly logLevel?: string;
+}
+
+/** `trickster-gateway run`: serves until it gets a stop signal. Resolves with the exit status. */
+export async function runCommand(flags: RunFlags): Promise<number> {
+  const file = new OptionsFile(flags.config, valuesOf(flags));
+  const { options } = file;
+  const input = inputOf(flags, options);
+  const signals = listenToSignals();
+  const reloads$ = optionReloads(file, signals.reload$);
+  const gateway: GatewayProcess = await GatewayProcess.create(
+    { input, options, reloads$, version: productVersion() },
+    firstOnly((outcome) => {
+      if (input.type === 'files') sayWelcome(welcome(outcome, options, gateway.ports));
+      lowerControlPriority();
+      setImmediate(compactHeap);
+    }),
+  );
+  await gateway.start();
+  const trimming = trimAllocator();
+  await signals.stop;
+  trimming.unsubscribe();
+  await gateway.stop(signals.stopNow);
+  return EXIT.fine;
+}
+
+function inputOf({ source, kubeconfig }: RunFlags, { kubernetes }: Options): Input {
+  if (source !== undefined && kubeconfig !== undefined) {
+    throw new OperatorError('ERR_USAGE', '--source and --kubeconfig are mutually exclusive');
+  }
+  if (source !== undefined) return { type: 'files', directory: source };
+  const file = kubeconfig ?? kubernetes.connection.kubeconfig;
+  const { inCluster } = kubernetes.connection;
+  return {
+    type: 'cluster',
+    ...(file !== undefined && { kubeconfig: file }),
+    ...(inCluster !== undefined && { inCluster }),
+  };
+}
+
+/** Flags that are keys of the configuration file as well, in its form. */
+function valuesOf({
+  workers,
+  wire,
+  transport = wire,
+  logLevel,
+  defaultSslCertificate,
+}: RunFlags): OptionValues {
+  return {
+    engine: {
+      ...(workers !== undefined && { workers }),
+      ...(transport !== undefined && { transport, wire: transport }),
+    },
+    tls: { ...(defaultSslCertificate !== undefined && { default_certificate: defaultSslCertificate }) },
+    logging: { ...(logLevel !== undefined && { log_level: logLevel }) },
+  };
+}
+
+function firstOnly(handle: (outcome: PassOutcome) => void): (outcome: PassOutcome) => void {
+  let isFirst = true;
+  return (outcome) => {
+    if (isFirst) handle(outcome);
+    isFirst = false;
+  };
+}
+
+/** In front of a terminal: says what is served where. */
+function sayWelcome(banner: string): void {
+  process.stdout.write(banner);
+  // Only writing shows that a reader such as `head` has left, and it may be long until there is something to log.
+  if (!process.stdout.isTTY) setTimeout(() => process.stdout.write('\n'), 1_000).unref();
+}

@@ -1,0 +1,128 @@
+import { stringify } from 'yaml';
+
+import { objectId } from '../diagnostics/object-ids.js';
+import { ageText, labelOf } from '../management/api/format.js';
+import type { Overview, Problem } from '../management/api/overview.js';
+import { isBad } from '../../control-plane/planning/condition-state.js';
+import { OperatorError } from '../../shared/util/errors.js';
+import { kindNamed } from './kind-names.js';
+import { type ManagementAccess, queryManagement } from './query-management.js';
+import { type ShownStatus, type StatusRow, statusRows } from './status-rows.js';
+
+export interface StatusOptions extends ManagementAccess {
+  readonly namespace?: string;
+  readonly allNamespaces?: boolean;
+  readonly output?: string;
+}
+
+/** A line with its verdict, and indented lines below it. */
+interface Entry {
+  readonly verdict: 'BAD' | 'WARN' | 'ok';
+  readonly title: string;
+  readonly details: readonly string[];
+}
+
+const RANKS = { BAD: 0, WARN: 1, ok: 2 };
+
+/** `trickster-gateway status`: every object and every known problem, problems first. */
+export async function statusCommand(name: string | undefined, options: StatusOptions): Promise<string> {
+  const { output } = options;
+  const kind = name === undefined ? undefined : kindNamed(name);
+  const all = await queryManagement<readonly ShownStatus[]>(options, '/trickster/status');
+  const statuses = all.filter(({ object }) => isSelected(objectId(object), kind, options));
+  if (output === 'json') return `${JSON.stringify(statuses, undefined, 2)}\n`;
+  if (output === 'yaml') return stringify(statuses);
+  if (output !== undefined && output !== 'wide')
+    throw new OperatorError('ERR_USAGE', `--output: ${output} is not supported. Use wide, yaml or json.`);
+  const { problems, problemCount } = await queryManagement<Overview>(
+    options,
+    '/trickster/overview?since=Infinity',
+  );
+  const shown = new Set(statuses.map(({ object }) => objectId(object)));
+  const bySubject = Map.groupBy(problems, ({ subject }) => subject);
+  const uses = problems.flatMap((problem) => (problem.routes ?? []).map((route) => ({ route, problem })));
+  const byRoute = Map.groupBy(uses, ({ route }) => route);
+  const entries = [
+    ...problems
+      .filter(
+        ({ subject, routes = [] }) =>
+          !shown.has(subject) && (isSelected(subject, kind, options) || routes.some((id) => shown.has(id))),
+      )
+      .map((problem): Entry => ({
+        verdict: verdictOf([problem]),
+        title: labelOf(problem.subject),
+        details: detailsOf(problem),
+      })),
+    ...statuses.flatMap((status) => {
+      const id = objectId(status.object);
+      const backends = (byRoute.get(id) ?? []).map(({ problem }) => problem);
+      return statusRows(status).map((row) =>
+        entryOf(row, bySubject.get(id) ?? [], backends, output === 'wide'),
+      );
+    }),
+  ];
+  const omitted =
+    problemCount > problems.length
+      ? `${problemCount - problems.length} more problems are not described.\n`
+      : '';
+  return entries.length === 0
+    ? 'No objects found.\n'
+    : entries
+        .sort((a, b) => RANKS[a.verdict] - RANKS[b.verdict])
+        .map(textOf)
+        .join('') + omitted;
+}
+
+function isSelected(
+  id: string,
+  kind: string | undefined,
+  { allNamespaces, namespace }: StatusOptions,
+): boolean {
+  const [ownKind, ownNamespace, name] = id.split('/');
+  if (kind !== undefined && ownKind !== kind) return false;
+  return (
+    allNamespaces === true || namespace === undefined || name === undefined || ownNamespace === namespace
+  );
+}
+
+function entryOf(
+  { title, conditions, isPart }: StatusRow,
+  own: readonly Problem[],
+  backends: readonly Problem[],
+  isWide: boolean,
+): Entry {
+  const bad = conditions.filter(isBad);
+  const fixes = own.filter(
+    ({ isCondition, cause }) => isCondition && bad.some(({ message }) => cause.endsWith(message)),
+  );
+  const others = isPart ? [] : own.filter(({ isCondition }) => !isCondition);
+  return {
+    verdict: bad.length > 0 ? 'BAD' : verdictOf([...others, ...backends]),
+    title,
+    details: [
+      ...(isWide ? conditions : bad).map(
+        ({ type, status, reason, message }) => `${type}=${status} ${reason}: ${message}`,
+      ),
+      ...new Set(fixes.map(({ fix }) => `Fix: ${fix}`)),
+      ...others.flatMap(detailsOf),
+      ...backends.map(({ subject }) => `Its backend ${labelOf(subject)} is unhealthy.`),
+    ],
+  };
+}
+
+function verdictOf(problems: readonly Problem[]): Entry['verdict'] {
+  if (problems.length === 0) return 'ok';
+  return problems.some(({ severity }) => severity === 'error') ? 'BAD' : 'WARN';
+}
+
+function detailsOf({ cause, fix, atMs, replicas }: Problem): readonly string[] {
+  return [
+    ...(atMs === undefined ? cause : `${cause} (${ageText((Date.now() - atMs) / 1000)} ago)`).split('\n'),
+    ...(replicas ? [`Reported by ${replicas.join(', ')}.`] : []),
+    `Fix: ${fix}`,
+  ];
+}
+
+function textOf({ verdict, title, details }: Entry): string {
+  return `${verdict.padEnd(3)} ${title}\n${details.map((line) => `      ${line}\n`).join('')}`;
+}

@@ -1,0 +1,101 @@
+import { isBad, isWarning } from '../../control-plane/planning/condition-state.js';
+import type { Condition } from '../../control-plane/apis/meta.js';
+import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { lineOf } from '../../control-plane/files/tracked-object.js';
+import { absentObjectOf } from '../../control-plane/graph/references/absence.js';
+import type { DesiredStatus, PlannedStatus } from '../../control-plane/planning/status-plan.js';
+import { describeMissing, isDescribed } from '../../control-plane/files/near-miss.js';
+
+/** What the status of an object would complain about, each complaint at its field. */
+export function statusProblems({ object, status }: PlannedStatus, state: FilesState): readonly FileProblem[] {
+  const { kind, namespace, name } = object;
+  const tracked = state.objects.get(`${kind}/${namespace === '' ? '' : `${namespace}/`}${name}`);
+  if (!tracked) return [];
+  const said = new Set<string>();
+  return faultsOf(status).flatMap(({ part, condition }) =>
+    // Each complaint begins with its field.
+    condition.message.split(/; (?=spec\.)/).flatMap((message) => {
+      const absent = absentObjectOf(message);
+      // One cause often shows in several conditions and on several parents.
+      if (said.has(message) || (absent && isDescribed(absent.kind, absent.key, state))) return [];
+      said.add(message);
+      const field = /\bspec[\w.[\]-]*/.exec(message)?.[0].replace(/\.$/, '') ?? '';
+      const place = { file: tracked.found.file, line: lineOf(tracked.found, field) };
+      const described = describe({ part, condition, message }, state);
+      return [{ ...described, ...place, object: problemNameOf(tracked.object), path: '' }];
+    }),
+  );
+}
+
+interface ReportedFault extends Fault {
+  /** One of those that the condition's message joins. */
+  readonly message: string;
+}
+
+/** Informational conditions that require no action. */
+const NOTES: ReadonlySet<string> = new Set(['OverlappingTLSConfig', 'InsecureFrontendValidationMode']);
+
+function describe(
+  { part, condition, message }: ReportedFault,
+  state: FilesState,
+): Pick<FileProblem, 'severity' | 'message'> {
+  if (isWarning(condition)) return { severity: 'warning', message };
+  if (NOTES.has(condition.type)) return { severity: 'note', message: `${part}${message}` };
+  const absent = absentObjectOf(message);
+  if (absent) {
+    const missing = describeMissing(absent.kind, absent.key, state);
+    return { severity: missing.severity, message: `${part}${absent.context}${missing.message}` };
+  }
+  const { type, status, reason } = condition;
+  return { severity: 'error', message: `${part}${type} would be ${status} (${reason}): ${message}` };
+}
+
+interface Fault {
+  /** The listener, when the status has several. */
+  readonly part: string;
+  readonly condition: Condition;
+}
+
+/** Conditions that only repeat what another one says, or that no file can do anything about. */
+const CONSEQUENCES: ReadonlySet<string> = new Set([
+  'ListenersNotValid',
+  'ListenersNotResolved',
+  'AddressNotAssigned',
+  'NotAssigned',
+  'PartiallyAssigned',
+  'NotAccepted',
+  'Pending',
+  'Closed',
+  'NoValidCACertificate',
+  'Invalid',
+]);
+
+function faultsOf(status: DesiredStatus): readonly Fault[] {
+  const parts = partsOf(status).flatMap(({ part, conditions }) =>
+    conditions.filter((one) => isBad(one) || isWarning(one)).map((condition) => ({ part, condition })),
+  );
+  const causes = parts.filter(({ condition }) => !CONSEQUENCES.has(condition.reason));
+  if (causes.some(({ condition }) => !isWarning(condition))) return causes;
+  return parts.filter(({ condition }) => condition.type === 'Accepted' || isWarning(condition));
+}
+
+function partsOf(
+  status: DesiredStatus,
+): readonly { readonly part: string; readonly conditions: readonly Condition[] }[] {
+  switch (status.shape) {
+    case 'gatewayclass':
+    case 'ingress':
+      return [{ part: '', conditions: status.conditions }];
+    case 'gateway':
+    case 'listenerset':
+      return [
+        { part: '', conditions: status.conditions },
+        ...status.listeners.map(({ name, conditions }) => ({ part: `listener ${name}: `, conditions })),
+      ];
+    case 'route':
+      return status.parents.map(({ conditions }) => ({ part: '', conditions }));
+    case 'policy':
+      return status.ancestors.map(({ conditions }) => ({ part: '', conditions }));
+  }
+}

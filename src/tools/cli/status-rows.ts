@@ -1,0 +1,66 @@
+import type { StoredCondition } from '../../control-plane/apis/meta.js';
+import type { ObjectRef, ParentReference } from '../../control-plane/apis/object-ref.js';
+import { objectId } from '../diagnostics/object-ids.js';
+import { countText, labelOf } from '../management/api/format.js';
+
+/** One element of `/trickster/status`. */
+export interface ShownStatus {
+  readonly object: ObjectRef;
+  /** The kind decides which members are present. */
+  readonly status: {
+    readonly conditions?: readonly StoredCondition[];
+    readonly listeners?: readonly Part[];
+    readonly parents?: readonly Part[];
+    readonly ancestors?: readonly Part[];
+    /** The whole status of an Ingress. */
+    readonly loadBalancer?: {
+      readonly ingress?: readonly { readonly ip?: string; readonly hostname?: string }[];
+    };
+  };
+}
+
+interface Part {
+  readonly name?: string;
+  readonly attachedRoutes?: number;
+  readonly parentRef?: ParentReference;
+  readonly ancestorRef?: ParentReference;
+  readonly conditions?: readonly StoredCondition[];
+}
+
+export interface StatusRow {
+  readonly title: string;
+  readonly conditions: readonly StoredCondition[];
+  /** A listener. Problems of the whole object are shown in the object's own row. */
+  readonly isPart: boolean;
+}
+
+/** One row for the object, and one for each of its listeners, parents and ancestors. */
+export function statusRows({ object, status }: ShownStatus): readonly StatusRow[] {
+  const name = labelOf(objectId(object));
+  const { conditions, listeners = [], parents = [], ancestors = [], loadBalancer } = status;
+  const addresses = loadBalancer?.ingress?.flatMap(({ ip, hostname }) => ip ?? hostname ?? []) ?? [];
+  return [
+    ...(loadBalancer
+      ? [
+          {
+            title: addresses.length > 0 ? `${name} at ${addresses.join(', ')}` : name,
+            conditions: [],
+            isPart: false,
+          },
+        ]
+      : []),
+    ...(conditions ? [{ title: name, conditions, isPart: false }] : []),
+    ...[...listeners, ...parents, ...ancestors].map((part) => ({
+      title: `${name} ${describePart(part)}`,
+      conditions: part.conditions ?? [],
+      isPart: part.name !== undefined,
+    })),
+  ];
+}
+
+function describePart({ name, attachedRoutes = 0, parentRef, ancestorRef }: Part): string {
+  const reference = parentRef ?? ancestorRef;
+  if (!reference) return `listener ${name ?? ''} (${countText(attachedRoutes, 'route')})`;
+  const section = reference.sectionName === undefined ? '' : `/${reference.sectionName}`;
+  return `${parentRef ? 'on' : 'for'} ${reference.kind} ${reference.name}${section}`;
+}

@@ -1,0 +1,84 @@
+import { TAIL_ENTRIES_PER_SECOND, type TailEntry } from '../../shared/ir/tail.js';
+import { countText, latencyText } from '../management/api/format.js';
+import { tailLines } from '../management/api/tail.js';
+import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { type ManagementAccess, ManagementRefusal, requestManagement } from './query-management.js';
+import { printable } from './terminal-text.js';
+
+export interface TailOptions extends ManagementAccess {
+  readonly host?: string;
+  readonly route?: string;
+  readonly status?: string;
+  readonly output?: string;
+}
+
+export interface TailOutput {
+  /** Returns false when the output has no reader any more. */
+  readonly print: (line: string) => boolean;
+  readonly warn: (line: string) => void;
+}
+
+/** `trickster-gateway tail`: prints finished requests until the reader leaves. Rejects if the gateway ends the stream. */
+export async function tailCommand(options: TailOptions, { print, warn }: TailOutput): Promise<void> {
+  const { host = '', route = '', status = '', output } = options;
+  const path = `/trickster/tail?${new URLSearchParams({ host, route, status }).toString()}`;
+  const { body } = await requestManagement(options, path, {}).catch((error: unknown) => {
+    throw error instanceof ManagementRefusal && error.status === 400
+      ? new OperatorError('ERR_USAGE', error.reason)
+      : error;
+  });
+  warn('Waiting for requests. Press Ctrl-C to stop.');
+  try {
+    for await (const line of body ? tailLines(body) : []) {
+      if ('dropped' in line)
+        warn(
+          `${line.replica}: ${countText(line.dropped, 'request')} skipped (limit: ${TAIL_ENTRIES_PER_SECOND} per second). Add a filter.`,
+        );
+      else if (!('status' in line)) warn(`${line.replica}: ${line.error}`);
+      else if (!print(output === 'json' ? JSON.stringify(line) : describeEntry(line))) return;
+    }
+  } catch (cause) {
+    throw new OperatorError(
+      'ERR_ENVIRONMENT',
+      `The connection to the gateway was lost: ${messageOf(cause)}`,
+      { cause },
+    );
+  }
+  throw new OperatorError('ERR_ENVIRONMENT', 'The gateway ended the stream.');
+}
+
+function describeEntry(entry: TailEntry & { readonly replica: string }): string {
+  const {
+    atMs,
+    status,
+    durationMs,
+    cache = '-',
+    method,
+    host,
+    path,
+    route,
+    rule,
+    endpoint,
+    client,
+    replica,
+    error,
+  } = entry;
+  const fields = Object.entries({
+    route,
+    rule,
+    endpoint,
+    client,
+    replica,
+    error: error && JSON.stringify(error),
+  });
+  return printable(
+    [
+      new Date(atMs).toISOString().slice(11, 23),
+      status,
+      latencyText(durationMs).replace(' ', '').padStart(7),
+      cache.padEnd(5),
+      `${method} ${host}${path} `,
+      ...fields.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)),
+    ].join(' '),
+  );
+}

@@ -1,0 +1,61 @@
+import { stringify } from 'yaml';
+
+import { loadOptions } from '../../options/load-options.js';
+import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { formatProblem } from '../../control-plane/files/file-problem.js';
+import { readFiles } from '../../control-plane/files/read-files.js';
+import { isFallbackCertificate } from '../../control-plane/secrets/fallback-certificate.js';
+import { OperatorError } from '../../shared/util/errors.js';
+import { EXIT } from './exit-codes.js';
+import { addMissingResources } from './missing-resources.js';
+import { printedConfiguration } from '../../shared/ir/printed-configuration.js';
+
+export interface TranslateOptions {
+  readonly output?: string;
+  readonly config?: string;
+  readonly addMissingResources?: boolean;
+  /** What the path `-` stands for. */
+  readonly standardInput?: Buffer;
+}
+
+/**
+ * `trickster-gateway translate`: the configuration and statuses that some files would produce, regardless of
+ * their order. `problems` are the problems of the files. Whatever could be read is still translated.
+ */
+export function translateCommand(
+  paths: readonly string[],
+  options: TranslateOptions,
+): { readonly text: string; readonly problems: readonly string[]; readonly exitCode: number } {
+  const { cluster, problems } = readFiles(paths, options.standardInput);
+  const { options: loaded } = loadOptions(options.config);
+  const completed =
+    options.addMissingResources === true
+      ? addMissingResources(cluster, loaded.kubernetes.controllerName)
+      : cluster;
+  const { configuration, statuses, events } = translateSnapshot(loaded, completed);
+  return {
+    text: print(
+      { configuration: printedConfiguration(configuration), statuses, events },
+      options.output ?? 'yaml',
+    ),
+    problems: problems.map(formatProblem),
+    exitCode: problems.some(({ severity }) => severity === 'error') ? EXIT.input : EXIT.fine,
+  };
+}
+
+function print(value: object, output: string): string {
+  // Through JSON first: that is where private keys become "redacted".
+  const plain: unknown = JSON.parse(
+    JSON.stringify(value, (_key, part: unknown) =>
+      isFallbackCertificate(part) ? 'generated at start' : part,
+    ),
+  );
+  switch (output) {
+    case 'json':
+      return `${JSON.stringify(plain, undefined, 2)}\n`;
+    case 'yaml':
+      return stringify(plain, { aliasDuplicateObjects: false });
+    default:
+      throw new OperatorError('ERR_USAGE', `output ${output} is not one of yaml, json`);
+  }
+}

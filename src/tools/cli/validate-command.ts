@@ -1,0 +1,72 @@
+import { ingressSettings } from '../../app/translation/translation-settings.js';
+import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
+import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
+import { loadOptions } from '../../options/load-options.js';
+import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { formatProblem, sortProblems } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { inertPolicies } from '../../control-plane/files/inert-policies.js';
+import { readFiles } from '../../control-plane/files/read-files.js';
+import { authenticatorWarnings } from './authenticator-warnings.js';
+import { EXIT } from './exit-codes.js';
+import { servingControllers } from './ingress-faults.js';
+import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
+import { count, leftAlone } from './left-alone.js';
+import { missingParents } from '../../control-plane/files/missing-parents.js';
+import { addMissingParents } from './missing-resources.js';
+import { statusProblems } from './status-problems.js';
+
+export interface ValidateOptions {
+  readonly config?: string;
+  /** Warnings count as well. */
+  readonly strict?: boolean;
+  /** What the path `-` stands for. */
+  readonly standardInput?: Buffer;
+}
+
+export interface Report {
+  readonly text: string;
+  readonly exitCode: number;
+}
+
+/**
+ * `trickster-gateway validate`: reports every problem in some files, both what an API server would reject and
+ * what the status of an object would report. References to objects that a cluster may have, such as Secrets,
+ * are listed separately.
+ */
+export function validateCommand(paths: readonly string[], options: ValidateOptions = {}): Report {
+  const state = readFiles(paths, options.standardInput);
+  const { options: loaded } = loadOptions(options.config);
+  // Routes are checked as far as that goes without their Gateway.
+  const { controllerName } = loaded.kubernetes;
+  // Likewise, an Ingress is checked as if its class were served.
+  const controllerOf = (name: string): string =>
+    name.includes('trickster') ? controllerName : NGINX_CONTROLLER;
+  const cluster = withMissingClasses(addMissingParents(state.cluster, controllerName), controllerOf);
+  const { statuses, events } = translateSnapshot(servingControllers(loaded, [NGINX_CONTROLLER]), cluster);
+  const ofStatuses = statuses.flatMap((planned) => statusProblems(planned, state));
+  const problems = sortProblems([
+    ...state.problems,
+    ...authenticatorWarnings(loaded, options.config),
+    ...inertPolicies(state),
+    ...missingParents(state),
+    ...ingressClassProblems(state, ingressSettings(loaded)),
+    ...ofStatuses,
+    ...ingressEventProblems(events, state, ofStatuses),
+  ]);
+  const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
+  const [errors, warnings] = [numberOf('error'), numberOf('warning')];
+  const lines = problems.map((problem) => `${formatProblem(problem)}\n`).join('');
+  const isFine = errors === 0 && (options.strict !== true || warnings === 0);
+  return {
+    text: `${lines}${leftAlone(state)}${verdict(state, errors, warnings)}\n`,
+    exitCode: isFine ? EXIT.fine : EXIT.input,
+  };
+}
+
+function verdict({ objects }: FilesState, errors: number, warnings: number): string {
+  const found =
+    objects.size === 0 ? 'no objects that trickster-gateway supports' : count(objects.size, 'object');
+  const parts = [found, errors === 0 ? 'no problem' : count(errors, 'problem')];
+  return [...parts, ...(warnings === 0 ? [] : [count(warnings, 'warning')])].join(', ');
+}

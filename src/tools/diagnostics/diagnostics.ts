@@ -1,0 +1,138 @@
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import type { TierState } from '../../engine/cache/tiers/tier-state.js';
+import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { StoringState } from '../../shared/ir/storing-state.js';
+import type { InventoryEntry } from '../management/api/certificates.js';
+import { bySeverity, type Problem } from '../management/api/overview.js';
+import type { RouteDetail, RouteSummary } from '../management/api/routes.js';
+import { certificateInventory } from '../management/certificate-inventory.js';
+import type { PlannedEvent } from '../../control-plane/planning/events.js';
+import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
+import { overlayStoring } from '../../control-plane/status/overlay-storing.js';
+import type { KnownFailure } from './backend-failures.js';
+import { tierReport } from './cache-report.js';
+import { EndpointStates } from './endpoint-states.js';
+import { type ExplainedRequest, explainRequest } from './explain.js';
+import { objectProblems } from './object-problems.js';
+import { PolicyIndex } from './policy-index.js';
+import { RouteIndex } from './route-index.js';
+import { backendProblems, expiryProblems, tierProblems } from './runtime-problems.js';
+
+/** The result of the last pass of the control plane. */
+interface Served {
+  readonly cluster: ClusterSnapshot;
+  readonly configuration: ProxyConfiguration;
+  readonly statuses: StatusPlan;
+  readonly events: readonly PlannedEvent[];
+}
+
+export interface DiagnosticSources {
+  readonly served: () => Served | undefined;
+  /** Problems of the configuration file and of the object sources. */
+  readonly inputProblems: () => readonly Problem[];
+  readonly failures: () => readonly KnownFailure[];
+  readonly impaired: () => readonly UpstreamHealth[];
+  readonly tiers: () => readonly TierState[];
+  readonly storing: () => readonly StoringState[];
+  readonly now: () => number;
+}
+
+const MAX_AFFECTED_ROUTES = 100;
+
+/** Reports on the running gateway for operators. Nothing is computed before it is requested. */
+export class Diagnostics {
+  readonly #sources: DiagnosticSources;
+  /** Weak, so that nothing is kept once the next pass has replaced its input. */
+  readonly #indexes = new WeakMap<Served, RouteIndex>();
+  readonly #inventories = new WeakMap<ProxyConfiguration['certificates'], readonly InventoryEntry[]>();
+
+  constructor(sources: DiagnosticSources) {
+    this.#sources = sources;
+  }
+
+  /** Errors first. */
+  problems(): readonly Problem[] {
+    const { inputProblems, tiers, storing, now } = this.#sources;
+    const served = this.#sources.served();
+    const general = [...inputProblems(), ...tiers().map(tierReport).flatMap(tierProblems)];
+    if (!served) return general;
+    const ofObjects = objectProblems(overlayStoring(served.statuses, storing()), served.events);
+    return [
+      ...general,
+      ...this.#backendProblems(served),
+      ...this.#expiring(served.configuration).flatMap((entry) => expiryProblems(entry, now())),
+      ...ofObjects,
+      ...this.#refusalProblems(served, ofObjects),
+    ].sort(bySeverity);
+  }
+
+  routes(): readonly RouteSummary[] {
+    const served = this.#sources.served();
+    return served ? this.#index(served).summaries() : [];
+  }
+
+  route(id: string): RouteDetail | undefined {
+    const served = this.#sources.served();
+    return served && this.#index(served).detail(id, this.#endpointStates());
+  }
+
+  explain(request: ExplainedRequest): object | undefined {
+    const served = this.#sources.served();
+    if (!served) return undefined;
+    const [index, states] = [this.#index(served), this.#endpointStates()];
+    return explainRequest(served.configuration, request, this.#sources.storing(), (route, rule) =>
+      index.rule(route, rule, states),
+    );
+  }
+
+  #backendProblems(served: Served): readonly Problem[] {
+    const states = this.#endpointStates();
+    const problems = served.configuration.upstreams
+      .filter(({ key, endpoints }) => endpoints.length === 0 || states.suspects.has(key))
+      .flatMap((upstream) => backendProblems(upstream, states.of(upstream)));
+    if (problems.length === 0) return [];
+    const uses = this.#index(served)
+      .summaries()
+      .flatMap(({ id, backends }) => backends.map((backend) => ({ id, backend })));
+    const users = Map.groupBy(uses, ({ backend }) => backend);
+    // One Service port may be several upstreams.
+    return [...new Map(problems.map((problem) => [problem.subject + problem.cause, problem])).values()].map(
+      (problem) => ({
+        ...problem,
+        routes: (users.get(problem.subject) ?? []).slice(0, MAX_AFFECTED_ROUTES).map(({ id }) => id),
+      }),
+    );
+  }
+
+  /** An invalid policy closes the routes that it guards, while their own conditions stay true. */
+  #refusalProblems(served: Served, known: readonly Problem[]): readonly Problem[] {
+    const reported = new Set(
+      known.filter(({ severity }) => severity === 'error').map(({ subject }) => subject),
+    );
+    const fix = 'Correct the policy or reference that the message names. Until then the rule fails closed.';
+    return this.#index(served)
+      .refusals()
+      .filter(({ id }) => !reported.has(id))
+      .map(({ id, text }) => ({ severity: 'error', subject: id, cause: text, fix }));
+  }
+
+  #expiring(configuration: ProxyConfiguration): readonly InventoryEntry[] {
+    const inventory =
+      this.#inventories.get(configuration.certificates) ?? certificateInventory(configuration);
+    this.#inventories.set(configuration.certificates, inventory);
+    return inventory;
+  }
+
+  #index(served: Served): RouteIndex {
+    const index =
+      this.#indexes.get(served) ??
+      new RouteIndex(served.configuration, new PolicyIndex(served.cluster, served.statuses));
+    this.#indexes.set(served, index);
+    return index;
+  }
+
+  #endpointStates(): EndpointStates {
+    return new EndpointStates(this.#sources.failures(), this.#sources.impaired());
+  }
+}

@@ -1,0 +1,41 @@
+import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
+import type { EndpointView } from '../management/api/routes.js';
+import type { KnownFailure } from './backend-failures.js';
+
+export interface EndpointState extends EndpointView {
+  readonly failure?: KnownFailure;
+}
+
+/** Joins what requests and health checks have revealed about endpoints. */
+export class EndpointStates {
+  readonly #failures: ReadonlyMap<string, KnownFailure>;
+  readonly #impaired: ReadonlyMap<string, UpstreamHealth>;
+  /** Keys of the upstreams that may have an unhealthy endpoint. */
+  readonly suspects: ReadonlySet<string>;
+
+  constructor(failures: readonly KnownFailure[], impaired: readonly UpstreamHealth[]) {
+    this.#failures = new Map(failures.map((failure) => [`${failure.backend} ${failure.endpoint}`, failure]));
+    this.#impaired = new Map(impaired.map((health) => [health.upstream, health]));
+    this.suspects = new Set([...failures.map(({ backend }) => backend), ...this.#impaired.keys()]);
+  }
+
+  of({ key, endpoints }: Upstream): readonly EndpointState[] {
+    const health = this.#impaired.get(key);
+    const ejected = new Map(health?.out.map(({ endpoint, problem }) => [endpoint, problem]));
+    return endpoints.map(({ address: host, port, isLeaving }): EndpointState => {
+      const address = `${host}:${port}`;
+      const [failure, problem] = [this.#failures.get(`${key} ${address}`), ejected.get(address)];
+      // When too few endpoints are healthy, the unhealthy ones get requests as well.
+      if (problem !== undefined)
+        return {
+          address,
+          state: health?.isPanic ? 'failing' : 'ejected',
+          problem,
+          ...(failure && { failure }),
+        };
+      if (failure) return { address, state: 'failing', problem: failure.detail, failure };
+      return { address, state: isLeaving ? 'terminating' : 'ready' };
+    });
+  }
+}

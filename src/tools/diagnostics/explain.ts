@@ -1,0 +1,146 @@
+import { FieldList } from '../../engine/exchange/message/fields.js';
+import { PlainRequestHead, type RequestHead } from '../../engine/exchange/message/heads.js';
+import { normalisePath } from '../../engine/http/normalise-path.js';
+import { explainRoute } from '../../engine/routing/explain-route.js';
+import { RoutingCompiler, sectionsOf } from '../../engine/routing/routing-compiler.js';
+import { explainQuery } from '../../engine/time-series/explain-query.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
+import type { Listener } from '../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { StoringState } from '../../shared/ir/storing-state.js';
+import { labelOf } from '../management/api/format.js';
+import type { RuleView } from '../management/api/routes.js';
+import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
+import { routeId } from './object-ids.js';
+import { listenerViews } from './route-index.js';
+
+export interface ExplainedRequest {
+  readonly method: string;
+  readonly url: URL;
+  /** `name: value` */
+  readonly headers: readonly string[];
+}
+
+/**
+ * Which listener, server, virtual host, route, rule and backends a request meets on each socket of its port, from the
+ * tables that the workers use.
+ */
+export function explainRequest(
+  configuration: ProxyConfiguration,
+  { method, url, headers }: ExplainedRequest,
+  storing: readonly StoringState[] = [],
+  describeRule?: (route: HttpRoute, rule: HttpRule) => RuleView,
+) {
+  const secure = url.protocol === 'https:';
+  const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port);
+  const path = normalisePath(`${url.pathname}${url.search}`);
+  if ('problem' in path) return { problem: `The gateway responds with 400: ${path.problem}` };
+  const listeners = configuration.listeners.filter((listener) => isEntryPoint(listener, port, secure));
+  if (listeners.length === 0) {
+    return {
+      problem: `No ${secure ? 'HTTPS' : 'HTTP'} listener is on port ${port}. Use the port of a listener in the URL.`,
+    };
+  }
+  const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
+  const fields = new FieldList();
+  for (const header of headers) {
+    const [name = '', ...value] = header.split(':');
+    fields.add(name.trim().toLowerCase(), value.join(':').trim());
+  }
+  const head = new PlainRequestHead({
+    method,
+    scheme: secure ? 'https' : 'http',
+    authority: url.host,
+    path: path.path,
+    fields,
+  });
+  return {
+    request: { method, authority: url.host, path: path.path },
+    answers: listeners.map((listener) => {
+      const explained = explainRoute(
+        tables,
+        { listener: listener.key, ...(secure && { sni: url.hostname }) },
+        head,
+      );
+      const route = configuration.routes.find(({ key }) => key === explained.route);
+      const rule = route?.rules.find(({ index }) => index === explained.ruleIndex);
+      return {
+        summary: summaryOf(explained),
+        ...explained,
+        entrances: listenerViews(listener, explained.listeners ?? []),
+        ...(route &&
+          rule && {
+            routeId: routeId(route.key),
+            rule: describeRule?.(route, rule),
+            ...consequence(configuration, { route: route.key, rule }, { head, storing }),
+          }),
+      };
+    }),
+  };
+}
+
+function summaryOf({
+  outcome,
+  host,
+  route = '',
+  ruleName,
+  ruleIndex = 0,
+}: ReturnType<typeof explainRoute>): string {
+  switch (outcome) {
+    case 'found':
+      return `The request matches rule ${ruleName === undefined ? ruleIndex : `"${ruleName}"`} of ${labelOf(routeId(route))}.`;
+    case 'no-route':
+      return `No rule of the routes for the host ${host} matches the request, so it gets 404.`;
+    case 'no-host':
+      return `No route on this listener serves the host ${host}, so the request gets 404. Check the route's hostnames and status.`;
+    case 'misdirected':
+      return `The TLS server name and the host ${host} select different listeners, so the request gets 421.`;
+    default:
+      return `No listener on this port has a hostname that matches ${host}. The client gets 404 or a failed TLS handshake.`;
+  }
+}
+
+function isEntryPoint({ port, protocol }: Listener, wanted: number, secure: boolean): boolean {
+  return port === wanted && protocol === (secure ? 'tls' : 'http');
+}
+
+/** What the rule that was found does. */
+function consequence(
+  { policies }: ProxyConfiguration,
+  { route, rule }: { readonly route: string; readonly rule: HttpRule },
+  { head, storing }: { readonly head: RequestHead; readonly storing: readonly StoringState[] },
+) {
+  return {
+    ...(rule.refusal && { refusal: rule.refusal }),
+    ...(rule.accessControls && { accessControls: rule.accessControls }),
+    filters: rule.filters.map(({ type }) => type),
+    backends: rule.backends.map(({ weight, upstream, refusal, policy = rule.policy }) => ({
+      weight,
+      ...(upstream !== undefined && { upstream }),
+      ...(refusal && { refusal }),
+      ...explainCaching(
+        policies.find(({ key }) => key === policy),
+        head,
+      ),
+      ...nothingStored(
+        storing.find(
+          (state) => state.route === route && state.ruleIndex === rule.index && state.upstream === upstream,
+        ),
+      ),
+    })),
+  };
+}
+
+function explainCaching(
+  policy: CachePolicy | undefined,
+  head: RequestHead,
+): { readonly cached: boolean; readonly query?: string } {
+  if (policy?.handler !== 'proxycache') return { cached: false };
+  const query = explainQuery(policy, head, { requestedAtMs: Date.now(), describeReason: describeRefusal });
+  return { cached: true, ...(query !== undefined && { query }) };
+}
+
+function nothingStored(state: StoringState | undefined): { readonly nothingStored?: string } {
+  return state?.refusal === undefined ? {} : { nothingStored: describeRefusal(state.refusal) };
+}

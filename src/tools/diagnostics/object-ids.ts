@@ -1,0 +1,43 @@
+/** Turns the internal keys of the configuration into the ids of the objects that users wrote. */
+import { GATEWAY_NAMESPACE, ingressOfRoute, routeNameOf, shownName } from '../../control-plane/apis/ingress/implied-names.js';
+import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
+import { backendNameOf } from '../../shared/ir/upstream.js';
+
+export function objectId({ kind, namespace, name }: Pick<ObjectRef, 'kind' | 'namespace' | 'name'>): string {
+  return namespace === '' ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
+}
+
+/** `HTTPRoute/shop/cart@Gateway/infra/edge` → `HTTPRoute/shop/cart`. A route made from an Ingress gets the id of the Ingress. */
+export function routeId(key: string): string {
+  const [route = ''] = key.split('@');
+  const [, namespace = '', name = ''] = route.split('/');
+  const ingress = ingressOfRoute(name);
+  return ingress ? `Ingress/${namespace}/${ingress.name}` : route;
+}
+
+/** The inverse of {@link routeId}, for `[KIND/]NAMESPACE/NAME`. Undefined for other text. */
+export function routeKeyPrefixes(text: string): readonly string[] | undefined {
+  const [name, namespace, kind, ...excess] = text.split('/').reverse();
+  if (!name || !namespace || excess.length > 0) return undefined;
+  const ingress = `HTTPRoute/${namespace}/${routeNameOf(name, 0)}`;
+  const prefixes = new Map([
+    ['httproute', [`HTTPRoute/${namespace}/${name}@`]],
+    ['grpcroute', [`GRPCRoute/${namespace}/${name}@`]],
+    ['ingress', [`${ingress}@`, `${ingress}:`]],
+  ]);
+  return kind === undefined ? [...prefixes.values()].flat() : prefixes.get(kind.toLowerCase());
+}
+
+/** `Service/shop/cart/80`, without the suffixes for protocol and settings. */
+export function backendId(upstream: string): string {
+  const name = backendNameOf(upstream);
+  return name.startsWith('Service/') ? name.split('/', 4).join('/') : name;
+}
+
+/** `Gateway/infra/edge/https` → `Gateway infra/edge, listener https`. Other text is unchanged. */
+export function listenerName(key: string): string {
+  const [kind = '', namespace = '', name = '', listener] = key.split('/');
+  if (listener === undefined || (kind !== 'Gateway' && kind !== 'ListenerSet')) return key;
+  if (namespace === GATEWAY_NAMESPACE || shownName(name) !== name) return `IngressClass ${shownName(name)}`;
+  return `${kind} ${namespace}/${name}, listener ${listener}`;
+}

@@ -1,0 +1,257 @@
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from '../../shared/ir/http.js';
+import type { Listener, Server } from '../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { Refusal, Upstream } from '../../shared/ir/upstream.js';
+import { MAX_ENDPOINTS } from '../management/api/routes.js';
+import type {
+  BackendView,
+  ListenerView,
+  PolicyView,
+  RouteAttachment,
+  RouteDetail,
+  RouteSummary,
+  RuleView,
+} from '../management/api/routes.js';
+import type { EndpointStates } from './endpoint-states.js';
+import { backendId, listenerName, routeId } from './object-ids.js';
+import type { PolicyIndex } from './policy-index.js';
+
+interface Place {
+  readonly listener: Listener;
+  readonly server: Server;
+}
+
+/** Keys of access controls that come from the configuration file start with their section, such as `ip_acls/`. */
+const CONFIGURED_CONTROL = /^[a-z_]+s\/[^/]+$/;
+
+/** Describes the routes of one configuration in the terms of the objects that users wrote. */
+export class RouteIndex {
+  readonly #policies: PolicyIndex;
+  readonly #configuration: ProxyConfiguration;
+  readonly #routes: ReadonlyMap<string, readonly HttpRoute[]>;
+  /** TCP, TLS and UDP routes, by id. */
+  readonly #streams: ReadonlyMap<string, readonly Place[]>;
+  /** By route key. */
+  readonly #hosts: ReadonlyMap<string, readonly { readonly key: string; readonly hostname: string }[]>;
+  readonly #upstreams: ReadonlyMap<string, Upstream>;
+  /** Cache names by policy key. */
+  readonly #caches: ReadonlyMap<string, string>;
+  readonly #closedControls: ReadonlySet<string>;
+  #refusals: readonly { readonly id: string; readonly text: string }[] | undefined;
+  #summaries: readonly RouteSummary[] | undefined;
+
+  constructor(configuration: ProxyConfiguration, policies: PolicyIndex) {
+    const { routes, virtualHosts, upstreams } = configuration;
+    this.#policies = policies;
+    this.#closedControls = new Set(configuration.accessControls.filter(isClosed).map(({ key }) => key));
+    this.#configuration = configuration;
+    this.#routes = Map.groupBy(routes, ({ key }) => routeId(key));
+    const streams = this.#places().filter(({ server }) => streamRouteOf(server) !== '');
+    this.#streams = Map.groupBy(streams, ({ server }) => routeId(streamRouteOf(server)));
+    const hosts = virtualHosts.flatMap(({ key, hostname, routes: keys }) =>
+      keys.map((route) => ({ key, hostname, route })),
+    );
+    this.#hosts = Map.groupBy(hosts, ({ route }) => route);
+    this.#upstreams = new Map(upstreams.map((upstream) => [upstream.key, upstream] as const));
+    const caching = configuration.policies.filter(({ handler }) => handler === 'proxycache');
+    this.#caches = new Map(caching.map(({ key, cacheName }) => [key, cacheName] as const));
+  }
+
+  /** Sorted by id. */
+  summaries(): readonly RouteSummary[] {
+    return (this.#summaries ??= distinct([...this.#routes.keys(), ...this.#streams.keys()])
+      .sort()
+      .map((id) => this.#summary(id)));
+  }
+
+  /** The first rule of each route that fails closed. */
+  refusals(): readonly { readonly id: string; readonly text: string }[] {
+    return (this.#refusals ??= [...this.#routes].flatMap(([id, routes]) => {
+      const rule = routes.flatMap(({ rules }) => rules).find((each) => this.#refusalOf(each));
+      const refusal = rule && this.#refusalOf(rule);
+      return refusal
+        ? { id, text: `Rule ${rule.name ?? rule.index} responds with ${refusal.status}: ${refusal.reason}` }
+        : [];
+    }));
+  }
+
+  detail(id: string, states: EndpointStates): RouteDetail | undefined {
+    const attachments = [
+      ...(this.#routes.get(id) ?? []).map((route) => this.#attachment(route, states)),
+      ...(this.#streams.get(id) ?? []).map((place) => this.#streamAttachment(place, states)),
+    ];
+    return attachments.length > 0 ? { id, attachments } : undefined;
+  }
+
+  rule(route: HttpRoute, rule: HttpRule, states: EndpointStates): RuleView {
+    const { index, name, matches, filters, backends, policy } = rule;
+    const refusal = this.#refusalOf(rule);
+    return {
+      index,
+      ...(name !== undefined && { name }),
+      matches: matches.map(matchText),
+      filters: filters.map(({ type }) => type),
+      policies: this.#rulePolicies(route, rule),
+      ...(refusal && { refusal: `Responds with ${refusal.status}: ${refusal.reason}` }),
+      backends: this.#backends(backends, policy, states),
+    };
+  }
+
+  #refusalOf({ refusal, accessControls = [] }: HttpRule): Refusal | undefined {
+    const closed = accessControls.find((key) => this.#closedControls.has(key));
+    if (refusal || closed === undefined) return refusal;
+    return {
+      status: 500,
+      reason: `the policy ${closed.slice(closed.indexOf('/') + 1)} denies every request, as an invalid policy file does`,
+    };
+  }
+
+  #summary(id: string): RouteSummary {
+    const routes = this.#routes.get(id) ?? [];
+    const servers = (this.#streams.get(id) ?? []).map(({ server }) => server);
+    const rules = routes.flatMap((route) => route.rules);
+    const backends = [...rules.flatMap((rule) => rule.backends), ...servers.flatMap(streamBackendsOf)];
+    return {
+      id,
+      hosts: hostsOf([...routes.flatMap(({ key }) => this.#hosts.get(key) ?? []), ...servers]),
+      paths: distinct(rules.flatMap(({ matches }) => matches.map(pathText))),
+      backends: distinct(
+        backends.flatMap(({ upstream }) => (upstream === undefined ? [] : backendId(upstream))),
+      ),
+      isCached: [...rules, ...backends].some(({ policy = '' }) => this.#caches.has(policy)),
+    };
+  }
+
+  #attachment(route: HttpRoute, states: EndpointStates): RouteAttachment {
+    const hosts = this.#hosts.get(route.key) ?? [];
+    const places = this.#places().filter(
+      ({ server: { application } }) =>
+        application.type === 'http' && hosts.some(({ key }) => application.virtualHosts.includes(key)),
+    );
+    return {
+      listeners: places.flatMap(({ listener, server }) => listenerViews(listener, server.listeners)),
+      hosts: hostsOf(hosts),
+      rules: route.rules.map((rule) => this.rule(route, rule, states)),
+    };
+  }
+
+  #streamAttachment({ listener, server }: Place, states: EndpointStates): RouteAttachment {
+    const backends = this.#backends(streamBackendsOf(server), undefined, states);
+    const matches = [listener.protocol === 'udp' ? 'all datagrams' : 'all connections'];
+    return {
+      listeners: listenerViews(listener, server.listeners, 'tls'),
+      hosts: hostsOf([server]),
+      rules: [{ index: 0, matches, filters: [], policies: [], backends }],
+    };
+  }
+
+  #rulePolicies({ key }: HttpRoute, { name, accessControls = [] }: HttpRule): readonly PolicyView[] {
+    const [id, [, gateway = '']] = [routeId(key), key.split('@')];
+    const isIngress = id.startsWith('Ingress/');
+    return [
+      ...accessControls
+        .filter((control) => CONFIGURED_CONTROL.test(control))
+        .map((control) => ({ id: control, attachedTo: 'class' })),
+      ...this.#policies.attachedTo(gateway, 'Gateway'),
+      ...this.#policies.attachedTo(id, isIngress ? 'Ingress' : 'route'),
+      ...(name === undefined ? [] : this.#policies.attachedTo(`${id}/${name}`, 'rule')),
+      ...(isIngress && accessControls.some((control) => routeId(control) === id)
+        ? [{ id: 'annotations', attachedTo: 'Ingress' }]
+        : []),
+    ];
+  }
+
+  #backends(
+    backends: readonly WeightedBackend[],
+    rulePolicy: string | undefined,
+    states: EndpointStates,
+  ): readonly BackendView[] {
+    const weights = backends.reduce((sum, { weight }) => sum + weight, 0);
+    return backends.map(({ weight, upstream: key = '', refusal: own, policy = rulePolicy }) => {
+      const upstream = this.#upstreams.get(key);
+      const [refusal, cache] = [own ?? upstream?.refusal, this.#caches.get(policy ?? '')];
+      const endpoints = upstream ? states.of(upstream) : [];
+      return {
+        ...(upstream && { id: backendId(key) }),
+        share: weights === 0 ? 0 : weight / weights,
+        ...(refusal && { refusal: `Responds with ${refusal.status}: ${refusal.reason}` }),
+        ...(cache !== undefined && { cache }),
+        policies: this.#policies.ofBackend(backendId(key)),
+        endpointCount: endpoints.length,
+        endpoints: endpoints
+          .toSorted((a, b) => Number(a.state === 'ready') - Number(b.state === 'ready'))
+          .slice(0, MAX_ENDPOINTS)
+          .map(({ address, state, problem }) => ({
+            address,
+            state,
+            ...(problem !== undefined && { problem }),
+          })),
+      };
+    });
+  }
+
+  #places(): readonly Place[] {
+    return this.#configuration.listeners.flatMap((listener) =>
+      listener.servers.map((server) => ({ listener, server })),
+    );
+  }
+}
+
+export function listenerViews(
+  { protocol, address, port }: Listener,
+  keys: readonly string[],
+  overTls = 'https',
+): readonly ListenerView[] {
+  const text = `${protocol === 'tls' ? overTls : protocol}://${boundHost(address)}:${port}`;
+  return distinct(keys.map(listenerName)).map((name) => ({ name, address: text }));
+}
+
+/** `*` for all addresses, as `ss` prints it. */
+function boundHost(address: string): string {
+  if (address === '' || address === '::') return '*';
+  return address.includes(':') ? `[${address}]` : address;
+}
+
+/** In standalone mode, an ACL that responds to everyone with 500 stands in for a policy that cannot be read. */
+function isClosed(control: AccessControl): boolean {
+  return (
+    control.type === 'ip-acl' &&
+    control.status === 500 &&
+    control.default === 'deny' &&
+    control.allow.length === 0
+  );
+}
+
+/** Header and query values may be secrets, so only their names appear. */
+function matchText(match: HttpMatch): string {
+  const conditions = [
+    ...match.headers.map(({ name }) => `header ${name}`),
+    ...match.queryParams.map(({ name }) => `query ${name}`),
+  ];
+  return [
+    ...(match.method === undefined ? [] : [match.method]),
+    pathText(match),
+    ...conditions.map((each) => `[${each}]`),
+  ].join(' ');
+}
+
+function pathText({ path: { type, value } }: HttpMatch): string {
+  return { prefix: `${value}/*`, exact: value, regex: `~ ${value}` }[type];
+}
+
+function streamRouteOf({ application }: Server): string {
+  return application.type === 'stream' ? (application.route ?? '') : '';
+}
+
+function streamBackendsOf({ application }: Server): readonly WeightedBackend[] {
+  return application.type === 'stream' ? application.backends : [];
+}
+
+function hostsOf(hosts: readonly { readonly hostname: string }[]): readonly string[] {
+  return distinct(hosts.map(({ hostname }) => hostname || '*'));
+}
+
+function distinct(texts: readonly string[]): string[] {
+  return [...new Set(texts)];
+}

@@ -1,0 +1,62 @@
+import { TAIL_BATCHES, TAIL_STREAMS } from '../../engine/data-plane/request-tail.js';
+import type { MessageBus } from '../../engine/threads/message-bus.js';
+import { TAIL_ENTRIES_PER_SECOND, type TailFilter } from '../../shared/ir/tail.js';
+import type { TailListener, TailSource } from '../management/tail-handler.js';
+import { routeId, routeKeyPrefixes } from './object-ids.js';
+
+const MAX_STREAMS = 8;
+
+interface Stream {
+  readonly filter: TailFilter;
+  readonly listener: TailListener;
+  second: number;
+  /** Entries passed on in that second. */
+  passed: number;
+}
+
+/** The main thread's part of the live tail: tells the workers what to send, and applies one rate limit to all of them. */
+export class TailHub implements TailSource {
+  readonly routePrefixes = routeKeyPrefixes;
+  readonly #bus: MessageBus;
+  readonly #streams = new Map<number, Stream>();
+  #nextNumber = 0;
+
+  constructor(bus: MessageBus, now: () => number = Date.now) {
+    this.#bus = bus;
+    bus.subscribe(TAIL_BATCHES, ({ stream: number, entries, dropped }) => {
+      const stream = this.#streams.get(number);
+      if (!stream) return;
+      const second = Math.floor(now() / 1000);
+      if (second !== stream.second) Object.assign(stream, { second, passed: 0 });
+      const passed = entries.slice(0, TAIL_ENTRIES_PER_SECOND - stream.passed);
+      stream.passed += passed.length;
+      stream.listener(
+        passed.map((entry) =>
+          entry.route === undefined ? entry : { ...entry, route: routeId(entry.route) },
+        ),
+        dropped + entries.length - passed.length,
+      );
+    });
+  }
+
+  get isFull(): boolean {
+    return this.#streams.size >= MAX_STREAMS;
+  }
+
+  open(filter: TailFilter, listener: TailListener): () => void {
+    const number = this.#nextNumber++;
+    this.#streams.set(number, { filter, listener, second: 0, passed: 0 });
+    this.#publish();
+    return () => {
+      this.#streams.delete(number);
+      this.#publish();
+    };
+  }
+
+  #publish(): void {
+    this.#bus.publish(
+      TAIL_STREAMS,
+      new Map([...this.#streams].map(([number, { filter }]) => [number, filter])),
+    );
+  }
+}

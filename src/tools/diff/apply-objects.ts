@@ -1,0 +1,33 @@
+import { type ClusterSnapshot, clusterOf } from '../../control-plane/apis/cluster-snapshot.js';
+import type { KubernetesObject } from '../../control-plane/apis/meta.js';
+
+/** The time that files give to an object without a creationTimestamp. */
+const UNDATED = '1970-01-01T00:00:00Z';
+
+/**
+ * The objects of `after` with the ages that they will have once applied: an existing object keeps its age, and a new one
+ * is the youngest. Age decides conflicts between routes and between policies.
+ */
+export function withAges(after: ClusterSnapshot, before: ClusterSnapshot, now: string): ClusterSnapshot {
+  return clusterOf(
+    (kind) =>
+      new Map([...after[kind]].map(([key, object]) => [key, dated(object, before[kind].get(key), now)])),
+  );
+}
+
+/** `base` with the objects of `applied` added or replaced. */
+export function overlay(base: ClusterSnapshot, applied: ClusterSnapshot): ClusterSnapshot {
+  return clusterOf((kind) => new Map([...base[kind], ...applied[kind]]));
+}
+
+function dated<T extends KubernetesObject>(
+  object: T,
+  existing: KubernetesObject | undefined,
+  now: string,
+): T {
+  const { creationTimestamp: given = UNDATED } = object.metadata;
+  const creationTimestamp = existing ? existing.metadata.creationTimestamp : given === UNDATED ? now : given;
+  // Status belongs to the cluster, and holds the addresses that are assigned.
+  const status = existing && 'status' in existing ? { status: existing.status } : {};
+  return { ...object, ...status, metadata: { ...object.metadata, creationTimestamp } };
+}

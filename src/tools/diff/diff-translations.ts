@@ -1,0 +1,20 @@
+/**
+ * Diff: what a change of manifests does to traffic.
+ *
+ * In: two translations. Out: findings, each with a request that shows it. Requests are routed with the engine's own tables.
+ */
+import type { Translation } from '../../control-plane/translation/translation.js';
+import { compareConditions } from './compare-conditions.js';
+import { compareSocket } from './compare-socket.js';
+import { FindingSet } from './finding-set.js';
+import type { Diff } from './finding.js';
+import { Side } from './side.js';
+
+export function diffTranslations(before: Translation, after: Translation): Diff {
+  const sides = [new Side(before.configuration), new Side(after.configuration)] as const;
+  const findings = new FindingSet();
+  for (const name of new Set(sides.flatMap(({ sockets }) => [...sockets.keys()])))
+    compareSocket(name, sides, findings);
+  compareConditions(before.statuses, after.statuses, findings);
+  return findings.toDiff();
+}

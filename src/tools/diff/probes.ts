@@ -1,0 +1,100 @@
+/**
+ * Probes: a finite set of requests that stands for all requests to a host.
+ *
+ * Paths that satisfy the same path matches are routed alike, so one path stands for each such class. The other conditions
+ * only require things to be present. So if any request is won by match A before and by match B after, then so is the
+ * smallest request that satisfies A and B, and probing each pair of matches is enough. Regular expressions are sampled.
+ */
+import { compilePattern } from '../../engine/routing/pattern.js';
+import type { HttpMatch, PathMatch, ValueMatch } from '../../shared/ir/http.js';
+import { memoized } from './canonical.js';
+import { samplesOf } from './regex-samples.js';
+
+/** The most different sets of conditions on one path whose pairs are probed. */
+export const MAX_CONDITION_SETS = 200;
+const METHODS = ['GET', 'POST', 'PUT', 'DELETE', 'PATCH', 'HEAD', 'OPTIONS', 'PROPFIND'];
+
+export interface PathProbe {
+  readonly path: string;
+  /** The class of paths that it stands for. */
+  readonly label: string;
+  /** Whether the class has more than this one path, and is not that of a regular expression. */
+  readonly isOpenEnded: boolean;
+}
+
+export interface Conditions {
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, string>>;
+}
+
+export function pathProbes(matches: readonly HttpMatch[]): readonly PathProbe[] {
+  const other = unusedWord(matches.map(({ path }) => path.value));
+  const root: PathMatch = { type: 'prefix', value: '' };
+  const probes = [root, ...matches.map(({ path }) => path)].flatMap((path) => probesOf(path, other));
+  const byPath = new Map<string, PathProbe>();
+  for (const probe of probes) if (!byPath.has(probe.path)) byPath.set(probe.path, probe);
+  return [...byPath.values()];
+}
+
+function probesOf({ type, value, isText = false }: PathMatch, other: string): readonly PathProbe[] {
+  if (type === 'regex') {
+    return samplesOf(value)
+      .filter((path) => path.startsWith('/'))
+      .map((path) => ({ path, label: `~${value}`, isOpenEnded: false }));
+  }
+  const itself = { path: value === '' ? '/' : value, label: value === '' ? '/' : value, isOpenEnded: false };
+  if (type === 'exact') return [itself];
+  const below = isText ? value : `${value}/`;
+  return [{ path: below + other, label: `${below}*`, isOpenEnded: true }, itself];
+}
+
+/** A word that none of the texts contains. */
+export function unusedWord(texts: readonly string[]): string {
+  const all = texts.join(' ');
+  let word = 'other';
+  for (let number = 2; all.includes(word); number++) word = `other${number}`;
+  return word;
+}
+
+const patternOf = memoized(compilePattern);
+
+/** The matches with conditions beyond the path that a path satisfies, without duplicates. */
+export function conditionalMatches(matches: readonly HttpMatch[], path: string): readonly HttpMatch[] {
+  const satisfied = matches.filter((match) => satisfies(path, match.path));
+  return [
+    ...new Map(
+      satisfied.map((match) => [JSON.stringify([match.method, match.headers, match.queryParams]), match]),
+    ).values(),
+  ];
+}
+
+export function hasConditions({ method, headers, queryParams }: HttpMatch): boolean {
+  return method !== undefined || headers.length > 0 || queryParams.length > 0;
+}
+
+function satisfies(path: string, { type, value, isText }: PathMatch): boolean {
+  if (type === 'regex') return patternOf(value).test(path);
+  return path === value || (type === 'prefix' && path.startsWith(isText ? value : `${value}/`));
+}
+
+/** The smallest requests that satisfy none, one or two of the matches, simplest first. */
+export function conditionProbes(matches: readonly HttpMatch[]): readonly Conditions[] {
+  const otherMethod =
+    METHODS.find((method) => matches.every((match) => match.method !== method)) ?? 'PROPFIND';
+  const pairs =
+    matches.length > MAX_CONDITION_SETS
+      ? []
+      : matches.flatMap((a, index) => matches.slice(index + 1).map((b) => [a, b]));
+  return [[], ...matches.map((match) => [match]), ...pairs].map((chosen) => ({
+    method: chosen.find(({ method }) => method !== undefined)?.method ?? otherMethod,
+    headers: valuesFor(chosen.flatMap(({ headers }) => headers)),
+    query: valuesFor(chosen.flatMap(({ queryParams }) => queryParams)),
+  }));
+}
+
+function valuesFor(matches: readonly ValueMatch[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    matches.map(({ name, type, value }) => [name, type === 'exact' ? value : (samplesOf(value)[0] ?? '')]),
+  );
+}

@@ -1,0 +1,52 @@
+import { compareCandidates, type Candidate, spellingsOf, toCandidate } from '../../engine/routing/candidate.js';
+import { RoutingCompiler, sectionsOf } from '../../engine/routing/routing-compiler.js';
+import type { ListenerTable } from '../../engine/routing/routing-tables.js';
+import type { HttpRoute, HttpRule, VirtualHost } from '../../shared/ir/http.js';
+import type { Listener } from '../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import { compareText } from '../../shared/util/collections/collections.js';
+import { Behaviors } from './behavior.js';
+import { memoized } from './canonical.js';
+
+/** One of the two configurations, compiled into the routing tables that the workers use. */
+export class Side {
+  readonly behaviors: Behaviors;
+  /** By the socket as clients see it. */
+  readonly sockets: ReadonlyMap<string, ListenerTable<HttpRule>>;
+  readonly chains: ReadonlyMap<string, string>;
+  /** The matches of a host, by path and then by precedence. */
+  readonly candidatesOf = memoized((host: VirtualHost) => this.#candidatesOf(host));
+  readonly #routes: ReadonlyMap<string, HttpRoute>;
+
+  constructor(configuration: ProxyConfiguration) {
+    const sections = sectionsOf(configuration);
+    const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sections);
+    this.#routes = sections.routes;
+    this.behaviors = new Behaviors(configuration);
+    this.sockets = new Map([...tables.listeners()].map((table) => [socketName(table.listener), table]));
+    this.chains = new Map(configuration.certificates.map(({ key, chain }) => [key, chain]));
+  }
+
+  #candidatesOf({ routes }: VirtualHost): readonly Candidate<HttpRule>[] {
+    const candidates = routes
+      .flatMap((key) => this.#routes.get(key) ?? [])
+      .flatMap((route) =>
+        route.rules.flatMap((rule) =>
+          rule.matches.flatMap((given, matchIndex) =>
+            spellingsOf(given, rule).map((match) => toCandidate(rule, { route, rule, match, matchIndex })),
+          ),
+        ),
+      );
+    return candidates.sort((a, b) => compareText(pathKey(a), pathKey(b)) || compareCandidates(a, b));
+  }
+}
+
+function pathKey({ source: { match } }: Candidate<HttpRule>): string {
+  return `${match.path.type} ${match.path.isText === true} ${match.path.value}`;
+}
+
+/** Behind a Service of its own, a Gateway's port in the pod is arbitrary, and the Gateway stands for the address. */
+function socketName({ protocol, address, port, publicPort, servers }: Listener): string {
+  const owner = servers[0]?.listeners[0]?.split('/').slice(0, 3).join('/') ?? '';
+  return publicPort === undefined ? `${protocol} ${address} ${port}` : `${protocol} ${owner} ${publicPort}`;
+}

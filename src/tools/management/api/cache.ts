@@ -1,0 +1,56 @@
+import type { CacheOverview, MissCount, RouteHits } from '../../../shared/ir/cache-survey.js';
+
+/** The JSON of `/trickster/cache`. `total`, `hosts`, `largest` and `hottest` describe the memory tier. */
+export interface CacheReport extends CacheOverview {
+  readonly tiers: readonly TierReport[];
+  /** The most frequent first. */
+  readonly misses: readonly MissReason[];
+  /** Why hosts and URLs were left out. */
+  readonly restricted?: string;
+}
+
+export interface MissReason extends MissCount {
+  readonly remedy: string;
+}
+
+/** A figure is absent if the tier does not track it. */
+export interface TierReport {
+  readonly cache: string;
+  /** `memory`, `redis` or `filesystem`. */
+  readonly provider: string;
+  /** Set by the kubectl plugin. */
+  readonly replica?: string;
+  readonly objects?: number | undefined;
+  readonly bytes?: number | undefined;
+  readonly maxBytes?: number | undefined;
+  readonly evictions: number;
+  readonly hits?: number;
+  readonly errors?: number;
+  readonly problem?: string | undefined;
+}
+
+/** Adds up the entries of each route. The busiest route comes first. */
+export function sumRouteHits(entries: readonly RouteHits[]): readonly RouteHits[] {
+  return sumBy(
+    entries,
+    ({ route }) => route,
+    (a, b) => ({ ...a, requests: a.requests + b.requests, hits: a.hits + b.hits }),
+  ).sort(byRequests);
+}
+
+/** Adds up the entries of each reason. The most frequent reason comes first. */
+export function sumMisses<T extends MissCount>(entries: readonly T[]): readonly T[] {
+  return sumBy(
+    entries,
+    ({ reason }) => reason,
+    (a, b) => ({ ...a, requests: a.requests + b.requests }),
+  ).sort(byRequests);
+}
+
+export function sumBy<T>(entries: readonly T[], keyOf: (entry: T) => string, add: (a: T, b: T) => T): T[] {
+  return [...Map.groupBy(entries, keyOf).values()].map((group) => group.reduce(add));
+}
+
+function byRequests(a: { readonly requests: number }, b: { readonly requests: number }): number {
+  return b.requests - a.requests;
+}

@@ -1,0 +1,160 @@
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { createServer } from '../../shared/util/process/node-http.js';
+import type { AddressInfo } from 'node:net';
+import type { Writable } from 'node:stream';
+
+import type { ActionGate } from './action-gate.js';
+import { type Denial, guardRequestData } from './request-data-guard.js';
+import { OperatorError, messageOf } from '../../shared/util/errors.js';
+
+/** Handles GET and HEAD requests for one path. */
+export type Handler = (url: URL, caller: HandlerCaller) => Promise<Reply> | Reply;
+
+interface HandlerCaller {
+  /** Resolves with undefined if the caller may see what clients have requested. */
+  readonly denyRequestData: () => Promise<Denial | undefined>;
+}
+
+/** Makes a change for an authorized caller. */
+export type Action = (parameters: URLSearchParams, caller: string) => Promise<Reply>;
+
+export interface Reply {
+  readonly status: number;
+  readonly contentType?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body: string;
+  /** Writes more after `body`, until the output closes. */
+  readonly stream?: (output: Writable) => void;
+}
+
+export interface ManagementServerOptions {
+  /** `''` is every address of both families. */
+  readonly address: string;
+  /** 0 lets the system choose. */
+  readonly port: number;
+  readonly handlers: Readonly<Record<string, Handler>>;
+  /**
+   * The POST handlers. If the `namespace` parameter is present, their changes are limited to that namespace.
+   */
+  readonly actions?: Readonly<Record<string, Action>>;
+  /** Checked before each action. Without a gate, all actions are denied. */
+  readonly gate?: ActionGate;
+}
+
+type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'gate'>;
+
+/** Longer forms are refused. */
+const MAX_FORM_BYTES = 1024 * 1024;
+
+/**
+ * A small HTTP server for operators: health, metrics, configuration and the dashboard. It never carries client traffic.
+ * Anyone who reaches it may read. Request data needs loopback or a token, and changes need a token.
+ */
+export class ManagementServer {
+  readonly #server: Server;
+
+  private constructor(server: Server) {
+    this.#server = server;
+  }
+
+  /** Rejects with ERR_ENVIRONMENT when the port cannot be had. */
+  static async listen({ address, port, ...paths }: ManagementServerOptions): Promise<ManagementServer> {
+    const server = createServer((request, response) => {
+      void respond(paths, request, response);
+    });
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', (error) => {
+        const place = `${address === '' ? '*' : address}:${String(port)}`;
+        reject(
+          new OperatorError('ERR_ENVIRONMENT', `cannot listen on ${place}: ${messageOf(error)}`, {
+            cause: error,
+          }),
+        );
+      });
+      server.listen({ port, ...(address !== '' && { host: address }) }, resolve);
+    });
+    return new ManagementServer(server);
+  }
+
+  get port(): number {
+    // A listening TCP server has an address object; the text form is for pipes.
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  async close(): Promise<void> {
+    this.#server.closeAllConnections();
+    await new Promise((resolve) => this.#server.close(resolve));
+  }
+}
+
+async function respond(paths: Paths, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const reply = await replyTo(paths, request);
+  response.writeHead(reply.status, {
+    'content-type': reply.contentType ?? 'text/plain; charset=utf-8',
+    'cache-control': 'no-store',
+    'x-content-type-options': 'nosniff',
+    ...reply.headers,
+    ...(reply.status === 401 && { 'www-authenticate': 'Bearer' }),
+  });
+  // The stream is attached first, so that it always sees the output close.
+  reply.stream?.(response);
+  if (response.closed) response.emit('close');
+  else if (reply.stream && request.method !== 'HEAD') response.write(reply.body);
+  else response.end(request.method === 'HEAD' ? undefined : reply.body);
+}
+
+async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
+  const { handlers, actions = {} } = paths;
+  try {
+    const url = new URL(request.url ?? '/', 'http://management');
+    const action = Object.hasOwn(actions, url.pathname) ? actions[url.pathname] : undefined;
+    if (action) return await act(action, paths, { request, url });
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      return { status: 405, body: 'method not allowed: use GET\n' };
+    const handler = Object.hasOwn(handlers, url.pathname) ? handlers[url.pathname] : undefined;
+    const known = [...Object.keys(handlers), ...Object.keys(actions)];
+    if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
+    const caller = { remoteAddress: request.socket.remoteAddress, headers: request.headers };
+    return await handler(url, { denyRequestData: () => guardRequestData(caller, paths.gate) });
+  } catch (error) {
+    return { status: 500, body: `${messageOf(error)}\n` };
+  }
+}
+
+async function act(
+  action: Action,
+  { gate }: Paths,
+  { request, url }: { readonly request: IncomingMessage; readonly url: URL },
+): Promise<Reply> {
+  if (request.method !== 'POST') return { status: 405, body: 'method not allowed: use POST\n' };
+  const form = await readForm(request);
+  if (form === undefined) return { status: 413, body: 'The form is larger than 1 MiB.\n' };
+  const parameters = new URLSearchParams([...url.searchParams, ...new URLSearchParams(form)]);
+  const { authorization } = request.headers;
+  const admission = await gate?.admit(authorization, parameters.get('namespace') ?? undefined);
+  if (!admission) return { status: 403, body: 'This port accepts no changes.\n' };
+  if ('status' in admission) return { status: admission.status, body: `${admission.reason}\n` };
+  return action(parameters, admission.caller);
+}
+
+/** Undefined: it is too long. */
+async function readForm(request: IncomingMessage): Promise<string | undefined> {
+  if (Number(request.headers['content-length']) > MAX_FORM_BYTES) return undefined;
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  for await (const part of request as AsyncIterable<Buffer>) {
+    bytes += part.length;
+    if (bytes > MAX_FORM_BYTES) return undefined;
+    parts.push(part);
+  }
+  return Buffer.concat(parts).toString();
+}
+
+export function json(value: unknown): Reply {
+  return { status: 200, contentType: 'application/json', body: `${JSON.stringify(value, undefined, 2)}\n` };
+}
+
+/** For routes that programs poll. */
+export function compactJson(value: unknown): Reply {
+  return { status: 200, contentType: 'application/json', body: JSON.stringify(value) };
+}

@@ -1,0 +1,78 @@
+import type { Writable } from 'node:stream';
+
+import type { TailEntry, TailFilter } from '../../shared/ir/tail.js';
+import type { TailLine } from './api/tail.js';
+import type { Handler, Reply } from './management-server.js';
+
+export type TailListener = (entries: readonly TailEntry[], dropped: number) => void;
+
+export interface TailSource {
+  readonly isFull: boolean;
+  /** For {@link TailFilter.routePrefixes}. Undefined if the text names no route. */
+  routePrefixes(route: string): readonly string[] | undefined;
+  /** Returns the function that closes the stream. */
+  open(filter: TailFilter, listener: TailListener): () => void;
+}
+
+/** Keeps proxies from closing a quiet stream, and reveals a reader that is gone. */
+const HEARTBEAT_MS = 15_000;
+
+/** `GET /trickster/tail?host=…&route=…&status=…`: finished requests as newline-delimited JSON, until the caller disconnects. */
+export function tailHandler(source: TailSource, replica: string): Handler {
+  return async ({ searchParams }, { denyRequestData }) => {
+    const denial = await denyRequestData();
+    if (denial) return { status: denial.status, body: `${denial.reason}\n` };
+    const filter = filterOf(searchParams, source);
+    if (typeof filter === 'string') return { status: 400, body: `${filter}\n` };
+    if (source.isFull)
+      return {
+        status: 429,
+        body: 'Too many tail streams are open on this replica. Close one and try again.\n',
+      };
+    return tailReply((write) =>
+      source.open(filter, (entries, dropped) => {
+        write([...entries, ...(dropped > 0 ? [{ dropped }] : [])].map((line) => ({ ...line, replica })));
+      }),
+    );
+  };
+}
+
+/** `open` starts the stream and returns the function that closes it. */
+export function tailReply(open: (write: (lines: readonly TailLine[]) => void) => () => void): Reply {
+  const stream = (output: Writable): void => {
+    let skipped = 0;
+    const close = open((lines) => {
+      // Nothing is queued for a slow reader. It learns later how much it missed.
+      if (output.writableNeedDrain) {
+        skipped += lines.reduce((sum, line) => sum + ('dropped' in line ? line.dropped : 1), 0);
+        return;
+      }
+      const missed = skipped > 0 ? [{ dropped: skipped, replica: lines[0]?.replica ?? '' }] : [];
+      skipped = 0;
+      output.write([...missed, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''));
+    });
+    const heartbeat = setInterval(() => output.write('\n'), HEARTBEAT_MS);
+    output.once('close', () => {
+      clearInterval(heartbeat);
+      close();
+    });
+  };
+  return { status: 200, contentType: 'application/x-ndjson', body: '\n', stream };
+}
+
+/** Returns a message if a parameter is invalid. */
+function filterOf(parameters: URLSearchParams, source: TailSource): TailFilter | string {
+  const [host, route, status] = ['host', 'route', 'status'].map((name) => parameters.get(name) ?? '');
+  const hostname = host ? URL.parse(`http://${host}`)?.hostname : '';
+  if (hostname === undefined) return 'The host filter must be a hostname, such as shop.example.com.';
+  const routePrefixes = route ? source.routePrefixes(route) : [];
+  if (!routePrefixes)
+    return 'The route filter must be [KIND/]NAMESPACE/NAME, where KIND is HTTPRoute, GRPCRoute or Ingress.';
+  if (status && !/^[1-5](?:\d\d|xx)$/i.test(status))
+    return 'The status filter must be a status code or class, such as 404 or 5xx.';
+  return {
+    ...(host && { host: hostname }),
+    ...(route && { routePrefixes }),
+    ...(status && { statuses: [Number(status.replace(/xx/i, '00')), Number(status.replace(/xx/i, '99'))] }),
+  };
+}

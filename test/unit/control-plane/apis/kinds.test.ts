@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs';
+
+import { expect } from 'chai';
+import { parseAllDocuments } from 'yaml';
+
+import { KINDS } from '../../../../src/control-plane/apis/kinds.js';
+
+interface Role {
+  readonly kind: string;
+  readonly rules?: readonly {
+    readonly apiGroups: readonly string[];
+    readonly resources: readonly string[];
+    readonly verbs: readonly string[];
+  }[];
+}
+
+const documents = parseAllDocuments(
+  readFileSync(new URL('../../../../config/rbac/cluster-role.yaml', import.meta.url), 'utf8'),
+);
+
+describe('kinds', () => {
+  it('may each be read by the role that is installed, and nothing else may', () => {
+    const rules = documents.flatMap((document) => (document.toJS() as Role).rules ?? []);
+    const readable = rules
+      .filter(({ verbs }) => verbs.includes('list') && verbs.includes('watch'))
+      .flatMap(({ apiGroups, resources }) =>
+        apiGroups.flatMap((group) => resources.map((resource) => `${group}/${resource}`)),
+      );
+    expect(readable.sort()).to.deep.equal(KINDS.map(({ group, plural }) => `${group}/${plural}`).sort());
+  });
+});

@@ -1,0 +1,60 @@
+import { expect } from 'chai';
+
+import { IngressExpander } from '../../../../src/control-plane/ingress/expand-ingresses.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
+import { CONTROLLER_NAME, testSettings } from '../../../support/translation/settings.js';
+
+const OPTIONS = { controllerName: CONTROLLER_NAME, regexProblem: () => undefined };
+
+describe('IngressExpander', () => {
+  it('makes nothing anew for a Service that no Ingress asks about, and follows one that it does', () => {
+    const service = (name: string, port: number) =>
+      objectFrom({
+        kind: 'Service',
+        metadata: { name, namespace: 'shop' },
+        spec: { ports: [{ name: 'http', port }] },
+      });
+    const web = service('web', 80);
+    const cluster = clusterFrom([
+      web,
+      objectFrom({ kind: 'IngressClass', metadata: { name: 'ours' }, spec: { controller: CONTROLLER_NAME } }),
+      objectFrom({
+        kind: 'Ingress',
+        metadata: { name: 'web', namespace: 'shop' },
+        spec: {
+          ingressClassName: 'ours',
+          defaultBackend: { service: { name: 'web', port: { name: 'http' } } },
+        },
+      }),
+    ]);
+    const expander = new IngressExpander(testSettings().ingress, OPTIONS);
+    const among = (...services: readonly (typeof web)[]) =>
+      expander.expand({ ...cluster, Service: clusterFrom(services).Service });
+    const [first, second] = [among(web), among(web, service('other', 80))];
+    expect(second.ingresses).to.equal(first.ingresses);
+    expect(second.cluster.HTTPRoute).to.equal(first.cluster.HTTPRoute);
+    const [route] = among(service('web', 81)).cluster.HTTPRoute.values();
+    expect(route?.spec.rules[0]?.backendRefs?.[0]?.port).to.equal(81);
+  });
+
+  it('honours annotations of ingress-nginx of a class that old manifests name and nobody has made', () => {
+    const { ingress } = testSettings();
+    const cluster = clusterFrom([
+      objectFrom({
+        kind: 'Ingress',
+        metadata: {
+          name: 'old',
+          namespace: 'shop',
+          annotations: {
+            'kubernetes.io/ingress.class': 'nginx',
+            'nginx.ingress.kubernetes.io/whitelist-source-range': '10.0.0.0/8',
+          },
+        },
+        spec: { defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
+      }),
+    ]);
+    const expander = new IngressExpander({ ...ingress, className: 'nginx' }, OPTIONS);
+    const [served] = expander.expand(cluster).ingresses;
+    expect(served?.traits.traffic?.ipACL).to.deep.equal({ match: 'ordered', allow: ['10.0.0.0/8'] });
+  });
+});

@@ -1,0 +1,102 @@
+import { expect } from 'chai';
+
+import type { CachePurge } from '../../../../src/control-plane/apis/infra/cache-purge.js';
+import { keyOf } from '../../../../src/control-plane/apis/meta.js';
+import type { PurgeRequest, PurgeResult } from '../../../../src/shared/ir/purge-request.js';
+import { CachePurges } from '../../../../src/control-plane/purges/cache-purges.js';
+import type { ReplicaResult } from '../../../../src/control-plane/purges/purge-report.js';
+import { createLogger } from '../../../../src/shared/telemetry/logger.js';
+import { ManualClock, settled } from '../../../support/manual-clock.js';
+import { purgeRequest } from '../../../support/purge-request.js';
+import { purgeOf } from './purge-of.js';
+import { configurationOf } from './served-routes.js';
+
+describe('CachePurges', () => {
+  const setup = () => {
+    const requests: PurgeRequest[] = [];
+    const reported: ReplicaResult[] = [];
+    const finished = new Map<string, number>();
+    const faults: Error[] = [];
+    const clock = new ManualClock();
+    const purges = new CachePurges({
+      purger: {
+        purge: (request): Promise<PurgeResult> => {
+          const fault = faults.shift();
+          if (fault) return Promise.reject(fault);
+          requests.push(request);
+          return Promise.resolve({ objects: 3 });
+        },
+      },
+      reports: {
+        finishedMs: ({ metadata }) => finished.get(metadata.name),
+        report: (_, result) => reported.push(result),
+      },
+      clock,
+      logger: createLogger('silent'),
+    });
+    const publish = async (...objects: readonly CachePurge[]): Promise<void> => {
+      const configuration = configurationOf({ shop: ['shop.test'], blog: ['blog.test'] });
+      const all = new Map(objects.map((purge) => [keyOf(purge), purge]));
+      purges.publish({ cluster: { CachePurge: all }, configuration });
+      await settled();
+    };
+    return { requests, reported, finished, faults, clock, publish, purges };
+  };
+
+  it('are carried out once each, for their own namespace', async () => {
+    const { publish, requests, reported } = setup();
+    const one = purgeOf('one', { tags: ['a'] });
+    await publish(one);
+    await publish({ ...one, metadata: { ...one.metadata, labels: { seen: 'yes' } } });
+    expect(requests).to.deep.equal([purgeRequest({ tags: ['a'], namespace: 'shop' })]);
+    expect(reported).to.deep.equal([{ result: 'Purged', objects: 3 }]);
+    const successor = { ...one, metadata: { ...one.metadata, uid: 'another' } };
+    await publish(successor);
+    expect(requests).to.have.length(2);
+  });
+
+  it('have their results in this process, where objects are files', async () => {
+    const { publish, purges } = setup();
+    await publish(purgeOf('one', { tags: ['a'] }), purgeOf('two', { hosts: ['blog.test'] }));
+    const said = purges.statuses().map(({ object, status }) => [object.name, JSON.stringify(status)]);
+    expect(said[0]?.[0]).to.equal('one');
+    expect(said[0]?.[1]).to.contain('3 stored responses removed in 1 replica.');
+    expect(said[1]?.[1]).to.contain('Refused');
+    await publish();
+    expect(purges.statuses()).to.deep.equal([]);
+  });
+
+  it('mean what was stored until they were over, for a process that comes later', async () => {
+    const { publish, requests, finished } = setup();
+    finished.set('old', 17);
+    await publish(purgeOf('old', { everything: true }));
+    expect(requests).to.deep.equal([purgeRequest({ everything: true, namespace: 'shop', atMs: 17 })]);
+  });
+
+  it('are refused as a whole when another namespace serves a host of them', async () => {
+    const { publish, requests, reported } = setup();
+    await publish(purgeOf('one', { tags: ['a'], urls: ['https://blog.test/'] }));
+    expect(requests).to.deep.equal([]);
+    expect(reported).to.have.length(1);
+    expect(reported[0]).to.have.property('result', 'Refused');
+    expect(reported[0])
+      .to.have.property('message')
+      .that.contains('no route in namespace shop serves blog.test');
+  });
+
+  it('are tried again after a failure, as long as they are there', async () => {
+    const { publish, requests, reported, faults, clock, purges } = setup();
+    faults.push(new Error('no worker'), new Error('no worker'));
+    await publish(purgeOf('one', { tags: ['a'] }));
+    expect(reported).to.deep.equal([{ result: 'Failed', message: 'no worker' }]);
+    await clock.advance(10_000);
+    expect(requests).to.have.length(1);
+    faults.push(new Error('no worker'));
+    await publish(purgeOf('two', { tags: ['a'] }));
+    await publish();
+    await clock.advance(60_000);
+    expect(requests).to.have.length(1);
+    purges.stop();
+    expect(clock.sleeping).to.equal(0);
+  });
+});

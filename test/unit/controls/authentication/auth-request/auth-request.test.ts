@@ -1,0 +1,230 @@
+import { expect } from 'chai';
+import {
+  ServiceAuthenticator,
+  type AuthRequestOptions,
+} from '../../../../../src/controls/authentication/auth-request/step.js';
+import { AuthenticationGuard } from '../../../../../src/controls/authentication/authentication-guard.js';
+import { PlainResponseHead } from '../../../../../src/engine/exchange/message/heads.js';
+import { SUSPENDED } from '../../../../../src/engine/exchange/contracts/step-outcome.js';
+import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
+import { FakeExchange, fieldsOf } from '../../../../support/engine/fake-exchange.js';
+import { PlayedService } from '../../../../support/engine/played-service.js';
+
+describe('an authentication service asked about each request', () => {
+  let service: PlayedService;
+  let nowMs: number;
+  let wheel: TimerWheel;
+
+  beforeEach(() => {
+    service = new PlayedService();
+    nowMs = 0;
+    wheel = new TimerWheel(20, () => nowMs);
+  });
+
+  function guardOf(options: Partial<AuthRequestOptions> = {}): AuthenticationGuard {
+    return new AuthenticationGuard(
+      new ServiceAuthenticator({
+        upstream: () => service,
+        wheel,
+        scheme: 'http',
+        authority: 'auth.test',
+        path: '/oauth2/auth',
+        method: 'GET',
+        timeoutMs: 1_000,
+        setHeaders: [],
+        responseHeaders: ['X-User'],
+        clientHeaders: ['Set-Cookie'],
+        failOpen: false,
+        now: () => nowMs,
+        ...options,
+      }),
+    );
+  }
+
+  /** Runs the guard until it has settled. */
+  async function run(
+    exchange: FakeExchange,
+    guard: AuthenticationGuard,
+    reply: () => void = () => undefined,
+  ): Promise<FakeExchange> {
+    const settled = new Promise<void>((resolve) => {
+      exchange.onSettled = resolve;
+    });
+    expect(guard.admit(exchange)).to.equal(SUSPENDED);
+    reply();
+    await settled;
+    return exchange;
+  }
+
+  it('is told of the request without its body, by the names that such services read', async () => {
+    const headers = {
+      cookie: 'session=1',
+      'x-user': 'admin',
+      'x-original-url': 'http://evil.test/',
+      'if-none-match': '"a"',
+      'content-type': 'text/plain',
+    };
+    const exchange = new FakeExchange({ method: 'POST', target: '/a?b=1', authority: 'a.test:80', headers });
+    await run(exchange, guardOf({ setHeaders: [{ name: 'X-Tenant', value: 't' }] }), () => {
+      service.sendResponse(200);
+    });
+    expect(service.asked).to.include({ method: 'GET', authority: 'auth.test', path: '/oauth2/auth' });
+    expect(fieldsOf(service.asked!.fields)).to.deep.equal({
+      'cdn-loop': 'trickster-gateway',
+      cookie: 'session=1',
+      'x-original-url': 'http://a.test:80/a?b=1',
+      'x-original-method': 'POST',
+      'x-forwarded-method': 'POST',
+      'x-forwarded-uri': '/a?b=1',
+      'x-auth-request-redirect': '/a?b=1',
+      'x-real-ip': '192.0.2.1',
+      'x-tenant': 't',
+    });
+  });
+
+  it('tells the backend who it is and gives the client its cookie', async () => {
+    const guard = guardOf({ userHeader: 'X-User' });
+    const exchange = await run(new FakeExchange({ headers: { 'x-user': 'admin' } }), guard, () => {
+      service.sendResponse(202, [
+        'x-user',
+        'alice',
+        'x-internal',
+        '1',
+        'set-cookie',
+        'a=1',
+        'set-cookie',
+        'b=2',
+      ]);
+    });
+    expect(exchange.proceeded).to.equal(1);
+    expect(exchange.caller?.user).to.equal('alice');
+    expect(fieldsOf(exchange.request.fields)).to.deep.equal({ 'x-user': 'alice' });
+    const response = new PlainResponseHead(200);
+    guard.respond(exchange, response);
+    expect(response.fields.getAll('set-cookie')).to.deep.equal(['a=1', 'b=2']);
+  });
+
+  it('may replace the credentials that it was asked about', async () => {
+    const exchange = new FakeExchange({ headers: { authorization: 'Bearer short' } });
+    await run(exchange, guardOf({ responseHeaders: ['Authorization'] }), () => {
+      service.sendResponse(200, ['authorization', 'Bearer long']);
+    });
+    expect(service.asked?.fields.get('authorization')).to.equal('Bearer short');
+    expect(exchange.request.fields.getAll('authorization')).to.deep.equal(['Bearer long']);
+  });
+
+  it('sends who has to sign in to where that is done, with the way back', async () => {
+    const signIn = { url: 'https://login.test/start?x=1', parameter: 'rd' };
+    const exchange = new FakeExchange(
+      {
+        target: '/a?b=1&rd=//evil.test',
+        headers: { 'x-forwarded-proto': 'https' },
+      },
+      { context: { trusted: true } },
+    );
+    await run(exchange, guardOf({ signIn }), () => {
+      service.sendResponse(401, ['set-cookie', 'csrf=1']);
+    });
+    expect(exchange.status).to.equal(302);
+    expect(exchange.sent).to.include({
+      location: 'https://login.test/start?x=1&rd=https%3A%2F%2Fa.test%2Fa%3Fb%3D1%26rd%3D%2F%2Fevil.test',
+      'set-cookie': 'csrf=1',
+    });
+  });
+
+  for (const [url, location] of [
+    ['/oauth2/start', '/oauth2/start?rd=http%3A%2F%2Fa.test%2Fa%3Fb'],
+    ['https://{host}/start?back={path}', 'https://a.test/start?back=%2Fa%3Fb'],
+    ['/start?rd=/home', '/start?rd=/home'],
+  ] as const) {
+    it(`writes the way back as ${url} wants it`, async () => {
+      const exchange = new FakeExchange({ target: '/a?b' });
+      await run(exchange, guardOf({ signIn: { url, parameter: 'rd' } }), () => {
+        service.sendResponse(401);
+      });
+      expect(exchange.sent['location']).to.equal(location);
+    });
+  }
+
+  it('does not send pictures and scripts there', async () => {
+    const exchange = new FakeExchange({ headers: { 'sec-fetch-mode': 'no-cors' } });
+    await run(exchange, guardOf({ signIn: { url: '/start', parameter: 'rd' } }), () => {
+      service.sendResponse(401);
+    });
+    expect(exchange.status).to.equal(401);
+  });
+
+  it('answers clients of gRPC in their own words instead', async () => {
+    const exchange = new FakeExchange({ method: 'POST', headers: { 'content-type': 'application/grpc' } });
+    await run(exchange, guardOf({ signIn: { url: '/start', parameter: 'rd' } }), () => {
+      service.sendResponse(401);
+    });
+    expect(exchange.refusedWith?.status).to.equal(401);
+  });
+
+  it('has its denials passed on', async () => {
+    const exchange = await run(new FakeExchange(), guardOf(), () => {
+      service.sendResponse(403, ['content-type', 'text/html'], '<p>no</p>');
+    });
+    expect(exchange).to.include({ status: 403, body: '<p>no</p>' });
+  });
+
+  it('lets nobody in by being down, late or broken', async () => {
+    service.unavailable = true;
+    expect((await run(new FakeExchange(), guardOf())).refusedWith?.status).to.equal(503);
+    service.unavailable = false;
+    expect(
+      (
+        await run(new FakeExchange(), guardOf(), () => {
+          service.sendResponse(500);
+        })
+      ).refusedWith?.status,
+    ).to.equal(503);
+    const late = await run(new FakeExchange(), guardOf(), () => {
+      nowMs = 2_000;
+      wheel.advance();
+    });
+    expect(late.refusedWith?.status).to.equal(503);
+    expect(service.aborted).to.equal(true);
+  });
+
+  it('lets everybody in by being down where that is wanted, without a name that the client made up', async () => {
+    service.unavailable = true;
+    const exchange = await run(
+      new FakeExchange({ headers: { 'x-user': 'admin' } }),
+      guardOf({ failOpen: true }),
+    );
+    expect(exchange.proceeded).to.equal(1);
+    expect(exchange.request.fields.has('x-user')).to.equal(false);
+  });
+
+  it('is not asked again for the same key while its response counts', async () => {
+    const guard = guardOf({
+      signIn: { url: '/start', parameter: 'rd' },
+      memory: {
+        key: [{ type: 'cookie', name: 'session' }],
+        durations: new Map([
+          [200, 1_000],
+          [401, 1_000],
+        ]),
+      },
+    });
+    const request = (session: string, target = '/'): FakeExchange =>
+      new FakeExchange({ target, headers: { cookie: `session=${session}; other=${String(nowMs)}` } });
+    await run(request('a'), guard, () => {
+      service.sendResponse(200, ['x-user', 'alice']);
+    });
+    await run(request('b', '/first'), guard, () => {
+      service.sendResponse(401);
+    });
+    service.handler = undefined;
+    nowMs = 900;
+    expect((await run(request('a'), guard)).request.fields.get('x-user')).to.equal('alice');
+    expect((await run(request('b', '/second'), guard)).sent['location']).to.contain('%2Fsecond');
+    nowMs = 1_100;
+    const asked = await run(request('a'), guard, () => {
+      service.sendResponse(403);
+    });
+    expect(asked.status).to.equal(403);
+  });
+});

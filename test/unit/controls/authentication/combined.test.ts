@@ -1,0 +1,76 @@
+import { expect } from 'chai';
+import { Combined } from '../../../../src/controls/authentication/combined.js';
+import {
+  ANONYMOUS,
+  type Authenticator,
+  denial,
+  type Verdict,
+} from '../../../../src/controls/authentication/authenticator.js';
+import { IdentityFields } from '../../../../src/controls/authentication/identity-fields.js';
+import { FakeExchange } from '../../../support/engine/fake-exchange.js';
+
+function always(verdict: Verdict, isSlow = false): Authenticator {
+  return {
+    identityFields: new IdentityFields([]),
+    authenticate: () => (isSlow ? Promise.resolve(verdict) : verdict),
+  };
+}
+
+const BASIC = denial(401, 'no password', 'Basic');
+const BEARER = denial(401, 'no token', 'Bearer');
+const FORBIDDEN = denial(403, 'wrong address');
+const DOWN = denial(503, 'no keys');
+
+describe('several ways in of which one is enough', () => {
+  it('let in whom one of them knows, without asking those that follow', async () => {
+    const never: Authenticator = {
+      identityFields: new IdentityFields([]),
+      authenticate: () => {
+        throw new Error('asked');
+      },
+    };
+    for (const isSlow of [false, true]) {
+      const ways = [always(FORBIDDEN), always(BASIC, isSlow), always(ANONYMOUS, isSlow), never];
+      expect(await new Combined('any', ways).authenticate(new FakeExchange())).to.equal(ANONYMOUS);
+    }
+  });
+
+  it('tell others every kind of credentials that would do', async () => {
+    const ways = [always(FORBIDDEN), always(BASIC), always(DOWN, true), always(BEARER, true)];
+    expect(await new Combined('any', ways).authenticate(new FakeExchange())).to.deep.include({
+      status: 401,
+      challenges: ['Basic', 'Bearer'],
+    });
+  });
+
+  it('do not say no for good while one of them cannot be asked', () => {
+    expect(new Combined('any', [always(FORBIDDEN), always(DOWN)]).authenticate(new FakeExchange())).to.equal(
+      DOWN,
+    );
+    expect(new Combined('any', [always(FORBIDDEN)]).authenticate(new FakeExchange())).to.equal(FORBIDDEN);
+    expect(new Combined('any', []).authenticate(new FakeExchange())).to.include({ allowed: false });
+  });
+});
+
+describe('several ways in that all have to be open', () => {
+  const alice = { allowed: true, user: 'alice', identity: ['x-user', 'alice'] } as const;
+
+  it('make one identity of what each has found out', async () => {
+    const ways = [
+      always(alice, true),
+      always(ANONYMOUS),
+      always({ ...ANONYMOUS, response: ['set-cookie', 'a'] }),
+    ];
+    expect(await new Combined('all', ways).authenticate(new FakeExchange())).to.deep.include({
+      ...alice,
+      response: ['set-cookie', 'a'],
+    });
+  });
+
+  it('are shut by the first that says no, and by there being none', async () => {
+    expect(
+      await new Combined('all', [always(alice, true), always(BASIC)]).authenticate(new FakeExchange()),
+    ).to.equal(BASIC);
+    expect(new Combined('all', []).authenticate(new FakeExchange())).to.include({ allowed: false });
+  });
+});

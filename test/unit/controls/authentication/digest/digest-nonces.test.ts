@@ -1,0 +1,16 @@
+import { expect } from 'chai';
+
+import { Nonces } from '../../../../../src/controls/authentication/digest/digest-nonces.js';
+import { createCountMemory } from '../../../../../src/controls/rate-limit/count-memory.js';
+import { Signer } from '../../../../../src/engine/filters/signer.js';
+
+it('a nonce is good for a minute, and once with each count in all that time', () => {
+  let now = 119_000;
+  const nonces = new Nonces(new Signer(), createCountMemory(true), () => now);
+  const nonce = nonces.issue();
+  expect(nonces.use(nonce, '1')).to.equal(true);
+  now += 59_000;
+  expect([nonces.use(nonce, '1'), nonces.use(nonce, '2')]).to.deep.equal([false, true]);
+  now += 2_000;
+  expect(nonces.use(nonce, '3')).to.equal(false);
+});

@@ -1,0 +1,248 @@
+import { expect } from 'chai';
+import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
+import type { Verdict } from '../../../../../src/controls/authentication/authenticator.js';
+import {
+  JwtAuthenticator,
+  type JwtOptions,
+} from '../../../../../src/controls/authentication/jwt/jwt-authenticator.js';
+import {
+  fixedKeys,
+  RemoteKeys,
+  type SigningKeys,
+} from '../../../../../src/controls/authentication/jwt/signing-keys.js';
+import { BEARER } from '../../../../../src/controls/authentication/jwt/token-locations.js';
+import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+
+const NOW_MS = 1_800_000_000_000;
+const NOW = NOW_MS / 1000;
+const ISSUER = 'https://issuer.test';
+
+interface Signer {
+  readonly jwk: Record<string, unknown>;
+  sign(claims: JWTPayload, withKid?: boolean): Promise<string>;
+}
+
+async function signer(kid: string): Promise<Signer> {
+  const { publicKey, privateKey } = await generateKeyPair('ES256');
+  return {
+    jwk: { ...(await exportJWK(publicKey)), kid, alg: 'ES256' },
+    sign: (claims, withKid = true) =>
+      new SignJWT({ iss: ISSUER, aud: 'shop', exp: NOW + 60, sub: 'alice', ...claims })
+        .setProtectedHeader({ alg: 'ES256', ...(withKid && { kid }) })
+        .sign(privateKey),
+  };
+}
+
+describe('bearer tokens', () => {
+  let first: Signer;
+  let second: Signer;
+  let nowMs: number;
+
+  before(async () => {
+    [first, second] = await Promise.all([signer('one'), signer('two')]);
+  });
+
+  beforeEach(() => {
+    nowMs = NOW_MS;
+  });
+
+  function authenticator(options: Partial<JwtOptions> = {}): JwtAuthenticator {
+    return new JwtAuthenticator({
+      realm: 'shop',
+      issuer: ISSUER,
+      audiences: ['shop'],
+      algorithms: ['ES256'],
+      leewaySeconds: 0,
+      places: [BEARER],
+      requiredClaims: [],
+      scopes: [],
+      claimHeaders: [],
+      userClaim: 'sub',
+      forwardToken: true,
+      keys: fixedKeys([first.jwk, second.jwk]),
+      now: () => nowMs,
+      ...options,
+    });
+  }
+
+  function ask(tested: JwtAuthenticator, token: string): Verdict | Promise<Verdict> {
+    return tested.authenticate(new FakeExchange({ headers: { authorization: `bearer ${token}` } }));
+  }
+
+  it('are asked for without a word of errors when there is none', () => {
+    expect(authenticator().authenticate(new FakeExchange())).to.deep.include({
+      status: 401,
+      challenges: ['Bearer realm="shop"'],
+    });
+  });
+
+  it('say who it is, once verified without another verification until they expire', async () => {
+    const tested = authenticator({
+      claimHeaders: [
+        { claim: 'realm_access.roles', header: 'X-Roles' },
+        { claim: 'https://a.test/team', header: 'X-Team' },
+        { claim: 'missing', header: 'X-Missing' },
+        { claim: 'evil', header: 'X-Evil' },
+      ],
+    });
+    const token = await first.sign({
+      realm_access: { roles: ['a', 'b'] },
+      'https://a.test/team': 7,
+      evil: 'a\r\nx-admin: 1',
+    });
+    const admission = { allowed: true, user: 'alice', identity: ['x-roles', 'a,b', 'x-team', '7'] };
+    expect(await ask(tested, token)).to.deep.include(admission);
+    expect(ask(tested, token)).to.deep.include(admission);
+    nowMs += 61_000;
+    expect(await ask(tested, token)).to.deep.include({
+      status: 401,
+      challenges: ['Bearer realm="shop", error="invalid_token", error_description="the token has expired"'],
+    });
+  });
+
+  for (const [what, claims, reason] of [
+    ['another issuer', { iss: 'https://evil.test' }, 'the token is from another issuer'],
+    ['another audience', { aud: 'bank' }, 'the token is for another audience'],
+    ['a later time', { nbf: NOW + 10 }, 'the token is not valid yet'],
+  ] as const) {
+    it(`are refused when they are for ${what}`, async () => {
+      const token = await first.sign(claims);
+      expect(await ask(authenticator(), token)).to.include({ status: 401, detail: reason });
+    });
+  }
+
+  it('may be a little late when a leeway is given', async () => {
+    const token = await first.sign({ exp: NOW - 5 });
+    expect(await ask(authenticator(), token)).to.include({ allowed: false });
+    expect(await ask(authenticator({ leewaySeconds: 10 }), token)).to.include({ allowed: true });
+  });
+
+  it('are refused when they are unsigned, damaged, or signed in another way or by somebody else', async () => {
+    const token = await first.sign({});
+    const [, payload = ''] = token.split('.');
+    const unsigned = `${Buffer.from('{"alg":"none"}').toString('base64url')}.${payload}.`;
+    const stranger = await (await signer('one')).sign({});
+    for (const bad of [unsigned, `${token}x`, 'x', stranger, `${token.slice(0, -8)}AAAAAAAA`])
+      expect(await ask(authenticator(), bad)).to.include({ allowed: false, status: 401 });
+    expect(await ask(authenticator({ algorithms: ['RS256'] }), token)).to.include({ status: 401 });
+  });
+
+  it('are none when there are two, of which the backend could take the other one', async () => {
+    const token = `Bearer ${await first.sign({})}`;
+    const exchange = new FakeExchange({ headers: { authorization: [token, 'Bearer forged'] } });
+    expect(authenticator().authenticate(exchange)).to.include({ allowed: false });
+  });
+
+  it('need not name their key', async () => {
+    const tested = authenticator();
+    expect(await ask(tested, await first.sign({}, false))).to.include({ allowed: true });
+    expect(await ask(tested, await second.sign({}, false))).to.include({ allowed: true });
+    expect(await ask(tested, await (await signer('x')).sign({}, false))).to.include({ status: 401 });
+  });
+
+  it('without a wanted scope or claim are forbidden, and the client hears which scope it needs', async () => {
+    const scoped = authenticator({ scopes: ['read', 'write'] });
+    expect(await ask(scoped, await first.sign({ scope: 'read other' }))).to.deep.include({
+      status: 403,
+      challenges: [
+        'Bearer realm="shop", error="insufficient_scope", error_description="the token lacks a required scope", scope="read write"',
+      ],
+    });
+    expect(await ask(scoped, await first.sign({ scope: 'write read' }))).to.include({ allowed: true });
+    expect(await ask(scoped, await first.sign({ scp: ['read', 'write'] }))).to.include({ allowed: true });
+    const claimed = authenticator({
+      requiredClaims: [
+        { claim: 'groups', values: ['ops', 'dev'] },
+        { claim: 'email', values: [] },
+      ],
+    });
+    expect(await ask(claimed, await first.sign({ groups: ['dev'], email: 'a@b.c' }))).to.include({
+      allowed: true,
+    });
+    expect(await ask(claimed, await first.sign({ groups: ['dev'] }))).to.include({ status: 403 });
+    expect(await ask(claimed, await first.sign({ groups: 'sales', email: 'a@b.c' }))).to.include({
+      status: 403,
+    });
+  });
+
+  it('come from a cookie or the query as well, and leave neither there nor in the log', async () => {
+    const tested = authenticator({
+      forwardToken: false,
+      places: [
+        { type: 'cookie', name: 'token' },
+        { type: 'query', name: 'access_token' },
+      ],
+    });
+    const token = await first.sign({});
+    const byCookie = new FakeExchange({ headers: { cookie: `a=1; token=${token}; b=2` } });
+    const byQuery = new FakeExchange({ target: `/a?b=1&access%5Ftoken=${token}&c=2` });
+    for (const exchange of [byCookie, byQuery]) {
+      expect(await tested.authenticate(exchange)).to.include({ allowed: true });
+      tested.strip?.(exchange.request);
+    }
+    expect(byCookie.request.fields.get('cookie')).to.equal('a=1; b=2');
+    expect(byQuery.request.path).to.equal('/a?b=1&c=2');
+    expect(byQuery.originalPath).to.equal('/a?b=1&c=2');
+  });
+
+  describe('of an issuer that publishes its keys', () => {
+    let published: readonly Signer[];
+    let loads: number;
+    let isDown: boolean;
+    let faults: string[];
+    let keys: SigningKeys;
+    let tested: JwtAuthenticator;
+
+    beforeEach(() => {
+      published = [first];
+      loads = 0;
+      isDown = false;
+      faults = [];
+      keys = new RemoteKeys({
+        load: () => {
+          loads++;
+          return isDown
+            ? Promise.reject(new Error('ECONNREFUSED'))
+            : Promise.resolve(JSON.stringify({ keys: published.map(({ jwk }) => jwk) }));
+        },
+        onFault: (problem) => faults.push(problem),
+        now: () => nowMs,
+      });
+      tested = authenticator({ keys });
+    });
+
+    it('are good with a key that it has just begun to use, and unknown keys do not make it work', async () => {
+      expect(await ask(tested, await first.sign({}))).to.include({ allowed: true });
+      published = [first, second];
+      expect(await ask(tested, await second.sign({}))).to.include({ allowed: false });
+      nowMs += 10_000;
+      expect(await ask(tested, await second.sign({}))).to.include({ allowed: true });
+      const stranger = await signer('three');
+      for (let i = 0; i < 5; i++) await ask(tested, await stranger.sign({}));
+      expect(loads).to.equal(2);
+    });
+
+    it('count on while it is gone, and are closed out when it never was there', async () => {
+      isDown = true;
+      expect(await ask(tested, await first.sign({}))).to.include({ allowed: false, status: 503 });
+      isDown = false;
+      nowMs += 1_000;
+      expect(await ask(tested, await first.sign({}))).to.include({ allowed: true });
+      isDown = true;
+      nowMs += 40 * 60_000;
+      expect(await ask(tested, await first.sign({ exp: nowMs / 1000 + 60 }))).to.include({ allowed: true });
+      expect(faults).to.deep.equal(['ECONNREFUSED', 'ECONNREFUSED']);
+    });
+
+    it('are bad once it has withdrawn their key', async () => {
+      const token = await first.sign({ exp: NOW + 3600 });
+      expect(await ask(tested, token)).to.include({ allowed: true });
+      published = [second];
+      nowMs += 5 * 60_000;
+      // Finds out that there are other keys, in the background.
+      await ask(tested, token);
+      await new Promise(setImmediate);
+      expect(await ask(tested, token)).to.include({ allowed: false });
+    });
+  });
+});

@@ -1,0 +1,165 @@
+import { expect } from 'chai';
+
+import type { RateLimit } from '../../../src/controls/rate-limit/config.js';
+import { createCountMemory, resetActive } from '../../../src/controls/rate-limit/count-memory.js';
+import { CountTable } from '../../../src/controls/rate-limit/count-table.js';
+import { RateGuard } from '../../../src/controls/rate-limit/step.js';
+import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
+import { rateLimitOf } from '../../support/engine/access-fixture.js';
+import { FakeExchange } from '../../support/engine/fake-exchange.js';
+
+describe('RateGuard', () => {
+  let now = 0;
+
+  /** A guard, and what becomes of a request from an address, or with a field. */
+  function guarded(limit: Partial<RateLimit>, memory = createCountMemory(true)) {
+    const guard = new RateGuard(rateLimitOf(limit), memory, () => now);
+    const ask = (remoteAddress = '192.0.2.1', tenant = ''): FakeExchange => {
+      const exchange = new FakeExchange({}, { context: { remoteAddress } });
+      if (tenant !== '') exchange.request.fields.add('x-tenant', tenant);
+      guard.admit(exchange);
+      return exchange;
+    };
+    return { guard, ask, passes: (...from: [string?, string?]) => ask(...from).refusedWith === undefined };
+  }
+
+  const times = (count: number, passes: () => boolean): number =>
+    Array.from({ length: count }, passes).filter(Boolean).length;
+
+  beforeEach(() => {
+    now = 600_000; // a window begins
+  });
+
+  it('lets in as many as the limit says, and says when there is room again', () => {
+    const { ask, passes } = guarded({ requests: 3, windowMs: 60_000 });
+    expect(times(5, passes)).to.equal(3);
+    const { refusedWith } = ask();
+    expect(refusedWith?.status).to.equal(429);
+    const [name, seconds] = refusedWith?.fields ?? [];
+    expect(name).to.equal('retry-after');
+    now += Number(seconds) * 1000 - 1000;
+    expect(passes()).to.equal(false);
+    now += 1000;
+    expect(passes()).to.equal(true);
+  });
+
+  it('has no two full windows side by side', () => {
+    const { passes } = guarded({ requests: 10, windowMs: 60_000 });
+    now += 59_000;
+    expect(times(20, passes)).to.equal(10);
+    now += 2_000;
+    expect(times(20, passes)).to.equal(0);
+    now += 30_000;
+    expect(times(20, passes)).to.equal(5);
+  });
+
+  it('counts addresses apart, and of IPv6 networks of 64 bits', () => {
+    const { passes } = guarded({ requests: 1 });
+    const asked = [
+      '192.0.2.1',
+      '192.0.2.1',
+      '192.0.2.2',
+      '2001:db8::1',
+      '2001:db8:0:0:9::',
+      '2001:db8:0:1::1',
+    ];
+    expect(asked.map((address) => passes(address))).to.deep.equal([true, false, true, true, false, true]);
+  });
+
+  it('counts by several things at once, or all together', () => {
+    const apart = guarded({ requests: 1, keys: ['client_ip', 'header:X-Tenant'] });
+    const asked = [
+      ['a', 'b'],
+      ['a', 'b'],
+      ['a', 'c'],
+      ['ab', ''],
+    ] as const;
+    expect(asked.map((from) => apart.passes(...from))).to.deep.equal([true, false, true, true]);
+    const together = guarded({ requests: 1, keys: [] }, createCountMemory(false));
+    expect(asked.map((from) => together.passes(...from))).to.deep.equal([true, false, false, false]);
+  });
+
+  it('counts for all threads', () => {
+    const memory = createCountMemory(true);
+    const [one, other] = [guarded({ requests: 2 }, memory), guarded({ requests: 2 }, memory)];
+    expect([one.passes(), other.passes(), one.passes(), other.passes()]).to.deep.equal([
+      true,
+      true,
+      false,
+      false,
+    ]);
+  });
+
+  it('is not for clients of excepted addresses', () => {
+    const { ask, passes } = guarded({
+      requests: 1,
+      connections: 1,
+      exceptAddresses: ['192.0.2.0/30', '2001:db8::/32'],
+    });
+    expect(times(3, () => passes('192.0.2.3'))).to.equal(3);
+    expect(times(3, () => passes('2001:db8::1'))).to.equal(3);
+    expect(ask('192.0.2.3').rateLimit).to.equal('');
+    expect(times(3, () => passes('192.0.2.4'))).to.equal(1);
+  });
+
+  it('tells what is left', () => {
+    const { guard, ask } = guarded({ requests: 5, windowMs: 10_000, name: 'a"b' });
+    ask();
+    now += 2_500;
+    const exchange = ask();
+    const head = new PlainResponseHead(200);
+    guard.respond(exchange, head);
+    expect(head.fields.get('ratelimit')).to.equal('"a_b";r=3;t=8');
+    expect(head.fields.get('ratelimit-policy')).to.equal('"a_b";q=5;w=10');
+  });
+
+  it('tells what is left of several limits in one field', () => {
+    const exchange = new FakeExchange();
+    const guards = ['day', 'minute'].map((name) => guarded({ requests: 5, name }).guard);
+    const head = new PlainResponseHead(200);
+    for (const guard of guards) guard.admit(exchange);
+    for (const guard of guards) guard.respond(exchange, head);
+    expect(head.fields.getAll('ratelimit')).to.deep.equal(['"day";r=4;t=60, "minute";r=4;t=60']);
+    expect(head.fields.getAll('ratelimit-policy')).to.have.length(2);
+  });
+
+  describe('connections', () => {
+    it('are as many at a time as the limit says', () => {
+      const { ask, passes } = guarded({ connections: 2 });
+      const [first] = [ask(), ask()];
+      expect([passes(), passes('192.0.2.2')]).to.deep.equal([false, true]);
+      first.atEnds.forEach((end) => {
+        end();
+      });
+      expect([passes(), passes()]).to.deep.equal([true, false]);
+    });
+
+    it('of a thread that died are forgotten, and those that go on end only once', () => {
+      const memory = createCountMemory(true);
+      const { ask, passes } = guarded({ connections: 1 }, memory);
+      const before = ask();
+      resetActive(memory);
+      expect(passes()).to.equal(true);
+      before.atEnds.forEach((end) => {
+        end();
+      });
+      expect(passes()).to.equal(false);
+    });
+  });
+});
+
+describe('CountTable', () => {
+  it('keeps those with the most requests when there are more keys than places', () => {
+    const table = new CountTable(createCountMemory(false));
+    const find = (key: string): number => {
+      table.startKey();
+      table.addToKey(key);
+      return table.find(7);
+    };
+    const [busy, other] = [find('busy'), find('other')];
+    for (let i = 0; i < 5; i++) table.take(busy, 0);
+    table.take(other, 0);
+    for (let i = 0; i < 100; i++) find(`key ${String(i)}`);
+    expect(table.count(find('busy'), 0)).to.equal(5);
+  });
+});

@@ -1,0 +1,108 @@
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { expect } from 'chai';
+
+import { createLogger } from '../../../../../src/shared/telemetry/logger.js';
+import { postSpans } from '../../../../../src/shared/telemetry/tracing/otlp-client.js';
+import { SpanExporter } from '../../../../../src/shared/telemetry/tracing/span-exporter.js';
+import type { Span } from '../../../../../src/shared/telemetry/tracing/span.js';
+import type { TracerOptions } from '../../../../../src/shared/telemetry/tracing/tracer-options.js';
+import { freePort } from '../../../../support/free-port.js';
+import { until } from '../../../../support/until.js';
+
+const SPAN: Span = {
+  traceId: 'a',
+  spanId: 'b',
+  name: 'GET',
+  kind: 'server',
+  startMs: 1,
+  endMs: 2,
+  attributes: {},
+};
+const FULL_BATCH = Array.from({ length: 512 }, () => SPAN);
+
+describe('the export of spans', function () {
+  this.timeout(20_000);
+
+  let collector: Server;
+  let options: TracerOptions;
+  let script: { status: number; headers?: Record<string, string>; body?: string }[];
+  let arrivals: number[];
+  let counts: Record<string, number>;
+  let exporter: SpanExporter;
+
+  beforeEach(async () => {
+    [script, arrivals, counts] = [[], [], {}];
+    collector = createServer((request, response) => {
+      const { status, headers, body } = script.shift() ?? { status: 200 };
+      arrivals.push(performance.now());
+      request.resume().on('end', () => response.writeHead(status, headers).end(body));
+    }).listen(0, '127.0.0.1');
+    await once(collector, 'listening');
+    options = {
+      provider: 'otlp',
+      endpoint: `http://127.0.0.1:${(collector.address() as AddressInfo).port}/v1/traces`,
+      serviceName: 'test',
+      timeoutMs: 10_000,
+      headers: {},
+      isCompressed: false,
+      sampleRate: 1,
+      tags: {},
+      omittedTags: [],
+    };
+    exporter = new SpanExporter(options, {
+      tracer: 'test',
+      version: '1',
+      logger: createLogger('silent'),
+      print: () => undefined,
+      count: (result, spans) => (counts[result] = (counts[result] ?? 0) + spans),
+    });
+  });
+
+  afterEach(() => {
+    collector.closeAllConnections();
+    collector.close();
+  });
+
+  it('retries exactly the statuses that OTLP calls retryable, and connection failures', async () => {
+    const retried: number[] = [];
+    for (const status of [302, 400, 401, 413, 429, 500, 502, 503, 504]) {
+      script.push({ status });
+      if ((await postSpans('{}', options)).type === 'retryable') retried.push(status);
+    }
+    expect(retried).to.deep.equal([429, 502, 503, 504]);
+    const endpoint = `http://127.0.0.1:${await freePort()}/`;
+    expect((await postSpans('{}', { ...options, endpoint })).type).to.equal('retryable');
+  });
+
+  it('waits for Retry-After, however many spans arrive meanwhile, and loses none', async () => {
+    script.push({ status: 503, headers: { 'retry-after': '1' } });
+    exporter.add(FULL_BATCH);
+    await until(() => arrivals.length > 0);
+    exporter.add(FULL_BATCH);
+    await until(() => counts['sent'] === 1024);
+    expect(counts).to.deep.equal({ sent: 1024 });
+    expect(arrivals[1]! - arrivals[0]!).to.be.at.least(990);
+  });
+
+  for (const [response, expected] of [
+    [
+      { status: 200, body: '{"partialSuccess":{"rejectedSpans":"2"}}' },
+      { sent: 1, rejected: 2 },
+    ],
+    [{ status: 200, body: '{"partialSuccess":{"rejectedSpans":99}}' }, { rejected: 3 }],
+    [{ status: 200, body: '{"partialSuccess":{"errorMessage":"a warning"}}' }, { sent: 3 }],
+    [{ status: 200, body: 'not JSON' }, { sent: 3 }],
+    [{ status: 400, body: '' }, { rejected: 3 }],
+    [{ status: 503, body: '' }, { dropped: 3 }],
+  ] as const) {
+    it(`counts the last spans after ${response.status} ${response.body}`, async () => {
+      script.push(response);
+      exporter.add([SPAN, SPAN, SPAN]);
+      await exporter.close();
+      expect(counts).to.deep.equal(expected);
+    });
+  }
+});

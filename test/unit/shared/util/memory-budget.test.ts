@@ -1,0 +1,57 @@
+import { expect } from 'chai';
+
+import { MemoryBudget, MemoryLease } from '../../../../src/shared/util/memory-budget.js';
+
+const KIB = 1024;
+
+describe('the memory budget', () => {
+  let budget: MemoryBudget;
+
+  beforeEach(() => {
+    budget = new MemoryBudget(1000 * KIB);
+  });
+
+  function fill(lease: MemoryLease): number {
+    while (lease.grow(KIB));
+    return lease.bytes / KIB;
+  }
+
+  it('grants up to its limit, and takes nothing when it refuses', () => {
+    const lease = new MemoryLease('cache-tier', undefined, budget);
+    expect(lease.grow(600 * KIB)).to.equal(true);
+    expect(lease.grow(401 * KIB)).to.equal(false);
+    expect(lease.grow(2 ** 45)).to.equal(false);
+    expect(budget.usedBytes()).to.equal(600 * KIB);
+    expect(budget.refusals('cache-tier')).to.equal(2);
+    expect(fill(lease)).to.equal(1000);
+  });
+
+  it('leaves room for another namespace, however many take all they can', () => {
+    const held = ['a', 'b', 'c'].map((namespace) => fill(new MemoryLease('mirror', namespace, budget)));
+    expect(held).to.deep.equal([750, 187, 47]);
+  });
+
+  it('returns to zero after leases of any size', () => {
+    const lease = new MemoryLease('compression', 'a', budget);
+    for (const bytes of [1, 1023, 1, 5000]) lease.grow(bytes);
+    lease.force(2000 * KIB);
+    lease.shrink(77);
+    expect(budget.usedBytes('compression')).to.be.within(lease.bytes, lease.bytes + KIB);
+    lease.release();
+    lease.release();
+    expect(budget.usedBytes()).to.equal(0);
+  });
+
+  it('is shared by threads, and gets back what a dead thread held', () => {
+    const share = budget.share();
+    const other = new MemoryBudget(0);
+    other.join(share);
+    expect(fill(new MemoryLease('time-series', 'a', other))).to.equal(750);
+    const own = new MemoryLease('ranges', 'a', budget);
+    expect(own.grow(KIB)).to.equal(false);
+    budget.reclaim(share);
+    expect(fill(own)).to.equal(750);
+    expect(budget.refusals('time-series')).to.equal(1);
+    expect(budget.share().row).to.equal(share.row);
+  });
+});

@@ -1,0 +1,94 @@
+import { expect } from 'chai';
+
+import { predict } from '../../../../src/tools/advice/predict.js';
+import { SampleStore } from '../../../../src/tools/advice/sample-store.js';
+import { sharingRisk } from '../../../../src/tools/advice/sharing-risk.js';
+import { hashText } from '../../../../src/engine/upstream/hash.js';
+import type { TrafficSample } from '../../../../src/shared/ir/traffic-sample.js';
+import { seeded, zipf } from '../../../support/advice-workloads.js';
+
+const SAMPLE: TrafficSample = {
+  route: 'r',
+  atMs: 0,
+  urlLot: 0,
+  requestLot: 0,
+  url: 0,
+  tracking: 0,
+  trackingNames: 0,
+  client: 0,
+  hasCookie: false,
+  credential: '',
+  isIdentified: false,
+  isReload: false,
+  provider: undefined,
+  refusal: '',
+  lifetimeMs: 600_000,
+  setsCookie: false,
+  isStatic: false,
+  encodingVariant: 0,
+  varyNames: '',
+  variant: 0,
+  digest: 1,
+  bytes: 20_000,
+  backendMs: 10,
+};
+
+function trafficOf(samples: readonly TrafficSample[], limit = Infinity) {
+  const store = new SampleStore((key) => key, { urls: limit, requests: limit });
+  store.add({ samples, counts: new Map([['r', { requests: samples.length, cachedRequests: 0, hits: 0 }]]) });
+  return store.routes()[0]!;
+}
+
+describe('cache advice', () => {
+  it('predicts from a small sample what the whole traffic gives, also with eviction and a hot private URL', () => {
+    const random = seeded(3);
+    const samples = Array.from({ length: 100_000 }, (_, atMs) => {
+      const url = zipf(random, 50_000);
+      return {
+        ...SAMPLE,
+        atMs,
+        url,
+        urlLot: hashText(String(url)) / 2 ** 32,
+        requestLot: random(),
+        refusal: url === 1 ? 'private' : '',
+      };
+    });
+    const [whole, sampled] = [trafficOf(samples), trafficOf(samples, 10_000)];
+    expect(sampled.byUrl.length + sampled.atRandom.length).to.be.at.most(20_000);
+    const ratios = [16, 1024].map((mebibytes) =>
+      [whole, sampled].map((traffic) => predict(traffic, {}, mebibytes * 2 ** 20).hitRatio),
+    );
+    for (const [exact, estimated] of ratios) expect(estimated).to.be.closeTo(exact!, 0.03);
+    expect(ratios[0]![0]).to.be.below(ratios[1]![0]! - 0.1);
+  });
+
+  it('counts a request after the lifetime as a miss', () => {
+    const traffic = trafficOf([0, 500, 1500, 1600].map((atMs) => ({ ...SAMPLE, atMs, lifetimeMs: 1000 })));
+    expect(predict(traffic, {}, 2 ** 20)).to.deep.equal({
+      hitRatio: 0.5,
+      requests: 2,
+      bytes: 40_000,
+      backendMs: 20,
+    });
+  });
+
+  const riskOf = (digests: string) =>
+    sharingRisk(
+      trafficOf(
+        digests.split('').map((digit, atMs) => ({ ...SAMPLE, atMs, client: atMs, digest: Number(digit) })),
+      ),
+      {},
+    );
+
+  it('tells content that changes with time from content that differs between clients', () => {
+    expect(['1111', '1122'].map(riskOf)).to.deep.equal([undefined, undefined]);
+    for (const digests of ['12', '1112', '112211', '1234'])
+      expect(riskOf(digests), digests).to.contain('differ between clients');
+  });
+
+  it('never shares what the gateway has authenticated', () => {
+    expect(sharingRisk(trafficOf([{ ...SAMPLE, isIdentified: true }]), { bypassesCookies: true })).to.contain(
+      'authenticated',
+    );
+  });
+});

@@ -1,0 +1,130 @@
+import { expect } from 'chai';
+
+import { describeAddress, describeSurvey } from '../../../../src/tools/cli/cache-command.js';
+import type { ExplainedResponse, Explanation } from '../../../../src/tools/management/api/routes.js';
+
+const explained = (answer: Partial<ExplainedResponse>): Explanation => ({
+  answers: [{ summary: '', entrances: [], routeId: 'HTTPRoute/a/b', ...answer }],
+});
+
+const NOW = 1_000_000_000;
+
+describe('trickster-gateway cache', () => {
+  it('shows hosts, the largest and the most used in columns', () => {
+    const address = { address: 'https://a.test/logo.png', namespace: 'shop', storedAtMs: NOW - 3_720_000 };
+    const survey = {
+      total: { objects: 12, bytes: 1_234_567, hits: 1000 },
+      routes: [{ route: 'HTTPRoute/shop/web', requests: 1_600, hits: 1_000 }],
+      hosts: [
+        { host: 'a.test', objects: 11, bytes: 1_234_000, hits: 999 },
+        { host: 'b.test', objects: 1, bytes: 567, hits: 1 },
+      ],
+      largest: [{ ...address, bytes: 200_000, hits: 7 }],
+      hottest: [
+        {
+          ...address,
+          address: 'https://a.test/api/v1/query_range',
+          query: 'sum(\n up\u001b)',
+          bytes: 9,
+          hits: 8,
+        },
+      ],
+      tiers: [
+        { cache: 'default', provider: 'redis', evictions: 0, hits: 3, errors: 2, problem: 'ECONNREFUSED' },
+      ],
+      misses: [{ reason: 'private', requests: 600, remedy: 'Remove it.' }],
+    };
+    expect(describeSurvey(survey, NOW)).to.equal(`In memory: 12 objects, 1.2 MB, 1,000 hits
+
+objects  size  limit  evictions  read hits  errors  tier
+      -     -      -          0          3       2  default/redis  DOWN: ECONNREFUSED
+
+hit ratio  requests  route
+    62.5%      1600  HTTPRoute shop/web
+
+requests  recent misses
+     600  private: Remove it.
+
+  size  hits  objects  host
+1.2 MB   999       11  a.test
+ 567 B     1        1  b.test
+
+  size  hits   age  largest
+200 kB     7  1h2m  https://a.test/logo.png
+
+size  hits   age  hottest
+ 9 B     8  1h2m  https://a.test/api/v1/query_range  sum( up\\x1b)
+`);
+    const nothing = {
+      total: { objects: 0, bytes: 0, hits: 0 },
+      routes: [],
+      hosts: [],
+      largest: [],
+      hottest: [],
+      tiers: [],
+      misses: [],
+    };
+    expect(describeSurvey(nothing, NOW)).to.equal('In memory: 0 objects, 0 B, 0 hits\n');
+  });
+
+  const variant = { status: 200, bytes: 5, ageSeconds: 61, tags: ['a', 'b'], varies: ['accept'] };
+  const cached = explained({ backends: [{ cached: true }] });
+
+  it('says whether the next request is a hit', () => {
+    expect(describeAddress({ stored: [{ ...variant, freshSeconds: 30 }] }, cached, NOW)).to.equal(
+      'Cached: 200, 5 B, 1m1s old, fresh for 30s; varies by accept; tags a, b\n',
+    );
+    expect(describeAddress({ stored: [{ ...variant, freshSeconds: -90_000 }] }, cached, NOW)).to.contain(
+      'stale for 1d1h, revalidated on the next request',
+    );
+  });
+
+  it('does not list a variant for each browser', () => {
+    const stored = Array.from({ length: 12 }, () => ({ ...variant, freshSeconds: 30 }));
+    expect(describeAddress({ stored }, cached, NOW).split('\n').slice(-2)).to.deep.equal([
+      'and 2 more variants',
+      '',
+    ]);
+  });
+
+  it('says of a query to a database what becomes of it, not how old its parts are', () => {
+    const query = 'cached incrementally: only missing points are fetched';
+    const series = explained({ backends: [{ cached: true, query }] });
+    expect(describeAddress({ stored: [], series: { objects: 7, bytes: 51_200 } }, series, NOW)).to.equal(
+      `Time series query: ${query}\nCached for all queries to this path: 51.2 kB in 7 blocks\n`,
+    );
+  });
+
+  it('does not deny what may lie below memory', () => {
+    expect(describeAddress({ stored: [], below: ['redis'] }, cached, NOW)).to.match(
+      /^Not in memory. The next request checks the second tier \(redis\)/,
+    );
+  });
+
+  it('gives no advice for errors that holds for good responses only', () => {
+    const last = { said: 'fwd=uri-miss; fwd-status=404; detail=no-lifetime', atMs: NOW };
+    expect(describeAddress({ stored: [], last }, cached, NOW))
+      .to.contain('freshness.statusTTLs')
+      .and.not.to.contain('defaultTTL');
+  });
+
+  it('says why nothing is stored', () => {
+    const asked = {
+      stored: [],
+      last: { said: 'fwd=uri-miss; fwd-status=200; detail=private', atMs: NOW - 5000 },
+    };
+    expect(describeAddress(asked, cached, NOW)).to.equal(`Not cached.
+Last miss, 5s ago: fwd=uri-miss; fwd-status=200; detail=private
+  private: the response has "Cache-Control: private"; remove it in the backend if the response may be shared
+`);
+    const unasked = (explanation: Explanation): string => describeAddress({ stored: [] }, explanation, NOW);
+    expect(unasked(cached)).to.contain('has not been requested recently');
+    expect(unasked({ problem: 'no HTTP listener is on port 81' })).to.contain('port 81');
+    expect(unasked(explained({}))).to.contain('No rule');
+    expect(unasked(explained({ backends: [{ cached: false }] }))).to.contain(
+      'Caching is off for HTTPRoute a/b',
+    );
+    const backends = [{ cached: true, nothingStored: 'private: …' }];
+    expect(unasked(explained({ backends }))).to.contain('has been cached: private');
+  });
+});

@@ -1,0 +1,234 @@
+import { expect } from 'chai';
+
+import { samplesOf } from '../../../../src/tools/diff/regex-samples.js';
+import { compilePattern } from '../../../../src/engine/routing/pattern.js';
+import { selfSigned } from '../../../support/certificates.js';
+import { diffOf, runDiff, yamlOf } from '../../../support/diff.js';
+
+const API = 'gateway.networking.k8s.io/v1';
+const OURS = 'trickstercache.org/v1alpha1';
+
+function object(apiVersion: string, kind: string, key: string, fields: object): object {
+  const [namespace, name] = key.split('/');
+  return { apiVersion, kind, metadata: { namespace, name }, ...fields };
+}
+
+const SERVICES = ['shop/a', 'shop/b', 'blog/a'].map((key) =>
+  object('v1', 'Service', key, { spec: { ports: [{ port: 80 }] } }),
+);
+const HTTP = { name: 'http', port: 80, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } };
+
+function manifests(objects: readonly object[], listeners: readonly object[] = [HTTP]): string {
+  return yamlOf([
+    {
+      apiVersion: API,
+      kind: 'GatewayClass',
+      metadata: { name: 'trickster' },
+      spec: { controllerName: 'trickstercache.org/gateway-controller' },
+    },
+    object(API, 'Gateway', 'shop/edge', { spec: { gatewayClassName: 'trickster', listeners } }),
+    ...SERVICES,
+    ...objects,
+  ]);
+}
+
+function rule(value: string, backend: string, type = 'PathPrefix'): object {
+  return { matches: [{ path: { type, value } }], backendRefs: [{ name: backend, port: 80 }] };
+}
+
+function route(key: string, rules: readonly object[], hostname = 'shop.test'): object {
+  return object(API, 'HTTPRoute', key, {
+    spec: { parentRefs: [{ name: 'edge', namespace: 'shop' }], hostnames: [hostname], rules },
+  });
+}
+
+function policy(kind: string, name: string, target: string, fields: object): object {
+  return object(OURS, kind, `shop/${name}`, {
+    spec: { targetRefs: [{ kind: 'HTTPRoute', name: target }], ...fields },
+  });
+}
+
+const acl = (name: string, target: string, network = '10.0.0.0/8') =>
+  policy('TricksterTrafficPolicy', name, target, { ipACL: { allow: [network] } });
+const WEB = route('shop/web', [rule('/', 'a')]);
+const ADMIN = route('shop/admin', [rule('/admin', 'a')]);
+
+function summary(before: readonly object[], after: readonly object[]): readonly string[] {
+  const { findings, inconclusive } = diffOf(manifests(before), manifests(after));
+  return [
+    ...findings.map(({ kind, paths, message }) => `${kind} ${paths.join()}: ${message}`),
+    ...inconclusive.map(() => 'inconclusive'),
+  ];
+}
+
+describe('diff', () => {
+  it('finds nothing in a refactoring', () => {
+    const both = route('shop/both', [
+      rule('/', 'a'),
+      rule('/api', 'b'),
+      rule('/v[0-9]+', 'b', 'RegularExpression'),
+    ]);
+    const split = [
+      WEB,
+      route('shop/api', [
+        rule('/v[0-9]+', 'b', 'RegularExpression'),
+        rule('/api', 'b'),
+        rule('/api/same', 'b'),
+      ]),
+    ];
+    expect(summary([both, acl('x', 'both')], [...split, acl('y', 'web'), acl('z', 'api')])).to.deep.equal([]);
+  });
+
+  it('reports lost protection first, also when a new rule causes it', () => {
+    const before = [WEB, ADMIN, acl('office', 'admin')];
+    expect(summary(before, [...before, route('shop/new', [rule('/admin/users', 'b')])])).to.deep.equal([
+      'unprotected /admin/users,/admin/users/*: loses IP ACL',
+      'backend /admin/users,/admin/users/*: moves from Service shop/a:80 to Service shop/b:80',
+    ]);
+  });
+
+  it('tells a changed access control from a lost and a gained one', () => {
+    expect(summary([WEB, acl('x', 'web')], [WEB, acl('x', 'web', '0.0.0.0/0')])).to.deep.equal([
+      'access /,/*: changes IP ACL',
+    ]);
+    expect(summary([WEB], [WEB, acl('x', 'web')])).to.deep.equal(['protected /,/*: gains IP ACL']);
+  });
+
+  it('reports a changed password without showing it', () => {
+    const login = (hash: string) => [
+      WEB,
+      object('v1', 'Secret', 'shop/users', { stringData: { auth: `ann:{SHA}${hash.repeat(27)}=` } }),
+      policy('TricksterTrafficPolicy', 'login', 'web', {
+        authentication: { basic: { usersFrom: { name: 'users' } } },
+      }),
+    ];
+    expect(summary(login('A'), login('E'))).to.deep.equal(['access /,/*: changes authentication']);
+  });
+
+  it("reports a route that shadows another team's wildcard", () => {
+    const wildcard = route('blog/all', [rule('/', 'a')], '*.sites.test');
+    const { findings } = diffOf(
+      manifests([wildcard]),
+      manifests([wildcard, route('blog/one', [rule('/only', 'a')], 'one.sites.test')]),
+    );
+    expect(findings[0]).to.include({
+      kind: 'unreachable',
+      subject: 'http://one.sites.test',
+      before: 'HTTPRoute blog/all rule 0',
+    });
+  });
+
+  it('takes a new route for younger than existing ones', () => {
+    expect(summary([WEB], [WEB, route('shop/aaa', [rule('/', 'b')])])).to.deep.equal([]);
+  });
+
+  it('reports lost traffic and the condition that explains it', () => {
+    const lines = summary([WEB], [route('shop/web', [rule('/', 'typo')])]);
+    expect(lines[0]).to.equal('unreachable /,/*: no longer served: Service shop/a:80 → status 500');
+    expect(lines[1]).to.match(/^condition : ResolvedRefs=False \(BackendNotFound\)/);
+  });
+
+  it('reports caching', () => {
+    const cache = (maxTTL: string) =>
+      policy('TricksterCachePolicy', 'cache', 'web', { handler: 'proxycache', maxTTL });
+    expect(summary([WEB], [WEB, cache('1m')])).to.deep.equal(['caching /,/*: is now cached']);
+    expect(summary([WEB, cache('1m')], [WEB, cache('2m')])).to.deep.equal([
+      'caching /,/*: changes its cache policy',
+    ]);
+  });
+
+  it('reports another certificate, but not another name for the same one', () => {
+    const [first, second] = [selfSigned(['shop.test']), selfSigned(['shop.test'])];
+    const withCertificate = (name: string, { certificate, privateKey: key }: typeof first) =>
+      manifests(
+        [
+          WEB,
+          object('v1', 'Secret', `shop/${name}`, {
+            type: 'kubernetes.io/tls',
+            stringData: { 'tls.crt': certificate, 'tls.key': key },
+          }),
+        ],
+        [
+          {
+            name: 'https',
+            port: 443,
+            protocol: 'HTTPS',
+            hostname: 'shop.test',
+            tls: { certificateRefs: [{ name }] },
+          },
+        ],
+      );
+    expect(diffOf(withCertificate('a', first), withCertificate('b', first)).findings).to.deep.equal([]);
+    expect(
+      diffOf(withCertificate('a', first), withCertificate('a', second)).findings.map(({ kind }) => kind),
+    ).to.deep.equal(['certificate']);
+  });
+
+  it('compares TCP routes', () => {
+    const tcp = (name: string) =>
+      manifests(
+        [
+          object(API, 'TCPRoute', 'shop/db', {
+            spec: { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs: [{ name, port: 80 }] }] },
+          }),
+        ],
+        [{ name: 'db', port: 5432, protocol: 'TCP' }],
+      );
+    expect(runDiff(tcp('a'), tcp('b')).text).to.contain(
+      'BACKEND  tcp://*:5432: moves from Service shop/a:80 to Service shop/b:80',
+    );
+  });
+
+  it('finds examples for regular expressions, and says that there may be more', () => {
+    const versioned = (pattern: string) => [
+      WEB,
+      route('shop/api', [rule(pattern, 'b', 'RegularExpression')]),
+    ];
+    const lines = summary(versioned('/(v1|v2)/.*'), versioned('/v1/.*'));
+    expect(lines).to.deep.equal([
+      'backend ~/(v1|v2)/.*: moves from Service shop/b:80 to Service shop/a:80',
+      'inconclusive',
+    ]);
+  });
+
+  for (const pattern of [
+    String.raw`(?i)/api(/|$)(.*)`,
+    String.raw`/u/\d{3,}/[^/]+\.(png|jpe?g)`,
+    '^/(?P<id>[a-f0-9]{8})$',
+  ]) {
+    it(`makes a sample that matches ${pattern}`, () => {
+      expect(samplesOf(pattern).some((sample) => compilePattern(pattern).test(sample))).to.equal(true);
+    });
+  }
+
+  it('says when missing objects keep it from comparing', () => {
+    const broken = [route('shop/web', [rule('/', 'elsewhere')])];
+    expect(summary(broken, broken)).to.deep.equal(['inconclusive']);
+    expect(runDiff(yamlOf([WEB]), yamlOf([ADMIN])).text).to.contain('neither input has a listener');
+    expect(runDiff(yamlOf([WEB]), yamlOf([ADMIN]), { addMissingResources: true }).text).to.contain(
+      'UNREACHABLE',
+    );
+  });
+
+  it('exits with 1 only for the kinds in --fail-on', () => {
+    const inputs = [manifests([WEB, acl('x', 'web')]), manifests([WEB])] as const;
+    const codes = [[], ['unreachable'], ['unreachable', 'unprotected'], ['any']].map(
+      (failOn) => runDiff(...inputs, { failOn }).exitCode,
+    );
+    expect(codes).to.deep.equal([0, 0, 1, 1]);
+  });
+
+  it('refuses a manifest that it cannot read', () => {
+    expect(() => runDiff(manifests([]), 'kind: HTTPRoute\na: [')).to.throw(/standard input:\d+/);
+  });
+
+  it("keeps users' text inside code spans in Markdown, and quoted in commands", () => {
+    const matches = [{ headers: [{ name: 'x-a', value: "`<b>it's @all" }] }];
+    const { text } = runDiff(
+      manifests([]),
+      manifests([route('shop/web', [{ ...rule('/', 'a'), matches }])]),
+      { output: 'markdown' },
+    );
+    expect(text).to.contain("  * example: `` curl -H 'x-a: `<b>it'\\''s @all' 'http://shop.test/other' ``\n");
+  });
+});

@@ -1,0 +1,73 @@
+import { expect } from 'chai';
+
+import { diffLive } from '../../../../src/tools/cli/plugin/diff-live.js';
+import { yamlOf } from '../../../support/diff.js';
+
+const API = 'gateway.networking.k8s.io/v1';
+const metadata = (name: string, namespace = 'shop') => ({
+  name,
+  namespace,
+  creationTimestamp: '2024-01-01T00:00:00Z',
+});
+const route = (name: string, backend: string) => ({
+  apiVersion: API,
+  kind: 'HTTPRoute',
+  metadata: { name, namespace: 'shop' },
+  spec: { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs: [{ name: backend, port: 80 }] }] },
+});
+
+const LISTS: Readonly<Record<string, readonly object[]>> = {
+  pods: [{ spec: { volumes: [{ secret: {} }, { configMap: { name: 'settings' } }] } }],
+  configmaps: [
+    {
+      metadata: metadata('settings', 'gateway'),
+      data: { 'trickster-gateway.yaml': 'kubernetes: { gateway_class_controller_name: example.com/ours }' },
+    },
+  ],
+  services: ['a', 'b'].map((name) => ({ metadata: metadata(name), spec: { ports: [{ port: 80 }] } })),
+  gatewayclasses: [{ metadata: { name: 'ours' }, spec: { controllerName: 'example.com/ours' } }],
+  gateways: [
+    {
+      metadata: metadata('edge'),
+      spec: { gatewayClassName: 'ours', listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] },
+    },
+  ],
+  httproutes: [{ ...route('web', 'a'), metadata: metadata('web') }],
+};
+
+const kubectl = {
+  json([, resource = '']: readonly string[]): Promise<unknown> {
+    const items = LISTS[resource.split('.')[0] ?? ''];
+    if (items) return Promise.resolve({ items });
+    return Promise.reject(
+      new Error(
+        resource === 'secrets'
+          ? 'Error from server (Forbidden): secrets'
+          : "the server doesn't have a resource type",
+      ),
+    );
+  },
+};
+
+async function diff(object: object): Promise<string> {
+  const flags = {
+    gatewayNamespace: 'gateway',
+    selector: 'a=b',
+    standardInput: Buffer.from(yamlOf([object])),
+  };
+  return (await diffLive(kubectl, ['-'], flags)).text;
+}
+
+describe('kubectl trickster diff', () => {
+  it("compares with the live objects, under the gateway's own configuration", async () => {
+    expect(await diff(route('web', 'b'))).to.contain('moves from Service shop/a:80 to Service shop/b:80');
+  });
+
+  it('lets an existing route win against a new one', async () => {
+    expect(await diff(route('aaa', 'b'))).to.contain('No change found');
+  });
+
+  it('names the kinds that the user may not list', async () => {
+    expect(await diff(route('web', 'a'))).to.contain('INCONCLUSIVE  Secret: you may not list');
+  });
+});

@@ -1,0 +1,73 @@
+import { expect } from 'chai';
+import { pino } from 'pino';
+
+import { BackendFailures } from '../../../../src/tools/diagnostics/backend-failures.js';
+import { BACKEND_EVENTS, BackendWatch } from '../../../../src/engine/data-plane/backend-watch.js';
+import { BusNode } from '../../../../src/engine/threads/message-bus.js';
+import { workerBusOf } from '../../../support/linked-buses.js';
+
+const REFUSED = { kind: 'connect', detail: 'ECONNREFUSED' } as const;
+
+const at = (port: number) => ({
+  backend: { upstream: { key: 'Service/ns/a/80' } },
+  endpoint: { address: '192.0.2.1', port },
+});
+const response = (port: number, status: number) =>
+  ({ ...at(port), status, upstreamHeadAt: 5, termination: 'complete' }) as const;
+
+describe('backend failures without health checks', () => {
+  let now: number;
+  let log: string[];
+  let main: BusNode;
+  let failures: BackendFailures;
+  let [first, second]: BackendWatch[] = [];
+  const failing = (): string[] => failures.current().map(({ endpoint, detail }) => `${endpoint} ${detail}`);
+
+  beforeEach(() => {
+    [now, log, main] = [1_000_000, [], new BusNode()];
+    const logger = pino({}, { write: (line) => log.push((JSON.parse(line) as { msg: string }).msg) });
+    failures = new BackendFailures(main, logger, () => now);
+    [first, second] = [0, 1].map(() => new BackendWatch(workerBusOf(main), () => now));
+  });
+
+  it('are logged once, and end with a success in any worker', () => {
+    for (const watch of [first!, second!, first!]) watch.noteFailure(at(1), REFUSED);
+    expect(failing()).to.deep.equal(['192.0.2.1:1 ECONNREFUSED']);
+    second!.note(response(1, 200));
+    expect(failing()).to.deep.equal([]);
+    expect(log).to.deep.equal(['backend endpoint is unreachable', 'backend endpoint has recovered']);
+  });
+
+  it('do not end with a success of another endpoint', () => {
+    first!.noteFailure(at(1), REFUSED);
+    first!.note(response(2, 200));
+    expect(failing()).to.have.length(1);
+  });
+
+  it('include five 5xx responses in a row, but not occasional ones', () => {
+    for (const status of [500, 500, 500, 500, 404, 500, 500, 500, 500]) first!.note(response(1, status));
+    expect(failing()).to.deep.equal([]);
+    first!.note(response(1, 503));
+    expect(failing()).to.deep.equal(['192.0.2.1:1 repeated 503 responses']);
+  });
+
+  it('expire ten minutes after the last failed request', () => {
+    first!.noteFailure(at(1), REFUSED);
+    now += 9 * 60_000;
+    first!.noteFailure(at(1), REFUSED);
+    now += 9 * 60_000;
+    expect(failing()).to.have.length(1);
+    now += 60_000;
+    expect(failing()).to.deep.equal([]);
+  });
+
+  it('of a flapping endpoint do not flood the main thread', () => {
+    let events = 0;
+    main.subscribe(BACKEND_EVENTS, () => (events += 1));
+    for (let i = 0; i < 1000; i++) {
+      first!.noteFailure(at(1), REFUSED);
+      first!.note(response(1, 200));
+    }
+    expect(events).to.equal(100);
+  });
+});
