@@ -12,7 +12,7 @@ import { type Checked, withCheck } from '../src/control-plane/graph/checks/check
 import { filterObjects } from '../src/control-plane/kube/watch/filter-objects.js';
 import type { ResourceSnapshot, ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { changedKeys } from '../src/shared/util/collections/differences.js';
-import { amendMap } from '../src/shared/util/collections/versioned-map.js';
+import { updateMap } from '../src/shared/util/collections/versioned-map.js';
 
 /** The output of a reconciler. */
 export type Reconciled<T extends KubernetesObject, Result = never> = Observable<
@@ -44,16 +44,16 @@ interface Progress<T extends KubernetesObject, Result> {
 function checkObjects<T extends KubernetesObject, Result>(
   check: (object: T) => Result,
 ): OperatorFunction<ResourceSnapshot<T>, ResourceSnapshot<Checked<T, Result>>> {
-  const amend = (last: Progress<T, Result>, input: ResourceSnapshot<T>): Progress<T, Result> => {
+  const update = (last: Progress<T, Result>, input: ResourceSnapshot<T>): Progress<T, Result> => {
     const changes = [...changedKeys(last.input, input)].map((key) => {
       const object = input.get(key);
       return [key, object && withCheck(object, check(object))] as const;
     });
-    return { input, output: changes.length === 0 ? last.output : amendMap(last.output, changes) };
+    return { input, output: changes.length === 0 ? last.output : updateMap(last.output, changes) };
   };
   return (source) =>
     source.pipe(
-      scan(amend, { input: new Map(), output: new Map() }),
+      scan(update, { input: new Map(), output: new Map() }),
       map(({ output }) => output),
     );
 }

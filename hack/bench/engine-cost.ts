@@ -47,7 +47,7 @@ class Socket extends FakeConnection {
   /** What the last write asked or answered. */
   last: Buffer | undefined = undefined;
   readonly #onWrite: ((socket: Socket) => void) | undefined;
-  #landing: Buffer = Buffer.alloc(0);
+  #readBuffer: Buffer = Buffer.alloc(0);
 
   constructor(onWrite?: (socket: Socket) => void) {
     super();
@@ -55,7 +55,7 @@ class Socket extends FakeConnection {
   }
 
   override readInto(buffer: Buffer): void {
-    this.#landing = buffer;
+    this.#readBuffer = buffer;
   }
 
   override resume(): void {
@@ -73,8 +73,8 @@ class Socket extends FakeConnection {
   }
 
   deliver(bytes: Buffer): void {
-    bytes.copy(this.#landing);
-    this.handler.onRead(this.#landing, bytes.length);
+    bytes.copy(this.#readBuffer);
+    this.handler.onRead(this.#readBuffer, bytes.length);
   }
 }
 
@@ -109,10 +109,10 @@ const CONTROLS: readonly AccessControl[] = [
 ];
 
 /** Backends that were asked and have not answered yet. */
-const asked: Socket[] = [];
+const requests: Socket[] = [];
 
-function responseAll(): void {
-  for (let socket = asked.pop(); socket; socket = asked.pop()) socket.deliver(RESPONSE);
+function respondToAll(): void {
+  for (let socket = requests.pop(); socket; socket = requests.pop()) socket.deliver(RESPONSE);
 }
 
 function configuration(): ProxyConfiguration {
@@ -178,7 +178,7 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
       return Promise.resolve({ address: options.address, port: PORT, close: () => Promise.resolve() });
     },
     connect: (_options, handler) => {
-      const socket = new Socket((one) => asked.push(one));
+      const socket = new Socket((one) => requests.push(one));
       socket.handler = handler;
       setImmediate(() => {
         handler.onConnect();
@@ -219,7 +219,7 @@ async function connect(accept: (connection: Connection) => void, request: Buffer
     // Connected, asked, answered.
     for (let turn = 0; turn < 3; turn++) {
       await nextTurn();
-      responseAll();
+      respondToAll();
     }
   }
   return clients;
@@ -230,7 +230,7 @@ async function round(clients: readonly Socket[], request: Buffer): Promise<numbe
   const started = process.threadCpuUsage();
   for (let turn = 0; turn < TURNS_PER_ROUND; turn++) {
     for (const client of clients) client.deliver(request);
-    responseAll();
+    respondToAll();
     if (turn % 100 === 0) await nextTurn();
   }
   const spent = process.threadCpuUsage(started);

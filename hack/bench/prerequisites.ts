@@ -63,5 +63,5 @@ function compile(): void {
 
 function isInstalled(program: string): boolean {
   const places = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/lib/nginx/modules'];
-  return places.some((place) => existsSync(path.join(place, program)));
+  return places.some((location) => existsSync(path.join(location, program)));
 }

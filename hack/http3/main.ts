@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
 import { stringify } from 'yaml';
 
-import { digestOf, Http3Origin, patterned } from '../../test/support/engine/http3-lab.js';
+import { digestOf, Http3Origin, patterned } from '../../test/support/engine/http3-fixture.js';
 import { freePorts } from '../../test/support/free-ports.js';
 import { until } from '../../test/support/until.js';
 import { makeCertificate } from '../bench/bench-certificate.js';

@@ -16,7 +16,7 @@ export interface Response {
 }
 
 /** How long something may take to be served; a large start on a busy machine takes minutes. */
-const PATIENCE_MS = 600_000;
+const TIMEOUT_MS = 600_000;
 
 /** The product as shipped, started by its own command. */
 export class MeasuredGateway {
@@ -66,7 +66,7 @@ export class MeasuredGateway {
   }
 
   /** Undefined while the route does not serve. */
-  ask(route: number): Promise<Response | undefined> {
+  sendRequest(route: number): Promise<Response | undefined> {
     return new Promise((resolve) => {
       const fail = (): void => {
         resolve(undefined);
@@ -90,11 +90,11 @@ export class MeasuredGateway {
   async until(route: number, isExpected: (reply: Response) => boolean, pauseMs = 1): Promise<number> {
     const started = performance.now();
     for (;;) {
-      const reply = await this.ask(route);
+      const reply = await this.sendRequest(route);
       const elapsed = performance.now() - started;
       if (reply && isExpected(reply)) return elapsed;
       this.#checkAlive();
-      if (elapsed > PATIENCE_MS) throw new Error(`route ${String(route)} does not serve what it should`);
+      if (elapsed > TIMEOUT_MS) throw new Error(`route ${String(route)} does not serve what it should`);
       await wait(pauseMs);
     }
   }

@@ -4,17 +4,17 @@ import { setTimeout } from 'node:timers/promises';
 
 import { chromium } from 'playwright-core';
 
-import { OidcLab } from '../../test/support/access/oidc-lab.js';
+import { OidcFixture } from '../../test/support/access/oidc-fixture.js';
 import { Checklist } from '../testing/checklist.js';
 
 const list = new Checklist();
-const lab = new OidcLab();
-lab.application('app', { clientID: 'short', forwardAccessToken: true });
-await lab.start();
+const fixture = new OidcFixture();
+fixture.application('app', { clientID: 'short', forwardAccessToken: true });
+await fixture.start();
 const browser = await chromium.launch({
   executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
   args: [
-    `--host-resolver-rules=MAP *.test 127.0.0.1:${lab.replicas[0].httpPort}, MAP * ~NOTFOUND`,
+    `--host-resolver-rules=MAP *.test 127.0.0.1:${fixture.replicas[0].httpPort}, MAP * ~NOTFOUND`,
     '--no-proxy-server',
   ],
 });
@@ -38,8 +38,8 @@ try {
   await list.check('parallel requests refresh the session without losing it', async () => {
     await setTimeout(1_100);
     assert.deepEqual(new Set(await fetchAll(12)), new Set([200]));
-    assert.ok(lab.counts.refreshes > 0);
-    assert.equal(lab.counts.rejections, 0);
+    assert.ok(fixture.counts.refreshes > 0);
+    assert.equal(fixture.counts.rejections, 0);
   });
   await list.check('logout ends the sessions at the gateway and the provider', async () => {
     await page.goto('http://app.test/oauth2/logout');
@@ -49,6 +49,6 @@ try {
     await page.waitForSelector('input[name=login]');
   });
 } finally {
-  await Promise.all([browser.close(), lab.stop()]);
+  await Promise.all([browser.close(), fixture.stop()]);
 }
 list.finish();

@@ -39,7 +39,7 @@ export async function churn(setup: Setup, minutes: number, seed: number): Promis
   await contender.process.stop();
   origin.close();
   for (const fault of [...faults, ...outcome.faults].slice(0, 20)) console.log(`     ${fault}`);
-  reportLine('requests', outcome.asked, '');
+  reportLine('requests', outcome.requests, '');
   reportLine('complete and right', outcome.complete, '');
   reportLine('bytes compared', outcome.bytes / 1e9, 'GB');
   reportLine('changes of the configuration', changes, '');

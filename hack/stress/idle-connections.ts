@@ -29,12 +29,12 @@ export async function idleConnections({ origin, http, process }: Contender): Pro
 async function openMany(port: number, count: number): Promise<Socket[]> {
   const sockets: Socket[] = [];
   for (let opened = 0; opened < count; opened += AT_ONCE) {
-    sockets.push(...(await Promise.all(Array.from({ length: AT_ONCE }, () => askOnce(port)))));
+    sockets.push(...(await Promise.all(Array.from({ length: AT_ONCE }, () => sendOnce(port)))));
   }
   return sockets;
 }
 
-async function askOnce(port: number): Promise<Socket> {
+async function sendOnce(port: number): Promise<Socket> {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');
   socket.write(REQUEST);

@@ -11,7 +11,7 @@ const HOURS = 6;
 export const CLICKHOUSE: Database = {
   provider: 'clickhouse',
   start: startClickhouse,
-  ask,
+  sendRequest,
   // How long it took, and how much was read for it.
   settled: (body) => body.replace(/"statistics":\s*\{[^}]*\}/, ''),
 };
@@ -131,7 +131,7 @@ const PANELS: readonly Panel[] = [
   },
 ];
 
-function ask({ fromMs, toMs, stepMs }: Window): ReturnType<Database['ask']> {
+function sendRequest({ fromMs, toMs, stepMs }: Window): ReturnType<Database['sendRequest']> {
   const [from, to] = [String(Math.floor(fromMs / 1000)), String(Math.ceil(toMs / 1000))];
   return PANELS.map(({ format, queryOf }, index) => {
     const where =

@@ -1,13 +1,13 @@
 import { setTimeout as wait } from 'node:timers/promises';
 
-import { type Response, ask, type ThreadMethod } from './ask.js';
+import { type Response, sendRequest, type ThreadMethod } from './send-request.js';
 import { FAULTS, type FaultyRelay } from './faulty-relay.js';
 import { describeDifference, type Result } from './result.js';
 import type { Server } from './server.js';
 
 export const FAULTY_HOST = 'faulty.test';
 /** Who is kept waiting leaves after it. */
-const PATIENCE_MS = 1000;
+const TIMEOUT_MS = 1000;
 /** When nobody new waits any more for a request that somebody has left. */
 const FORGOTTEN_MS = 4500;
 const HOUR = 3600;
@@ -27,15 +27,15 @@ export async function compareFaults({ relay, server, gateway }: FaultOptions): P
   for (const [name, fault] of Object.entries(FAULTS)) {
     const queries = ['cold', 'half stored'].map((state) => queryOf(`${name}, ${state}`, end - 2 * HOUR, end));
     // Half of the second one is stored before.
-    await ask(gateway, queryOf(`${name}, half stored`, end - 2 * HOUR, end - HOUR), { host: FAULTY_HOST });
-    const leaves = name === 'silence' ? AbortSignal.timeout(PATIENCE_MS) : undefined;
+    await sendRequest(gateway, queryOf(`${name}, half stored`, end - 2 * HOUR, end - HOUR), { host: FAULTY_HOST });
+    const leaves = name === 'silence' ? AbortSignal.timeout(TIMEOUT_MS) : undefined;
     relay.fault = fault;
     const during = await Promise.all(
-      queries.map((seriesQuery) => askBoth(seriesQuery, relay.port, gateway, leaves)),
+      queries.map((seriesQuery) => sendToBoth(seriesQuery, relay.port, gateway, leaves)),
     );
     relay.fault = undefined;
     if (leaves) await wait(FORGOTTEN_MS);
-    const after = await Promise.all(queries.map((seriesQuery) => askBoth(seriesQuery, server.port, gateway)));
+    const after = await Promise.all(queries.map((seriesQuery) => sendToBoth(seriesQuery, server.port, gateway)));
     for (const { seriesQuery, own, ours } of [...during, ...after]) {
       const isRight =
         own === undefined ? ours === undefined || ours.status >= 500 : textOf(own) === textOf(ours);
@@ -61,15 +61,15 @@ interface Compared {
   readonly ours: Response | undefined;
 }
 
-async function askBoth(
+async function sendToBoth(
   seriesQuery: ThreadMethod,
   backend: number,
   gateway: number,
   signal?: AbortSignal,
 ): Promise<Compared> {
-  const askOne = (port: number, host: string): Promise<Response | undefined> =>
-    ask(port, seriesQuery, { host, ...(signal && { signal }) }).catch(() => undefined);
-  const [own, ours] = await Promise.all([askOne(backend, 'prometheus.test'), askOne(gateway, FAULTY_HOST)]);
+  const sendOne = (port: number, host: string): Promise<Response | undefined> =>
+    sendRequest(port, seriesQuery, { host, ...(signal && { signal }) }).catch(() => undefined);
+  const [own, ours] = await Promise.all([sendOne(backend, 'prometheus.test'), sendOne(gateway, FAULTY_HOST)]);
   return { seriesQuery, own, ours };
 }
 

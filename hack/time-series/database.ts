@@ -1,5 +1,5 @@
 import type { ProviderName } from '../../src/shared/ir/cache-policy.js';
-import type { ThreadMethod } from './ask.js';
+import type { ThreadMethod } from './send-request.js';
 import type { Server } from './server.js';
 
 export interface Window {
@@ -20,7 +20,7 @@ export interface Database {
   readonly name?: string;
   start(directory: string): Promise<Server>;
   /** What one refresh of a dashboard asks for. */
-  ask(window: Window): readonly DatabaseQuery[];
+  sendRequest(window: Window): readonly DatabaseQuery[];
   /** A response without what differs from one time to the next. */
   readonly settled?: (body: string) => string;
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-import { ask } from './ask.js';
+import { sendRequest } from './send-request.js';
 
 /** What becomes of the right answer. */
 export type Fault = (body: string, response: ServerResponse) => void;
@@ -50,7 +50,7 @@ export class FaultyRelay {
   static async start(backend: number): Promise<FaultyRelay> {
     const relay = new FaultyRelay();
     relay.#server.on('request', (request, response) => {
-      void ask(backend, { path: request.url ?? '/' }).then(({ status, contentType, body }) => {
+      void sendRequest(backend, { path: request.url ?? '/' }).then(({ status, contentType, body }) => {
         if (relay.fault) relay.fault(body, response);
         else response.writeHead(status, { 'content-type': contentType }).end(body);
       });

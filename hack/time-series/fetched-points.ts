@@ -1,4 +1,4 @@
-import type { Response } from './ask.js';
+import type { Response } from './send-request.js';
 import type { DatabaseQuery } from './database.js';
 
 /** What was fetched beside what any cache has to fetch: each point once. */

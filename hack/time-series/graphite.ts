@@ -7,7 +7,7 @@ import { unpackPackages } from './packages.js';
 import { dataEnd, isReady, start, type Server } from './server.js';
 import type { Database, Window } from './database.js';
 
-export const GRAPHITE: Database = { provider: 'graphite', start: startGraphite, ask };
+export const GRAPHITE: Database = { provider: 'graphite', start: startGraphite, sendRequest };
 
 async function startGraphite(directory: string): Promise<Server> {
   const programs = unpackPackages(path.resolve('build/time-series/packages/graphite'), ['graphite-web']);
@@ -94,7 +94,7 @@ const PANELS: readonly (readonly string[])[] = [
   ['nothing.at.all'],
 ];
 
-function ask({ fromMs, toMs, stepMs }: Window): ReturnType<Database['ask']> {
+function sendRequest({ fromMs, toMs, stepMs }: Window): ReturnType<Database['sendRequest']> {
   return PANELS.map((targets, index) => {
     const parameters = new URLSearchParams(targets.map((target): [string, string] => ['target', target]));
     parameters.set('from', String(Math.floor(fromMs / 1000)));

@@ -8,7 +8,7 @@ import type { Database, Window } from './database.js';
 
 const HOURS = 6;
 
-export const INFLUXDB: Database = { provider: 'influxdb', start: startInfluxdb, ask };
+export const INFLUXDB: Database = { provider: 'influxdb', start: startInfluxdb, sendRequest };
 
 async function startInfluxdb(directory: string): Promise<Server> {
   const programs = unpackPackages(path.resolve('build/time-series/packages/influxdb'), ['influxdb']);
@@ -77,7 +77,7 @@ const PANELS: readonly ((where: string, step: string) => string)[] = [
   (where) => `SELECT nothing( FROM cpu WHERE ${where}`,
 ];
 
-function ask({ fromMs, toMs, stepMs }: Window): ReturnType<Database['ask']> {
+function sendRequest({ fromMs, toMs, stepMs }: Window): ReturnType<Database['sendRequest']> {
   const where = `time >= ${String(fromMs)}ms and time <= ${String(toMs)}ms`;
   return PANELS.map((queryOf, index) => {
     const q = queryOf(where, `${String(stepMs / 1000)}s`);

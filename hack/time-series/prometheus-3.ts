@@ -4,7 +4,7 @@ import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
 import type { Database } from './database.js';
-import { askPanels } from './prometheus.js';
+import { queryPanels } from './prometheus.js';
 import { dataEnd, isReady, type Server, start } from './server.js';
 
 const STEP_SECONDS = 15;
@@ -28,7 +28,7 @@ export function prometheus3(program: string): Database {
     provider: 'prometheus',
     name: 'prometheus-3',
     start: (directory) => startPrometheus(program, directory),
-    ask: (window) => askPanels(PANELS, window),
+    sendRequest: (window) => queryPanels(PANELS, window),
   };
 }
 

@@ -10,7 +10,7 @@ import { dataEnd, isReady, type Server, start } from './server.js';
 const STEP_SECONDS = 15;
 const HOURS = 8;
 
-export const PROMETHEUS: Database = { provider: 'prometheus', start: startPrometheus, ask };
+export const PROMETHEUS: Database = { provider: 'prometheus', start: startPrometheus, sendRequest };
 
 async function startPrometheus(directory: string): Promise<Server> {
   const end = dataEnd();
@@ -93,15 +93,15 @@ const PANELS = [
 const ODD_STEP_MS = 7000;
 
 /** Dashboards ask for whole steps; programs ask for any time. */
-function ask({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
+function sendRequest({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
   return [
-    ...askPanels(PANELS, { fromMs, toMs, stepMs }),
+    ...queryPanels(PANELS, { fromMs, toMs, stepMs }),
     queryOf('lab_gauge', { fromMs, toMs, stepMs }, true),
     queryOf('sum(lab_gauge)', { fromMs: floorTo(fromMs, 1000), toMs, stepMs: ODD_STEP_MS }, true),
   ];
 }
 
-export function askPanels(
+export function queryPanels(
   panels: readonly string[],
   { fromMs, toMs, stepMs }: Window,
 ): readonly DatabaseQuery[] {

@@ -1,4 +1,4 @@
-import type { Response, ThreadMethod } from './ask.js';
+import type { Response, ThreadMethod } from './send-request.js';
 
 export interface Result {
   readonly passed: number;

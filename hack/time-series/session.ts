@@ -1,6 +1,6 @@
 /** What somebody does with a dashboard, and whether the gateway's responses are the database's own. */
 import { Dice } from '../../test/support/seeded-random.js';
-import { type Response, ask } from './ask.js';
+import { type Response, sendRequest } from './send-request.js';
 import { type Database, hostOf, nameOf, type Window } from './database.js';
 import { FetchedPoints } from './fetched-points.js';
 import { describeDifference, type Result } from './result.js';
@@ -46,8 +46,8 @@ export async function compareSession(
   const result = { passed: 0, failed: 0 };
   const points = new FetchedPoints();
   const host = hostOf(database);
-  for (const query of [...windows(server.end * 1000, rounds)].flatMap((window) => database.ask(window))) {
-    const [own, ours] = await Promise.all([ask(server.port, query), ask(gateway, query, { host })]);
+  for (const query of [...windows(server.end * 1000, rounds)].flatMap((window) => database.sendRequest(window))) {
+    const [own, ours] = await Promise.all([sendRequest(server.port, query), sendRequest(gateway, query, { host })]);
     const status = /status=([a-z-]+)/.exec(ours.result)?.[1] ?? 'none';
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
     points.count(query, ours);

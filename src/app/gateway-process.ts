@@ -35,7 +35,7 @@ import { sessionKeyOf } from '../control-plane/secrets/session-key.js';
 import type { Environment } from './environment/environment.js';
 import { CachePurges } from '../control-plane/purges/cache-purges.js';
 import { telemetryModule } from './modules/telemetry-module.js';
-import { spanTaker, tracingModule } from './modules/tracing-module.js';
+import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
 import { translationSettings$ } from './translation/translation-settings.js';
 
@@ -74,7 +74,7 @@ async function connect(
     clock,
     logger,
     metrics: container.get(TOKENS.Metrics),
-    spanTaker: spanTaker(container, options$),
+    spanConsumer: spanConsumer(container, options$),
   });
 }
 
@@ -151,7 +151,7 @@ export class GatewayProcess {
           input,
           container.get(TOKENS.Logger),
         ),
-        spanTaker: spanTaker(container, options$),
+        spanConsumer: spanConsumer(container, options$),
       }),
     );
     this.#logger = container.get(TOKENS.Logger);

@@ -11,7 +11,7 @@ export function describeErrors(root: TSchema, values: unknown): readonly string[
     for (const path of placesOf(error, values)) {
       // The first error at a path states the problem, and the others are its consequences.
       if (problems.has(path)) continue;
-      problems.set(path, `${placeOf(path)}: ${describe(root, { ...error, path })}`);
+      problems.set(path, `${locationOf(path)}: ${describe(root, { ...error, path })}`);
     }
   }
   return [...problems.values()];
@@ -28,7 +28,7 @@ function placesOf({ type, path, schema }: ValueError, values: unknown): readonly
     .map((name) => `${section}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`);
 }
 
-function placeOf(path: string): string {
+function locationOf(path: string): string {
   return path === '' ? 'the file' : segmentsOf(path).join('.');
 }
 

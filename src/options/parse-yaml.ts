@@ -12,9 +12,9 @@ export function parseYaml(
   if (document.errors.length > 0) {
     return {
       problems: document.errors.map(({ code, message, pos }) => {
-        const said =
+        const reason =
           code === 'MULTIPLE_DOCS' ? 'only one YAML document is allowed: remove the line ---' : message;
-        return `line ${String(lines.linePos(pos[0]).line)}: ${said}`;
+        return `line ${String(lines.linePos(pos[0]).line)}: ${reason}`;
       }),
     };
   }

@@ -6,7 +6,7 @@ import { isRecord } from '../shared/util/is-record.js';
 import { type FieldFacts, isValueSchema, memberOf, type NameFacts } from '../shared/formats/options/fields.js';
 
 /** A key of the configuration file, on the way down. */
-interface Place {
+interface Location {
   readonly key: string;
   readonly schema: TSchema | undefined;
   readonly isLive: boolean;
@@ -32,17 +32,17 @@ export function reloadValues(
 ): ReloadedValue {
   return reloadValue(values.running, values.wanted, { key: '', schema, isLive: false });
 
-  function reloadValue(running: unknown, wanted: unknown, place: Place): ReloadedValue {
-    if (meansTheSame(place.schema, running, wanted)) return { value: running, changed: [], waiting: [] };
+  function reloadValue(running: unknown, wanted: unknown, location: Location): ReloadedValue {
+    if (meansTheSame(location.schema, running, wanted)) return { value: running, changed: [], waiting: [] };
     if (!isRecord(running) || !isRecord(wanted)) {
-      return place.isLive
-        ? { value: wanted, changed: [place.key], waiting: [] }
-        : { value: running, changed: [], waiting: [place.key] };
+      return location.isLive
+        ? { value: wanted, changed: [location.key], waiting: [] }
+        : { value: running, changed: [], waiting: [location.key] };
     }
     const members = [...new Set([...Object.keys(running), ...Object.keys(wanted)])].map(
       (name): readonly [string, ReloadedValue] => [
         name,
-        reloadValue(running[name], wanted[name], memberPlace(place, name, held)),
+        reloadValue(running[name], wanted[name], memberIndex(location, name, held)),
       ],
     );
     const changed = members.flatMap(([, member]) => member.changed);
@@ -66,7 +66,7 @@ function meansTheSame(schema: TSchema | undefined, a: unknown, b: unknown): bool
   return isDeepStrictEqual(read(a), read(b));
 }
 
-function memberPlace(parent: Place, name: string, held: ReadonlySet<string>): Place {
+function memberIndex(parent: Location, name: string, held: ReadonlySet<string>): Location {
   const key = parent.key === '' ? name : `${parent.key}.${name}`;
   const schema = parent.schema && memberOf(parent.schema, name);
   const isFixed = held.has(key) || factsOf(parent.schema).fixed?.includes(name) === true;

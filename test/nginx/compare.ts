@@ -14,7 +14,7 @@ import { freePorts } from '../support/free-ports.js';
 import {
   observeSnippets,
   snippetBackend,
-  startSnippetLab,
+  startSnippetFixture,
   type Observations,
 } from '../support/ingress/snippets/observe-snippets.js';
 import { SNIPPET_CASES, type SnippetCase } from '../support/ingress/snippets/snippet-cases.js';
@@ -79,8 +79,8 @@ async function observeNginx(): Promise<Observations> {
 
 const expected = await observeNginx();
 if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(RECORD, JSON.stringify(expected));
-const lab = await startSnippetLab();
-const actual = await observeSnippets(lab.ports.http).finally(() => lab.stop());
+const fixture = await startSnippetFixture();
+const actual = await observeSnippets(fixture.ports.http).finally(() => fixture.stop());
 const results = Object.entries(expected).flatMap(([name, responses]) =>
   Object.entries(responses).map(([request, want]) => ({ name, request, want, got: actual[name]?.[request] })),
 );

@@ -83,10 +83,10 @@ export class RedisServer {
 }
 
 function argumentsOf(more: readonly string[], port: number): readonly string[] {
-  const place = ['--port', String(port), '--bind', '127.0.0.1'];
+  const location = ['--port', String(port), '--bind', '127.0.0.1'];
   return more.includes('--sentinel')
-    ? [...more, ...place]
-    : [...place, '--save', '', '--appendonly', 'no', ...more];
+    ? [...more, ...location]
+    : [...location, '--save', '', '--appendonly', 'no', ...more];
 }
 
 function responses(port: number): Promise<boolean> {

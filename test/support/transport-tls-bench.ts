@@ -33,7 +33,7 @@ export const pairOf = ({ certificate, privateKey }: IssuedCertificate): KeyPair 
 export const siteA: ServerContextOptions = { keyPairs: [pairOf(a)], ticketKeys };
 export const siteB: ServerContextOptions = { keyPairs: [pairOf(b)], ticketKeys };
 /** Shows what `siteA` shows and knows the CA of clients. */
-export const asking: ServerContextOptions = { ...siteA, clientCa: clientAuthority.certificate };
+export const sending: ServerContextOptions = { ...siteA, clientCa: clientAuthority.certificate };
 export const trusting = createClientContext({ ca: authority.certificate });
 
 /** A bench with peers that speak TLS: the transport under test and Node's own. */

@@ -16,7 +16,7 @@ import type {
 import type { TlsParameters } from '../../src/shared/formats/tls/tls-parameters.js';
 import { TestAuthority } from './certificates.js';
 import { pattern, type Probe } from './transport-probe.js';
-import { asking, authority, clientAuthority, pairOf, siteA, TlsBench } from './transport-tls-bench.js';
+import { sending, authority, clientAuthority, pairOf, siteA, TlsBench } from './transport-tls-bench.js';
 
 /** What the options of a server's context mean, and what becomes of its records: the same for every transport. */
 export function transportTlsContextContract(name: string, create: (report: FaultReport) => Transport): void {
@@ -117,7 +117,7 @@ export function transportTlsContextContract(name: string, create: (report: Fault
     const me = department.client('me');
     for (const [clientCertificate, site] of [
       ['request', siteA],
-      ['require', asking],
+      ['require', sending],
     ] as const) {
       it(`knows the issuer that a client has sent along, on ${clientCertificate}`, async () => {
         const offer = { cert: me.certificate + department.certificate, key: me.privateKey };

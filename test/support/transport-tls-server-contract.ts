@@ -9,7 +9,7 @@ import {
 } from '../../src/engine/transport/transport.js';
 import { expired, forge, TestAuthority } from './certificates.js';
 import { pattern } from './transport-probe.js';
-import { asking, clientAuthority, siteA, siteB, TlsBench } from './transport-tls-bench.js';
+import { sending, clientAuthority, siteA, siteB, TlsBench } from './transport-tls-bench.js';
 
 /** What every transport must do as a TLS server, seen by Node's own client. */
 export function transportTlsServerContract(name: string, create: (report: FaultReport) => Transport): void {
@@ -72,7 +72,7 @@ export function transportTlsServerContract(name: string, create: (report: FaultR
     });
 
     it('asks nobody for a certificate when it should not', async () => {
-      const { acceptor, next } = await bench.secureServer({}, undefined, () => asking);
+      const { acceptor, next } = await bench.secureServer({}, undefined, () => sending);
       const me = clientAuthority.client('me');
       bench.nodeClient(acceptor.port, { cert: me.certificate, key: me.privateKey });
       const server = await next();
@@ -98,7 +98,7 @@ export function transportTlsServerContract(name: string, create: (report: FaultR
           const { acceptor, next } = await bench.secureServer(
             { clientCertificate: mode },
             undefined,
-            () => asking,
+            () => sending,
           );
           const client = bench.nodeClient(acceptor.port, {
             maxVersion: version,
@@ -142,7 +142,7 @@ export function transportTlsServerContract(name: string, create: (report: FaultR
       });
 
       it(`resumes a session that another thread's context has issued (${version})`, async () => {
-        const contexts = [siteA, siteA, siteB, asking];
+        const contexts = [siteA, siteA, siteB, sending];
         const { acceptor, next } = await bench.secureServer({}, undefined, () => contexts.shift() ?? siteA);
         let session: Buffer | undefined;
         const resumed: (boolean | undefined)[] = [];

@@ -9,7 +9,7 @@ import { loadBindings, type TcpHandle } from '../../../src/engine/transport/hand
 const [http, https, origin, chainFile = '', keyFile = ''] = process.argv.slice(2);
 const LOOPBACK = '127.0.0.1';
 const bindings = loadBindings();
-const landing = Buffer.alloc(65_536);
+const readBuffer = Buffer.alloc(65_536);
 const request = new bindings.WriteWrap();
 const secureContext = createSecureContext({
   cert: readFileSync(chainFile),
@@ -33,11 +33,11 @@ function listen(port: number, serve: (client: TcpHandle) => void): void {
 function pass(from: TcpHandle, to: TcpHandle): void {
   from.onread = () => {
     const length = bindings.state[bindings.readBytesOrError] ?? 0;
-    if (length > 0) to.writeBuffer(request, landing.subarray(0, length));
+    if (length > 0) to.writeBuffer(request, readBuffer.subarray(0, length));
     if (length < 0) for (const handle of [from, to]) handle.close(nothing);
     return undefined;
   };
-  from.useUserBuffer(landing);
+  from.useUserBuffer(readBuffer);
   from.readStart();
 }
 
@@ -49,7 +49,7 @@ listen(Number(https), (client) => {
     if (securing.delete(tls)) client.close(tls.destroySSL.bind(tls));
     return undefined;
   };
-  tls.useUserBuffer(landing);
+  tls.useUserBuffer(readBuffer);
   tls.readStart();
 });
 

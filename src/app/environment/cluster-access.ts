@@ -23,5 +23,5 @@ export interface ClusterConnection {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: Metrics;
-  readonly spanTaker: SpanConsumer;
+  readonly spanConsumer: SpanConsumer;
 }

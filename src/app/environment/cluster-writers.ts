@@ -50,13 +50,13 @@ export class ClusterWriters implements OutcomeWriters {
   #outcome: PassOutcome | undefined;
 
   constructor(connection: ClusterConnection, { client, discovery, statuses }: ClusterAccess) {
-    const { options, clock, logger, metrics, spanTaker } = connection;
+    const { options, clock, logger, metrics, spanConsumer } = connection;
     const identity = `${hostname()}_${randomUUID()}`;
     this.#election = electionOf(connection, client, identity);
     const { leadership$ } = this.#election;
     this.leadership$ = leadership$;
     this.#statuses = new StatusWriter({
-      client: tracedClient(client, clock, spanTaker),
+      client: tracedClient(client, clock, spanConsumer),
       findKind: (kind) => discovery.find(kind),
       statuses,
       leadership$,

@@ -6,7 +6,7 @@ import { keyOf } from '../../control-plane/apis/meta.js';
 import type { ObjectsByKind } from '../../control-plane/apis/objects.js';
 import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
 import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
-import { configMapKeysOf } from '../../control-plane/ingress/annotations/read-traits.js';
+import { configMapKeysOf } from '../../control-plane/ingress/annotations/read-features.js';
 import { authorityKeyOf } from '../../control-plane/ingress/migrate/missing-authorities.js';
 import { configMapKeysIn } from '../../control-plane/ingress/nginx-defaults.js';
 import { isStatus } from '../../control-plane/kube/client/kube-api-error.js';

@@ -25,7 +25,7 @@ interface PipelineParts {
   readonly libraries: Libraries;
   readonly translate: Translate;
   readonly sources: ObjectSources;
-  readonly spanTaker: SpanConsumer;
+  readonly spanConsumer: SpanConsumer;
 }
 
 /** The sources, the reconcilers, and the aggregator that turns their snapshots into a configuration. */
@@ -36,7 +36,7 @@ export function pipelineModule({
   libraries,
   translate,
   sources: input,
-  spanTaker: taker,
+  spanConsumer: consumer,
 }: PipelineParts): ContainerModule {
   return new ContainerModule(({ bind }) => {
     for (const { kind } of KINDS) {
@@ -58,7 +58,7 @@ export function pipelineModule({
             { sources, installedKinds$: input.installedKinds$, settings$, accessControls$ },
             new TracedPass(
               { translate, engine },
-              { clock, taker },
+              { clock, consumer },
               (parts) => new ControlPass({ ...parts, logger, metrics, clock }),
             ),
             { debounceMs: input.debounceMs },

@@ -42,7 +42,7 @@ export function tracingModule(version: string, options$: BehaviorSubject<Options
 }
 
 /** The gateway's own spans go to the tracer that `kubernetes.defaults` names. */
-export function spanTaker(container: Container, options$: BehaviorSubject<Options>): SpanConsumer {
+export function spanConsumer(container: Container, options$: BehaviorSubject<Options>): SpanConsumer {
   return () => {
     const { tracingName } = options$.value.classDefaults;
     if (tracingName === undefined) return undefined;

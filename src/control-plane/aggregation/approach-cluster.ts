@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { chunksOf } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
-import { amendMap } from '../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
 
 /** The kinds of which a cluster has thousands of objects, with a batch size that takes a few ms. */
 const SLICES = [
@@ -26,7 +26,7 @@ export function* approach(before: ClusterSnapshot, after: ClusterSnapshot): Gene
     const size = Math.max(atOnce, Math.ceil(changed.length / MAX_STEPS));
     for (const keys of chunksOf(changed, size).slice(0, -1)) {
       const changes = keys.map((key) => [key, after[kind].get(key)] as const);
-      cluster = { ...cluster, [kind]: amendMap<unknown>(cluster[kind], changes) };
+      cluster = { ...cluster, [kind]: updateMap<unknown>(cluster[kind], changes) };
       yield cluster;
     }
     cluster = { ...cluster, [kind]: after[kind] };

@@ -13,16 +13,16 @@ interface TracedParts {
 export class TracedPass implements Pass {
   readonly #pass: { run(input: PassInput): Promise<PassOutcome | undefined> };
   readonly #clock: Clock;
-  readonly #taker: SpanConsumer;
+  readonly #consumer: SpanConsumer;
   #phases: PassPhase[] = [];
 
   constructor(
     { translate, engine }: TracedParts,
-    { clock, taker }: { readonly clock: Clock; readonly taker: SpanConsumer },
+    { clock, consumer }: { readonly clock: Clock; readonly consumer: SpanConsumer },
     create: (parts: TracedParts) => { run(input: PassInput): Promise<PassOutcome | undefined> },
   ) {
     this.#clock = clock;
-    this.#taker = taker;
+    this.#consumer = consumer;
     this.#pass = create({
       translate: (input) => {
         const end = this.#begin('kgw.translate');
@@ -42,7 +42,7 @@ export class TracedPass implements Pass {
     this.#phases = [];
     const startMs = this.#clock.now();
     const outcome = await this.#pass.run(input);
-    const take = this.#taker();
+    const take = this.#consumer();
     if (take) {
       const pass = { name: 'kgw.reconcile', startMs, endMs: this.#clock.now() };
       const { result } = outcome ?? {};

@@ -198,7 +198,7 @@ export function byKind<V>(create: (kind: Kind) => V): Readonly<Record<Kind, V>> 
   return Object.fromEntries(NAMES.map((kind) => [kind, create(kind)])) as Record<Kind, V>;
 }
 
-interface Traits<S extends TSchema> extends Partial<Omit<Definition<S>, 'plural' | 'schema' | 'parser'>> {
+interface Features<S extends TSchema> extends Partial<Omit<Definition<S>, 'plural' | 'schema' | 'parser'>> {
   /** The rules that its API imposes beyond the schema. They apply only to objects from files. */
   readonly rules?: readonly Rule<Described<S>>[];
   /** Whether messages may show values of its fields. */
@@ -210,17 +210,17 @@ interface Traits<S extends TSchema> extends Partial<Omit<Definition<S>, 'plural'
 function define<S extends TSchema>(
   plural: string,
   schema: S,
-  { rules = [], shown = 'values', trim, ...traits }: Traits<S> & Pick<Definition<S>, 'group'>,
+  { rules = [], shown = 'values', trim, ...features }: Features<S> & Pick<Definition<S>, 'group'>,
 ): Definition<S> {
   const parser = createParser(schema, rules, shown, trim);
-  return { plural, schema, parser, versions: ['v1'], namespaced: true, required: false, ...traits };
+  return { plural, schema, parser, versions: ['v1'], namespaced: true, required: false, ...features };
 }
 
-function gateway<S extends TSchema>(plural: string, schema: S, traits: Traits<S> = {}): Definition<S> {
-  return define(plural, schema, { group: GATEWAY_GROUP, ...traits });
+function gateway<S extends TSchema>(plural: string, schema: S, features: Features<S> = {}): Definition<S> {
+  return define(plural, schema, { group: GATEWAY_GROUP, ...features });
 }
 
 /** Kinds that every API server has. */
-function builtIn<S extends TSchema>(plural: string, schema: S, traits: Traits<S>): Definition<S> {
-  return define(plural, schema, { group: '', required: true, ...traits });
+function builtIn<S extends TSchema>(plural: string, schema: S, features: Features<S>): Definition<S> {
+  return define(plural, schema, { group: '', required: true, ...features });
 }

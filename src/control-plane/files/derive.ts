@@ -57,7 +57,7 @@ export interface ObjectChange {
  * The incremental form, for a few changed objects. Undefined if a full pass is needed: a namespace may have
  * lost its last object or gained its first, or a derived object may now be declared.
  */
-export function amendDerived(
+export function updateDerived(
   before: Derived,
   objects: ReadonlyMap<string, TrackedObject>,
   changes: readonly ObjectChange[],
@@ -66,11 +66,11 @@ export function amendDerived(
   if (!changes.every((change) => isLocal(change, before))) return undefined;
   const services = changes.filter(({ before: was, after: is }) => isService(is) && is.object !== was?.object);
   if (services.length === 0) return before;
-  const amended = new Map(before.objects);
+  const updated = new Map(before.objects);
   const endpoints = new Map(before.endpoints);
   const outdated = services.flatMap(({ before: was }) => was?.object ?? []);
   for (const service of outdated) {
-    for (const { key } of endpoints.get(service)?.slices ?? []) amended.delete(key);
+    for (const { key } of endpoints.get(service)?.slices ?? []) updated.delete(key);
     endpoints.delete(service);
   }
   const made = services.flatMap(({ after }) => madeFor(after));
@@ -78,9 +78,9 @@ export function amendDerived(
   for (const [service, { slices }] of made) {
     endpoints.set(service, { slices, problems: [] });
     const derived = slices.filter(({ key }) => !objects.has(key));
-    for (const read of derived) amended.set(read.key, watchDerived(before.objects.get(read.key), read, now));
+    for (const read of derived) updated.set(read.key, watchDerived(before.objects.get(read.key), read, now));
   }
-  return { ...before, objects: amended, endpoints };
+  return { ...before, objects: updated, endpoints };
 }
 
 function madeFor(tracked: TrackedObject | undefined): (readonly [AnyObject, ServiceEndpoints])[] {
@@ -99,10 +99,10 @@ function isService(tracked: TrackedObject | undefined): tracked is TrackedObject
 /** Whether a new object is in a known namespace and does not replace a derived object. */
 function isLocal({ key, before, after }: ObjectChange, { namespaces, objects }: Derived): boolean {
   if (!after) return false;
-  return before !== undefined || (!objects.has(key) && isKnownPlace(after, namespaces));
+  return before !== undefined || (!objects.has(key) && isKnownLocation(after, namespaces));
 }
 
-function isKnownPlace({ namespace }: TrackedObject, namespaces: Derived['namespaces']): boolean {
+function isKnownLocation({ namespace }: TrackedObject, namespaces: Derived['namespaces']): boolean {
   return namespace === '' || namespaces.has(namespace);
 }
 

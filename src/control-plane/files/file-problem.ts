@@ -18,8 +18,8 @@ export interface FileProblem {
 
 /** `shop/route.yaml:12: HTTPRoute shop/cart: spec.rules[0].name must be …` */
 export function formatProblem({ severity, file, line, object, path, message }: FileProblem): string {
-  const place = line === undefined ? file : `${file}:${String(line)}`;
-  const parts = [place, ...(severity === 'error' ? [] : [severity]), ...(object ? [nameOf(object)] : [])];
+  const location = line === undefined ? file : `${file}:${String(line)}`;
+  const parts = [location, ...(severity === 'error' ? [] : [severity]), ...(object ? [nameOf(object)] : [])];
   return `${parts.join(': ')}: ${path === '' ? message : `${path} ${message}`}`;
 }
 

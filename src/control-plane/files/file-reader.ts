@@ -12,9 +12,9 @@ import { basename, dirname, extname, join, normalize, resolve, sep } from 'node:
 import { messageOf } from '../../shared/util/errors.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { doAtOnce, type Steps } from '../../shared/util/async/steps.js';
-import { amendMap, toAmendable } from '../../shared/util/collections/versioned-map.js';
+import { updateMap, toAmendable } from '../../shared/util/collections/versioned-map.js';
 import { decodeText } from './decode-text.js';
-import { joinDocuments, unreadableFile, type FileReading, type PlacedDocument } from './file-reading.js';
+import { joinDocuments, unreadableFile, type FileReading, type LocatedDocument } from './file-reading.js';
 import { readDocument, type DocumentReading } from './read-document.js';
 import { splitDocuments } from './split-documents.js';
 
@@ -49,7 +49,7 @@ interface KnownFile {
   /** Changes when the file was written or replaced. */
   readonly stamp: string;
   readonly reading: FileReading;
-  readonly documents: readonly PlacedDocument[];
+  readonly documents: readonly LocatedDocument[];
   readonly byText: ReadonlyMap<string, DocumentReading>;
   /** The time since which the file has been empty or missing. Its last contents still apply. */
   readonly leavingSince?: number;
@@ -143,7 +143,7 @@ export class FileReader {
       files:
         changes.length === 0
           ? files
-          : amendMap(
+          : updateMap(
               files,
               changes.map(([file, known]) => [file, known?.reading]),
             ),
@@ -179,7 +179,7 @@ export class FileReader {
     const isUnchanged = changes.length === 0 && missing === this.#contents.missing;
     this.#known = next;
     // Consumers of an amended map examine only the changes.
-    const changed = (): Contents['files'] => (isAnew ? this.#readings(absent) : amendMap(files, changes));
+    const changed = (): Contents['files'] => (isAnew ? this.#readings(absent) : updateMap(files, changes));
     this.#contents = {
       files: isUnchanged ? files : changed(),
       directories,
@@ -266,7 +266,7 @@ export class FileReader {
     const leaving = text === '' ? this.#leavingOf(known) : undefined;
     if (leaving) return leaving;
     const byText = new Map<string, DocumentReading>();
-    const documents: PlacedDocument[] = [];
+    const documents: LocatedDocument[] = [];
     for (const { text: part, firstLine } of splitDocuments(text)) {
       const before = byText.get(part) ?? known?.byText.get(part);
       if (!before && this.#isPauseDue(EFFORT.document)) yield;
@@ -326,14 +326,14 @@ function isOurs(name: string): boolean {
 
 function readingOf(
   file: string,
-  documents: readonly PlacedDocument[],
+  documents: readonly LocatedDocument[],
   known: KnownFile | undefined,
 ): FileReading {
   const same = known?.leavingSince === undefined && known && isSame(known.documents, documents);
   return same ? known.reading : joinDocuments(file, documents, known?.reading.objects);
 }
 
-function isSame(a: readonly PlacedDocument[], b: readonly PlacedDocument[]): boolean {
+function isSame(a: readonly LocatedDocument[], b: readonly LocatedDocument[]): boolean {
   return (
     a.length === b.length &&
     a.every(({ firstLine, reading }, index) => {

@@ -17,7 +17,7 @@ export interface FileReading {
   readonly leaving: boolean;
 }
 
-export interface PlacedDocument {
+export interface LocatedDocument {
   /** Starts at 1. */
   readonly firstLine: number;
   readonly reading: DocumentReading;
@@ -31,7 +31,7 @@ export function unreadableFile(file: string, message: string): FileReading {
 /** When a file is read again, content at an unchanged position keeps its object identity. */
 export function joinDocuments(
   file: string,
-  documents: readonly PlacedDocument[],
+  documents: readonly LocatedDocument[],
   before: readonly Found[] = [],
 ): FileReading {
   const known = new Map(before.map((found) => [found.read, found]));

@@ -3,7 +3,7 @@ import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { compareText, groupBy } from '../../shared/util/collections/collections.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
-import { amendFiles } from './amend-files.js';
+import { updateFiles } from './update-files.js';
 import { derive, NOTHING_DERIVED } from './derive.js';
 import { problemNameOf, sortProblems, type FileProblem } from './file-problem.js';
 import { follow, lineOf, type Found, type TrackedObject } from './tracked-object.js';
@@ -32,7 +32,7 @@ export function foldFiles(
   files: ReadonlyMap<string, FileReading>,
   now: string,
 ): FilesState {
-  return amendFiles(before, files, now) ?? foldAllFiles(before, files, now);
+  return updateFiles(before, files, now) ?? foldAllFiles(before, files, now);
 }
 
 /** The full pass, which examines the contents of all files. */

@@ -29,10 +29,10 @@ const OPTIONS = { merge: true, stringKeys: true, prettyErrors: false, logLevel: 
 /** Reads the YAML (or JSON) documents in a text. Documents without content are left out. */
 export function parseDocuments(text: string): readonly ParsedDocument[] {
   const { documents, lines } = parseTree(text);
-  const places = new Places(text);
+  const locations = new Locations(text);
   return documents.map((document, index) => ({
     ...contentOf(document, lines),
-    lineOf: places.ofDocument(index),
+    lineOf: locations.ofDocument(index),
   }));
 }
 
@@ -55,7 +55,7 @@ function parseTree(text: string): Tree {
  * again on demand and kept while memory allows. (Even a weak reference to the first tree would keep the trees
  * of all files alive until all files are read.)
  */
-class Places {
+class Locations {
   readonly #text: string;
   #tree: WeakRef<Tree> | undefined;
 

@@ -24,11 +24,11 @@ import { createContext } from './context.js';
 import { GraphTables } from './graph-tables.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from './graph.js';
 import type { Libraries } from './libraries.js';
-import { Memories } from './memory/memories.js';
+import { GraphCaches } from './memory/graph-caches.js';
 import { Memo, sameItems, StableValues } from './memory/memo.js';
 import type { GatewayNode } from './nodes/gateway-node.js';
 import type { ListenerNode } from './nodes/listener-node.js';
-import { RouteExaminer } from './nodes/route-examiner.js';
+import { RouteKindsResolver } from './nodes/route-kinds-resolver.js';
 import { PolicyResolver } from './policies/policies.js';
 import { findNearMisses, type NearMiss } from './references/near-misses.js';
 import type { GraphSettings } from './settings.js';
@@ -44,26 +44,26 @@ interface GraphInput {
 
 /** Builds successive graphs and reuses their unchanged parts. */
 export class GraphBuilder {
-  readonly #memories = new Memories();
+  readonly #caches = new GraphCaches();
   readonly #tables: GraphTables;
   readonly #addresses: AddressAssigner;
-  readonly #listeners = this.#memories.keep(new Memo<ListenerResolution>());
-  readonly #examiner: RouteExaminer;
+  readonly #listeners = this.#caches.keep(new Memo<ListenerResolution>());
+  readonly #routeNodes: RouteKindsResolver;
   readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
-  readonly #gatewayResults = this.#memories.keep(new Memo<ResolvedGateway>());
-  readonly #setResults = this.#memories.keep(new Memo<ResolvedListenerSet>());
-  readonly #nearMisses = this.#memories.keep(new StableValues<readonly NearMiss[]>());
-  readonly #http3 = this.#memories.keep(new Memo<ReadonlySet<string>>());
+  readonly #gatewayResults = this.#caches.keep(new Memo<ResolvedGateway>());
+  readonly #setResults = this.#caches.keep(new Memo<ResolvedListenerSet>());
+  readonly #nearMisses = this.#caches.keep(new StableValues<readonly NearMiss[]>());
+  readonly #http3 = this.#caches.keep(new Memo<ReadonlySet<string>>());
   #published: Pick<GraphInput, 'publishedAddresses' | 'publishedPorts'> | undefined;
   #last: { readonly inputs: readonly unknown[]; readonly graph: Graph } | undefined;
 
   constructor(settings: GraphSettings, libraries: Libraries) {
     const context = createContext(settings, libraries);
-    this.#tables = this.#memories.keep(new GraphTables(context));
-    this.#addresses = this.#memories.keep(new AddressAssigner(libraries));
-    this.#examiner = new RouteExaminer(context);
-    this.#policies = this.#memories.keep(new PolicyResolver(context));
+    this.#tables = this.#caches.keep(new GraphTables(context));
+    this.#addresses = this.#caches.keep(new AddressAssigner(libraries));
+    this.#routeNodes = new RouteKindsResolver(context);
+    this.#policies = this.#caches.keep(new PolicyResolver(context));
   }
 
   /** The graph of the pass before (the same object) when nothing but endpoints changed. */
@@ -87,12 +87,12 @@ export class GraphBuilder {
     const resolution = this.#listeners.get('all', [...gateways, ...listenerSets], () =>
       resolveListeners(gateways, listenerSets),
     );
-    const { routes: examined, foreignParentRoutes } = this.#examiner.examine(cluster, tables);
-    const routes = this.#resolver.resolve(examined, resolution);
+    const { routes: resolved, foreignParentRoutes } = this.#routeNodes.resolve(cluster, tables);
+    const routes = this.#resolver.resolve(resolved, resolution);
     const http3 = this.#http3.get('all', [resolution], () => findHttp3Conflicts(resolution));
-    const rivals = { verdicts: routes.verdicts, http3 };
-    const resolvedGateways = gateways.map((node) => this.#resolveGateway(node, rivals, addresses));
-    const resolvedSets = this.#resolveListenerSets(resolvedGateways, resolution, rivals);
+    const conflicts = { verdicts: routes.verdicts, http3 };
+    const resolvedGateways = gateways.map((node) => this.#resolveGateway(node, conflicts, addresses));
+    const resolvedSets = this.#resolveListenerSets(resolvedGateways, resolution, conflicts);
     const policies = this.#policies.resolve({
       cluster,
       tables,
@@ -100,7 +100,7 @@ export class GraphBuilder {
       backendTls,
     });
     const nearMisses = this.#nearMisses.keep('all', findNearMisses(foreignParentRoutes, cluster, tables));
-    this.#memories.endGeneration();
+    this.#caches.endGeneration();
     return {
       classes: sortedValues(tables.classes),
       gateways: resolvedGateways,
@@ -116,19 +116,19 @@ export class GraphBuilder {
 
   #resolveGateway(
     node: GatewayNode,
-    rivals: Rivals,
+    conflicts: Conflicts,
     addresses: ReadonlyMap<string, AddressOutcome>,
   ): ResolvedGateway {
     const address = addresses.get(node.id) ?? NO_ADDRESS;
-    const own = outcomesOf(node.listeners, rivals);
+    const own = outcomesOf(node.listeners, conflicts);
     return this.#gatewayResults.get(node.id, [node, address, ...own], () => {
-      const accepted = acceptGateway(node, rivals.verdicts);
+      const accepted = acceptGateway(node, conflicts.verdicts);
       const isServed = accepted.status === 'True' && address.bind.length > 0;
       return {
         node,
         address,
         accepted,
-        listeners: resolveEach(node.listeners, rivals, isServed ? address : undefined),
+        listeners: resolveEach(node.listeners, conflicts, isServed ? address : undefined),
       };
     });
   }
@@ -136,19 +136,19 @@ export class GraphBuilder {
   #resolveListenerSets(
     gateways: readonly ResolvedGateway[],
     { listenerSets, joined }: ListenerResolution,
-    rivals: Rivals,
+    conflicts: Conflicts,
   ): readonly ResolvedListenerSet[] {
     const parents = new Map(gateways.map((gateway) => [gateway.node.id, gateway]));
     return listenerSets.map((node) => {
       const parent = parents.get(node.gateway);
-      const own = outcomesOf(node.listeners, rivals);
+      const own = outcomesOf(node.listeners, conflicts);
       const isJoined = joined.has(node.id);
       return this.#setResults.get(node.id, [node, parent?.address, isJoined, ...own], () => {
         const programmed = parent !== undefined && parent.address.problem === undefined;
-        const outcome = acceptListenerSet(node, { joined: isJoined, programmed }, rivals.verdicts);
+        const outcome = acceptListenerSet(node, { joined: isJoined, programmed }, conflicts.verdicts);
         const isServed = outcome.accepted.status === 'True' && (parent?.address.bind.length ?? 0) > 0;
         const address = isServed ? parent?.address : undefined;
-        return { node, ...outcome, listeners: resolveEach(node.listeners, rivals, address) };
+        return { node, ...outcome, listeners: resolveEach(node.listeners, conflicts, address) };
       });
     });
   }
@@ -173,29 +173,29 @@ function inputsOf({
 const NO_ADDRESS: AddressOutcome = { bind: [], addresses: [] };
 
 /** What listeners have lost to others, by key. */
-interface Rivals {
+interface Conflicts {
   readonly verdicts: ReadonlyMap<string, Verdict>;
   /** These have lost only their UDP port. */
   readonly http3: ReadonlySet<string>;
 }
 
-function outcomesOf(listeners: readonly ListenerNode[], { verdicts, http3 }: Rivals): readonly unknown[] {
+function outcomesOf(listeners: readonly ListenerNode[], { verdicts, http3 }: Conflicts): readonly unknown[] {
   return listeners.map(({ key }) => verdicts.get(key) ?? http3.has(key));
 }
 
 /** @param address where the listeners are served; undefined when their owner is not */
 function resolveEach(
   listeners: readonly ListenerNode[],
-  rivals: Rivals,
+  conflicts: Conflicts,
   address: AddressOutcome | undefined,
 ): readonly ResolvedListener[] {
   return listeners.map((node) => {
-    const verdict = rivals.verdicts.get(node.key);
+    const verdict = conflicts.verdicts.get(node.key);
     if (verdict) return { node, verdict, served: false };
     const isBound = address && socketsOf(node, address).length > 0;
     if (!isBound || !node.servable || node.notAccepted) return { node, served: false };
     const unreachable = findUnreachable(node, address);
-    const http3 = resolveHttp3(node, address, rivals.http3);
+    const http3 = resolveHttp3(node, address, conflicts.http3);
     return { node, served: true, ...(unreachable && { unreachable }), ...(http3 && { http3 }) };
   });
 }

@@ -1,5 +1,5 @@
 import type { Secret } from '../apis/core/secret.js';
-import { examineSecret } from './references/examine-secret.js';
+import { readCertificateSecret } from './references/certificate-secret.js';
 import type { CertificateNode } from './references/certificate-node.js';
 import type { Libraries } from './libraries.js';
 import type { GraphLookup } from './memory/rows.js';
@@ -20,7 +20,7 @@ export function createContext(settings: GraphSettings, libraries: Libraries): Gr
     settings,
     libraries,
     certificateOf: (key, secret) => {
-      const node = (secret && certificates.get(secret)) ?? examineSecret(key, secret, libraries);
+      const node = (secret && certificates.get(secret)) ?? readCertificateSecret(key, secret, libraries);
       if (secret) certificates.set(secret, node);
       return node;
     },

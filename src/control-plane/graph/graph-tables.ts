@@ -5,17 +5,17 @@ import type { Kind } from '../apis/kinds.js';
 import type { GraphContext } from './context.js';
 import { reuseMap } from './memory/reuse-map.js';
 import { RecordedMemo, type Tables } from './memory/lookup.js';
-import { Memories } from './memory/memories.js';
+import { GraphCaches } from './memory/graph-caches.js';
 import { sameItems } from './memory/memo.js';
 import { ObjectIndex } from './memory/object-index.js';
 import type { Rows } from './memory/rows.js';
-import { examineBackend } from './nodes/backend.js';
+import { resolveRuleBackend } from './nodes/backend.js';
 import type { XBackendNode } from './nodes/backend-node.js';
-import { examineGatewayClass } from './nodes/gateway-class.js';
+import { toClassNode } from './nodes/gateway-class.js';
 import type { ClassNode } from './nodes/class-node.js';
-import { examineGateway } from './nodes/gateway.js';
+import { toGatewayNode } from './nodes/gateway.js';
 import type { GatewayNode } from './nodes/gateway-node.js';
-import { examineListenerSet, parentOf } from './nodes/listener-set.js';
+import { toListenerSetNode, parentOf } from './nodes/listener-set.js';
 import type { ListenerSetNode } from './nodes/listener-set-node.js';
 import { BackendTlsResolver, type BackendTlsResolution } from './policies/resolve-backend-tls.js';
 import type { ServiceTls } from './policies/backend-tls-node.js';
@@ -32,11 +32,11 @@ interface FilledTables {
 /** Fills the tables that everything else looks things up in: objects, and what classes, Gateways and ListenerSets are. */
 export class GraphTables {
   readonly #context: GraphContext;
-  readonly #memories = new Memories();
-  readonly #classes = this.#memories.keep(new RecordedMemo<Rows, ClassNode>());
-  readonly #gateways = this.#memories.keep(new RecordedMemo<Rows, GatewayNode | undefined>());
-  readonly #listenerSets = this.#memories.keep(new RecordedMemo<Rows, ListenerSetNode>());
-  readonly #backends = this.#memories.keep(new RecordedMemo<Rows, XBackendNode>());
+  readonly #caches = new GraphCaches();
+  readonly #classes = this.#caches.keep(new RecordedMemo<Rows, ClassNode>());
+  readonly #gateways = this.#caches.keep(new RecordedMemo<Rows, GatewayNode | undefined>());
+  readonly #listenerSets = this.#caches.keep(new RecordedMemo<Rows, ListenerSetNode>());
+  readonly #backends = this.#caches.keep(new RecordedMemo<Rows, XBackendNode>());
   readonly #grants = new ObjectIndex<ReferenceGrant>(({ metadata }) => [metadata.namespace]);
   readonly #trafficPolicies = new ObjectIndex<BackendTrafficPolicy>(servicesOf);
   readonly #backendTls: BackendTlsResolver;
@@ -46,7 +46,7 @@ export class GraphTables {
   constructor(context: GraphContext) {
     this.#context = context;
     this.#patterns = new NamespacePatterns(context);
-    this.#backendTls = this.#memories.keep(new BackendTlsResolver(context));
+    this.#backendTls = this.#caches.keep(new BackendTlsResolver(context));
   }
 
   fill(cluster: ClusterSnapshot, installedKinds?: ReadonlySet<Kind>): FilledTables {
@@ -79,41 +79,41 @@ export class GraphTables {
       backends.set(
         key,
         this.#backends.get(key, [backend], tables, (lookup) =>
-          examineBackend(backend, { ...this.#context, lookup }),
+          resolveRuleBackend(backend, { ...this.#context, lookup }),
         ),
       );
     }
-    this.#examineClasses(cluster, tables, classes);
-    this.#examineGateways(cluster, tables, gateways);
-    this.#examineListenerSets(cluster, tables, listenerSets);
+    this.#toClassNodes(cluster, tables, classes);
+    this.#toGatewayNodes(cluster, tables, gateways);
+    this.#toListenerSetNodes(cluster, tables, listenerSets);
     this.#tables = keepTables(this.#tables, tables);
     return { tables: this.#tables, backendTls };
   }
 
   endGeneration(): void {
-    this.#memories.endGeneration();
+    this.#caches.endGeneration();
   }
 
-  #examineClasses(cluster: ClusterSnapshot, tables: Tables<Rows>, classes: Map<string, ClassNode>): void {
+  #toClassNodes(cluster: ClusterSnapshot, tables: Tables<Rows>, classes: Map<string, ClassNode>): void {
     for (const [key, gatewayClass] of cluster.GatewayClass) {
       if (gatewayClass.spec.controllerName !== this.#context.settings.controllerName) continue;
       const node = this.#classes.get(key, [gatewayClass], tables, (lookup) =>
-        examineGatewayClass(gatewayClass, { ...this.#context, lookup }),
+        toClassNode(gatewayClass, { ...this.#context, lookup }),
       );
       classes.set(key, node);
     }
   }
 
-  #examineGateways(cluster: ClusterSnapshot, tables: Tables<Rows>, gateways: Map<string, GatewayNode>): void {
+  #toGatewayNodes(cluster: ClusterSnapshot, tables: Tables<Rows>, gateways: Map<string, GatewayNode>): void {
     for (const [key, gateway] of cluster.Gateway) {
       const node = this.#gateways.get(key, [gateway], tables, (lookup) =>
-        examineGateway(gateway, { ...this.#context, lookup }),
+        toGatewayNode(gateway, { ...this.#context, lookup }),
       );
       if (node) gateways.set(key, node);
     }
   }
 
-  #examineListenerSets(
+  #toListenerSetNodes(
     cluster: ClusterSnapshot,
     tables: Tables<Rows>,
     listenerSets: Map<string, ListenerSetNode>,
@@ -123,10 +123,10 @@ export class GraphTables {
       const gateway = parent === undefined ? undefined : cluster.Gateway.get(parent);
       const node = parent === undefined ? undefined : tables.gateways.get(parent);
       if (!gateway || !node) continue;
-      const examined = this.#listenerSets.get(key, [listenerSet, gateway.spec, node], tables, (lookup) =>
-        examineListenerSet(listenerSet, { node, gateway }, { ...this.#context, lookup }),
+      const resolved = this.#listenerSets.get(key, [listenerSet, gateway.spec, node], tables, (lookup) =>
+        toListenerSetNode(listenerSet, { node, gateway }, { ...this.#context, lookup }),
       );
-      listenerSets.set(key, examined);
+      listenerSets.set(key, resolved);
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { IngressBackend } from '../apis/ingress/index.js';
-import { closedWhereUnguarded, type IngressTraits } from './annotations/ingress-traits.js';
+import { closedWhereUnguarded, type IngressFeatures } from './annotations/ingress-features.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
 
@@ -11,13 +11,13 @@ export function withAuthServices<T extends ServedIngress>(
   members: readonly T[],
   services: Services,
 ): readonly T[] {
-  if (!members.some(({ traits }) => traits.authPath !== undefined)) return members;
+  if (!members.some(({ features }) => features.authPath !== undefined)) return members;
   return members.map((member) => {
-    const { authPath } = member.traits;
+    const { authPath } = member.features;
     if (authPath === undefined) return member;
     return {
       ...member,
-      traits: guarded(member, findService(member, authPath, members), { authPath, services }),
+      features: guarded(member, findService(member, authPath, members), { authPath, services }),
     };
   });
 }
@@ -33,12 +33,12 @@ function findService(
   authPath: string,
   members: readonly ServedIngress[],
 ): Found | undefined {
-  const asked = (authPath.split('?', 1)[0] ?? '').concat('/');
+  const requested = (authPath.split('?', 1)[0] ?? '').concat('/');
   const candidates = members.flatMap(({ ingress, hosts }) =>
     hosts
       .filter(({ host }) => host === first?.host)
       .flatMap(({ paths }) => paths)
-      .filter(({ path }) => asked.startsWith(path.endsWith('/') ? path : `${path}/`))
+      .filter(({ path }) => requested.startsWith(path.endsWith('/') ? path : `${path}/`))
       .flatMap(({ path, backend: { service } }) =>
         service ? [{ path, service, namespace: ingress.metadata.namespace }] : [],
       ),
@@ -47,22 +47,22 @@ function findService(
 }
 
 function guarded(
-  { ingress, traits }: ServedIngress,
+  { ingress, features }: ServedIngress,
   found: Found | undefined,
   { authPath, services }: { readonly authPath: string; readonly services: Services },
-): IngressTraits {
-  const authentication = traits.traffic?.authentication;
+): IngressFeatures {
+  const authentication = features.traffic?.authentication;
   // The Ingress already fails closed.
-  if (!authentication) return traits;
+  if (!authentication) return features;
   const port = found && portOf(found, services);
-  if (!found || port === undefined) return closed(traits, authPath);
+  if (!found || port === undefined) return closed(features, authPath);
   const { namespace, service } = found;
   const address =
     namespace === ingress.metadata.namespace
       ? { backendRef: { group: '', kind: 'Service', name: service.name, port }, path: authPath }
       : { url: `http://${service.name}.${namespace}.svc:${port}${authPath}` };
-  const asked = { ...authentication, service: { ...authentication.service, ...address } };
-  return { ...traits, traffic: { ...traits.traffic, authentication: asked } };
+  const requested = { ...authentication, service: { ...authentication.service, ...address } };
+  return { ...features, traffic: { ...features.traffic, authentication: requested } };
 }
 
 function portOf({ namespace, service }: Found, services: Services): number | undefined {
@@ -71,12 +71,12 @@ function portOf({ namespace, service }: Found, services: Services): number | und
   return port.number ?? ports?.find((one) => one.name === port.name)?.port;
 }
 
-function closed(traits: IngressTraits, authPath: string): IngressTraits {
+function closed(features: IngressFeatures, authPath: string): IngressFeatures {
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/auth-url',
     type: 'invalid',
     message: `refers to ${authPath} on the same host, which no Ingress serves: add an Ingress for that path`,
     isGuard: true,
   } as const;
-  return closedWhereUnguarded({ ...traits, problems: [...(traits.problems ?? []), problem] });
+  return closedWhereUnguarded({ ...features, problems: [...(features.problems ?? []), problem] });
 }

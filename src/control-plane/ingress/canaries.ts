@@ -12,10 +12,10 @@ export function withCanaries<T extends ServedIngress>(
   members: readonly T[],
   idleServices: ReadonlySet<string>,
 ): readonly T[] {
-  if (!members.some(({ traits }) => traits.canary)) return members;
+  if (!members.some(({ features }) => features.canary)) return members;
   const canaries = new Map<string, Canary>();
-  for (const { ingress, hosts, traits } of members) {
-    const { canary } = traits;
+  for (const { ingress, hosts, features } of members) {
+    const { canary } = features;
     if (!canary) continue;
     for (const [key, { backend }] of placesOf(ingress, hosts))
       if (
@@ -27,11 +27,11 @@ export function withCanaries<T extends ServedIngress>(
 
   const taken = new Set(
     members
-      .filter(({ traits }) => !traits.canary)
+      .filter(({ features }) => !features.canary)
       .flatMap(({ ingress, hosts }) => placesOf(ingress, hosts).map(([key]) => key)),
   );
   return members.map((member) => {
-    if (member.traits.canary) return { ...member, hosts: [], traits: withLostPathReported(member, taken) };
+    if (member.features.canary) return { ...member, hosts: [], features: withLostPathReported(member, taken) };
     const hasCanary = placesOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
     return hasCanary
       ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }
@@ -62,16 +62,16 @@ function joined(
 
 /** Reports a canary that has no main Ingress, because it gets no requests. */
 function withLostPathReported(
-  { ingress, hosts, traits }: ServedIngress,
+  { ingress, hosts, features }: ServedIngress,
   taken: ReadonlySet<string>,
-): ServedIngress['traits'] {
+): ServedIngress['features'] {
   const lost = placesOf(ingress, hosts).find(([key]) => !taken.has(key));
-  if (!lost) return traits;
+  if (!lost) return features;
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/canary',
     type: 'invalid',
     message: `has no effect on ${lost[1].field}: no other Ingress of this namespace has the same host, path and path type. Move the canary to the namespace of the main Ingress, or correct the path`,
     isGuard: false,
   } as const;
-  return { ...traits, problems: [...(traits.problems ?? []), problem] };
+  return { ...features, problems: [...(features.problems ?? []), problem] };
 }

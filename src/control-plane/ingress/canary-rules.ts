@@ -1,6 +1,6 @@
 import type { HttpBackendRef, HttpRouteRule } from '../apis/gateway/index.js';
 import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
-import type { CanaryTraits } from './annotations/ingress-traits.js';
+import type { CanaryFeatures } from './annotations/ingress-features.js';
 
 interface Choice {
   readonly header: HttpHeaderMatch;
@@ -10,7 +10,7 @@ interface Choice {
 /** The weighted rule, and the rules for clients that choose by header or, with lower priority, by cookie. */
 export function withCanary(
   rule: HttpRouteRule,
-  { canary, backend }: { readonly canary: CanaryTraits; readonly backend: HttpBackendRef },
+  { canary, backend }: { readonly canary: CanaryFeatures; readonly backend: HttpBackendRef },
 ): { readonly rule: HttpRouteRule; readonly chosen: readonly HttpRouteRule[] } {
   const { weight, total } = canary;
   const main = rule.backendRefs ?? [];
@@ -25,7 +25,7 @@ export function withCanary(
   };
 }
 
-function choicesOf({ header, cookie }: CanaryTraits): readonly Choice[] {
+function choicesOf({ header, cookie }: CanaryFeatures): readonly Choice[] {
   return [
     ...(header?.match ? [{ header: { name: header.name, ...header.match }, isCanary: true }] : []),
     ...(header && !header.match

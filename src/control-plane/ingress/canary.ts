@@ -1,7 +1,7 @@
 import type { IngressBackend } from '../apis/ingress/index.js';
-import type { CanaryTraits } from './annotations/ingress-traits.js';
+import type { CanaryFeatures } from './annotations/ingress-features.js';
 
 /** Another backend that gets some of the requests for a path. */
-export interface Canary extends CanaryTraits {
+export interface Canary extends CanaryFeatures {
   readonly backend: IngressBackend;
 }

@@ -5,11 +5,11 @@ import { keyOf } from '../apis/meta.js';
 import { DerivedMap } from '../graph/memory/derived-map.js';
 import { type Lookup, viewOf } from '../graph/memory/lookup.js';
 import { isPermitted } from '../graph/references/reference-grant.js';
-import { amendSortedArray } from '../../shared/util/collections/amend-sorted.js';
+import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { readFlag } from './annotations/annotation-reader.js';
 import type { KnownNames, ReadingContext } from './annotations/dialect.js';
-import { readTraits } from './annotations/read-traits.js';
+import { readFeatures } from './annotations/read-features.js';
 import { type IngressClaim, claimIngress } from './claim-ingress.js';
 import { tlsWithoutSecret } from './default-certificate.js';
 import { hostsOf } from './ingress-hosts.js';
@@ -58,7 +58,7 @@ export class ClaimedIngresses {
     });
     const changes = [...changedKeys(this.#byKey, byKey)].map((key) => [key, byKey.get(key)] as const);
     this.#byKey = byKey;
-    return (this.#sorted = amendSortedArray(this.#sorted, changes, ({ key }) => key));
+    return (this.#sorted = updateSortedArray(this.#sorted, changes, ({ key }) => key));
   }
 
   #claim(ingress: Ingress, lookup: Lookup<Rows>): ClaimedIngress | undefined {
@@ -66,19 +66,19 @@ export class ClaimedIngresses {
     const claim = claimIngress(ingress, lookup.find('classes', ALL) ?? new Map(), settings);
     if (!claim) return undefined;
     const supportsNginx = appliesNginxAnnotations(claim, settings);
-    const traits = readTraits(ingress, supportsNginx, this.#contextOf(ingress, supportsNginx, lookup));
+    const features = readFeatures(ingress, supportsNginx, this.#contextOf(ingress, supportsNginx, lookup));
     const defaultCertificate =
       settings.defaultCertificate ?? (supportsNginx ? settings.fallbackCertificate : undefined);
     // Only strict mode redirects clients to a self-signed certificate that the Ingress has not asked for.
     const standIn = settings.nginxStrict === true ? defaultCertificate : settings.defaultCertificate;
     const withoutCertificate =
-      standIn === undefined && traits.passesTls !== true ? tlsWithoutSecret(ingress) : [];
+      standIn === undefined && features.passesTls !== true ? tlsWithoutSecret(ingress) : [];
     return {
       ...claim,
       key: keyOf(ingress),
       ingress,
       hosts: hostsOf(ingress),
-      traits,
+      features,
       supportsNginx,
       ...(defaultCertificate !== undefined && { defaultCertificate }),
       ...(withoutCertificate.length > 0 && { withoutCertificate }),

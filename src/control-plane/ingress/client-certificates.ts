@@ -1,6 +1,6 @@
 import { compareAge, createdAtOf } from '../graph/conflicts/precedence.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
-import { closedWhereUnguarded } from './annotations/ingress-traits.js';
+import { closedWhereUnguarded } from './annotations/ingress-features.js';
 import type { CertificateGuard, ServedIngress } from './served-ingress.js';
 
 /**
@@ -8,9 +8,9 @@ import type { CertificateGuard, ServedIngress } from './served-ingress.js';
  * another Ingress would bypass it.
  */
 export function withClientCertificates<T extends ServedIngress>(members: readonly T[]): readonly T[] {
-  const asking = members.filter(({ traits }) => traits.clientCertificate);
-  if (asking.length === 0) return members;
-  const ordered = [...asking].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
+  const requesters = members.filter(({ features }) => features.clientCertificate);
+  if (requesters.length === 0) return members;
+  const ordered = [...requesters].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
   const requiringByHost = groupBy(
     ordered.flatMap((member) => hostKeysOf(member).map((key) => ({ key, member }))),
     ({ key }) => key,
@@ -19,11 +19,11 @@ export function withClientCertificates<T extends ServedIngress>(members: readonl
     const found = hostKeysOf(member).map((key) => requiringByHost.get(key)?.[0]?.member);
     const owners = new Set(found.filter((owner) => owner !== undefined));
     // An older Ingress that requires less does not weaken this one.
-    if (member.traits.clientCertificate) owners.add(member);
+    if (member.features.clientCertificate) owners.add(member);
     else if (hasOnlyChallenges(member)) return member;
     const [owner] = owners;
     if (!owner) return member;
-    const isWider = !member.traits.clientCertificate && found.includes(undefined);
+    const isWider = !member.features.clientCertificate && found.includes(undefined);
     return guarded(isWider ? withProblem(member, owner, WIDER) : member, owners);
   });
 }
@@ -43,12 +43,12 @@ function hostKeysOf({ className, hosts }: ServedIngress): readonly string[] {
 
 function guarded<T extends ServedIngress>(member: T, owners: ReadonlySet<ServedIngress>): T {
   // The Ingress already fails closed, and that is reported.
-  if (member.traits.problems?.some(({ isGuard }) => isGuard)) return member;
+  if (member.features.problems?.some(({ isGuard }) => isGuard)) return member;
   const { namespace } = member.ingress.metadata;
   const guards = new Map<string, CertificateGuard>();
   for (const owner of owners) {
-    const { ingress, traits } = owner;
-    const authentication = traits.clientCertificate?.authentication;
+    const { ingress, features } = owner;
+    const authentication = features.clientCertificate?.authentication;
     // A policy cannot use the Secret of an Ingress in another namespace.
     if (!authentication || ingress.metadata.namespace !== namespace)
       return withProblem(member, owner, CLOSED);
@@ -73,7 +73,7 @@ function withProblem<T extends ServedIngress>(
   { ingress: { metadata } }: ServedIngress,
   { message, isGuard }: typeof CLOSED,
 ): T {
-  const { traits } = member;
+  const { features } = member;
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/auth-tls-secret',
     type: 'invalid',
@@ -82,7 +82,7 @@ function withProblem<T extends ServedIngress>(
   } as const;
   return {
     ...member,
-    traits: closedWhereUnguarded({ ...traits, problems: [...(traits.problems ?? []), problem] }),
+    features: closedWhereUnguarded({ ...features, problems: [...(features.problems ?? []), problem] }),
   };
 }
 

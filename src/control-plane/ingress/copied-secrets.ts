@@ -19,13 +19,13 @@ export function copiedSecretName({
 
 /** The copies that an Ingress uses, each with the `namespace/name` of its original. */
 export function secretCopiesOf({
-  traits,
+  features,
 }: ServedIngress): readonly { readonly name: string; readonly original: string }[] {
-  const { basic, digest } = traits.traffic?.authentication ?? {};
+  const { basic, digest } = features.traffic?.authentication ?? {};
   const names = [
     (basic ?? digest)?.usersFrom.name,
-    traits.clientCertificate?.authentication?.caFrom?.name,
-    traits.backendTls?.secret,
+    features.clientCertificate?.authentication?.caFrom?.name,
+    features.backendTls?.secret,
   ];
   return names.flatMap((name) =>
     name !== undefined && isImplied({ namespace: '', name })

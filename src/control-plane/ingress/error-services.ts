@@ -1,6 +1,6 @@
 import type { Service } from '../apis/core/service.js';
 import { chunksOf } from '../../shared/util/collections/collections.js';
-import type { ErrorService, IngressTraits } from './annotations/ingress-traits.js';
+import type { ErrorService, IngressFeatures } from './annotations/ingress-features.js';
 import type { IngressHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { Services } from './tracked-objects.js';
@@ -13,20 +13,20 @@ export function withErrorServices<T extends ServedIngress>(
   members: readonly T[],
   services: Services,
 ): readonly T[] {
-  if (!members.some(({ traits }) => traits.errorService)) return members;
+  if (!members.some(({ features }) => features.errorService)) return members;
   return members.map((member) => {
-    const { errorService, problems = [] } = member.traits;
+    const { errorService, problems = [] } = member.features;
     // An Ingress that fails closed keeps its own 503.
     if (!errorService || problems.some(({ isGuard }) => isGuard)) return member;
-    return { ...member, traits: withPages(member, errorService, services) };
+    return { ...member, features: withPages(member, errorService, services) };
   });
 }
 
 function withPages(
-  { ingress: { metadata }, hosts, traits }: ServedIngress,
+  { ingress: { metadata }, hosts, features }: ServedIngress,
   { key, statuses, replacesBackends }: ErrorService,
   services: Services,
-): IngressTraits {
+): IngressFeatures {
   const [namespace = '', name = ''] = key.split('/');
   const port = portOf(services.get(key));
   if (port === undefined) {
@@ -36,7 +36,7 @@ function withPages(
       message: `needs Service ${key}, which does not exist, has no TCP port or is of type ExternalName; errors are not replaced`,
       isGuard: false,
     } as const;
-    return { ...traits, problems: [...(traits.problems ?? []), problem] };
+    return { ...features, problems: [...(features.problems ?? []), problem] };
   }
   const page = {
     backendRef: {
@@ -53,8 +53,8 @@ function withPages(
     ...(replacesBackends && { replaceBackends: true }),
   };
   const pages = chunksOf(statuses, MAX_STATUSES).map((some) => ({ statuses: some, ...page }));
-  const errorPages = [...(traits.traffic?.errorPages ?? []), ...pages];
-  return { ...traits, traffic: { ...traits.traffic, errorPages } };
+  const errorPages = [...(features.traffic?.errorPages ?? []), ...pages];
+  return { ...features, traffic: { ...features.traffic, errorPages } };
 }
 
 function portOf(service: Service | undefined): number | undefined {

@@ -2,7 +2,7 @@ import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import type { Ingress, IngressBackend } from '../apis/ingress/index.js';
 
 /** One backend of an Ingress. */
-interface Place {
+interface Location {
   readonly ingress: Ingress;
   readonly backend: IngressBackend;
 }
@@ -11,7 +11,7 @@ const VARIABLE = /\$\{?(namespace|ingress_name|service_name|service_port)\b\}?/g
 
 /** The filters of an Ingress for one backend, with `$service_name` and similar variables filled in. */
 export function filtersAt(
-  place: Place,
+  location: Location,
   filters: readonly HttpRouteFilter[] = [],
 ): readonly HttpRouteFilter[] {
   return filters.map((filter) => {
@@ -19,13 +19,13 @@ export function filtersAt(
     if (!set?.some(({ value }) => value.includes('$'))) return filter;
     const named = set.map(({ name, value }) => ({
       name,
-      value: value.replace(VARIABLE, (_text, variable: string) => valueOf(variable, place)),
+      value: value.replace(VARIABLE, (_text, variable: string) => valueOf(variable, location)),
     }));
     return { ...filter, requestHeaderModifier: { ...filter.requestHeaderModifier, set: named } };
   });
 }
 
-function valueOf(variable: string, { ingress: { metadata }, backend: { service } }: Place): string {
+function valueOf(variable: string, { ingress: { metadata }, backend: { service } }: Location): string {
   switch (variable) {
     case 'namespace':
       return metadata.namespace;

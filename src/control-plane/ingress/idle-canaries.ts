@@ -26,8 +26,8 @@ export class IdleCanaries {
   }
 }
 
-function canaryServicesOf({ ingress, hosts, traits }: ServedIngress): readonly string[] {
-  const paths = traits.canary ? hosts.flatMap((host) => host.paths) : [];
+function canaryServicesOf({ ingress, hosts, features }: ServedIngress): readonly string[] {
+  const paths = features.canary ? hosts.flatMap((host) => host.paths) : [];
   return paths.flatMap(({ backend: { service } }) =>
     service ? [`${ingress.metadata.namespace}/${service.name}`] : [],
   );

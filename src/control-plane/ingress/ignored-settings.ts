@@ -1,6 +1,6 @@
 import { objectRefOf } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
-import { unreadSettings } from './annotations/read-traits.js';
+import { unreadSettings } from './annotations/read-features.js';
 import { nginxDefaults } from './nginx-defaults.js';
 import type { IngressSettings } from './settings.js';
 import type { ConfigMaps } from './tracked-objects.js';

@@ -6,12 +6,12 @@ import { routeNameOf } from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend } from '../apis/ingress/index.js';
 import { parseIp } from '../../shared/formats/network/ip-range.js';
 import { CLIENT_CERTIFICATE, UNVERIFIED } from '../graph/policies/backend-tls-options.js';
-import type { BackendTlsTraits, IngressTraits } from './annotations/ingress-traits.js';
+import type { BackendTlsFeatures, IngressFeatures } from './annotations/ingress-features.js';
 import type { Services } from './tracked-objects.js';
 
 interface TlsUser {
   readonly ingress: Ingress;
-  readonly traits: IngressTraits;
+  readonly features: IngressFeatures;
 }
 
 type Target = BackendTlsPolicy['spec']['targetRefs'][number];
@@ -21,7 +21,7 @@ type Target = BackendTlsPolicy['spec']['targetRefs'][number];
  * Ingress.
  */
 export function* impliedBackendTls(
-  asking: Iterable<TlsUser>,
+  requesters: Iterable<TlsUser>,
   cluster: Pick<ClusterSnapshot, 'BackendTLSPolicy'> & { readonly Service: Services },
 ): Iterable<BackendTlsPolicy> {
   const taken = new Set(
@@ -29,8 +29,8 @@ export function* impliedBackendTls(
       spec.targetRefs.map(({ name }) => `${metadata.namespace}/${name}`),
     ),
   );
-  for (const { ingress, traits } of asking) {
-    if (!traits.backendTls) continue;
+  for (const { ingress, features } of requesters) {
+    if (!features.backendTls) continue;
     const { namespace } = ingress.metadata;
     let index = 0;
     for (const backend of backendsOf(ingress)) {
@@ -43,14 +43,14 @@ export function* impliedBackendTls(
       yield toPolicy(ingress, {
         target,
         index: index++,
-        tls: withExternalName(traits.backendTls, cluster.Service.get(service)),
+        tls: withExternalName(features.backendTls, cluster.Service.get(service)),
       });
     }
   }
 }
 
 /** A server outside of the cluster expects its own name in the handshake. */
-function withExternalName(tls: BackendTlsTraits, service: Service | undefined): BackendTlsTraits {
+function withExternalName(tls: BackendTlsFeatures, service: Service | undefined): BackendTlsFeatures {
   const serverName =
     service?.spec.type === 'ExternalName' ? service.spec.externalName?.replace(/\.$/, '') : undefined;
   return serverName === undefined || parseIp(serverName) ? tls : { serverName, ...tls };
@@ -71,7 +71,7 @@ function toTarget({ service }: IngressBackend, namespace: string, services: Serv
 
 function toPolicy(
   { metadata }: Ingress,
-  { target, index, tls }: { readonly target: Target; readonly index: number; readonly tls: BackendTlsTraits },
+  { target, index, tls }: { readonly target: Target; readonly index: number; readonly tls: BackendTlsFeatures },
 ): BackendTlsPolicy {
   const { isVerified, serverName, secret } = tls;
   const options = {

@@ -117,8 +117,8 @@ export function hostsWithout(
   certificates: CertificatesByHost,
   ingresses: readonly ServedIngress[],
 ): ReadonlySet<string> {
-  const hosts = ingresses.flatMap(({ ingress, hosts: own, traits }) => [
-    ...(traits.passesTls === true ? [] : own.map(({ host }) => host)),
+  const hosts = ingresses.flatMap(({ ingress, hosts: own, features }) => [
+    ...(features.passesTls === true ? [] : own.map(({ host }) => host)),
     ...(ingress.spec.defaultBackend ? [''] : []),
   ]);
   return new Set(hosts.filter((host) => !hasCertificate(host, certificates)));
@@ -134,10 +134,10 @@ export function listenerNameOf(hostname: string): string {
 /** The TLS options of each host. For each option, the oldest Ingress that sets it wins. */
 export function tlsOptionsOf(ingresses: readonly ServedIngress[]): ReadonlyMap<string, TlsOptions> {
   const options = new Map<string, TlsOptions>();
-  for (const { ingress, hosts, traits } of ingresses) {
-    if (!traits.tlsOptions || traits.passesTls === true) continue;
+  for (const { ingress, hosts, features } of ingresses) {
+    if (!features.tlsOptions || features.passesTls === true) continue;
     for (const { host } of ingress.spec.defaultBackend && hosts.length === 0 ? [{ host: '' }] : hosts)
-      options.set(host, { ...traits.tlsOptions, ...options.get(host) });
+      options.set(host, { ...features.tlsOptions, ...options.get(host) });
   }
   return options;
 }

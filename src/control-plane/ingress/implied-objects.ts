@@ -4,7 +4,7 @@ import type { ObjectsByKind } from '../apis/objects.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
-import { amendMap } from '../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import type { List } from '../../shared/util/collections/list.js';
 
 /** An object that is derived from Ingresses. */
@@ -42,7 +42,7 @@ export class ImpliedObjects {
         objects: new Map<string, ImpliedObject>(),
         joined: new JoinedMaps(),
       };
-      ofKind.objects = amendMap(
+      ofKind.objects = updateMap(
         ofKind.objects,
         changed.map((one) => [keyOf(one), present.has(one) ? one : undefined]),
       );

@@ -13,13 +13,13 @@ interface Passthrough {
 
 /** Hosts whose TLS connections are passed through to the backend of `/`, or else of the first path. */
 export function impliedPassthrough(
-  { ingress, className, hosts, traits }: ServedIngress,
+  { ingress, className, hosts, features }: ServedIngress,
   httpsPort: number,
   services: Services,
 ): readonly Passthrough[] {
   const { metadata } = ingress;
   const serviceOf = (name: string) => services.get(`${metadata.namespace}/${name}`);
-  return (traits.passesTls === true ? hosts : []).flatMap(({ host, paths }, index) => {
+  return (features.passesTls === true ? hosts : []).flatMap(({ host, paths }, index) => {
     const { backend } = paths.find(({ path }) => path === '/') ?? paths[0] ?? {};
     if (!backend || host === '') return [];
     const name = `${routeNameOf(metadata.name, index)}:tls`;

@@ -5,14 +5,14 @@ import { impliedName } from '../apis/ingress/implied-names.js';
 import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import type { TricksterCachePolicy } from '../apis/policy/trickster-cache-policy.js';
 import { readFlag } from './annotations/annotation-reader.js';
-import type { IngressTraits } from './annotations/ingress-traits.js';
+import type { IngressFeatures } from './annotations/ingress-features.js';
 
 export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
 
 /** The traffic policy that the annotations of an Ingress stand for. */
 export function impliedTrafficPolicy(
   ingress: Ingress,
-  { traffic = {}, requestRewriter = [] }: IngressTraits,
+  { traffic = {}, requestRewriter = [] }: IngressFeatures,
 ): TricksterTrafficPolicy | undefined {
   if (Object.keys(traffic).length + requestRewriter.length === 0) return undefined;
   const spec = {
@@ -30,7 +30,7 @@ export function impliedTrafficPolicy(
 
 export function impliedMirror(
   ingress: Ingress,
-  { mirror }: IngressTraits,
+  { mirror }: IngressFeatures,
 ): TricksterTrafficPolicy | undefined {
   if (!mirror) return undefined;
   const metadata = metadataOf(ingress);
@@ -44,7 +44,7 @@ export function impliedMirror(
 
 export function impliedCachePolicy(
   ingress: Ingress,
-  { cache }: IngressTraits,
+  { cache }: IngressFeatures,
 ): TricksterCachePolicy | undefined {
   if (!cache) return undefined;
   const spec = { targetRefs: [targetOf(ingress)], ...cache };

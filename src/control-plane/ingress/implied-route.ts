@@ -6,7 +6,7 @@ import { GATEWAY_GROUP } from '../apis/groups.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
 import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
-import type { HttpsRedirect, IngressTraits } from './annotations/ingress-traits.js';
+import type { HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
 import { withCanary } from './canary-rules.js';
@@ -34,7 +34,7 @@ export interface RouteParts {
   /** Serves the requests that no path of the host matches. */
   readonly fallback?: IngressBackend;
   readonly serviceOf: (name: string) => Service | undefined;
-  readonly traits: IngressTraits;
+  readonly features: IngressFeatures;
 }
 
 /** The part of a host that one route serves. */
@@ -47,18 +47,18 @@ interface Served {
 
 /** The routes for one host of an Ingress. Plain HTTP gets a separate route if it is handled differently. */
 export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
-  const { className, traits, isSecure, listeners } = parts;
+  const { className, features, isSecure, listeners } = parts;
   const plain = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: GATEWAY_NAMESPACE, name: className };
-  const { httpsRedirect } = traits;
+  const { httpsRedirect } = features;
   // Without a certificate for every host, some hosts cannot be redirected to HTTPS.
   const isPartlySecure = listeners?.includes(EVERY_HOST) === false;
   const rules = rulesOf(parts);
   const set = { group: GATEWAY_GROUP, kind: 'ListenerSet', name: impliedName(className) };
   if (!isSecure) return routesWithoutCertificate(parts, { rules, plain, set });
   const secure = listeners?.map((sectionName) => ({ ...set, sectionName })) ?? [set];
-  const overTls = rules.map((rule) => withStrictTransport(rule, traits.strictTransport));
+  const overTls = rules.map((rule) => withStrictTransport(rule, features.strictTransport));
   if (!httpsRedirect || (isPartlySecure && !httpsRedirect.always)) {
-    if (traits.strictTransport === undefined)
+    if (features.strictTransport === undefined)
       return [toRoute(parts, { parentRefs: [plain, ...secure], rules })];
     return [
       toRoute(parts, { parentRefs: secure, rules: overTls }),
@@ -83,8 +83,8 @@ function routesWithoutCertificate(
     set,
   }: { readonly rules: readonly HttpRouteRule[]; readonly plain: ParentRef; readonly set: ParentRef },
 ): readonly HttpRoute[] {
-  const { traits, hasDefault, host } = parts;
-  const { httpsRedirect, strictTransport } = traits;
+  const { features, hasDefault, host } = parts;
+  const { httpsRedirect, strictTransport } = features;
   const served = httpsRedirect?.always === true ? onlyFromHttps(rules, httpsRedirect) : rules;
   if (!hasDefault) return [toRoute(parts, { parentRefs: [plain], rules: served })];
   const overTls = rules.map((rule) => withStrictTransport(rule, strictTransport));
@@ -105,7 +105,7 @@ function withStrictTransport(rule: HttpRouteRule, value: string | undefined): Ht
 }
 
 function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
-  const { host, fallback, traits } = parts;
+  const { host, fallback, features } = parts;
   if (host.isRedirected === true) return [toHost(host.standsFor)];
   const rules = host.paths.map((path) => toRule(path, parts));
   const chosen = host.paths.flatMap(({ canary }, index) => {
@@ -118,7 +118,7 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
   // The default backend gets the rest of the host.
   if (fallback) rules.push(toRule({ path: '/', pathType: 'Prefix', backend: fallback }, parts));
   if (host.hasSnippetRoot === true) rules.push({ matches: [{ path: { type: 'PathPrefix', value: '/' } }] });
-  if (traits.appRoot !== undefined) rules.push(toAppRoot(traits.appRoot));
+  if (features.appRoot !== undefined) rules.push(toAppRoot(features.appRoot));
   // Header matches give the canary rules precedence. Appending them keeps the indexes of the other rules.
   return [...rules, ...chosen];
 }
@@ -139,17 +139,17 @@ function toRoute(
   };
 }
 
-function toRule(path: IngressPath, { serviceOf, isRegexHost, traits, ingress }: RouteParts): HttpRouteRule {
-  const match = toPathMatch(path, { traits, isRegexHost });
+function toRule(path: IngressPath, { serviceOf, isRegexHost, features, ingress }: RouteParts): HttpRouteRule {
+  const match = toPathMatch(path, { features, isRegexHost });
 
-  const own = filtersAt({ ingress, backend: path.backend }, traits.filters);
+  const own = filtersAt({ ingress, backend: path.backend }, features.filters);
   const isRedirect = own.some(isRedirecting);
-  const all = isRedirect ? own : [...own, ...rewriteOf(match, traits)];
+  const all = isRedirect ? own : [...own, ...rewriteOf(match, features)];
   return {
     matches: [{ path: match }],
     ...(all.length > 0 && { filters: all }),
     ...(!isRedirect && { backendRefs: [toBackendRef(path.backend, serviceOf)] }),
-    ...traits.rule,
+    ...features.rule,
   };
 }
 
@@ -165,8 +165,8 @@ function toHost(hostname: string | undefined): HttpRouteRule {
   };
 }
 
-function toAppRoot(place: string): HttpRouteRule {
-  const path = { type: 'ReplaceFullPath', replaceFullPath: `${place}?` } as const;
+function toAppRoot(location: string): HttpRouteRule {
+  const path = { type: 'ReplaceFullPath', replaceFullPath: `${location}?` } as const;
   return {
     matches: [{ path: { type: 'Exact', value: '/' } }],
     filters: [{ type: 'RequestRedirect', requestRedirect: { path, statusCode: 302 } }],

@@ -64,13 +64,13 @@ function isAboutStandIn(
 
 function ownEvents({
   ingress,
-  traits,
+  features,
   withoutCertificate = [],
   missingSecrets = [],
 }: ServedIngress): readonly PlannedEvent[] {
   const ref = objectRefOf('Ingress', ingress);
   return [
-    ...(traits.problems ?? []).map((problem) =>
+    ...(features.problems ?? []).map((problem) =>
       warning(
         ref,
         problem.type === 'invalid' ? 'InvalidAnnotation' : 'UnsupportedAnnotation',
@@ -89,22 +89,22 @@ function ownEvents({
 }
 
 function describe({ annotation, configMap, message, isGuard }: AnnotationProblem): string {
-  const place =
+  const location =
     configMap === undefined
       ? `metadata.annotations["${annotation}"]`
       : `ConfigMap ${configMap}${annotation === '' ? '' : `: ${annotation}`}`;
-  return `${place} ${message}${isGuard ? '. Requests get 503 until this is fixed' : ''}`;
+  return `${location} ${message}${isGuard ? '. Requests get 503 until this is fixed' : ''}`;
 }
 
 /** Ingresses by the hosts for which they have certificates. An entry without hosts counts for every host. */
 function certifiedIngresses(served: readonly ServedIngress[]): ReadonlyMap<string, readonly Ingress[]> {
-  const places = served.flatMap(({ ingress }) => {
+  const locations = served.flatMap(({ ingress }) => {
     const { metadata, spec } = ingress;
     const hosts = (spec.tls ?? []).flatMap(({ hosts: listed = [] }) => (listed.length > 0 ? listed : [ANY]));
     return [...new Set(hosts)].map((host) => ({ key: `${metadata.namespace} ${host}`, ingress }));
   });
   return new Map(
-    [...groupBy(places, ({ key }) => key)].map(([key, some]) => [key, some.map(({ ingress }) => ingress)]),
+    [...groupBy(locations, ({ key }) => key)].map(([key, some]) => [key, some.map(({ ingress }) => ingress)]),
   );
 }
 

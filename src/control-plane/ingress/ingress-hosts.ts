@@ -4,7 +4,7 @@ import type { Ingress, IngressPath } from '../apis/ingress/index.js';
 /** The paths of an Ingress on one host. `''` is every host. */
 export interface IngressHost {
   readonly host: string;
-  readonly paths: readonly PlacedPath[];
+  readonly paths: readonly LocatedPath[];
   /** For an alias: the host of a rule that it stands for. */
   readonly standsFor?: string;
   /** Clients are redirected to `standsFor`. */
@@ -16,14 +16,14 @@ export interface IngressHost {
 }
 
 /** A path with its field in the Ingress, for messages. */
-interface PlacedPath extends IngressPath {
+interface LocatedPath extends IngressPath {
   readonly field: string;
   readonly canary?: Canary;
 }
 
 /** The hosts of an Ingress, in order. Rules with the same host are merged. */
 export function hostsOf({ spec }: Ingress): readonly IngressHost[] {
-  const hosts = new Map<string, PlacedPath[]>();
+  const hosts = new Map<string, LocatedPath[]>();
   for (const [index, { host = '', http }] of (spec.rules ?? []).entries()) {
     const paths = (http?.paths ?? []).map((path, at) => ({
       ...path,

@@ -18,10 +18,10 @@ const REGEX = 2;
 /** The use of each host that an Ingress names. */
 export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, HostUse> {
   const uses = new Map<string, HostUse>();
-  for (const { hosts, traits } of served) {
+  for (const { hosts, features } of served) {
     for (const { host, paths } of hosts) {
       const isRooted = paths.some(({ path, pathType }) => path === '/' && pathType !== 'Exact');
-      const hasRegex = paths.some(({ path }) => wantsRegex(path, traits.paths));
+      const hasRegex = paths.some(({ path }) => wantsRegex(path, features.paths));
       uses.set(host, (uses.get(host) ?? 0) | (isRooted ? ROOTED : 0) | (hasRegex ? REGEX : 0));
     }
   }
@@ -30,7 +30,7 @@ export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, 
 
 /** The HTTPRoutes of an Ingress. */
 export function routesOf(
-  { ingress, className, hosts, traits }: ServedIngress,
+  { ingress, className, hosts, features }: ServedIngress,
   {
     isStrict,
     certificates,
@@ -50,7 +50,7 @@ export function routesOf(
   },
   memory: Memo<readonly HttpRoute[]>,
 ): readonly HttpRoute[] {
-  if (traits.canary) return [];
+  if (features.canary) return [];
   const { defaultBackend } = ingress.spec;
   const { namespace } = ingress.metadata;
   // The default backend also serves every host that no Ingress names.
@@ -67,7 +67,7 @@ export function routesOf(
     rememberedRoutes(memory, {
       ingress,
       className,
-      traits,
+      features,
       index,
       host,
       isSecure: host.host === '' ? leftOver.length > 0 : hasCertificate(host.host, certificates),

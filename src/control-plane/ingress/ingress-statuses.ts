@@ -4,7 +4,7 @@ import { type ObjectRef, objectRefOf } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/address-outcome.js';
 import { isBad } from '../planning/condition-state.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
-import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
@@ -32,15 +32,15 @@ export class IngressStatuses {
     const changes: Changes = new Map();
     for (const planned of removed) {
       if (isImplied(planned.object)) this.#routesBeside(planned)?.delete(planned);
-      else changes.set(placeOf(planned.object), undefined);
+      else changes.set(locationOf(planned.object), undefined);
     }
     for (const planned of added) {
-      if (isImplied(planned.object)) this.#note(planned);
-      else changes.set(placeOf(planned.object), planned);
+      if (isImplied(planned.object)) this.#record(planned);
+      else changes.set(locationOf(planned.object), planned);
     }
     for (const key of this.#outdated) this.#renew(key, changes);
     this.#outdated.clear();
-    return (this.#plan = amendSorted(this.#plan, changes, ({ object }) => placeOf(object)));
+    return (this.#plan = updateSorted(this.#plan, changes, ({ object }) => locationOf(object)));
   }
 
   #follow(served: ReadonlyMap<string, ServedIngress>): void {
@@ -53,7 +53,7 @@ export class IngressStatuses {
     this.#served = served;
   }
 
-  #note(planned: PlannedStatus): void {
+  #record(planned: PlannedStatus): void {
     const { object, status } = planned;
     this.#routesBeside(planned)?.add(planned);
     if (status.shape !== 'gateway' || object.namespace !== GATEWAY_NAMESPACE) return;
@@ -77,14 +77,14 @@ export class IngressStatuses {
   #renew(key: string, changes: Changes): void {
     const [served, before] = [this.#served.get(key), this.#own.get(key)];
     if (!served) {
-      if (before) changes.set(placeOf(before.object), undefined);
+      if (before) changes.set(locationOf(before.object), undefined);
       this.#own.delete(key);
       this.#ofRoutes.delete(key);
       return;
     }
     const after = shareStructure(before, this.#statusOf(served));
     this.#own.set(key, after);
-    if (after !== before) changes.set(placeOf(after.object), after);
+    if (after !== before) changes.set(locationOf(after.object), after);
   }
 
   #statusOf(served: ServedIngress): PlannedStatus {
@@ -104,7 +104,7 @@ export class IngressStatuses {
 }
 
 /** Sorts as plans are sorted: by kind, namespace and name. */
-function placeOf({ kind, namespace, name }: ObjectRef): string {
+function locationOf({ kind, namespace, name }: ObjectRef): string {
   return `${kind}\0${namespace}\0${name}`;
 }
 

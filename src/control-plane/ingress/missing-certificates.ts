@@ -7,8 +7,8 @@ export function withMissingCertificates(
   secrets: Secrets,
 ): readonly ClaimedIngress[] {
   return members.map((member) => {
-    const { ingress, supportsNginx, defaultCertificate, traits } = member;
-    if (!supportsNginx || defaultCertificate === undefined || traits.passesTls === true) return member;
+    const { ingress, supportsNginx, defaultCertificate, features } = member;
+    if (!supportsNginx || defaultCertificate === undefined || features.passesTls === true) return member;
     const missingSecrets = (ingress.spec.tls ?? []).flatMap(({ secretName }) =>
       secretName === undefined || secrets.get(`${ingress.metadata.namespace}/${secretName}`)
         ? []

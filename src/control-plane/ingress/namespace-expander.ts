@@ -45,7 +45,7 @@ export class NamespaceExpander {
     const { httpsPort, nginxStrict, isBehindProxy = false } = this.#settings;
     const defaultCertificate = oldest?.defaultCertificate;
     const certificates = certificatesOf(
-      ordered.filter(({ traits }) => !traits.passesTls),
+      ordered.filter(({ features }) => !features.passesTls),
       defaultCertificate,
     );
     // ingress-nginx serves every host over TLS as well.
@@ -78,11 +78,11 @@ export class NamespaceExpander {
   }
 
   #policiesOf(one: ClaimedIngress): readonly ImpliedObject[] {
-    const { key, ingress, traits, certificateGuards = [] } = one;
-    return this.#policies.get(key, [ingress, traits, ...certificateGuards], () => [
+    const { key, ingress, features, certificateGuards = [] } = one;
+    return this.#policies.get(key, [ingress, features, ...certificateGuards], () => [
       ...certificatePolicies(one),
       ...[impliedTrafficPolicy, impliedMirror, impliedCachePolicy].flatMap(
-        (imply) => imply(ingress, traits) ?? [],
+        (imply) => imply(ingress, features) ?? [],
       ),
     ]);
   }

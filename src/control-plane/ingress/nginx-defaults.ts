@@ -44,12 +44,12 @@ export function defaultsFor(
   { from, values = {} }: NginxDefaults,
   prefix: string,
 ): Pick<NginxDefaults, 'from' | 'values'> {
-  const isAsked =
+  const isRequested =
     readFlag(annotations[`${prefix}enable-global-auth`]?.trim() ?? '') !== false &&
     !annotations[`${prefix}auth-url`];
   const entries = Object.entries(values).flatMap(([name, value]) => {
     if (!name.startsWith(GLOBAL_AUTH)) return [[name, value] as const];
-    return isAsked ? [[name.slice('global-'.length), value] as const] : [];
+    return isRequested ? [[name.slice('global-'.length), value] as const] : [];
   });
   return { from, values: Object.fromEntries(entries) };
 }

@@ -7,14 +7,14 @@ import type { ServedIngress } from './served-ingress.js';
  */
 export function withOtherNames<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const pairs = members.flatMap(aliasesOf);
-  if (pairs.length === 0 && !members.some(({ traits }) => traits.redirectsWww)) return members;
+  if (pairs.length === 0 && !members.some(({ features }) => features.redirectsWww)) return members;
   const ruled = new Set(members.flatMap(({ hosts }) => hosts.map(({ host }) => host)));
   const aliases = groupBy(
     pairs.filter(({ alias }) => alias.pattern !== undefined || !ruled.has(alias.host)),
     ({ host }) => host,
   );
   return members.map((member) => {
-    const { hosts, traits } = member;
+    const { hosts, features } = member;
     const named = hosts.filter(({ host }) => host !== '');
     const served = named.flatMap(({ host, paths }) =>
       [...new Map(aliases.get(host)?.map(({ alias }) => [alias.pattern ?? alias.host, alias])).values()].map(
@@ -25,7 +25,7 @@ export function withOtherNames<T extends ServedIngress>(members: readonly T[]): 
         }),
       ),
     );
-    const redirected = (traits.redirectsWww === true ? named : [])
+    const redirected = (features.redirectsWww === true ? named : [])
       .filter(({ host }) => !host.startsWith('*') && !ruled.has(twinOf(host)))
       .map(({ host }) => ({ host: twinOf(host), paths: [], standsFor: host, isRedirected: true }));
     const others = [...served, ...redirected];
@@ -33,7 +33,7 @@ export function withOtherNames<T extends ServedIngress>(members: readonly T[]): 
   });
 }
 
-function aliasesOf({ hosts, traits: { aliases = [] } }: ServedIngress) {
+function aliasesOf({ hosts, features: { aliases = [] } }: ServedIngress) {
   return hosts
     .filter(({ host }) => host !== '')
     .flatMap(({ host }) => aliases.map((alias) => ({ host, alias })));

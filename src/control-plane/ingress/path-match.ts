@@ -3,11 +3,11 @@ import type { HttpPathMatch } from '../apis/gateway/index.js';
 import type { IngressPath } from '../apis/ingress/index.js';
 import { isUnsupported } from '../apis/unsupported-value.js';
 import { textPrefixPattern } from '../../shared/formats/http/text-prefix.js';
-import type { IngressTraits, PathTraits } from './annotations/ingress-traits.js';
+import type { IngressFeatures, PathFeatures } from './annotations/ingress-features.js';
 
 /** How the paths of a host are read. */
 export interface PathReading {
-  readonly traits: Pick<IngressTraits, 'paths' | 'ownPaths' | 'hasTextPrefixes'>;
+  readonly features: Pick<IngressFeatures, 'paths' | 'ownPaths' | 'hasTextPrefixes'>;
   /** If one Ingress of the host uses regular expressions, all do. */
   readonly isRegexHost: boolean;
 }
@@ -15,9 +15,9 @@ export interface PathReading {
 /** `ImplementationSpecific` is a text prefix for ingress-nginx, and otherwise a prefix of whole segments. */
 export function toPathMatch(
   { path, pathType }: Pick<IngressPath, 'path' | 'pathType'>,
-  { traits, isRegexHost }: PathReading,
+  { features, isRegexHost }: PathReading,
 ): HttpPathMatch {
-  const { paths, ownPaths } = traits;
+  const { paths, ownPaths } = features;
   if (isUnsupported(pathType)) return { type: pathType, value: path };
   const value = path === '' ? '/' : asSent(path);
   if (ownPaths?.hasRegex === true && pathType === 'ImplementationSpecific')
@@ -25,13 +25,13 @@ export function toPathMatch(
   // `/` stays a prefix, so that it ranks last, unless it is rewritten: rewriting needs a regular expression.
   const staysPrefix = isRewritten(value, paths) ? false : value === '/' || paths?.target === value;
   if (isRegexHost && !staysPrefix) return { type: 'RegularExpression', value: `(?i:${value}).*` };
-  return pathType === 'ImplementationSpecific' ? toPrefix(value, traits) : { type: TYPES[pathType], value };
+  return pathType === 'ImplementationSpecific' ? toPrefix(value, features) : { type: TYPES[pathType], value };
 }
 
 const TYPES = { Exact: 'Exact', Prefix: 'PathPrefix' } as const;
 
 /** Only a prefix of whole segments can be replaced. */
-function toPrefix(value: string, { hasTextPrefixes, ownPaths }: PathReading['traits']): HttpPathMatch {
+function toPrefix(value: string, { hasTextPrefixes, ownPaths }: PathReading['features']): HttpPathMatch {
   const isText = hasTextPrefixes === true && !value.endsWith('/') && ownPaths?.replacement === undefined;
   return isText
     ? { type: 'RegularExpression', value: textPrefixPattern(value) }
@@ -44,16 +44,16 @@ function asSent(path: string): string {
 }
 
 /** Whether a path makes all paths of its host regular expressions. */
-export function wantsRegex(path: string, paths: PathTraits | undefined): boolean {
+export function wantsRegex(path: string, paths: PathFeatures | undefined): boolean {
   return paths !== undefined && (paths.areRegex || isRewritten(path === '' ? '/' : path, paths));
 }
 
-function isRewritten(path: string, paths: PathTraits | undefined): boolean {
+function isRewritten(path: string, paths: PathFeatures | undefined): boolean {
   return paths?.target !== undefined && paths.target !== path;
 }
 
 /** The filter that replaces the matched part of a path. A rewriter does that for regular expressions. */
-export function rewriteOf({ type }: HttpPathMatch, { ownPaths }: IngressTraits): readonly HttpRouteFilter[] {
+export function rewriteOf({ type }: HttpPathMatch, { ownPaths }: IngressFeatures): readonly HttpRouteFilter[] {
   const replacement = ownPaths?.replacement;
   if (replacement === undefined || type === 'RegularExpression') return [];
   const path =

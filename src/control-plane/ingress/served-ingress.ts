@@ -1,12 +1,12 @@
 import type { Ingress } from '../apis/ingress/index.js';
-import type { ClientCertificateTraits, IngressTraits } from './annotations/ingress-traits.js';
+import type { ClientCertificateFeatures, IngressFeatures } from './annotations/ingress-features.js';
 import type { IngressHost } from './ingress-hosts.js';
 
 /** An Ingress that this controller serves, with its annotations read. */
 export interface ServedIngress {
   readonly ingress: Ingress;
   readonly className: string;
-  readonly traits: IngressTraits;
+  readonly features: IngressFeatures;
   /** The client certificate requirements. All of them apply. */
   readonly certificateGuards?: readonly CertificateGuard[];
   /** The entries of `spec.tls` that have neither a Secret nor a default certificate. */
@@ -17,4 +17,4 @@ export interface ServedIngress {
   readonly hosts: readonly IngressHost[];
 }
 
-export type CertificateGuard = NonNullable<ClientCertificateTraits['authentication']>;
+export type CertificateGuard = NonNullable<ClientCertificateFeatures['authentication']>;

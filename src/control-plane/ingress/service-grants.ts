@@ -4,8 +4,8 @@ import { impliedName } from '../apis/ingress/implied-names.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /** ReferenceGrants for the Services of other namespaces that the operator, or a grant for Ingresses, lets an Ingress call. */
-export function serviceGrants({ ingress: { metadata }, traits }: ServedIngress): readonly ReferenceGrant[] {
-  return [traits.errorService?.key, traits.grantedAuthService].flatMap((key): readonly ReferenceGrant[] => {
+export function serviceGrants({ ingress: { metadata }, features }: ServedIngress): readonly ReferenceGrant[] {
+  return [features.errorService?.key, features.grantedAuthService].flatMap((key): readonly ReferenceGrant[] => {
     const [namespace = metadata.namespace, name = ''] = key?.split('/') ?? [];
     if (namespace === metadata.namespace) return [];
     return [

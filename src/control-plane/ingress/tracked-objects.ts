@@ -11,20 +11,20 @@ export type ConfigMaps = Pick<ReadonlyMap<string, ConfigMap>, 'get'>;
 /** Objects by key. It remembers which keys were read, because changes of the others do not matter. */
 export class TrackedObjects<T> {
   #all: ReadonlyMap<string, T>;
-  readonly #asked = new Set<string>();
+  readonly #requested = new Set<string>();
 
   constructor(all: ReadonlyMap<string, T>) {
     this.#all = all;
   }
 
   get(key: string): T | undefined {
-    this.#asked.add(key);
+    this.#requested.add(key);
     return this.#all.get(key);
   }
 
   /** Whether every key that was read has the same object in `all`. */
   areSameIn(all: ReadonlyMap<string, T>): boolean {
-    for (const key of changedKeys(this.#all, all)) if (this.#asked.has(key)) return false;
+    for (const key of changedKeys(this.#all, all)) if (this.#requested.has(key)) return false;
     this.#all = all;
     return true;
   }

@@ -1,7 +1,7 @@
 import { sameItems } from '../graph/memory/memo.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { listDifference, type ListDifference } from '../../shared/util/collections/differences.js';
-import { firstPlace, type List, spliceList, toArray } from '../../shared/util/collections/list.js';
+import { firstIndex, type List, spliceList, toArray } from '../../shared/util/collections/list.js';
 import type { PlannedEvent } from './events.js';
 import { compareObjects } from './plan-order.js';
 
@@ -23,12 +23,12 @@ export class EventSet {
   /** What a source says from now on. */
   set(source: string, events = NONE): void {
     const before = this.#swap(source, events);
-    if (!sameItems(before, events)) this.#amend({ removed: before, added: events });
+    if (!sameItems(before, events)) this.#update({ removed: before, added: events });
   }
 
   /** The same for the `events` of another set, most of which are the same objects as before. */
   follow(source: string, events: readonly PlannedEvent[]): void {
-    this.#amend(listDifference(this.#swap(source, events), events));
+    this.#update(listDifference(this.#swap(source, events), events));
   }
 
   #swap(source: string, events: readonly PlannedEvent[]): readonly PlannedEvent[] {
@@ -39,7 +39,7 @@ export class EventSet {
   }
 
   /** In this order, so that what is said again stays the object that it was. */
-  #amend({ removed, added }: ListDifference<PlannedEvent>): void {
+  #update({ removed, added }: ListDifference<PlannedEvent>): void {
     const before = this.#list;
     for (const event of added) this.#count(event, 1);
     for (const event of removed) this.#count(event, -1);
@@ -47,23 +47,23 @@ export class EventSet {
   }
 
   #count(event: PlannedEvent, amount: 1 | -1): void {
-    const place = firstPlace(this.#list, (other) => compareEvents(other, event) < 0);
-    const known = this.#list.at(place);
+    const position = firstIndex(this.#list, (other) => compareEvents(other, event) < 0);
+    const known = this.#list.at(position);
     if (!known || compareEvents(known, event) !== 0) {
-      this.#list = spliceList(this.#list, place, 0, event);
+      this.#list = spliceList(this.#list, position, 0, event);
       return;
     }
     const repeats = (this.#repeats.get(known) ?? 0) + amount;
     if (repeats > 0) this.#repeats.set(known, repeats);
     else this.#repeats.delete(known);
-    if (repeats < 0) this.#list = spliceList(this.#list, place, 1);
+    if (repeats < 0) this.#list = spliceList(this.#list, position, 1);
   }
 }
 
 /** Each once, as a plan has them. */
 export function inOrder(events: readonly PlannedEvent[]): readonly PlannedEvent[] {
-  return events.toSorted(compareEvents).filter((event, place, sorted) => {
-    const next = sorted[place + 1];
+  return events.toSorted(compareEvents).filter((event, position, sorted) => {
+    const next = sorted[position + 1];
     return !next || compareEvents(event, next) !== 0;
   });
 }

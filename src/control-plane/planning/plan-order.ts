@@ -1,6 +1,6 @@
 import type { ObjectRef } from '../apis/object-ref.js';
 import { compareText } from '../../shared/util/collections/collections.js';
-import { firstPlace } from '../../shared/util/collections/list.js';
+import { firstIndex } from '../../shared/util/collections/list.js';
 import type { StatusPlan } from './status-plan.js';
 
 type ObjectName = Readonly<Record<'kind' | 'namespace' | 'name', string>>;
@@ -12,6 +12,6 @@ export function compareObjects(a: ObjectName, b: ObjectName): number {
 
 /** Undefined when the plan has no status for it. */
 export function findPlanned(plan: StatusPlan, wanted: ObjectName): ObjectRef | undefined {
-  const found = plan.at(firstPlace(plan, ({ object }) => compareObjects(object, wanted) < 0))?.object;
+  const found = plan.at(firstIndex(plan, ({ object }) => compareObjects(object, wanted) < 0))?.object;
   return found && compareObjects(found, wanted) === 0 ? found : undefined;
 }

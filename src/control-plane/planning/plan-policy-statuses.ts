@@ -22,7 +22,7 @@ import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/t
 import { DerivedMap } from '../graph/memory/derived-map.js';
 import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
 import type { List } from '../../shared/util/collections/list.js';
-import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { EventSet } from './event-set.js';
 
@@ -147,7 +147,7 @@ class PolicyList {
       this.#events.set(id, events);
     }
     this.#planned = planned;
-    this.#statuses = amendSorted(
+    this.#statuses = updateSorted(
       this.#statuses,
       changes,
       ({ object }) => `${object.namespace}/${object.name}`,

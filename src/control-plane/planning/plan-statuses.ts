@@ -10,7 +10,7 @@ import type { ClassNode } from '../graph/nodes/class-node.js';
 import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
 import { gatewayConditionsOf, listenerStatusOf } from './gateway-status.js';
 import { JoinedLists } from '../graph/memory/joined-lists.js';
-import { Memories } from '../graph/memory/memories.js';
+import { GraphCaches } from '../graph/memory/graph-caches.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { GraphSettings } from '../graph/settings.js';
 import type { PlannedEvent } from './events.js';
@@ -41,16 +41,16 @@ interface ResolutionInputs {
 /** Says what the status of every object should be; the same object while nothing of it changed. */
 export class StatusPlanner {
   readonly #settings: GraphSettings;
-  readonly #memories = new Memories();
-  readonly #classes = this.#memories.keep(new Memo<PlannedStatus>());
-  readonly #gateways = this.#memories.keep(new Memo<PlannedStatus>());
-  readonly #listenerSets = this.#memories.keep(new Memo<PlannedStatus>());
+  readonly #buffers = new GraphCaches();
+  readonly #classes = this.#buffers.keep(new Memo<PlannedStatus>());
+  readonly #gateways = this.#buffers.keep(new Memo<PlannedStatus>());
+  readonly #listenerSets = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #routes: RoutePlanner;
-  readonly #traffic = this.#memories.keep(new Memo<PlannedStatus>());
+  readonly #traffic = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #events = new EventSet();
-  readonly #ownerEvents = this.#memories.keep(new Memo<readonly PlannedEvent[]>());
-  readonly #overlapsAcross = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
-  readonly #overlaps = this.#memories.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #ownerEvents = this.#buffers.keep(new Memo<readonly PlannedEvent[]>());
+  readonly #overlapsAcross = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #overlaps = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
   readonly #statuses = new JoinedLists<PlannedStatus>();
   readonly #order = new KeptOrder<PlannedStatus>((a, b) => compareObjects(a.object, b.object));
   readonly #policies: PolicyStatusPlanner;
@@ -88,10 +88,10 @@ export class StatusPlanner {
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
     ];
     this.#events.set('owners', this.#planEvents(graph));
-    for (const [place, { events }] of [ofRoutes, ...policies].entries())
-      this.#events.follow(String(place), events);
+    for (const [position, { events }] of [ofRoutes, ...policies].entries())
+      this.#events.follow(String(position), events);
     const lists = [ofRoutes.statuses, others, ...policies.map(({ statuses }) => statuses)];
-    this.#memories.endGeneration();
+    this.#buffers.endGeneration();
     return { statuses: this.#order.sort(this.#statuses.of(lists)), events: this.#events.events };
   }
 

@@ -1,5 +1,5 @@
 import type { ResolvedRoute } from '../graph/nodes/route.js';
-import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
 import { Interner } from '../../shared/util/collections/interner.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
@@ -39,7 +39,7 @@ export class RoutePlanner {
     const statuses = [...changes].map(([key, resolved]) => [key, this.#planStatus(key, resolved)] as const);
     for (const [key, resolved] of changes) this.#events.set(key, resolved && routeEvents(resolved));
     return (this.#planned = {
-      statuses: amendSorted(this.#planned.statuses, statuses, keyOf),
+      statuses: updateSorted(this.#planned.statuses, statuses, keyOf),
       events: this.#events.events,
     });
   }

@@ -41,7 +41,7 @@ export function overlapsWithin(listeners: readonly ResolvedListener[]): TlsOverl
  */
 export function overlapsAcross(graph: Graph): TlsOverlaps {
   const overlaps = new Map<string, Condition>();
-  for (const listeners of listenersByPlace(graph).values()) {
+  for (const listeners of listenersByPort(graph).values()) {
     const [oldest, ...others] = [...listeners].sort(compareListeners);
     const hidden = others.filter((one) => oldest && certificatesOf(one) !== certificatesOf(oldest));
     const [first] = hidden;
@@ -54,20 +54,20 @@ export function overlapsAcross(graph: Graph): TlsOverlaps {
 }
 
 /** Without a hostname a listener's certificate is shown for the hosts of its routes, so none is in the way. */
-function listenersByPlace({ gateways, listenerSets }: Graph): ReadonlyMap<string, ReadonlySet<ListenerNode>> {
-  const places = new Map<string, Set<ListenerNode>>();
+function listenersByPort({ gateways, listenerSets }: Graph): ReadonlyMap<string, ReadonlySet<ListenerNode>> {
+  const locations = new Map<string, Set<ListenerNode>>();
   const addresses = new Map(gateways.map(({ node, address }) => [node.id, address]));
   for (const { node, served } of [...gateways, ...listenerSets].flatMap(({ listeners }) => listeners)) {
     const address = addresses.get(node.gateway);
     if (!served || !address || node.hostname === '' || node.tls?.mode !== 'terminate') continue;
     for (const socket of socketKeysOf(node, address)) {
-      const place = `${socket}|${node.hostname}`;
-      const listeners = places.get(place);
+      const location = `${socket}|${node.hostname}`;
+      const listeners = locations.get(location);
       if (listeners) listeners.add(node);
-      else places.set(place, new Set([node]));
+      else locations.set(location, new Set([node]));
     }
   }
-  return places;
+  return locations;
 }
 
 function certificatesOf({ tls }: ListenerNode): string {

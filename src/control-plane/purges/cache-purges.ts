@@ -73,7 +73,7 @@ export class CachePurges {
     const { reports } = this.#options;
     const finishedMs = reports.finishedMs(purge);
     const result = await this.#carryOut(purge, finishedMs);
-    this.#results.note(purge, result, this.#options.clock.now());
+    this.#results.record(purge, result, this.#options.clock.now());
     // A purge that finished before this process started has already been reported.
     if (finishedMs === undefined) reports.report(purge, result);
     return result.result === 'Failed' ? RETRY_MS : undefined;

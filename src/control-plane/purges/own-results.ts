@@ -15,7 +15,7 @@ const REPLICA = 'this process';
 export class OwnResults {
   readonly #held = new Map<string, HeldStatus>();
 
-  note(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
+  record(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
     const published = withLine({}, { name: REPLICA, time: timeOf(nowMs), ...result });
     const status = withVerdict(published, evaluate(published, [REPLICA], purge.spec.soft), nowMs);
     const { generation = 1 } = purge.metadata;

@@ -17,16 +17,16 @@ export function sessionKeyOf(file: string | undefined): Buffer {
 }
 
 function readSecret(file: string): Buffer {
-  const place = 'kubernetes.defaults.sticky_secret_file';
+  const location = 'kubernetes.defaults.sticky_secret_file';
   let secret: Buffer;
   try {
     secret = readFileSync(file);
   } catch (cause) {
-    throw new OperatorError('ERR_CONFIG_INVALID', `${place}: ${file} cannot be read`, { cause });
+    throw new OperatorError('ERR_CONFIG_INVALID', `${location}: ${file} cannot be read`, { cause });
   }
   if (secret.length >= LEAST_SECRET_BYTES) return secret;
   throw new OperatorError(
     'ERR_CONFIG_INVALID',
-    `${place}: ${file} contains ${String(secret.length)} bytes, but at least ${String(LEAST_SECRET_BYTES)} are required`,
+    `${location}: ${file} contains ${String(secret.length)} bytes, but at least ${String(LEAST_SECRET_BYTES)} are required`,
   );
 }

@@ -18,7 +18,7 @@ export interface SnippetProblem {
 /** `route` is the location of the route's own paths, and `auth` that of the authentication request. */
 export type BlockKind = 'server' | 'route' | 'location' | 'auth';
 
-interface Place {
+interface BlockScope {
   readonly kind: BlockKind;
   /** The head of the enclosing `location` or `if`; `''` at the top of a snippet. */
   readonly label: string;
@@ -40,16 +40,16 @@ export class BlockCompiler {
   }
 
   compile(directives: readonly Directive[], outer: BlockSettings, kind: BlockKind, label = ''): Block {
-    const place = { kind, label };
-    const own = this.#settings(directives, place);
+    const scope = { kind, label };
+    const own = this.#settings(directives, scope);
     // Every location of ingress-nginx has `proxy_set_header` directives, so it inherits none.
     const inherited = inheritSettings(kind === 'route' ? { ...outer, proxyHeaders: [] } : outer, own);
-    const { statements, failed } = this.#statements(directives, inherited, place);
+    const { statements, failed } = this.#statements(directives, inherited, scope);
     const settings = addSettings(inherited, failed);
     return {
       statements: failed.inputHeaders ? statements.map((one) => withRemovals(one, failed)) : statements,
       settings,
-      locations: directives.flatMap((directive) => this.#location(directive, settings, place)),
+      locations: directives.flatMap((directive) => this.#location(directive, settings, scope)),
       isProxied: kind === 'route' || directives.some(passesToOwnBackend),
     };
   }
@@ -57,7 +57,7 @@ export class BlockCompiler {
   /** Compiles one directive. If it is not supported, records why and returns `fallback` of the settings that replace it. */
   attempt<T>(
     directive: Directive,
-    place: Place,
+    scope: BlockScope,
     compile: () => T,
     fallback: (failed: BlockSettings) => T,
   ): T {
@@ -66,12 +66,12 @@ export class BlockCompiler {
     } catch (error) {
       if (!(error instanceof Unsupported)) throw error;
       this.#vocabulary.discard(directive);
-      const closes = mustClose(directive, place);
+      const closes = mustClose(directive, scope);
       const removedHeaders = closes ? [] : overwrittenHeaders(directive);
       this.problems.push({
         directive,
         reason: error.message,
-        ...(closes && { closes: place.label }),
+        ...(closes && { closes: scope.label }),
         removedHeaders,
       });
       const inputHeaders = removedHeaders.map((name) => ({ name, value: [] }));
@@ -82,21 +82,21 @@ export class BlockCompiler {
     }
   }
 
-  #settings(directives: readonly Directive[], place: Place): BlockSettings {
+  #settings(directives: readonly Directive[], scope: BlockScope): BlockSettings {
     return directives
       .filter((one) => !isStatement(one) && one.name !== 'location' && !hasNoEffect(one))
       .map((one) =>
         this.attempt(
           one,
-          place,
-          () => this.#setting(one, place),
+          scope,
+          () => this.#setting(one, scope),
           (failed) => failed,
         ),
       )
       .reduce(addSettings, {});
   }
 
-  #setting(directive: Directive, { kind }: Place): BlockSettings {
+  #setting(directive: Directive, { kind }: BlockScope): BlockSettings {
     const { name, words, block } = directive;
     const ofAuth = kind === 'auth' ? this.#authSetting(directive) : undefined;
     if (ofAuth) return ofAuth;
@@ -120,13 +120,13 @@ export class BlockCompiler {
       : undefined;
   }
 
-  #statements(directives: readonly Directive[], settings: BlockSettings, place: Place) {
+  #statements(directives: readonly Directive[], settings: BlockSettings, scope: BlockScope) {
     let failed: BlockSettings = {};
     const statements = directives.filter(isStatement).flatMap((directive) =>
       this.attempt<readonly Statement[]>(
         directive,
-        place,
-        () => [this.#statement(directive, settings, place)],
+        scope,
+        () => [this.#statement(directive, settings, scope)],
         ({ isClosed, ...removals }) => {
           failed = addSettings(failed, removals);
           return isClosed === true ? [{ type: 'close' }] : [];
@@ -136,19 +136,19 @@ export class BlockCompiler {
     return { statements, failed };
   }
 
-  #statement(directive: Directive, settings: BlockSettings, place: Place): Statement {
+  #statement(directive: Directive, settings: BlockSettings, scope: BlockScope): Statement {
     const compile = STATEMENTS.get(directive.name);
-    return compile ? compile(directive.words, this.#vocabulary) : this.#if(directive, settings, place);
+    return compile ? compile(directive.words, this.#vocabulary) : this.#if(directive, settings, scope);
   }
 
-  #if(directive: Directive, outer: BlockSettings, { kind }: Place): IfStatement {
+  #if(directive: Directive, outer: BlockSettings, { kind }: BlockScope): IfStatement {
     const { words, block = [] } = directive;
     const condition = compileCondition(words, this.#vocabulary);
     if (block.some(({ name }) => name === 'if' || name === 'location'))
       throw new Unsupported('nginx allows no "if" or "location" inside "if"');
-    const place = { kind, label: headOf(directive) };
-    const { isClosed, ...own } = this.#settings(block, place);
-    const { statements } = this.#statements(block, outer, place);
+    const scope = { kind, label: headOf(directive) };
+    const { isClosed, ...own } = this.#settings(block, scope);
+    const { statements } = this.#statements(block, outer, scope);
     return {
       type: 'if',
       condition,
@@ -157,13 +157,13 @@ export class BlockCompiler {
     };
   }
 
-  #location(directive: Directive, outer: BlockSettings, place: Place): readonly Location[] {
+  #location(directive: Directive, outer: BlockSettings, scope: BlockScope): readonly Location[] {
     const { name, words, block = [] } = directive;
     // Only `error_page` and `try_files` lead to a named location, and those are reported.
     if (name !== 'location' || words[0]?.startsWith('@') === true) return [];
     return this.attempt<readonly Location[]>(
       directive,
-      place,
+      scope,
       () => [
         {
           match: compileLocationMatch(words, this.#vocabulary),
@@ -191,7 +191,7 @@ export function headOf({ name, words }: Directive): string {
   return [name, ...(subject === undefined ? [] : [subject]), ...(isComplete ? [] : ['…'])].join(' ');
 }
 
-function mustClose(directive: Directive, { kind, label }: Place): boolean {
+function mustClose(directive: Directive, { kind, label }: BlockScope): boolean {
   // Anything in the authentication request may be what the service bases its decision on.
   if (kind === 'auth') return directive.name !== 'auth_request_set';
   return restrictsAccess(directive) || (label !== '' && CONTENT_HANDLER.test(directive.name));

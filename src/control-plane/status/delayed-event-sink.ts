@@ -44,13 +44,13 @@ export class DelayedEventSink implements EventSink {
     const since = new Map<string, number>();
     let next = Infinity;
     this.#due = this.#events.filter((event) => {
-      const patience = DELAYS_MS[event.reason];
-      if (patience === undefined) return true;
+      const delayMs = DELAYS_MS[event.reason];
+      if (delayMs === undefined) return true;
       const key = eventKey(event);
       // A problem that exists at startup may have existed for a long time.
-      const first = this.#since ? (this.#since.get(key) ?? now) : now - patience;
+      const first = this.#since ? (this.#since.get(key) ?? now) : now - delayMs;
       since.set(key, first);
-      const left = first + patience - now;
+      const left = first + delayMs - now;
       if (left > 0) next = Math.min(next, left);
       return left <= 0;
     });

@@ -33,11 +33,11 @@ function overlayAncestor(ancestor: AncestorStatus, states: readonly StoringState
 
 /** Undefined if some responses under the target are cached, or if that is unknown. */
 function refusalFor(target: ParentReference, states: readonly StoringState[]): string | undefined {
-  const governed = states.filter((state) => isGoverned(state, target));
-  return governed.some(({ refusal }) => refusal === undefined) ? undefined : governed[0]?.refusal;
+  const affected = states.filter((state) => hasPolicy(state, target));
+  return affected.some(({ refusal }) => refusal === undefined) ? undefined : affected[0]?.refusal;
 }
 
-function isGoverned(
+function hasPolicy(
   { route, ruleName, upstream }: StoringState,
   { kind, namespace = '', name, sectionName }: ParentReference,
 ): boolean {

@@ -1,6 +1,6 @@
 import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
-import { firstPlace, spliceList } from '../../shared/util/collections/list.js';
+import { firstIndex, spliceList } from '../../shared/util/collections/list.js';
 
 /** The kinds that have sockets. */
 export const SERVED_KINDS: readonly Kind[] = ['Gateway', 'ListenerSet'];
@@ -11,9 +11,9 @@ export function* statusesOf(
   kinds: readonly Kind[],
 ): Generator<readonly [PlannedStatus, number]> {
   for (const kind of kinds) {
-    let place = firstPlace(plan, ({ object }) => object.kind < kind);
-    for (let planned = plan.at(place); planned?.object.kind === kind; planned = plan.at(++place))
-      yield [planned, place];
+    let position = firstIndex(plan, ({ object }) => object.kind < kind);
+    for (let planned = plan.at(position); planned?.object.kind === kind; planned = plan.at(++position))
+      yield [planned, position];
   }
 }
 
@@ -24,9 +24,9 @@ export function mapStatuses(
   change: (status: PlannedStatus['status']) => PlannedStatus['status'],
 ): StatusPlan {
   let mapped = plan;
-  for (const [planned, place] of statusesOf(plan, kinds)) {
+  for (const [planned, position] of statusesOf(plan, kinds)) {
     const status = change(planned.status);
-    if (status !== planned.status) mapped = spliceList(mapped, place, 1, { ...planned, status });
+    if (status !== planned.status) mapped = spliceList(mapped, position, 1, { ...planned, status });
   }
   return mapped;
 }

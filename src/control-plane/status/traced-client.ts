@@ -6,12 +6,12 @@ import type { StatusWriterOptions } from './status-writer-options.js';
 type Client = StatusWriterOptions['client'];
 
 /** Wraps the client so that each status write is traced while tracing is enabled. */
-export function tracedClient(client: Client, clock: Clock, taker: SpanConsumer): Client {
+export function tracedClient(client: Client, clock: Clock, consumer: SpanConsumer): Client {
   return {
     recovered$: client.recovered$,
     get: (path, signal) => client.get(path, signal),
     replace: async (path, body, signal) => {
-      const take = taker();
+      const take = consumer();
       if (!take) return client.replace(path, body, signal);
       const startMs = clock.now();
       const notify = (failure?: string): void => {

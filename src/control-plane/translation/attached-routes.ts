@@ -4,7 +4,7 @@ import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode, ResolvedRoute } from '../graph/nodes/route.js';
 import { compareText, toExactLength } from '../../shared/util/collections/collections.js';
 import { listDifference } from '../../shared/util/collections/differences.js';
-import { amendMap } from '../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import type { List } from '../../shared/util/collections/list.js';
 
 /** The routes of a listener by the hostname that they serve, oldest first. */
@@ -22,10 +22,10 @@ export class AttachedRoutes {
   collect({ routes }: Graph): ReadonlyMap<string, RoutesByHostname> {
     const changes = new Map<string, Map<string, HostChange>>();
     const { removed, added } = listDifference(this.#routes, routes);
-    for (const route of removed) note(changes, route, 'leaving');
-    for (const route of added) note(changes, route, 'arriving');
+    for (const route of removed) record(changes, route, 'leaving');
+    for (const route of added) record(changes, route, 'arriving');
     this.#routes = routes;
-    if (changes.size > 0) this.#listeners = amendListeners(this.#listeners, changes);
+    if (changes.size > 0) this.#listeners = updateListeners(this.#listeners, changes);
     return this.#listeners;
   }
 }
@@ -36,7 +36,7 @@ interface HostChange {
   readonly arriving: RouteNode[];
 }
 
-function note(
+function record(
   changes: Map<string, Map<string, HostChange>>,
   { route, parents }: ResolvedRoute,
   direction: keyof HostChange,
@@ -53,30 +53,30 @@ function note(
   }
 }
 
-function amendListeners(
+function updateListeners(
   before: ReadonlyMap<string, RoutesByHostname>,
   changes: ReadonlyMap<string, ReadonlyMap<string, HostChange>>,
 ): ReadonlyMap<string, RoutesByHostname> {
   const listeners = new Map(before);
   for (const [listener, hosts] of changes) {
-    const routes = amendHosts(before.get(listener) ?? new Map<string, never>(), hosts);
+    const routes = updateHosts(before.get(listener) ?? new Map<string, never>(), hosts);
     if (routes.size > 0) listeners.set(listener, routes);
     else listeners.delete(listener);
   }
   return listeners;
 }
 
-function amendHosts(before: RoutesByHostname, changes: ReadonlyMap<string, HostChange>): RoutesByHostname {
-  const amended = new Map<string, readonly RouteNode[] | undefined>();
+function updateHosts(before: RoutesByHostname, changes: ReadonlyMap<string, HostChange>): RoutesByHostname {
+  const updated = new Map<string, readonly RouteNode[] | undefined>();
   for (const [hostname, change] of changes) {
     const known = before.get(hostname) ?? [];
-    const routes = amend(known, change);
-    if (!sameItems(known, routes)) amended.set(hostname, routes.length > 0 ? routes : undefined);
+    const routes = update(known, change);
+    if (!sameItems(known, routes)) updated.set(hostname, routes.length > 0 ? routes : undefined);
   }
-  return amended.size === 0 ? before : amendMap(before, amended);
+  return updated.size === 0 ? before : updateMap(before, updated);
 }
 
-function amend(known: readonly RouteNode[], { leaving, arriving }: HostChange): readonly RouteNode[] {
+function update(known: readonly RouteNode[], { leaving, arriving }: HostChange): readonly RouteNode[] {
   const gone = new Set(leaving);
   const routes = [...known.filter((route) => !gone.has(route)), ...arriving];
   return toExactLength(routes.sort(byPrecedence));

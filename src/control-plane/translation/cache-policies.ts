@@ -30,17 +30,17 @@ export function toCachePolicy(settings: CacheSettings): CachePolicy {
   return { key: `${content.handler}-${fingerprint(text)}`, ...content };
 }
 
-export interface GovernedRules {
+export interface AffectedRules {
   readonly rules: readonly HttpRule[];
   /** The policies that the rules refer to. One may occur several times. */
   readonly policies: readonly CachePolicy[];
 }
 
 /** Rules with the keys of the policies that the settings make. */
-export function governRules(
+export function applyToRules(
   rules: readonly HttpRule[],
   settings: readonly RuleCacheSettings[],
-): GovernedRules {
+): AffectedRules {
   const policies: CachePolicy[] = [];
   const name = (merged: CacheSettings): string => {
     const policy = toCachePolicy(merged);
@@ -48,7 +48,7 @@ export function governRules(
     return policy.key;
   };
   const byIndex = new Map(settings.map((one) => [one.index, one]));
-  const governed = rules.map((rule): HttpRule => {
+  const affected = rules.map((rule): HttpRule => {
     const own = byIndex.get(rule.index);
     // A refusal does not come from an origin, so it is not cached.
     if (!own || rule.refusal) return rule;
@@ -59,5 +59,5 @@ export function governRules(
     });
     return { ...rule, backends, ...(own.rule && { policy: name(own.rule) }) };
   });
-  return { rules: governed, policies };
+  return { rules: affected, policies };
 }

@@ -1,7 +1,7 @@
 import type { Secret } from '../apis/core/secret.js';
 import type { ClassNode } from '../graph/nodes/class-node.js';
 import type { Libraries } from '../graph/libraries.js';
-import { examineSecret } from '../graph/references/examine-secret.js';
+import { readCertificateSecret } from '../graph/references/certificate-secret.js';
 import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { DefaultCertificate } from '../ingress/default-certificate.js';
 import type { Server } from '../../shared/ir/listener.js';
@@ -27,7 +27,7 @@ export class DefaultServers {
 
   /** Undefined if there is no default certificate, or if it is unusable. */
   of(secrets: ReadonlyMap<string, Secret>): DefaultServer | undefined {
-    const certificate = this.#examine(secrets);
+    const certificate = this.#resolve(secrets);
     if (!certificate?.pair) return undefined;
     this.#server ??= {
       hostname: '',
@@ -43,28 +43,28 @@ export class DefaultServers {
     secrets: ReadonlyMap<string, Secret>,
     classes: readonly Pick<ClassNode, 'ref'>[],
   ): readonly PlannedEvent[] {
-    const problem = this.#examine(secrets)?.problem;
+    const problem = this.#resolve(secrets)?.problem;
     if (problem === undefined) return [];
     return classes.map(({ ref }) =>
       warning(ref, 'InvalidCertificate', `The default certificate cannot be used: ${problem}`),
     );
   }
 
-  #examine(secrets: ReadonlyMap<string, Secret>): CertificateNode | undefined {
+  #resolve(secrets: ReadonlyMap<string, Secret>): CertificateNode | undefined {
     const source = this.#source;
     if (!source) return undefined;
     const secret = 'secret' in source ? secrets.get(source.secret) : undefined;
     if (this.#last && this.#last.secret === secret) return this.#last.node;
     const node =
       'secret' in source
-        ? examineSecret(source.secret, secret, this.#libraries)
-        : examineFile(source, this.#libraries);
+        ? readCertificateSecret(source.secret, secret, this.#libraries)
+        : inspectFile(source, this.#libraries);
     this.#last = { secret, node };
     return node;
   }
 }
 
-function examineFile(
+function inspectFile(
   { file, chain, privateKey }: Extract<DefaultCertificate, { file: string }>,
   libraries: Libraries,
 ): CertificateNode {

@@ -19,7 +19,7 @@ import type { UpstreamNames } from './upstream-request.js';
 export type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
 
 /** The parts of a Gateway that affect its rules. */
-interface RuleTraits {
+interface RuleFeatures {
   /** How the endpoints of backends are chosen and watched, by the index of the rule. */
   readonly backendSettings?: ReadonlyMap<number, RuleBackendSettings>;
   /** The time in ms that a backend has to start its response, if the rule specifies none. */
@@ -32,14 +32,14 @@ interface RuleTraits {
 
 export function toRules(
   route: HttpCarryingRoute,
-  traits: RuleTraits,
+  features: RuleFeatures,
   upstreams: UpstreamNames,
 ): readonly ir.HttpRule[] {
   const rules =
     route.kind === 'HTTPRoute'
-      ? route.rules.rules.map((rule) => toHttpRule(rule, route.key, traits, upstreams))
-      : route.rules.rules.map((rule) => toGrpcRule(rule, route.key, traits, upstreams));
-  const { tracer, tracing } = traits;
+      ? route.rules.rules.map((rule) => toHttpRule(rule, route.key, features, upstreams))
+      : route.rules.rules.map((rule) => toGrpcRule(rule, route.key, features, upstreams));
+  const { tracer, tracing } = features;
   if (tracing) return traced(rules, toTraceFilter(tracing, upstreams));
   return tracer === undefined ? rules : traced(rules, { type: 'trace', tracer });
 }
@@ -51,13 +51,13 @@ function traced(rules: readonly ir.HttpRule[], trace: RequestTrace): readonly ir
 function toHttpRule(
   rule: HttpRuleNode,
   route: string,
-  traits: RuleTraits,
+  features: RuleFeatures,
   upstreams: UpstreamNames,
 ): ir.HttpRule {
   const base = describe(rule, toHttpMatches(rule.matches));
-  if (rule.fault) return refuse(base, rule.fault, traits);
+  if (rule.fault) return refuse(base, rule.fault, features);
   const { timeouts, retry } = rule.options;
-  const settings = traits.backendSettings?.get(rule.index);
+  const settings = features.backendSettings?.get(rule.index);
   return {
     ...base,
     filters: toFilters(rule.filters, upstreams),
@@ -65,7 +65,7 @@ function toHttpRule(
       toBackend(backend, (target) => upstreams.http(target, settingsAt(settings, index)), upstreams),
     ),
     ...toBalancingKey(rule, settings),
-    timeouts: toTimeouts(timeouts ?? {}, traits),
+    timeouts: toTimeouts(timeouts ?? {}, features),
     ...toRetries(retry, rule, settings),
     ...toSession(rule, route, settings),
   };
@@ -74,12 +74,12 @@ function toHttpRule(
 function toGrpcRule(
   rule: GrpcRuleNode,
   route: string,
-  traits: RuleTraits,
+  features: RuleFeatures,
   upstreams: UpstreamNames,
 ): ir.HttpRule {
   const base = describe(rule, toGrpcMatches(rule.matches));
-  if (rule.fault) return refuse(base, rule.fault, traits);
-  const settings = traits.backendSettings?.get(rule.index);
+  if (rule.fault) return refuse(base, rule.fault, features);
+  const settings = features.backendSettings?.get(rule.index);
   return {
     ...base,
     filters: toFilters(rule.filters, upstreams),
@@ -87,7 +87,7 @@ function toGrpcRule(
       toBackend(backend, (target) => upstreams.grpc(target, settingsAt(settings, index)), upstreams),
     ),
     ...toBalancingKey(rule, settings),
-    timeouts: toTimeouts({}, traits),
+    timeouts: toTimeouts({}, features),
     ...toRetries(undefined, rule, settings),
     ...toSession(rule, route, settings),
   };
@@ -104,7 +104,7 @@ function describe(rule: HttpRuleNode | GrpcRuleNode, matches: readonly ir.HttpMa
  * An unsupported rule is not dropped, because a broader rule would then serve its requests without its
  * settings.
  */
-function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleTraits): ir.HttpRule {
+function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleFeatures): ir.HttpRule {
   const isBad = (pattern: string): boolean =>
     fault.dropsPatterns === true || regexProblem(pattern) !== undefined;
   return {
@@ -149,7 +149,7 @@ const NO_TIMEOUTS: ir.HttpTimeouts = {};
 /** The rule's timeouts override those of its class, whether they are longer or shorter. */
 function toTimeouts(
   { request, backendRequest }: { readonly request?: string; readonly backendRequest?: string },
-  { answerMs }: RuleTraits,
+  { answerMs }: RuleFeatures,
 ): ir.HttpTimeouts {
   if (request === undefined && backendRequest === undefined) {
     return answerMs === undefined ? NO_TIMEOUTS : { answerMs };

@@ -3,7 +3,7 @@ import { shareStructure } from '../../shared/util/collections/share-structure.js
 import type { PlannedEvent } from '../planning/events.js';
 import { intersectHostnames, printHostname } from '../graph/references/hostname.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
-import { amendSorted, amendSortedArray } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted, updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import { sortedBy, toExactLength } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { byHostnamePrecedence } from './hostname-precedence.js';
@@ -62,7 +62,7 @@ export class HttpServerWriter {
     }
     const entry = {
       draft,
-      ...((before && this.#amend(socket, draft, before)) ?? this.#writeAll(socket, draft, before)),
+      ...((before && this.#update(socket, draft, before)) ?? this.#writeAll(socket, draft, before)),
     };
     servers.set(draft.hostname, entry);
     return entry;
@@ -76,9 +76,9 @@ export class HttpServerWriter {
     return (
       sameItems(before.listeners, listeners) &&
       before.responding.length === responding.length &&
-      responding.every(({ listener, traits, routes }, index) => {
+      responding.every(({ listener, features, routes }, index) => {
         const was = before.responding[index];
-        if (was?.listener !== listener || was.traits !== traits) return false;
+        if (was?.listener !== listener || was.features !== features) return false;
         if (was.routes === routes) return true;
         const changed = this.#changedHostnames(was.routes, routes);
         return changed.every((one) => intersectHostnames(one, hostname) === undefined);
@@ -112,7 +112,7 @@ export class HttpServerWriter {
    * listeners changed, or the hostname of one differs from the server's, so that it applies to only some of
    * the hosts.
    */
-  #amend(
+  #update(
     socket: string,
     draft: ServerDraft,
     before: RememberedServer,
@@ -122,26 +122,26 @@ export class HttpServerWriter {
       sameItems(before.draft.listeners, listeners) &&
       sameItems(before.draft.responding.map(listenerOf), responding.map(listenerOf)) &&
       responding.every(
-        ({ listener, traits }, index) =>
+        ({ listener, features }, index) =>
           listener.hostname === server &&
           !listener.filters &&
-          traits === before.draft.responding[index]?.traits,
+          features === before.draft.responding[index]?.features,
       );
     if (!isSimilar) return undefined;
     const { known } = before;
     const changes = new Map<string, WrittenHost | undefined>();
     for (const hostname of changedHosts(before.draft, draft)) {
-      const hostRoutes = responding.flatMap(({ listener, traits, routes }) => {
+      const hostRoutes = responding.flatMap(({ listener, features, routes }) => {
         const own = routes.get(hostname);
-        return own ? [{ listener, traits, routes: own }] : [];
+        return own ? [{ listener, features, routes: own }] : [];
       });
-      const place = { socket, server, hostname };
+      const location = { socket, server, hostname };
       changes.set(
         hostname,
-        hostRoutes.length > 0 ? this.#writeHost(place, hostRoutes, known.get(hostname)) : undefined,
+        hostRoutes.length > 0 ? this.#writeHost(location, hostRoutes, known.get(hostname)) : undefined,
       );
     }
-    return { ...amendServer(before, changes), known };
+    return { ...updateServer(before, changes), known };
   }
 
   endGeneration(): void {
@@ -149,15 +149,15 @@ export class HttpServerWriter {
     for (const servers of this.#sockets.values()) servers.endGeneration();
   }
 
-  #writeHost(place: Place, hostRoutes: readonly HostRoutes[], before: WrittenHost | undefined): WrittenHost {
-    const { socket, server, hostname } = place;
+  #writeHost(location: Location, hostRoutes: readonly HostRoutes[], before: WrittenHost | undefined): WrittenHost {
+    const { socket, server, hostname } = location;
     if (before && isSame(before.hostRoutes, hostRoutes)) return before;
     const key = virtualHostKey(socket, server, hostname);
-    const served = hostRoutes.flatMap(({ listener, traits, routes }) =>
+    const served = hostRoutes.flatMap(({ listener, features, routes }) =>
       routes.map((route) => ({
         route,
         listener,
-        key: servedRouteKey(route, listener.gateway, traits?.section),
+        key: servedRouteKey(route, listener.gateway, features?.section),
       })),
     );
     const groups = byHostnamePrecedence(served, hostname);
@@ -170,7 +170,7 @@ export class HttpServerWriter {
       ...(filtering.length > 0 && {
         listenerFilters: {
           listener: filtering.map(({ listener }) => listener.key).join(),
-          filters: filtering.flatMap(({ traits }) => traits?.filters ?? []),
+          filters: filtering.flatMap(({ features }) => features?.filters ?? []),
         },
       }),
     };
@@ -210,7 +210,7 @@ function changedHosts(before: ServerDraft, after: ServerDraft): ReadonlySet<stri
 }
 
 /** Where a virtual host is. */
-interface Place {
+interface Location {
   readonly socket: string;
   readonly server: string;
   readonly hostname: string;
@@ -220,8 +220,8 @@ function isSame(a: readonly HostRoutes[], b: readonly HostRoutes[]): boolean {
   return (
     a.length === b.length &&
     a.every(
-      ({ listener, traits, routes }, index) =>
-        b[index]?.listener === listener && b[index].traits === traits && b[index].routes === routes,
+      ({ listener, features, routes }, index) =>
+        b[index]?.listener === listener && b[index].features === features && b[index].routes === routes,
     )
   );
 }
@@ -250,7 +250,7 @@ function writeServer(
 }
 
 /** The server with some hosts changed, new or gone (undefined). */
-function amendServer(
+function updateServer(
   before: RememberedServer,
   changes: ReadonlyMap<string, WrittenHost | undefined>,
 ): WrittenServer {
@@ -259,7 +259,7 @@ function amendServer(
     [...changes].map(([hostname, host]) => [hostname, host?.virtualHost] as const),
   );
   const keys = changedHostKeys(known, changes);
-  const hosts = amendSorted(before.hosts, changes, hostnameOf);
+  const hosts = updateSorted(before.hosts, changes, hostnameOf);
   const haveEvents = [...changes].some(
     ([hostname, host]) => isEventful(host) || isEventful(known.get(hostname)),
   );
@@ -269,7 +269,7 @@ function amendServer(
   }
   return {
     hosts,
-    virtualHosts: amendSorted(before.virtualHosts, virtualHosts, ({ hostname }) => hostname),
+    virtualHosts: updateSorted(before.virtualHosts, virtualHosts, ({ hostname }) => hostname),
     events: haveEvents ? hosts.flatMap(({ events }) => events) : before.events,
     // The routes of a host change more often than the set of hosts.
     server: keys.size === 0 ? server : withHosts(server, keys),
@@ -297,6 +297,6 @@ function isEventful(host: WrittenHost | undefined): boolean {
 function withHosts(server: Server, keys: ReadonlyMap<string, string | undefined>): Server {
   const { application } = server;
   if (application.type !== 'http') return server;
-  const virtualHosts = amendSortedArray(application.virtualHosts, keys, (key) => key);
+  const virtualHosts = updateSortedArray(application.virtualHosts, keys, (key) => key);
   return { ...server, application: { ...application, virtualHosts } };
 }

@@ -7,7 +7,7 @@ import {
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import type { RoutesByHostname } from './attached-routes.js';
-import type { ListenerTraits } from './listener-traits.js';
+import type { ListenerFeatures } from './listener-features.js';
 import type { Socket } from './sockets.js';
 
 /** A server of a socket before it is converted to IR. */
@@ -27,7 +27,7 @@ export interface HostRoutes extends Omit<RoutesOfListener, 'routes'> {
 export interface RoutesOfListener {
   readonly listener: ListenerNode;
   /** Undefined for a listener without filters or policies of its own. */
-  readonly traits: ListenerTraits | undefined;
+  readonly features: ListenerFeatures | undefined;
   readonly routes: RoutesByHostname;
 }
 
@@ -108,10 +108,10 @@ export function mergeVirtualHosts({
   responding,
 }: ServerDraft): ReadonlyMap<string, HostDraft> {
   const hosts = new Map<string, HostDraft>();
-  for (const { listener, traits, routes } of responding) {
+  for (const { listener, features, routes } of responding) {
     for (const written of hostnamesWithin(server, listener, routes)) {
       const hostname = intersectHostnames(written, server) ?? server;
-      const hostRoutes = { listener, traits, routes: routes.get(written) ?? [] };
+      const hostRoutes = { listener, features, routes: routes.get(written) ?? [] };
       const known = hosts.get(hostname);
       if (known?.written === written) known.hostRoutes.push(hostRoutes);
       else if (!known || coversHostname(known.written, written)) {

@@ -1,9 +1,9 @@
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { JoinedLists } from '../graph/memory/joined-lists.js';
-import { Memories } from '../graph/memory/memories.js';
+import { GraphCaches } from '../graph/memory/graph-caches.js';
 import { Memo } from '../graph/memory/memo.js';
 import type {
-  BackendGovernance,
+  BackendCoverage,
   RuleBackendSettings,
 } from '../graph/policies/backends/backend-settings-resolver.js';
 import type { PlannedEvent } from '../planning/events.js';
@@ -16,10 +16,10 @@ import type { ConfiguredHealthChecks } from './backend-settings.js';
 import { draftHttpServers, type RoutesOfListener } from './http-servers.js';
 import { type HostWithRoutes, HttpServerWriter, type WrittenServer } from './http-server-writer.js';
 import { draftStreamServers, loserEvents, toStreamApplication, type StreamServerDraft } from './l4.js';
-import { type ListenerTraits, toListenerTraits } from './listener-traits.js';
+import { type ListenerFeatures, toListenerFeatures } from './listener-features.js';
 import type { Socket } from './sockets.js';
 import { toServerTls } from './tls.js';
-import { UpstreamNames, type UpstreamRequest, type UpstreamTraits } from './upstream-request.js';
+import { UpstreamNames, type UpstreamRequest, type UpstreamFeatures } from './upstream-request.js';
 import type { List } from '../../shared/util/collections/list.js';
 
 /** What the listeners of a pass consist of. */
@@ -28,14 +28,14 @@ interface ListenerParts {
   readonly routesOf: (listener: ListenerNode) => RoutesByHostname;
   /** Whether policies target the listener or its ListenerSet. */
   readonly isTargeted: (listener: ListenerNode) => boolean;
-  readonly traitsOf: (gateway: string) => UpstreamTraits;
+  readonly featuresOf: (gateway: string) => UpstreamFeatures;
   readonly settingsOf: (socket: Socket) => ListenerSettings;
   /** For clients of HTTPS ports whose SNI name matches no listener. */
   readonly defaultServer: Server | undefined;
   /** Restricts the default server to this port. */
   readonly defaultServerPort?: number;
   /** How the endpoints of backends are chosen and watched. */
-  readonly backends: BackendGovernance['rules'];
+  readonly backends: BackendCoverage['rules'];
 }
 
 interface WrittenListeners {
@@ -63,11 +63,11 @@ interface StreamServer {
  */
 export class ListenerWriter {
   readonly #healthChecks: ConfiguredHealthChecks;
-  readonly #memories = new Memories();
-  readonly #listeners = this.#memories.keep(new Memo<Listener>((_, listener) => listener));
-  readonly #httpServers = this.#memories.keep(new HttpServerWriter());
-  readonly #traits = this.#memories.keep(new Memo<ListenerTraits>());
-  readonly #streamServers = this.#memories.keep(new Memo<StreamServer>());
+  readonly #buffers = new GraphCaches();
+  readonly #listeners = this.#buffers.keep(new Memo<Listener>((_, listener) => listener));
+  readonly #httpServers = this.#buffers.keep(new HttpServerWriter());
+  readonly #features = this.#buffers.keep(new Memo<ListenerFeatures>());
+  readonly #streamServers = this.#buffers.keep(new Memo<StreamServer>());
   readonly #virtualHosts = new JoinedLists<VirtualHost>();
   readonly #hosts = new JoinedLists<HostWithRoutes>();
   readonly #hostOrder = new KeptOrder<VirtualHost>((a, b) => compareText(a.key, b.key));
@@ -91,9 +91,9 @@ export class ListenerWriter {
         events.push(...ofServer);
       }
       const describe = (listener: ListenerNode): RoutesOfListener => {
-        const traits = this.#traitsOf(listener, parts);
-        requests.push(...(traits?.requests ?? []));
-        return { listener, traits, routes: parts.routesOf(listener) };
+        const features = this.#featuresOf(listener, parts);
+        requests.push(...(features?.requests ?? []));
+        return { listener, features, routes: parts.routesOf(listener) };
       };
       for (const draft of draftHttpServers(onlyHttp(socket), describe)) {
         const server = this.#httpServers.write(socket.key, draft);
@@ -105,7 +105,7 @@ export class ListenerWriter {
       if (defaultServer && !servers.has('') && endsHttps(servers)) servers.set('', defaultServer);
       listeners.push(this.#writeSocket(socket, servers, parts.settingsOf(socket)));
     }
-    this.#memories.endGeneration();
+    this.#buffers.endGeneration();
     const virtualHosts = this.#virtualHosts.of(written.map((server) => server.virtualHosts));
     return {
       listeners,
@@ -116,12 +116,12 @@ export class ListenerWriter {
     };
   }
 
-  #traitsOf(listener: ListenerNode, parts: ListenerParts): ListenerTraits | undefined {
+  #featuresOf(listener: ListenerNode, parts: ListenerParts): ListenerFeatures | undefined {
     const isTargeted = parts.isTargeted(listener);
     if (!isTargeted && !listener.filters) return undefined;
-    const gateway = parts.traitsOf(listener.gateway);
-    return this.#traits.get(listener.key, [listener, isTargeted, gateway], () =>
-      toListenerTraits(listener, isTargeted, gateway),
+    const gateway = parts.featuresOf(listener.gateway);
+    return this.#features.get(listener.key, [listener, isTargeted, gateway], () =>
+      toListenerFeatures(listener, isTargeted, gateway),
     );
   }
 
@@ -146,11 +146,11 @@ export class ListenerWriter {
     );
     return drafts.map((draft) => {
       const { hostname, listener, route, losers } = draft;
-      const traits = parts.traitsOf(listener.gateway);
+      const features = parts.featuresOf(listener.gateway);
       const key = `${socket.key}|${hostname}|${listener.key}`;
       const [settings] = (route && parts.backends.get(listener.gateway)?.get(route.key)) ?? [];
-      return this.#streamServers.get(key, [listener, route, traits, settings, ...losers], () =>
-        toStreamServer(draft, new UpstreamNames(traits, this.#healthChecks), settings),
+      return this.#streamServers.get(key, [listener, route, features, settings, ...losers], () =>
+        toStreamServer(draft, new UpstreamNames(features, this.#healthChecks), settings),
       );
     });
   }

@@ -68,11 +68,11 @@ function nearness(
   ready: readonly Endpoint[],
   own: string | undefined,
   hintsOf: (endpoint: Endpoint) => readonly { readonly name: string }[] | undefined,
-  placeOf: ((endpoint: Endpoint) => string | undefined) | undefined,
+  locationOf: ((endpoint: Endpoint) => string | undefined) | undefined,
 ): ((endpoint: Endpoint) => boolean) | undefined {
   if (own === undefined) return undefined;
   const areHinted = ready.every((endpoint) => (hintsOf(endpoint) ?? []).length > 0);
   const isNear = (endpoint: Endpoint): boolean =>
-    areHinted ? hintsOf(endpoint)?.some(({ name }) => name === own) === true : placeOf?.(endpoint) === own;
+    areHinted ? hintsOf(endpoint)?.some(({ name }) => name === own) === true : locationOf?.(endpoint) === own;
   return ready.some(isNear) ? isNear : undefined;
 }

@@ -1,6 +1,6 @@
 import { isChallengeSolver } from '../graph/conflicts/challenge-routes.js';
 import type { Libraries } from '../graph/libraries.js';
-import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
 import { Links } from '../../shared/util/collections/links.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
@@ -13,7 +13,7 @@ import type {
   TricksterTraffic,
 } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type {
-  BackendGovernance,
+  BackendCoverage,
   RuleBackendSettings,
 } from '../graph/policies/backends/backend-settings-resolver.js';
 import type { ObjectRef } from '../apis/object-ref.js';
@@ -22,8 +22,8 @@ import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
 import { guardRules } from './access-controls.js';
-import { governRules } from './cache-policies.js';
-import type { GatewayTrait } from './gateway-traits.js';
+import { applyToRules } from './cache-policies.js';
+import type { GatewayFeatures } from './gateway-features.js';
 import type { HostWithRoutes } from './http-server-writer.js';
 import { toRules, type HttpCarryingRoute } from './http-rules.js';
 import { SharedElements } from './shared-elements.js';
@@ -49,18 +49,18 @@ interface WrittenRoutes {
 
 /** The inputs of a route's translation other than the route itself. */
 interface Shaping {
-  readonly trait: GatewayTrait;
+  readonly gatewayFeatures: GatewayFeatures;
   readonly settings: readonly RuleCacheSettings[];
   readonly traffic: readonly RuleTraffic[];
   readonly backends: readonly RuleBackendSettings[] | undefined;
 }
 
 /** The inputs of route translation other than the routes themselves, by Gateway. */
-interface Governance {
+interface PolicyCoverage {
   readonly settings: CacheSettingsByGateway;
   readonly traffic: TricksterTraffic['rules'];
-  readonly backends: BackendGovernance['rules'];
-  readonly traits: ReadonlyMap<string, GatewayTrait>;
+  readonly backends: BackendCoverage['rules'];
+  readonly features: ReadonlyMap<string, GatewayFeatures>;
 }
 
 /** A route at a Gateway, used by at least one host. */
@@ -77,7 +77,7 @@ interface ServedRoute {
 const NO_SETTINGS: readonly RuleCacheSettings[] = [];
 const NO_TRAFFIC: readonly RuleTraffic[] = [];
 
-const NO_TRAIT: GatewayTrait = { routingMode: 'endpoint' };
+const NO_FEATURES: GatewayFeatures = { routingMode: 'endpoint' };
 
 /**
  * Translates each route once per Gateway that serves it. The routes that hosts start or stop using determine
@@ -97,11 +97,11 @@ export class RouteWriter {
   #changedUsage = new Set<string>();
   readonly #interner = new Interner();
   #hosts: List<HostWithRoutes> = [];
-  #governance: Governance = {
+  #coverage: PolicyCoverage = {
     settings: new Map(),
     traffic: new Map(),
     backends: new Map(),
-    traits: new Map(),
+    features: new Map(),
   };
   #routes: List<HttpRoute> = [];
 
@@ -111,18 +111,18 @@ export class RouteWriter {
   }
 
   /** All routes that virtual hosts use, sorted by key. Upstream requests are deduplicated. */
-  write(hosts: List<HostWithRoutes>, governance: Governance): WrittenRoutes {
+  write(hosts: List<HostWithRoutes>, coverage: PolicyCoverage): WrittenRoutes {
     const touched = this.#follow(hosts);
-    for (const key of this.#changedGovernance(governance))
+    for (const key of this.#changedCoverage(coverage))
       for (const one of [key, ...this.#ofListeners.of(key)]) touched.add(one);
-    this.#governance = governance;
+    this.#coverage = coverage;
     const changes = new Map<string, HttpRoute | undefined>();
     for (const key of touched) {
       const before = this.#served.get(key);
-      if (before && this.#renew(key, before, governance))
+      if (before && this.#renew(key, before, coverage))
         changes.set(key, this.#served.get(key)?.written?.route);
     }
-    this.#routes = amendSorted(this.#routes, changes, ({ key }) => key);
+    this.#routes = updateSorted(this.#routes, changes, ({ key }) => key);
     return {
       routes: this.#routes,
       requests: this.#requests.settle(),
@@ -151,10 +151,10 @@ export class RouteWriter {
     const count = (host: HostWithRoutes, amount: number): void => {
       for (const {
         listener: { gateway },
-        traits,
+        features,
         routes,
       } of host.hostRoutes) {
-        const section = traits?.section;
+        const section = features?.section;
         for (const route of routes) {
           if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') continue;
           const key = servedRouteKey(route, gateway, section);
@@ -171,20 +171,20 @@ export class RouteWriter {
   }
 
   /** The keys of the routes whose governing settings changed. */
-  #changedGovernance(governance: Governance): readonly string[] {
-    const { traits } = governance;
-    const governed = (['settings', 'traffic', 'backends'] as const).flatMap((part) => {
-      const [was, is]: readonly GovernedRoutes[] = [this.#governance[part], governance[part]];
+  #changedCoverage(coverage: PolicyCoverage): readonly string[] {
+    const { features } = coverage;
+    const affected = (['settings', 'traffic', 'backends'] as const).flatMap((part) => {
+      const [was, is]: readonly AffectedRoutes[] = [this.#coverage[part], coverage[part]];
       return was && is && was !== is ? changedRoutes(was, is) : [];
     });
-    const gateways = changedKeys(this.#governance.traits, traits);
-    if (gateways.size === 0) return governed;
+    const gateways = changedKeys(this.#coverage.features, features);
+    if (gateways.size === 0) return affected;
     const ofGateways = [...this.#served].filter(([, { gateway }]) => gateways.has(gateway));
-    return [...governed, ...ofGateways.map(([key]) => key)];
+    return [...affected, ...ofGateways.map(([key]) => key)];
   }
 
   /** Returns whether the translation of the route changed. */
-  #renew(key: string, served: ServedRoute, governance: Governance): boolean {
+  #renew(key: string, served: ServedRoute, coverage: PolicyCoverage): boolean {
     const { written: before, hostCount, route, gateway, section } = served;
     if (hostCount === 0) {
       this.#served.delete(key);
@@ -192,16 +192,16 @@ export class RouteWriter {
       this.#exchange(key, before, undefined);
       return before !== undefined;
     }
-    const trait = governance.traits.get(gateway) ?? NO_TRAIT;
-    const settings = governance.settings.get(gateway)?.get(route.key) ?? NO_SETTINGS;
-    const traffic = governance.traffic.get(gateway)?.get(route.key) ?? NO_TRAFFIC;
-    const backends = governance.backends.get(gateway)?.get(route.key);
-    const inputs = [route.rules, route.ref.uid, route.createdAt, trait, settings, traffic, backends];
+    const gatewayFeatures = coverage.features.get(gateway) ?? NO_FEATURES;
+    const settings = coverage.settings.get(gateway)?.get(route.key) ?? NO_SETTINGS;
+    const traffic = coverage.traffic.get(gateway)?.get(route.key) ?? NO_TRAFFIC;
+    const backends = coverage.backends.get(gateway)?.get(route.key);
+    const inputs = [route.rules, route.ref.uid, route.createdAt, gatewayFeatures, settings, traffic, backends];
     if (sameItems(served.inputs, inputs)) return false;
     const written = shareStructure(
       before,
       this.#write(route, key, {
-        trait,
+        gatewayFeatures,
         settings,
         traffic: traffic.filter((one) => one.section === section),
         backends,
@@ -221,26 +221,26 @@ export class RouteWriter {
   }
 
   #write(route: HttpCarryingRoute, key: string, shaping: Shaping): WrittenRoute {
-    const { trait, settings, traffic, backends } = shaping;
-    const upstreams = new UpstreamNames(trait, this.#healthChecks);
+    const { gatewayFeatures, settings, traffic, backends } = shaping;
+    const upstreams = new UpstreamNames(gatewayFeatures, this.#healthChecks);
     const { kind, namespace, name, createdAt } = route;
-    const traits = {
-      ...trait,
+    const features = {
+      ...gatewayFeatures,
       regexProblem: (pattern: string) => this.#libraries.regexProblem(pattern),
       ...(backends && { backendSettings: new Map(backends.map((one) => [one.index, one])) }),
     };
-    const governed = governRules(toRules(route, traits, upstreams), settings);
-    const { rules, controls, requests } = guardRules(governed.rules, {
-      ofClass: trait.accessControls,
+    const affected = applyToRules(toRules(route, features, upstreams), settings);
+    const { rules, controls, requests } = guardRules(affected.rules, {
+      ofClass: gatewayFeatures.accessControls,
       ofPolicies: traffic,
       isChallengeSolver: isChallengeSolver(route),
-      optionalTelemetry: trait.optionalTelemetry,
+      optionalTelemetry: gatewayFeatures.optionalTelemetry,
     });
     return {
       ref: route.ref,
       route: { key, kind, namespace, name, createdAt, rules: this.#share(rules) },
       requests: this.#interner.of([...upstreams.requests, ...requests]),
-      policies: governed.policies,
+      policies: affected.policies,
       controls,
     };
   }
@@ -259,11 +259,11 @@ export class RouteWriter {
 }
 
 /** By Gateway, then key of the route. */
-type GovernedRoutes = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
+type AffectedRoutes = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
 
 const NONE: ReadonlyMap<string, unknown> = new Map();
 
-function changedRoutes(before: GovernedRoutes, after: GovernedRoutes): readonly string[] {
+function changedRoutes(before: AffectedRoutes, after: AffectedRoutes): readonly string[] {
   return [...changedKeys(before, after)].flatMap((gateway) => {
     const changed = changedKeys(before.get(gateway) ?? NONE, after.get(gateway) ?? NONE);
     return [...changed].map((route) => servedKey(route, gateway));

@@ -36,14 +36,14 @@ export function withRuleSettings(
     filters: rule.filters.flatMap((filter) =>
       filter.type === 'cors' && hasNginxCors
         ? [{ ...filter, isNginxStyle: true }]
-        : amendFilter(filter, { ...redirects, ...telemetry }),
+        : updateFilter(filter, { ...redirects, ...telemetry }),
     ),
     ...(compression && compression.codings?.length !== 0 && { compression: toCompression(compression) }),
     ...(telemetry?.accessLog === false && { isUnlogged: true }),
   };
 }
 
-function amendFilter(
+function updateFilter(
   filter: HttpFilter,
   {
     tracing,

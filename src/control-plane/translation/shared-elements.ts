@@ -1,4 +1,4 @@
-import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { Links } from '../../shared/util/collections/links.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import type { List } from '../../shared/util/collections/list.js';
@@ -45,7 +45,7 @@ export class SharedElements<V extends Keyed> {
       else this.#elements.delete(key);
     }
     this.#touched.clear();
-    return (this.#sorted = amendSorted(this.#sorted, changes, ({ key }) => key));
+    return (this.#sorted = updateSorted(this.#sorted, changes, ({ key }) => key));
   }
 
   usersOf(key: string): Iterable<string> {

@@ -29,8 +29,8 @@ export class SocketSettings {
     if (!members.some(({ gateway }) => gateway.startsWith(`${GATEWAY_NAMESPACE}/`))) return settings;
     const known = this.#withHeader.get(settings);
     if (known?.clientAddressHeader === ingressHeader) return known;
-    const amended = { ...settings, clientAddressHeader: ingressHeader };
-    this.#withHeader.set(settings, amended);
-    return amended;
+    const updated = { ...settings, clientAddressHeader: ingressHeader };
+    this.#withHeader.set(settings, updated);
+    return updated;
   }
 }

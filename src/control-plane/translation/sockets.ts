@@ -39,7 +39,7 @@ export class SocketCollector {
 function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly Socket[] {
   const sockets = new Map<string, Omit<Socket, 'members'> & { readonly members: ListenerNode[] }>();
   const gateways = new Map(graph.gateways.map((gateway) => [gateway.node.id, gateway]));
-  const place = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
+  const location = (gateway: ResolvedGateway, listeners: readonly ResolvedListener[]): void => {
     for (const listener of listeners) {
       const node = asResolved(listener);
       if (!listener.served || node.protocol === undefined) continue;
@@ -56,10 +56,10 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
       }
     }
   };
-  for (const gateway of graph.gateways) place(gateway, gateway.listeners);
+  for (const gateway of graph.gateways) location(gateway, gateway.listeners);
   for (const set of graph.listenerSets) {
     const parent = gateways.get(set.node.gateway);
-    if (parent) place(parent, set.listeners);
+    if (parent) location(parent, set.listeners);
   }
   for (const node of closed) {
     const address = gateways.get(node.gateway)?.address;
@@ -99,7 +99,7 @@ function toBlocker({ tls: _tls, filters: _filters, ...node }: ListenerNode): Lis
 function wouldFallThrough(closed: ListenerNode, members: readonly ListenerNode[]): boolean {
   const isBroader = ({ gateway, hostname }: ListenerNode): boolean =>
     gateway === closed.gateway && coversHostname(hostname, closed.hostname);
-  const isRival = ({ gateway, hostname }: ListenerNode): boolean =>
+  const isCompetitor = ({ gateway, hostname }: ListenerNode): boolean =>
     hostname === closed.hostname && (gateway === closed.gateway || closed.protocol === 'tls');
-  return members.some(isBroader) && !members.some(isRival);
+  return members.some(isBroader) && !members.some(isCompetitor);
 }

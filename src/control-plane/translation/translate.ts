@@ -34,7 +34,7 @@ import type { HealthCheck } from '../../shared/ir/upstream.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
 import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
 import { DefaultServers } from './default-certificate.js';
-import { GatewayTraits } from './gateway-traits.js';
+import { GatewayFeatureTable } from './gateway-features.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
@@ -47,7 +47,7 @@ import type { Translation } from './translation.js';
 import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
 import type { List } from '../../shared/util/collections/list.js';
-import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { EventSet } from '../planning/event-set.js';
 
 export interface TranslationSettings extends GraphSettings {
@@ -118,7 +118,7 @@ class TranslatorState {
   readonly #statuses: StatusPlanner;
   readonly #infrastructure = new InfrastructurePlanner();
   readonly #obsoleteServices = new ObsoleteServices();
-  readonly #traits = new GatewayTraits();
+  readonly #features = new GatewayFeatureTable();
   readonly #routes: RouteWriter;
   readonly #attached = new AttachedRoutes();
   readonly #sockets = new SocketCollector();
@@ -187,14 +187,14 @@ class TranslatorState {
     addressHeader: string | undefined,
   ): Written {
     const planned = this.#statuses.plan(graph, { installedKinds });
-    const traits = this.#traits.of(graph);
+    const features = this.#features.of(graph);
     const attached = this.#attached.collect(graph);
     const defaultServer = this.#defaultServers.of(cluster.Secret);
     const listeners = this.#listeners.write({
       sockets: this.#sockets.collect(graph),
       routesOf: ({ key, isClosed }) => (isClosed ? undefined : attached.get(key)) ?? NO_ROUTES,
       isTargeted: (listener) => hasOwnPolicies(listener, graph.policies.tricksterTraffic.byTarget),
-      traitsOf: (gateway) => traits.get(gateway) ?? { routingMode: 'endpoint' },
+      featuresOf: (gateway) => features.get(gateway) ?? { routingMode: 'endpoint' },
       settingsOf: (socket) => this.#socketSettings.of(socket, addressHeader),
       defaultServer: defaultServer?.server,
       ...(this.#settings.fallbackCertificate && { defaultServerPort: this.#settings.ingress.httpsPort }),
@@ -204,7 +204,7 @@ class TranslatorState {
       settings: graph.policies.cacheSettings,
       traffic: graph.policies.tricksterTraffic.rules,
       backends: graph.policies.backends.rules,
-      traits,
+      features,
     });
     const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
     this.#events.follow('plan', planned.events);
@@ -263,7 +263,7 @@ class TranslatorState {
 
 /** Some more in a list that is sorted by key, without a look at the others. */
 function withElements<V extends { readonly key: string }>(list: List<V>, more: readonly V[]): List<V> {
-  return amendSorted(
+  return updateSorted(
     list,
     more.map((element) => [element.key, element] as const),
     ({ key }) => key,

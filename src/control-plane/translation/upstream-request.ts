@@ -19,7 +19,7 @@ export interface UpstreamRequest {
 }
 
 /** What of a Gateway shapes the upstreams of its routes. */
-export interface UpstreamTraits {
+export interface UpstreamFeatures {
   readonly routingMode: 'endpoint' | 'service';
   readonly clientCertificate?: string;
 }
@@ -34,12 +34,12 @@ interface Naming {
 
 /** Names upstreams for one user of them and remembers which were named. */
 export class UpstreamNames {
-  readonly #traits: UpstreamTraits;
+  readonly #features: UpstreamFeatures;
   readonly #healthChecks: ConfiguredHealthChecks;
   readonly #requests = new Map<string, UpstreamRequest>();
 
-  constructor(traits: UpstreamTraits, healthChecks: ConfiguredHealthChecks = NONE) {
-    this.#traits = traits;
+  constructor(features: UpstreamFeatures, healthChecks: ConfiguredHealthChecks = NONE) {
+    this.#features = features;
     this.#healthChecks = healthChecks;
   }
 
@@ -78,8 +78,8 @@ export class UpstreamNames {
     protocol: Upstream['protocol'],
     { suffix, allowsTls, settings: merged }: Naming,
   ): string {
-    const routingMode = merged?.routingMode ?? this.#traits.routingMode;
-    const clientCertificate = allowsTls && !target.backend ? this.#traits.clientCertificate : undefined;
+    const routingMode = merged?.routingMode ?? this.#features.routingMode;
+    const clientCertificate = allowsTls && !target.backend ? this.#features.clientCertificate : undefined;
     const isUdp = target.transport === 'UDP';
     const settings = merged && toBackendSettings(merged, { protocol, isUdp }, this.#healthChecks);
     const key = [

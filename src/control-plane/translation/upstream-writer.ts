@@ -4,7 +4,7 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { ObjectIndex } from '../graph/memory/object-index.js';
 import { backendTlsOf, type BackendTlsResolution } from '../graph/policies/resolve-backend-tls.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
-import { amendSorted } from '../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
 import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
 import { Links } from '../../shared/util/collections/links.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
@@ -65,7 +65,7 @@ export class UpstreamWriter {
       if (after) this.#written.set(key, after);
       else this.#written.delete(key);
     }
-    return (this.#upstreams = amendSorted(this.#upstreams, changes, ({ key }) => key));
+    return (this.#upstreams = updateSorted(this.#upstreams, changes, ({ key }) => key));
   }
 
   /** The same object while this replica's zone and node stay the same. */

@@ -33,7 +33,7 @@ export class ErrorPageService implements PageService {
     this.#services = services;
   }
 
-  async ask(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined> {
+  async fetchPage(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined> {
     const { upstream, wheel } = this.#services;
     const response = await callService(upstream(this.#source.upstream), this.#query(exchange, cause), {
       wheel,

@@ -67,7 +67,7 @@ export class RateGuard implements CompiledControl {
         this.#table.giveBack(at);
         return this.#refuse(exchange, secondsOf(this.#waitOf(at, share) * windowMs));
       }
-      if (this.#limit.headers) this.#note(exchange, Math.floor(left), secondsOf((1 - share) * windowMs));
+      if (this.#limit.headers) this.#record(exchange, Math.floor(left), secondsOf((1 - share) * windowMs));
     }
     return connections > 0 ? this.#enter(exchange, at) : CONTINUE;
   }
@@ -88,7 +88,7 @@ export class RateGuard implements CompiledControl {
   }
 
   /** With several limits, each adds an element to the list. */
-  #note(exchange: Exchange, left: number, seconds: number): void {
+  #record(exchange: Exchange, left: number, seconds: number): void {
     if (seconds !== this.#endSeconds) {
       this.#endSeconds = seconds;
       this.#end = `;t=${String(seconds)}`;

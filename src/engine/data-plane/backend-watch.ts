@@ -62,7 +62,7 @@ export class BackendWatch {
   }
 
   /** Also called when a retry or a stale response hides the failure from the client. */
-  noteFailure({ backend, endpoint }: Attempt, failure: EndpointFailure): void {
+  recordFailure({ backend, endpoint }: Attempt, failure: EndpointFailure): void {
     // `exhausted` means that the gateway has no sockets left, which says nothing about the endpoint.
     if (!backend?.upstream || !endpoint || failure.kind === 'exhausted') return;
     const event = { backend: backend.upstream.key, endpoint: textOf(endpoint), failure };
@@ -75,26 +75,26 @@ export class BackendWatch {
   }
 
   /** Costs one comparison while no endpoint fails. */
-  note(record: Finished): void {
-    if (record.status >= 500 || this.#suspects.size > 0) this.#noteResponse(record);
+  record(record: Finished): void {
+    if (record.status >= 500 || this.#suspects.size > 0) this.#recordResponse(record);
   }
 
-  #noteResponse(record: Finished): void {
+  #recordResponse(record: Finished): void {
     const { status, endpoint } = record;
     const backend = record.backend?.upstream?.key;
     if (backend === undefined || !endpoint || record.upstreamHeadAt === 0 || record.termination === 'gateway')
       return;
-    if (status >= 500) this.noteFailure(record, { kind: 'status', detail: `repeated ${status} responses` });
-    else this.#noteSuccess(backend, endpoint);
+    if (status >= 500) this.recordFailure(record, { kind: 'status', detail: `repeated ${status} responses` });
+    else this.#recordSuccess(backend, endpoint);
   }
 
   /** For TCP and TLS routes. */
-  noteConnection(key: string, endpoint: UpstreamEndpoint, problem: string | undefined): void {
-    if (problem === undefined) this.#noteSuccess(key, endpoint);
-    else this.noteFailure({ backend: { upstream: { key } }, endpoint }, { kind: 'connect', detail: problem });
+  recordConnection(key: string, endpoint: UpstreamEndpoint, problem: string | undefined): void {
+    if (problem === undefined) this.#recordSuccess(key, endpoint);
+    else this.recordFailure({ backend: { upstream: { key } }, endpoint }, { kind: 'connect', detail: problem });
   }
 
-  #noteSuccess(backend: string, endpoint: UpstreamEndpoint): void {
+  #recordSuccess(backend: string, endpoint: UpstreamEndpoint): void {
     if (this.#suspects.has(backend) && this.#clear(backend, textOf(endpoint)))
       this.#bus.publish(BACKEND_EVENTS, { backend, endpoint: textOf(endpoint), failure: undefined });
   }

@@ -4,7 +4,7 @@ import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
-import { amendMap } from '../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { SecretBytes } from '../../shared/util/secret-bytes.js';
 import type { PlainControl } from '../access/compiled-control.js';
 import type { ConfigurationDelta, PlainCertificate } from './configuration-delta.js';
@@ -61,7 +61,7 @@ function withServers(
     const listener = listeners.get(key);
     return listener ? [[key, withServerChanges(listener, own)] as const] : [];
   });
-  return amendMap(listeners, changed);
+  return updateMap(listeners, changed);
 }
 
 /** Returns the same table if nothing in it changed. */
@@ -70,7 +70,7 @@ function updated<T extends { readonly key: string }>(
   delta: SectionDelta<T> | undefined,
 ): ReadonlyMap<string, T> {
   if (!delta) return before;
-  return amendMap(before, [
+  return updateMap(before, [
     ...delta.removals.map((key) => [key, undefined] as const),
     ...delta.upserts.map((element) => [element.key, element] as const),
   ]);

@@ -106,8 +106,8 @@ export class HttpPlane {
   }
 
   /** Like `apply`, but leaves all other upstreams unchanged. */
-  amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
-    this.#upstreams.amend({ upserts: upserts.filter(isHttp), removals }, certificates);
+  update({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    this.#upstreams.update({ upserts: upserts.filter(isHttp), removals }, certificates);
   }
 
   /** New requests of these namespaces get 503, until the next call. */

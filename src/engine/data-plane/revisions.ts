@@ -38,12 +38,12 @@ interface RevisionServices {
  * discarded.
  */
 export class Revisions {
-  readonly #servants: RevisionServices;
+  readonly #services: RevisionServices;
   #serving: Revision = { number: 0, tables: new ConfigurationTables(undefined, {}), runtimes: new Map() };
   #prepared: PreparedRevision | undefined;
 
-  constructor(servants: RevisionServices) {
-    this.#servants = servants;
+  constructor(services: RevisionServices) {
+    this.#services = services;
   }
 
   runtimeOf(listener: string): ListenerRuntime | undefined {
@@ -66,7 +66,7 @@ export class Revisions {
       if (upstreams) this.#addUpstreams(upstreams.upserts, tables);
       if (parts.length > 1) yield;
     }
-    const routing = yield* this.#servants.http.compile(tables);
+    const routing = yield* this.#services.http.compile(tables);
     this.#prepared = {
       number,
       tables,
@@ -74,7 +74,7 @@ export class Revisions {
       runtimes:
         tables.listeners === before.listeners && tables.certificates === before.certificates
           ? this.#serving.runtimes
-          : yield* this.#servants.runtimes.compile(tables.listeners, tables.certificates),
+          : yield* this.#services.runtimes.compile(tables.listeners, tables.certificates),
     };
   }
 
@@ -84,7 +84,7 @@ export class Revisions {
   #addUpstreams(upserts: readonly Upstream[], { certificates }: ConfigurationTables): void {
     const before = this.#serving.tables;
     const added = upserts.filter(({ key }) => !before.upstreams.has(key));
-    this.#amendUpstreams({ upserts: added, removals: [] }, certificates);
+    this.#updateUpstreams({ upserts: added, removals: [] }, certificates);
   }
 
   /** Serves the prepared revision: requests that begin from now on see it, and only it. */
@@ -96,9 +96,9 @@ export class Revisions {
     this.#serving = prepared;
     const { tables, routing } = prepared;
     if (tables.certificates !== before.certificates) this.#applyUpstreams(tables);
-    else this.#amendUpstreams(upstreamChanges(before, tables), tables.certificates);
-    this.#servants.http.serve(tables, routing);
-    return this.#servants.listeners.update(tables.listeners.values());
+    else this.#updateUpstreams(upstreamChanges(before, tables), tables.certificates);
+    this.#services.http.serve(tables, routing);
+    return this.#services.listeners.update(tables.listeners.values());
   }
 
   discard(): void {
@@ -108,13 +108,13 @@ export class Revisions {
 
   #applyUpstreams({ upstreams, certificates }: ConfigurationTables): void {
     const all = [...upstreams.values()];
-    this.#servants.http.apply(all, certificates);
-    this.#servants.streams.apply(all, certificates);
+    this.#services.http.apply(all, certificates);
+    this.#services.streams.apply(all, certificates);
   }
 
-  #amendUpstreams(changes: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
-    this.#servants.http.amend(changes, certificates);
-    this.#servants.streams.amend(changes, certificates);
+  #updateUpstreams(changes: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    this.#services.http.update(changes, certificates);
+    this.#services.streams.update(changes, certificates);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Listener, Server } from '../../shared/ir/listener.js';
-import { amendSortedArray } from '../../shared/util/collections/amend-sorted.js';
+import { updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import { listDifference, type ListDifference } from '../../shared/util/collections/differences.js';
 import type { SectionDelta } from './section-delta.js';
 
@@ -78,7 +78,7 @@ export function withServerChanges(listener: Listener, changes: readonly ServerCh
     const server = (known ??= byHostname(listener.servers)).get(change.server);
     return [change.server, server && withHosts(server, change)] as const;
   });
-  return { ...listener, servers: amendSortedArray(listener.servers, changed, ({ hostname }) => hostname) };
+  return { ...listener, servers: updateSortedArray(listener.servers, changed, ({ hostname }) => hostname) };
 }
 
 function withHosts(server: Server, { removed, added }: ListDifference<string>): Server {
@@ -88,6 +88,6 @@ function withHosts(server: Server, { removed, added }: ListDifference<string>): 
     ...removed.map((key) => [key, undefined] as const),
     ...added.map((key) => [key, key] as const),
   ];
-  const virtualHosts = amendSortedArray(application.virtualHosts, keys, (key) => key);
+  const virtualHosts = updateSortedArray(application.virtualHosts, keys, (key) => key);
   return { ...server, application: { ...application, virtualHosts } };
 }

@@ -41,9 +41,9 @@ export class StreamPlane implements RelayServer {
   }
 
   /** Like `apply`, but leaves all other upstreams unchanged. */
-  amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+  update({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
     const own = upserts.filter(({ protocol }) => protocol === 'stream');
-    this.#services.upstreams.amend({ upserts: own, removals }, certificates);
+    this.#services.upstreams.update({ upserts: own, removals }, certificates);
   }
 
   relay(...connection: Parameters<RelayServer['relay']>): void {

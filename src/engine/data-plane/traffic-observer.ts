@@ -76,7 +76,7 @@ export class TrafficObserver implements ExchangeObserver {
   }
 
   onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {
-    this.#backends.noteFailure(record, failure);
+    this.#backends.recordFailure(record, failure);
   }
 
   onExchangeEnd(record: ExchangeRecord): void {
@@ -90,7 +90,7 @@ export class TrafficObserver implements ExchangeObserver {
     if (record.rule) this.#countRoute(record, record.rule.route, status);
     if (record.cacheResult === '') this.#counters.countUncached();
     else this.#counters.countCacheResult(record.cacheResult, bytes.sent);
-    this.#backends.note(record);
+    this.#backends.record(record);
     if (this.#accessLog && record.rule?.isUnlogged !== true) this.#accessLog.write(record);
     if (record.trace) this.#tracing.add(record);
     if (this.#tail.isActive) this.#tail.add(record, status);

@@ -93,7 +93,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       return;
     }
     this.endpoint = choice.endpoint;
-    this.noteAttempt(this.#beginning ? this.startedAt : performance.now());
+    this.recordAttempt(this.#beginning ? this.startedAt : performance.now());
     const { body, request } = this;
     body.fill(scratch);
     const reuse = this.#replaced ? FRESH : isIdempotent(request.method) ? ANY : CERTAIN;

@@ -139,7 +139,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.abandon();
     this.source = undefined;
     this.stopClock();
-    void page.service?.ask(this, cause).then((given) => {
+    void page.service?.fetchPage(this, cause).then((given) => {
       if (this.closed) return;
       this.responded = false;
       send(given ?? page);
@@ -424,7 +424,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   #leaveTunnel({ received, sent }: Tunnel): void {
-    this.noteForwarded(received, sent);
+    this.recordForwarded(received, sent);
     this.count(counter.TUNNELS_ACTIVE, -1);
   }
 }

@@ -101,7 +101,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   }
 
   /** Adds the bytes that bypassed the exchange. */
-  protected noteForwarded(received: number, sent: number): void {
+  protected recordForwarded(received: number, sent: number): void {
     this.body.bytes += received;
     this.responseBytes += sent;
   }
@@ -111,8 +111,8 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     counters[cell] = (counters[cell] ?? 0) + by;
   }
 
-  protected noteAttempt(now: number): void {
-    if (this.attempts++ === 0) budgetOf(this.rule?.retry)?.noteRequest();
+  protected recordAttempt(now: number): void {
+    if (this.attempts++ === 0) budgetOf(this.rule?.retry)?.recordRequest();
     this.upstreamStartedAt = now;
     this.#awaitAttempt(now);
   }

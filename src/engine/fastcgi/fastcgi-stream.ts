@@ -35,7 +35,7 @@ export interface FastCgiOptions {
 }
 
 /** The read buffer for all connections of a thread. Its contents are copied at once. */
-const LANDING = Buffer.allocUnsafeSlow(64 * 1024);
+const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** One request to a FastCGI application, on a connection of its own. */
 export class FastCgiStream implements UpstreamStream, ConnectionHandler {
@@ -109,7 +109,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
     this.#isConnected = true;
     this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
-    this.#connection?.readInto(LANDING);
+    this.#connection?.readInto(READ_BUFFER);
     this.resume();
   }
 

@@ -45,9 +45,9 @@ export class Mirror implements RequestStep {
   #isChosen(): boolean {
     const [numerator, denominator] = [this.#numerator, this.#denominator];
     if (numerator >= denominator) return numerator > 0;
-    const place = (Atomics.add(this.#counts, 0, 1) >>> 0) % denominator;
+    const position = (Atomics.add(this.#counts, 0, 1) >>> 0) % denominator;
     return (
-      Math.floor(((place + 1) * numerator) / denominator) > Math.floor((place * numerator) / denominator)
+      Math.floor(((position + 1) * numerator) / denominator) > Math.floor((position * numerator) / denominator)
     );
   }
 }

@@ -31,11 +31,11 @@ export async function callEndpoint(
 ): Promise<ProbeResponse> {
   const deadline = performance.now() + timeoutMs;
   try {
-    return await new ProbeCall().ask(connector, { ...request, reuse: ANY }, timeoutMs);
+    return await new ProbeCall().callService(connector, { ...request, reuse: ANY }, timeoutMs);
   } catch (error) {
     // A failure on a stale connection says nothing about the endpoint.
     if (!(error instanceof StaleConnection)) throw error;
-    return new ProbeCall().ask(connector, { ...request, reuse: FRESH }, deadline - performance.now());
+    return new ProbeCall().callService(connector, { ...request, reuse: FRESH }, deadline - performance.now());
   }
 }
 
@@ -48,7 +48,7 @@ class ProbeCall implements UpstreamHandler {
   readonly #parts: Buffer[] = [];
   #length = 0;
 
-  async ask(
+  async callService(
     connector: EndpointConnector,
     request: OutboundRequest,
     timeoutMs: number,

@@ -44,10 +44,10 @@ export class ProbeLoop {
   }
 
   #in(ms: number): NodeJS.Timeout {
-    return setTimeout(() => void this.#ask(), ms).unref();
+    return setTimeout(() => void this.#callService(), ms).unref();
   }
 
-  async #ask(): Promise<void> {
+  async #callService(): Promise<void> {
     const { check, probe, onResult } = this.#init;
     const startedAt = performance.now();
     const problem = await problemOf(probe);

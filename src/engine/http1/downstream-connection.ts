@@ -35,7 +35,7 @@ import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../time/idle-co
  * It turns bytes into exchanges and writes their responses in order. It must not depend on routes, filters or backends.
  */
 export class Http1DownstreamConnection extends Timer implements StreamConnection, TunnelCodec, Evictable {
-  rosterPlace = -1;
+  rosterIndex = -1;
   readonly context: DownstreamContext;
   readonly #worker: Http1Worker;
   readonly #transport: Connection;

@@ -104,7 +104,7 @@ export class FieldParser {
       }
       const id = known.knownId(view, nameStart, nameEnd - nameStart);
       if (id !== 0) {
-        if (!this.#note(id, buffer, fields)) return -1;
+        if (!this.#record(id, buffer, fields)) return -1;
       } else if ((marks & 2) !== 0 && this.#section === 'request') {
         this.#dropDisguised(buffer.toString('latin1', nameStart, nameEnd), fields);
       }
@@ -135,7 +135,7 @@ export class FieldParser {
   }
 
   /** Returns false if the message is rejected. */
-  #note(id: number, buffer: Buffer, fields: RawFields): boolean {
+  #record(id: number, buffer: Buffer, fields: RawFields): boolean {
     const start = fields.lastValueStart;
     const end = fields.lastValueEnd;
     switch (id) {
@@ -159,14 +159,14 @@ export class FieldParser {
         return true;
       case known.CONNECTION:
         fields.dropLast();
-        return this.#noteConnection(buffer, start, end);
+        return this.#recordConnection(buffer, start, end);
       default:
-        this.#noteOther(id, buffer, fields);
+        this.#recordOther(id, buffer, fields);
         return true;
     }
   }
 
-  #noteOther(id: number, buffer: Buffer, fields: RawFields): void {
+  #recordOther(id: number, buffer: Buffer, fields: RawFields): void {
     const start = fields.lastValueStart;
     const end = fields.lastValueEnd;
     switch (id) {
@@ -208,20 +208,20 @@ export class FieldParser {
     }
   }
 
-  #noteConnection(buffer: Buffer, start: number, end: number): boolean {
+  #recordConnection(buffer: Buffer, start: number, end: number): boolean {
     let at = start;
     while (at < end) {
       while (at < end && (buffer[at] === COMMA || buffer[at] === SP || buffer[at] === HTAB)) at++;
       const from = at;
       while (at < end && TOKEN[buffer[at] ?? 0] !== 0) at++;
-      if (at > from) this.#noteOption(buffer, from, at);
+      if (at > from) this.#recordOption(buffer, from, at);
       while (at < end && (buffer[at] === SP || buffer[at] === HTAB)) at++;
       if (at < end && buffer[at] !== COMMA) return this.#framing('Connection is malformed');
     }
     return true;
   }
 
-  #noteOption(buffer: Buffer, start: number, end: number): void {
+  #recordOption(buffer: Buffer, start: number, end: number): void {
     if (isToken(buffer, start, end, 'keep-alive')) this.keepAlive = true;
     else if (isToken(buffer, start, end, 'close')) this.close = true;
     else if (isToken(buffer, start, end, 'upgrade')) this.upgradeOption = true;
@@ -243,7 +243,7 @@ export class FieldParser {
   #dropDisguised(name: string, fields: RawFields): void {
     const plain = name.toLowerCase().replaceAll('_', '-');
     if (known.RESULT_NAMES.has(plain) || known.FORWARDED_NAMES.has(plain)) fields.dropLast();
-    else fields.noteUnderscored(name.toLowerCase());
+    else fields.recordUnderscored(name.toLowerCase());
   }
 }
 

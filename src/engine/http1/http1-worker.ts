@@ -45,7 +45,7 @@ const KEPT_HEADS = 256;
  */
 export class Http1Worker {
   /** The read buffer for all connections without a body in progress. It is consumed within `onRead`. */
-  readonly landing = Buffer.allocUnsafeSlow(READ_BYTES);
+  readonly readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
   /** The buffer that heads are written to. */
   scratch = newScratch(SCRATCH_BYTES);
   readonly chunk = new BodyChunk();

@@ -41,7 +41,7 @@ export class InboundBuffer {
       this.put(Buffer.concat([ahead, buffer.subarray(0, length)]));
       return;
     }
-    this.bytes = buffer === own?.landing ? own.full : buffer;
+    this.bytes = buffer === own?.readBuffer ? own.full : buffer;
     this.from = this.bytes === own?.full ? HEADROOM : 0;
     this.to = this.from + length;
   }
@@ -81,7 +81,7 @@ export class InboundBuffer {
   }
 
   share(): void {
-    if (!this.#left) this.#transport.readInto(this.#worker.landing);
+    if (!this.#left) this.#transport.readInto(this.#worker.readBuffer);
   }
 
   setReading(wanted: boolean): void {
@@ -101,7 +101,7 @@ export class InboundBuffer {
   take(): void {
     if (this.own) return;
     this.own = this.#worker.buffers.acquire();
-    this.#transport.readInto(this.own.landing);
+    this.#transport.readInto(this.own.readBuffer);
   }
 
   /** Releases the buffer, unless it is borrowed. */

@@ -76,27 +76,27 @@ export function parseRequestHead(buffer: Buffer, start: number, end: number, hea
 
 /** Applies the parsed headers to the head. Returns 0 or the error status. */
 function takeRequestFields(head: RawRequestHead, marks: number): number {
-  const said = requestFields;
-  head.chunked = said.chunked;
-  head.contentLength = said.chunked ? -1 : Math.max(said.contentLength, 0);
-  head.close = said.close || (head.minor === 0 && !said.keepAlive);
-  head.acceptsTrailers = said.acceptsTrailers;
-  head.hostStart = said.hostStart;
-  head.hostEnd = said.hostEnd;
+  const summary = requestFields;
+  head.chunked = summary.chunked;
+  head.contentLength = summary.chunked ? -1 : Math.max(summary.contentLength, 0);
+  head.close = summary.close || (head.minor === 0 && !summary.keepAlive);
+  head.acceptsTrailers = summary.acceptsTrailers;
+  head.hostStart = summary.hostStart;
+  head.hostEnd = summary.hostEnd;
   // RFC 9112 section 6.1: HTTP/1.0 has no chunked coding, so such a message is suspect.
-  if (said.chunked && head.minor === 0) return fault(head, 400, 'Transfer-Encoding in HTTP/1.0');
-  if (said.hosts > 1) return fault(head, 400, 'Host is repeated');
-  if (said.hosts === 0 && head.minor === 1) return fault(head, 400, 'Host is missing');
-  if (said.expect !== '') {
-    if (said.expect !== '100-continue') return fault(head, 417, 'Expect is not 100-continue');
+  if (summary.chunked && head.minor === 0) return fault(head, 400, 'Transfer-Encoding in HTTP/1.0');
+  if (summary.hosts > 1) return fault(head, 400, 'Host is repeated');
+  if (summary.hosts === 0 && head.minor === 1) return fault(head, 400, 'Host is missing');
+  if (summary.expect !== '') {
+    if (summary.expect !== '100-continue') return fault(head, 417, 'Expect is not 100-continue');
     // RFC 9110 section 10.1.1: ignored in 1.0 and without a body.
     head.expectContinue = head.minor === 1 && head.contentLength !== 0;
   }
   // With a body, an upgrade would leave the start of the tunnel ambiguous.
-  if (said.upgrade !== '' && said.upgradeOption && head.minor === 1 && head.contentLength === 0) {
-    head.upgrade = said.upgrade;
+  if (summary.upgrade !== '' && summary.upgradeOption && head.minor === 1 && head.contentLength === 0) {
+    head.upgrade = summary.upgrade;
   }
-  return resolveTarget(head, marks, said.hosts === 1);
+  return resolveTarget(head, marks, summary.hosts === 1);
 }
 
 /**
@@ -126,16 +126,16 @@ export function parseResponseHead(buffer: Buffer, start: number, end: number, he
   if (at + 1 >= end) return INCOMPLETE;
   if (buffer[at + 1] !== LF) return broken(head, 'the status line does not end in CRLF');
 
-  const said = responseFields;
-  const behind = said.parse(buffer, at + 2, end, head.fields);
+  const summary = responseFields;
+  const behind = summary.parse(buffer, at + 2, end, head.fields);
   if (behind === INCOMPLETE) return INCOMPLETE;
-  if (behind < 0) return broken(head, said.problem);
-  if (said.chunked && version === 0) return broken(head, 'Transfer-Encoding in HTTP/1.0');
-  head.chunked = said.chunked;
-  head.contentLength = said.contentLength;
-  head.close = said.close || (version === 0 && !said.keepAlive);
-  head.upgrade = said.upgradeOption;
-  head.keepAliveSeconds = said.keepAliveSeconds;
+  if (behind < 0) return broken(head, summary.problem);
+  if (summary.chunked && version === 0) return broken(head, 'Transfer-Encoding in HTTP/1.0');
+  head.chunked = summary.chunked;
+  head.contentLength = summary.contentLength;
+  head.close = summary.close || (version === 0 && !summary.keepAlive);
+  head.upgrade = summary.upgradeOption;
+  head.keepAliveSeconds = summary.keepAliveSeconds;
   return behind;
 }
 

@@ -225,7 +225,7 @@ export class RawFields implements Fields {
   }
 
   /** The parser reports each received name that contains `_`, in lower case. */
-  noteUnderscored(name: string): void {
+  recordUnderscored(name: string): void {
     (this.#underscored ??= []).push(name);
   }
 

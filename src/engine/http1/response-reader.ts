@@ -102,7 +102,7 @@ export class ResponseReader {
   takeBuffer(): void {
     if (this.#buffer) return;
     this.#buffer = this.#worker.buffers.acquire();
-    this.#transport?.readInto(this.#buffer.wideLanding);
+    this.#transport?.readInto(this.#buffer.wideReadBuffer);
   }
 
   /** Hands the buffer over to the client side, which holds the bytes of the last chunk (`Chunk.pooled`). */
@@ -145,7 +145,7 @@ export class ResponseReader {
     }
     if (this.#filled > 0) {
       this.#filled = 0;
-      this.#transport?.readInto(own.wideLanding);
+      this.#transport?.readInto(own.wideReadBuffer);
     }
     if (!this.#beginBody(head)) return this.#malformed('the backend sent an unrequested upgrade');
     return this.#cut(own, at, end) ? HEAD : MALFORMED;
@@ -163,7 +163,7 @@ export class ResponseReader {
     if (at > HEADROOM) own.full.copyWithin(HEADROOM, at, end);
     if (length === 0 && this.#filled === 0) return NOTHING;
     this.#filled = length;
-    this.#transport?.readInto(length === 0 ? own.wideLanding : own.wideLanding.subarray(length));
+    this.#transport?.readInto(length === 0 ? own.wideReadBuffer : own.wideReadBuffer.subarray(length));
     return NOTHING;
   }
 

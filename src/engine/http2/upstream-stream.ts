@@ -91,12 +91,12 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   /** Sends the first part of the body, which the caller does not keep. */
   sendFirst(chunk: BodyChunk): void {
     if (this.#endsWithHead || this.#upgrade !== '' || (chunk.length === 0 && !chunk.last)) return;
-    this.#note(chunk);
+    this.#record(chunk);
     if (this.send(chunk) === PENDING) this.detachOutput();
   }
 
   /** Keeps a copy of the sent data for replay, as long as it is small. */
-  #note(chunk: BodyChunk): void {
+  #record(chunk: BodyChunk): void {
     this.#sentLast = chunk.last;
     if (this.#sentLength > MAX_REPLAYED) return;
     const { length } = chunk;
@@ -244,7 +244,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   sendData(chunk: BodyChunk): WriteOutcome {
     if (this.#over) return FAILED;
-    this.#note(chunk);
+    this.#record(chunk);
     const outcome = this.send(chunk);
     if (outcome === PENDING) this.#owesDrain = true;
     return outcome;

@@ -18,7 +18,7 @@ const MAX_STREAMS = 16;
 const MAX_FRAME_BYTES = 4096;
 /** The only encoder instruction that fits a table of capacity 0 (RFC 9204 section 4.3.1). */
 const SET_CAPACITY_0 = 0x20;
-const landing = Buffer.allocUnsafeSlow(4096);
+const readBuffer = Buffer.allocUnsafeSlow(4096);
 
 interface Incoming {
   readonly stream: QuicStream;
@@ -50,9 +50,9 @@ export class ControlStreams implements FrameSink {
     for (const incoming of this.#open) {
       let length: number;
       do {
-        length = incoming.stream.read(landing);
+        length = incoming.stream.read(readBuffer);
         if (length > 0) this.#onBytes(incoming, length);
-      } while (length === landing.length);
+      } while (length === readBuffer.length);
       if (length >= NOTHING_YET || !this.#open.has(incoming)) continue;
       if (incoming.type === undefined) this.#drop(incoming);
       else this.#fail(ERROR.closedCriticalStream);
@@ -86,13 +86,13 @@ export class ControlStreams implements FrameSink {
     const { typeBytes } = incoming;
     let at = 0;
     while (incoming.type === undefined && at < length) {
-      if (typeBytes.push(landing[at++] ?? 0) === varintLength(typeBytes[0] ?? 0))
+      if (typeBytes.push(readBuffer[at++] ?? 0) === varintLength(typeBytes[0] ?? 0))
         this.#identify(incoming, readVarint(Uint8Array.from(typeBytes), 0));
     }
-    if (incoming.type === STREAM.control) this.#frames.read(landing, at, length);
+    if (incoming.type === STREAM.control) this.#frames.read(readBuffer, at, length);
     else if (
       incoming.type === STREAM.encoder &&
-      landing.subarray(at, length).some((byte) => byte !== SET_CAPACITY_0)
+      readBuffer.subarray(at, length).some((byte) => byte !== SET_CAPACITY_0)
     )
       this.#fail(ERROR.encoderStream);
   }

@@ -26,13 +26,13 @@ export interface RequestHost {
   forget(stream: Http3RequestStream, isWasted: boolean): void;
 }
 
-const LANDING_BYTES = 64 * 1024;
+const READ_BUFFER_BYTES = 64 * 1024;
 /** Time for a client to acknowledge any of what waits for it. */
 const WRITE_TIMEOUT_MS = 60_000;
 const FIELDS_TOO_LARGE = 431;
 const chunk = new BodyChunk();
 /** Replaced when an exchange keeps it. */
-let landing = Buffer.allocUnsafeSlow(LANDING_BYTES);
+let readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
 
 /**
  * The end of a stream may come in a later packet than its head. Such a request waits for it: with a body of unknown length
@@ -213,7 +213,7 @@ export class Http3RequestStream implements DownstreamStream {
       this.#deliver(chunk.set(early, 0, early.length, false));
       return true;
     }
-    const buffer = landing;
+    const buffer = readBuffer;
     let length = 0;
     let result = this.#isFinished ? FINISHED : this.#stream.read(buffer);
     for (
@@ -267,7 +267,7 @@ export class Http3RequestStream implements DownstreamStream {
     if (outcome === FAILED) this.#isInputOver = true;
     if (outcome !== PENDING) return;
     this.#isPaused = true;
-    if (buffer === landing) landing = Buffer.allocUnsafeSlow(LANDING_BYTES);
+    if (buffer === readBuffer) readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
   }
 
   #deliverTrailers({ malformed, tooLarge, fields }: Section): void {

@@ -16,7 +16,7 @@ export interface StreamCounts {
 
 export interface ConnectionWatch {
   /** `problem` is undefined if the connection was established. */
-  noteConnection(upstream: string, endpoint: UpstreamEndpoint, problem: string | undefined): void;
+  recordConnection(upstream: string, endpoint: UpstreamEndpoint, problem: string | undefined): void;
 }
 
 /** The services that all relays and sessions of a worker share. */

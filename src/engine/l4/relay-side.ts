@@ -40,7 +40,7 @@ export class RelaySide extends Forwarder {
   joinTo(other: Connection, buffers: BufferPool): void {
     this.forwardTo(other);
     this.#buffer = buffers.acquire();
-    this.connection.readInto(this.#buffer.landing);
+    this.connection.readInto(this.#buffer.readBuffer);
   }
 
   /** Both connections have closed. */

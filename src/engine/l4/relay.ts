@@ -89,7 +89,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   sideConnected(upstream: RelaySide): void {
     const { buffers, counters } = this.#services;
     this.#established = true;
-    this.#noteConnection(undefined);
+    this.#recordConnection(undefined);
     this.#endpoint?.report?.succeeded(performance.now() - this.#connectingSince);
     count(counters, counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     count(counters, counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
@@ -183,7 +183,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     // A client that disconnects meanwhile also ends the attempt.
     if (!this.#client.closed && !(error && isExhaustion(error))) {
       failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
-      this.#noteConnection(error?.message ?? 'connection failed');
+      this.#recordConnection(error?.message ?? 'connection failed');
     }
     this.#leaveEndpoint();
     this.#upstream = undefined;
@@ -191,10 +191,10 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     else this.#connect(failed?.endpoint);
   }
 
-  #noteConnection(problem: string | undefined): void {
+  #recordConnection(problem: string | undefined): void {
     const { upstream } = this.#init;
     if (upstream && this.#endpoint)
-      this.#services.backends?.noteConnection(upstream.key, this.#endpoint.endpoint, problem);
+      this.#services.backends?.recordConnection(upstream.key, this.#endpoint.endpoint, problem);
   }
 
   #finish(): void {

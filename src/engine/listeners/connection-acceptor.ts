@@ -91,7 +91,7 @@ const PLAIN = {};
  */
 export class ConnectionAcceptor {
   readonly #services: AcceptorServices;
-  readonly #landing = Buffer.allocUnsafeSlow(CLIENT_HELLO_LIMIT);
+  readonly #readBuffer = Buffer.allocUnsafeSlow(CLIENT_HELLO_LIMIT);
 
   constructor(services: AcceptorServices) {
     this.#services = services;
@@ -148,7 +148,7 @@ export class ConnectionAcceptor {
     }
     const greeting = new TlsGreeting(connection, { runtime, peer }, this.#services);
     connection.handler = greeting;
-    connection.readInto(this.#landing);
+    connection.readInto(this.#readBuffer);
     greeting.start(received);
   }
 }

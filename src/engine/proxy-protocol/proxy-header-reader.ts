@@ -4,7 +4,7 @@ import { parseProxyHeader, type ProxyHeader } from './parse-proxy-header.js';
 import { type Evictable, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
 /** Larger than the largest header, which nearly always arrives in one read. */
-const LANDING_BYTES = 8 * 1024;
+const READ_BUFFER_BYTES = 8 * 1024;
 
 export interface ProxyHeaderOptions {
   readonly wheel: TimerWheel;
@@ -37,7 +37,7 @@ export class ProxyHeaderReader extends Timer implements ConnectionHandler, Evict
   static read(connection: Connection, options: ProxyHeaderOptions): void {
     const reader = new ProxyHeaderReader(connection, options);
     connection.handler = reader;
-    connection.readInto(Buffer.allocUnsafe(LANDING_BYTES));
+    connection.readInto(Buffer.allocUnsafe(READ_BUFFER_BYTES));
     options.wheel.arm(reader, options.timeoutMs);
     connection.resume();
   }

@@ -72,7 +72,7 @@ export class Handshakes {
     const { pointer } = tls.context;
     if (tls.cipherSuites !== '' && this.#library.q.SSL_set_ciphersuites(ssl, tls.cipherSuites) !== 1)
       return false;
-    return this.#copyCertificates(ssl, pointer) && this.#askForCertificate(ssl, pointer, tls);
+    return this.#copyCertificates(ssl, pointer) && this.#requestCertificate(ssl, pointer, tls);
   }
 
   /** `''` if the client names none; undefined if the extension is malformed. */
@@ -101,7 +101,7 @@ export class Handshakes {
     return true;
   }
 
-  #askForCertificate(ssl: number, context: number, { clientCertificate }: QuicTls): boolean {
+  #requestCertificate(ssl: number, context: number, { clientCertificate }: QuicTls): boolean {
     const { openssl, q } = this.#library;
     const { c } = openssl;
     if (clientCertificate === 'request') c.SSL_set_verify(ssl, VERIFY_PEER, openssl.acceptEverybody);

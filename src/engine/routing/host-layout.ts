@@ -41,7 +41,7 @@ export function layOut<R>(tables: readonly VirtualHostTable<R>[]): HostLayout<R>
 }
 
 /** Returns the next version. `changes` are keyed by hostname, and undefined removes the host. */
-export function amendLayout<R>(
+export function updateLayout<R>(
   before: HostLayout<R>,
   changes: ReadonlyMap<string, VirtualHostTable<R> | undefined>,
 ): HostLayout<R> {

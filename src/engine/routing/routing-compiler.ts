@@ -12,7 +12,7 @@ import { PrefixSets } from './prefix-set.js';
 import { type ListenerTable, RoutingTables, type ServerTable } from './routing-tables.js';
 import type { VirtualHostTable } from './virtual-host-table.js';
 import { VirtualHosts } from './virtual-hosts.js';
-import { firstPlace, type List } from '../../shared/util/collections/list.js';
+import { firstIndex, type List } from '../../shared/util/collections/list.js';
 
 /** The sections of the configuration that routing depends on. */
 export type RoutingConfiguration = Pick<ProxyConfiguration, 'listeners' | 'virtualHosts' | 'routes'>;
@@ -67,7 +67,7 @@ export class RoutingCompiler<R> {
    */
   readonly #hosts = new Map<string, CompiledHost<R>>();
   /** Keys of virtual hosts by key of a route. */
-  readonly #asking = new Links();
+  readonly #requesting = new Links();
   #listeners: ReadonlyMap<string, ListenerTable<R>> = new Map();
 
   /** `compileRule` is called once per rule object. Its result becomes `Candidate.rule`. */
@@ -95,8 +95,8 @@ export class RoutingCompiler<R> {
   }
 
   #keep(key: string, host: CompiledHost<R> | undefined): void {
-    for (const route of this.#hosts.get(key)?.table.virtualHost.routes ?? []) this.#asking.remove(route, key);
-    for (const route of host?.table.virtualHost.routes ?? []) this.#asking.add(route, key);
+    for (const route of this.#hosts.get(key)?.table.virtualHost.routes ?? []) this.#requesting.remove(route, key);
+    for (const route of host?.table.virtualHost.routes ?? []) this.#requesting.add(route, key);
     if (host) this.#hosts.set(key, host);
     else this.#hosts.delete(key);
   }
@@ -105,7 +105,7 @@ export class RoutingCompiler<R> {
   *#compileHosts({ virtualHosts, routes }: RoutingSections): Steps<Changes<CompiledHost<R>>> {
     const outdated = new Set(changedKeys(this.#last.virtualHosts, virtualHosts));
     for (const route of changedKeys(this.#last.routes, routes))
-      for (const host of this.#asking.of(route)) outdated.add(host);
+      for (const host of this.#requesting.of(route)) outdated.add(host);
     const compiled = new Map<string, CompiledHost<R> | undefined>();
     let done = 0;
     for (const key of outdated) {
@@ -238,7 +238,7 @@ function byKey<V extends { readonly key: string }>(elements: List<V>): ReadonlyM
 }
 
 function includesSorted(keys: readonly string[], key: string): boolean {
-  return keys[firstPlace(keys, (other) => other < key)] === key;
+  return keys[firstIndex(keys, (other) => other < key)] === key;
 }
 
 function present<V>(values: readonly (V | undefined)[]): V[] {

@@ -2,7 +2,7 @@ import { readingsOf } from '../../shared/formats/http/path-readings.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
 import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
 import type { Candidate } from './candidate.js';
-import { amendLayout, type HostLayout, layOut } from './host-layout.js';
+import { updateLayout, type HostLayout, layOut } from './host-layout.js';
 import { matchPrefixes } from './path-table.js';
 import type { VirtualHostTable } from './virtual-host-table.js';
 
@@ -29,7 +29,7 @@ export class VirtualHosts<R> {
     const changes = new Map<string, VirtualHostTable<R> | undefined>();
     for (const hostname of left) changes.set(hostname, undefined);
     for (const table of changed) changes.set(table.virtualHost.hostname, table);
-    return new VirtualHosts(amendLayout(this.#layout, changes), this.mayFilter || changed.some(hasFilters));
+    return new VirtualHosts(updateLayout(this.#layout, changes), this.mayFilter || changed.some(hasFilters));
   }
 
   /** The table of the hostname itself, `''` or `*.suffix` included. */

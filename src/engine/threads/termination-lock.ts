@@ -2,7 +2,7 @@ const FREE = 0;
 const HELD = 1;
 const ENDING = 2;
 /** Far longer than a library takes to load. */
-const PATIENCE_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 
 /** Keeps a thread from being terminated while it loads a native library, which would abort the whole process. */
 export class TerminationLock {
@@ -27,6 +27,6 @@ export class TerminationLock {
   /** Blocks until the thread may be terminated. The caller must then terminate it. */
   seize(): void {
     while (Atomics.compareExchange(this.#state, 0, FREE, ENDING) === HELD)
-      if (Atomics.wait(this.#state, 0, HELD, PATIENCE_MS) === 'timed-out') return;
+      if (Atomics.wait(this.#state, 0, HELD, TIMEOUT_MS) === 'timed-out') return;
   }
 }

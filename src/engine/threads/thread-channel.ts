@@ -65,7 +65,7 @@ export class ThreadChannel implements BusLink {
    * Rejects with the message of the other thread's error, or with the reason passed to `close`. `transfer` lists the
    * objects in the value whose ownership moves to the other thread.
    */
-  ask<Argument, Response>(
+  call<Argument, Response>(
     query: ThreadMethod<Argument, Response>,
     value: NoInfer<Argument>,
     transfer?: readonly Transferable[],
@@ -121,11 +121,11 @@ export class ThreadChannel implements BusLink {
     }
   }
 
-  async #reply(id: number, name: string, asked: unknown): Promise<void> {
+  async #reply(id: number, name: string, requested: unknown): Promise<void> {
     try {
       const responder = this.#responders.get(name);
       if (!responder) throw new Error(`no responder for ${name}`);
-      this.#send({ type: 'response', id, value: await responder(asked) });
+      this.#send({ type: 'response', id, value: await responder(requested) });
     } catch (error) {
       this.#send({ type: 'failure', id, reason: messageOf(error) });
     }

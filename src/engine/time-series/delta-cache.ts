@@ -124,7 +124,7 @@ export class DeltaCache {
     const requested = queries.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
     const remembered = this.#ahead.find(requested);
     if (remembered) return this.#follow(client, { ...known, reading: then(remembered) });
-    this.#ahead.ask(client, requested, (responses) => {
+    this.#ahead.request(client, requested, (responses) => {
       if (exchange.closed) return;
       const verdict = responses
         ? this.#follow(client, { ...known, reading: then(responses) })

@@ -73,7 +73,7 @@ export interface RangeQuery {
   /** The content type of a response. Default: JSON. */
   readonly contentType?: string;
   /** The same query for other steps. */
-  ask(steps: StepRange): SubQuery;
+  toSubQuery(steps: StepRange): SubQuery;
   /**
    * The series of a response to {@link ask}, or to the client's own request, in its order.
    * @throws UncacheableResponse when it is partial, has warnings, is an error or is not understood: it is never stored.

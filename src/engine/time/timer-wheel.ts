@@ -102,7 +102,7 @@ export class TimerWheel {
     const now = this.now();
     this.#longestDelayMs = Math.max(this.#longestDelayMs, now - this.#dueMs);
     this.#isAsleep = false;
-    this.#noteStall(now - this.#originMs - this.#dueTick * this.#tickMs);
+    this.#recordStall(now - this.#originMs - this.#dueTick * this.#tickMs);
     this.advance();
     // An expired timer may have stopped the wheel.
     if (!this.#clock) return;
@@ -111,7 +111,7 @@ export class TimerWheel {
   }
 
   /** Records a long stall of the thread. Timers armed during it were counted from the preceding tick. */
-  #noteStall(ms: number): void {
+  #recordStall(ms: number): void {
     if (ms <= TOLERANCE_MS) return;
     this.#stalls.set(this.#tick, Math.ceil(ms / this.#tickMs));
     const [oldest = 0] = this.#stalls.keys();

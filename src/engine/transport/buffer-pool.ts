@@ -32,9 +32,9 @@ export class PooledBuffer {
   /** The whole buffer, starting with the headroom. */
   readonly full = Buffer.allocUnsafeSlow(HEADROOM + WIDE_READ_BYTES + TAILROOM);
   /** The view that is passed to `readInto`. It starts after the headroom. */
-  readonly landing = this.full.subarray(HEADROOM, HEADROOM + READ_BYTES);
+  readonly readBuffer = this.full.subarray(HEADROOM, HEADROOM + READ_BYTES);
   /** The larger view for responses. Pages that are never read into take no memory. */
-  readonly wideLanding = this.full.subarray(HEADROOM, HEADROOM + WIDE_READ_BYTES);
+  readonly wideReadBuffer = this.full.subarray(HEADROOM, HEADROOM + WIDE_READ_BYTES);
   /** Maintained by the pool. */
   isFree = false;
 }

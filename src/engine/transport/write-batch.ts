@@ -99,11 +99,11 @@ export class WriteBatch implements TurnEndTask {
   }
 
   #push(writer: BatchedWriter, buffer: Buffer | undefined, start: number, end: number): void {
-    const place = this.#waiting++;
-    this.#writers[place] = writer;
-    this.#buffers[place] = buffer;
-    this.#ranges[2 * place] = start;
-    this.#ranges[2 * place + 1] = end;
+    const position = this.#waiting++;
+    this.#writers[position] = writer;
+    this.#buffers[position] = buffer;
+    this.#ranges[2 * position] = start;
+    this.#ranges[2 * position + 1] = end;
     if (this.#isCorked) return;
     if (!this.#isDue) atTurnEnd(this);
     this.#isDue = true;

@@ -116,7 +116,7 @@ export class EndpointState {
 
   /** Records a successful response. */
   succeeded(ms: number, ejection: Ejection | undefined): void {
-    this.#noteLatency(ms);
+    this.#recordLatency(ms);
     if (!ejection || this.#read(EJECTED) === 1) return;
     if (this.#read(ERRORS) !== 0) this.#write(ERRORS, 0);
     if (this.#read(STREAK) !== 0 && this.#isSteady(ejection)) this.#write(STREAK, 0);
@@ -127,7 +127,7 @@ export class EndpointState {
    * in flight when the endpoint was ejected are not counted.
    */
   failed(ms: number, error: number | ErrorKind, ejection: Ejection | undefined): boolean {
-    this.#noteLatency(Math.max(ms, ERROR_LATENCY_MS));
+    this.#recordLatency(Math.max(ms, ERROR_LATENCY_MS));
     this.#write(LAST_ERROR, typeof error === 'number' ? error : ERROR_KINDS.indexOf(error));
     if (!ejection || this.#read(EJECTED) === 1) return false;
     return Atomics.add(this.#cells, this.#at + ERRORS, 1) + 1 >= ejection.errors;
@@ -167,7 +167,7 @@ export class EndpointState {
   }
 
   /** Threads may overwrite each other's updates, which is acceptable for an average. */
-  #noteLatency(ms: number): void {
+  #recordLatency(ms: number): void {
     const { ticks } = this.#sharedTable;
     const before = this.#read(LATENCY);
     const passedMs = msOf((ticks - this.#read(LATENCY_AT)) | 0);

@@ -57,26 +57,26 @@ const DISTANCES = Float64Array.from(
  * others' slots.
  */
 function fill(members: readonly MaglevMember[]): Uint16Array {
-  const places = new Places();
+  const positions = new Positions();
   const total = members.reduce((sum, { weight }) => sum + weight, 0);
   const walks = members.map((member, index) => new Walk(member, index));
-  for (let now = ROUND; places.free > 0; now += ROUND) {
-    for (const walk of walks) walk.goOn(places, now / total);
+  for (let now = ROUND; positions.free > 0; now += ROUND) {
+    for (const walk of walks) walk.goOn(positions, now / total);
   }
-  return places.owners;
+  return positions.owners;
 }
 
-class Places {
+class Positions {
   readonly owners = new Uint16Array(TABLE_SIZE);
   free = TABLE_SIZE;
   readonly #arrivals = new Float64Array(TABLE_SIZE).fill(Infinity);
 
-  reach(place: number, owner: number, arrival: number): void {
-    const earliest = this.#arrivals[place] ?? 0;
+  reach(position: number, owner: number, arrival: number): void {
+    const earliest = this.#arrivals[position] ?? 0;
     if (arrival >= earliest) return;
     if (earliest === Infinity) this.free--;
-    this.#arrivals[place] = arrival;
-    this.owners[place] = owner;
+    this.#arrivals[position] = arrival;
+    this.owners[position] = owner;
   }
 }
 
@@ -85,21 +85,21 @@ class Walk {
   readonly #index: number;
   readonly #weight: number;
   readonly #skip: number;
-  #place: number;
+  #position: number;
   #step = 0;
 
   constructor({ name, weight }: MaglevMember, index: number) {
     this.#index = index;
     this.#weight = weight;
-    this.#place = hashText(name, 1) % TABLE_SIZE;
+    this.#position = hashText(name, 1) % TABLE_SIZE;
     this.#skip = (hashText(name, 2) % (TABLE_SIZE - 1)) + 1;
   }
 
-  goOn(places: Places, until: number): void {
+  goOn(positions: Positions, until: number): void {
     const last = Math.round(TABLE_SIZE * (1 - Math.exp(-until * this.#weight)));
     for (; this.#step < last; this.#step++) {
-      places.reach(this.#place, this.#index, (DISTANCES[this.#step] ?? 0) / this.#weight);
-      this.#place = (this.#place + this.#skip) % TABLE_SIZE;
+      positions.reach(this.#position, this.#index, (DISTANCES[this.#step] ?? 0) / this.#weight);
+      this.#position = (this.#position + this.#skip) % TABLE_SIZE;
     }
   }
 }

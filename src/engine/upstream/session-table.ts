@@ -43,7 +43,7 @@ export class SessionTable {
   }
 
   find(client: string): TableEntry | undefined {
-    const at = this.#placeOf(client);
+    const at = this.#positionOf(client);
     if (at < 0) return undefined;
     const start = (at + TEXT) * Int32Array.BYTES_PER_ELEMENT;
     const length = Math.min(this.#read(at + LENGTH), MAX_TEXT);
@@ -58,7 +58,7 @@ export class SessionTable {
   /** If the bucket is full, its least recently used entry is evicted. */
   set(client: string, { backend, endpoint, createdAtMs, usedAtMs }: TableEntry): void {
     if (endpoint.length > MAX_TEXT) return;
-    const known = this.#placeOf(client);
+    const known = this.#positionOf(client);
     const at = known < 0 ? this.#oldestOf(client) : known;
     const cells = this.#cells;
     cells[at + TAG] = 0;
@@ -72,7 +72,7 @@ export class SessionTable {
     Atomics.store(cells, at + TAG, tagOf(client));
   }
 
-  #placeOf(client: string): number {
+  #positionOf(client: string): number {
     const tag = tagOf(client);
     const second = hashText(client, 1) | 0;
     const first = firstOf(client);

@@ -53,11 +53,11 @@ export class UpstreamRegistry<C extends Connector = EndpointConnector> {
   apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
     const keys = new Set(upstreams.map(({ key }) => key));
     const removals = [...this.#entries.keys()].filter((key) => !keys.has(key));
-    this.amend({ upserts: upstreams, removals }, certificates);
+    this.update({ upserts: upstreams, removals }, certificates);
   }
 
   /** Applies the changes, and leaves all other upstreams as they are. */
-  amend({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+  update({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
     for (const upstream of upserts) {
       const certificate = certificates.get(upstream.tls?.clientCertificate ?? '');
       const known = this.#entries.get(upstream.key);

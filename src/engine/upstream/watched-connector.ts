@@ -137,12 +137,12 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
       this.#isTunnel = true;
       this.#open = 2;
     } else if (chunk.last) this.#end();
-    return this.#heard(this.#handler.onUpstreamHead(head, chunk));
+    return this.#onProgress(this.#handler.onUpstreamHead(head, chunk));
   }
 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (chunk.last) this.#endDirection();
-    return this.#heard(this.#handler.onUpstreamData(chunk));
+    return this.#onProgress(this.#handler.onUpstreamData(chunk));
   }
 
   onUpstreamTrailers(fields: Fields): void {
@@ -201,7 +201,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   }
 
   /** The rest is not needed, and the codec abandons it without a further callback. */
-  #heard(outcome: WriteOutcome): WriteOutcome {
+  #onProgress(outcome: WriteOutcome): WriteOutcome {
     if (outcome === FAILED) this.#end();
     return outcome;
   }

@@ -2,14 +2,14 @@ import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 
 /** A disk that hangs must not keep a worker from serving. */
-const PATIENCE_MS = 3_000;
+const TIMEOUT_MS = 3_000;
 
 interface TierConnecting {
   readonly caches: readonly string[];
   readonly connect: (cache: string) => Promise<TierConnection | undefined>;
   readonly attach: (cache: string, connection: TierConnection) => Promise<void>;
   readonly logger: Logger;
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -21,7 +21,7 @@ export async function connectTiers({
   connect,
   attach,
   logger,
-  patienceMs = PATIENCE_MS,
+  timeoutMs = TIMEOUT_MS,
 }: TierConnecting): Promise<void> {
   const missing = new Set(caches);
   const connected = caches.map(async (cache) => {
@@ -34,7 +34,7 @@ export async function connectTiers({
     timeout = setTimeout(() => {
       logger.warn({ caches: [...missing] }, 'the second cache tier is not responding, serving without it');
       resolve();
-    }, patienceMs);
+    }, timeoutMs);
   });
   try {
     await Promise.race([Promise.all(connected), late]);

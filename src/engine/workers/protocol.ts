@@ -12,7 +12,7 @@ import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import { ThreadMethod } from '../threads/thread-channel.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
-import type { CountMemories } from './shared-memories.js';
+import type { CounterBuffers } from './shared-buffers.js';
 import type { BudgetShare } from '../../shared/util/memory-budget.js';
 
 export interface PreparedRevision {
@@ -21,7 +21,7 @@ export interface PreparedRevision {
   /** Rows of the shared counters for listeners that are new. */
   readonly rows: readonly (readonly [listener: string, row: number])[];
   /** The shared memory for the changed routes and access controls that keep counts. */
-  readonly counts: CountMemories;
+  readonly counts: CounterBuffers;
   /** The shared table rows for the endpoints of the changed upstreams that are watched. */
   readonly endpoints: RowsOfUpstreams;
 }

@@ -15,7 +15,7 @@ const AGREE_MS = 10_000;
 /** The maximum number of keys in one exchange. More would overload Redis and the process. */
 const MAX_KEYS = 5_000;
 /** A connection outage is logged after this long. */
-const PATIENCE_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 
 interface Shared {
   readonly limit: RateLimit;
@@ -109,7 +109,7 @@ export class ReplicaCounts {
     }
     // The next connection may reach another server, or one that has lost its data.
     this.#agreedAt = -Infinity;
-    if (now - this.#connectedAt > PATIENCE_MS) this.#report(this.#lastError);
+    if (now - this.#connectedAt > TIMEOUT_MS) this.#report(this.#lastError);
     return undefined;
   }
 

@@ -7,7 +7,7 @@ const REPLACE_AFTER_MS = 10_000;
 const EXIT_WITHIN_MS = 10_000;
 /** After this many replacements in a row, replacing the worker evidently does not help. */
 const MAX_REPLACEMENTS = 3;
-const MAX_PATIENCE = 16;
+const MAX_TIMEOUT_FACTOR = 16;
 /**
  * A worker that runs for this long counts as alive again. After the second period, the failures of its
  * predecessors are cleared.
@@ -72,21 +72,21 @@ export class Watchdog {
   }
 
   #check(watch: Watch, worker: WatchedWorker): void {
-    const patience = Math.min(2 ** watch.replacements, MAX_PATIENCE);
-    const overdue = worker.advanceCalls(WATCHDOG_TICK_MS / patience);
+    const factor = Math.min(2 ** watch.replacements, MAX_TIMEOUT_FACTOR);
+    const overdue = worker.advanceCalls(WATCHDOG_TICK_MS / factor);
     if (watch.terminatingMs !== undefined) {
       this.#awaitExit(watch, watch.terminatingMs + WATCHDOG_TICK_MS);
       return;
     }
     const { heartbeat } = worker;
-    if (heartbeat !== watch.heartbeat) this.#noteRunning(watch, heartbeat);
-    else if (heartbeat !== 0) this.#noteBlocked(watch);
+    if (heartbeat !== watch.heartbeat) this.#recordRunning(watch, heartbeat);
+    else if (heartbeat !== 0) this.#recordBlocked(watch);
     if (overdue !== undefined) this.#replace(watch, `no response to the message "${overdue}"`);
-    else if (watch.blockedMs >= REPLACE_AFTER_MS * patience)
+    else if (watch.blockedMs >= REPLACE_AFTER_MS * factor)
       this.#replace(watch, `event loop blocked for ${watch.blockedMs / 1000} s`);
   }
 
-  #noteRunning(watch: Watch, heartbeat: number): void {
+  #recordRunning(watch: Watch, heartbeat: number): void {
     const { thread, blockedMs } = watch;
     if (blockedMs >= LOG_AFTER_MS)
       this.#logger.info(
@@ -99,7 +99,7 @@ export class Watchdog {
     if (watch.runningMs >= STABLE_AFTER_MS) watch.replacements = 0;
   }
 
-  #noteBlocked(watch: Watch): void {
+  #recordBlocked(watch: Watch): void {
     watch.blockedMs += WATCHDOG_TICK_MS;
     if (watch.blockedMs === LOG_AFTER_MS)
       this.#logger.warn({ worker: watch.thread }, 'worker thread is blocked');

@@ -97,13 +97,13 @@ export class WorkerHandle implements WatchedWorker {
   }
 
   /** Rejects with ERR_WORKER_TIMEOUT after `ms`. The worker keeps serving: it may be waiting for Redis or a disk. */
-  ask<Value, Result>(
+  call<Value, Result>(
     method: ThreadMethod<Value, Result>,
     value: NoInfer<Value>,
     ms = CALL_MS,
   ): Promise<Result> {
     return this.#deadlines.limit(
-      this.channel.ask(method, value),
+      this.channel.call(method, value),
       ms,
       () =>
         new OperatorError(
@@ -119,7 +119,7 @@ export class WorkerHandle implements WatchedWorker {
     value: NoInfer<Value>,
     transfer?: readonly Transferable[],
   ): Promise<Result> {
-    return this.#deadlines.limit(this.channel.ask(method, value, transfer), CALL_MS, () => {
+    return this.#deadlines.limit(this.channel.call(method, value, transfer), CALL_MS, () => {
       this.#overdue = method.name;
       return new OperatorError('ERR_WORKER_LOST', `a worker did not respond to "${method.name}"`);
     });
@@ -155,7 +155,7 @@ export class WorkerHandle implements WatchedWorker {
   }
 
   async drain(timeoutMs: number): Promise<void> {
-    await this.ask(DRAIN, { timeoutMs }, timeoutMs + CALL_MS);
+    await this.call(DRAIN, { timeoutMs }, timeoutMs + CALL_MS);
   }
 
   async terminate(): Promise<void> {

@@ -28,7 +28,7 @@ import { EndpointWatch } from './endpoint-watch.js';
 import type { RedisOptions } from '../cache/tiers/tier-options.js';
 import { ReplicaCounts } from './replica-counts.js';
 import { routeHitsOf } from './route-hits.js';
-import { SharedMemories } from './shared-memories.js';
+import { SharedBuffers } from './shared-buffers.js';
 import { WorkerHandle } from './worker-handle.js';
 import { Watchdog, WATCHDOG_TICK_MS } from './watchdog.js';
 import { logHttp3Problems } from '../data-plane/http3-problems.js';
@@ -62,7 +62,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   readonly #tiers: LowerTiers;
   readonly #cacheStates = new Map<string, TierState>();
   readonly #rows = new CounterRows();
-  readonly #memories = new SharedMemories();
+  readonly #buffers = new SharedBuffers();
   /** If absent, rate limits apply to this process alone. */
   readonly #replicas: ReplicaCounts | undefined;
   readonly #sessions = SessionTable.allocate();
@@ -147,13 +147,13 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   }
 
   async misses(): Promise<readonly MissCount[]> {
-    const counts = this.#liveWorkers().map((worker) => worker.ask(MISSES, undefined));
+    const counts = this.#liveWorkers().map((worker) => worker.call(MISSES, undefined));
     return (await Promise.allSettled(counts)).flatMap(fulfilled).flat();
   }
 
   async inspect(url: string): Promise<AddressReport> {
-    const asked = this.#liveWorkers().map((worker) => worker.ask(INSPECT, url));
-    const reports = (await Promise.allSettled(asked)).flatMap(fulfilled);
+    const requested = this.#liveWorkers().map((worker) => worker.call(INSPECT, url));
+    const reports = (await Promise.allSettled(requested)).flatMap(fulfilled);
     const [last] = reports.flatMap((report) => report.last ?? []).sort((a, b) => b.atMs - a.atMs);
     return { stored: [], ...reports[0], ...(last && { last }) };
   }
@@ -211,7 +211,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     if (isEmptyDelta(delta) && this.#isServed()) return this.#result;
     const revision = this.#revision + 1;
     const rows = this.#rows.assign(delta, this.blocks());
-    const counts = SharedMemories.of(delta);
+    const counts = SharedBuffers.of(delta);
     const endpoints = this.endpoints.rows.assign(delta);
     const workers = this.#liveWorkers();
     const prepared = await Promise.allSettled(
@@ -225,8 +225,8 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     }
     // From here on a replacement starts with the new configuration.
     this.#serving = configuration;
-    this.#memories.keep(delta, counts);
-    this.#replicas?.follow(configuration.accessControls, (control) => this.#memories.ofControl(control));
+    this.#buffers.keep(delta, counts);
+    this.#replicas?.follow(configuration.accessControls, (control) => this.#buffers.ofControl(control));
     this.endpoints.rows.settle(delta);
     this.endpoints.apply(configuration.upstreams, configuration.certificates);
     this.#revision = revision;
@@ -251,7 +251,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     for (const { worker } of this.#slots) {
       if (!worker) continue;
       try {
-        return await worker.ask(query, value);
+        return await worker.call(query, value);
       } catch (error) {
         if (!isLoss(error)) throw error;
       }
@@ -294,7 +294,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       this.#watchdog.watch(slot.thread, undefined);
       slot.counters.resetLevels();
       this.endpoints.sharedTable.forget(slot.thread);
-      this.#memories.workerLost();
+      this.#buffers.workerLost();
       if (this.#closing) return;
       metrics.increment('workerRestarts');
       logger.error({ err: lost, cause: messageOf(lost.cause) }, 'worker thread crashed, restarting it');
@@ -331,7 +331,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
         revision: this.#revision,
         delta: configurationDelta(EMPTY_CONFIGURATION, this.#serving),
         rows: this.#rows.all(),
-        counts: this.#memories.all(),
+        counts: this.#buffers.all(),
         endpoints: this.endpoints.rows.of(this.#serving.upstreams),
       });
       await worker.commit(this.#revision);

@@ -12,7 +12,7 @@ import { BusNode } from '../threads/message-bus.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
 import { DescriptorSet } from '../transport/epoll/descriptor-set.js';
 import { shareTransport, transportFactories } from '../transport/select-transport.js';
-import { joinMemories } from './shared-memories.js';
+import { joinBuffers } from './shared-buffers.js';
 import {
   ADJUST,
   COMMIT,
@@ -79,7 +79,7 @@ channel.respond(STAGE, async (part) => {
 channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endpointRows }) => {
   try {
     const parts = [...staged.splice(0), delta];
-    joinMemories(parts, counts);
+    joinBuffers(parts, counts);
     const rowsOf = new Map(endpointRows);
     for (const upstream of parts.flatMap(({ upstreams }) => upstreams?.upserts ?? []))
       joinRows(upstream, rowsOf.get(upstream.key));

@@ -12,9 +12,9 @@ const maps = new Map<string, SourceMap | undefined>();
  * when an error is reported.
  */
 export function mappedStack(stack: string): string {
-  return stack.replace(LOCATION, (place: string, module: string, line: string, column: string) => {
+  return stack.replace(LOCATION, (location: string, module: string, line: string, column: string) => {
     const entry = mapOf(module)?.findEntry(Number(line) - 1, Number(column) - 1);
-    if (!entry || !('originalSource' in entry)) return place;
+    if (!entry || !('originalSource' in entry)) return location;
     const { originalSource, originalLine, originalColumn } = entry;
     return `${new URL(originalSource, module).href}:${String(originalLine + 1)}:${String(originalColumn + 1)}`;
   });

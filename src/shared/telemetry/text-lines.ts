@@ -24,10 +24,10 @@ export function textLine(json: string): string {
 function sentenceOf(line: Line): string {
   const { msg, err, problem, kind, namespace, name, detail } = line;
   const cause = isRecord(err) ? err['message'] : problem;
-  const said = detail ?? (cause === undefined ? msg : `${textOf(msg)}: ${textOf(cause)}`);
-  if (typeof kind !== 'string' || typeof name !== 'string') return textOf(said);
-  const place = typeof namespace === 'string' && namespace !== '' ? `${namespace}/` : '';
-  return `${kind} ${place}${name}: ${textOf(said)}`;
+  const text = detail ?? (cause === undefined ? msg : `${textOf(msg)}: ${textOf(cause)}`);
+  if (typeof kind !== 'string' || typeof name !== 'string') return textOf(text);
+  const location = typeof namespace === 'string' && namespace !== '' ? `${namespace}/` : '';
+  return `${kind} ${location}${name}: ${textOf(text)}`;
 }
 
 function textOf(value: unknown): string {

@@ -26,10 +26,10 @@ export function listenToSignals(source: SignalSource = process): Signals {
   const isClosed = (): boolean => hadTerminal && !hasTerminal();
   const stopNow = new AbortController();
   const stop = new Promise<void>((resolve) => {
-    let asked = false;
+    let requested = false;
     const onStop = (): void => {
-      if (asked) stopNow.abort();
-      asked = true;
+      if (requested) stopNow.abort();
+      requested = true;
       resolve();
     };
     source.on('SIGTERM', onStop);

@@ -12,18 +12,18 @@ export function statusProblems({ object, status }: PlannedStatus, state: FilesSt
   const { kind, namespace, name } = object;
   const tracked = state.objects.get(`${kind}/${namespace === '' ? '' : `${namespace}/`}${name}`);
   if (!tracked) return [];
-  const said = new Set<string>();
+  const reported = new Set<string>();
   return faultsOf(status).flatMap(({ part, condition }) =>
     // Each complaint begins with its field.
     condition.message.split(/; (?=spec\.)/).flatMap((message) => {
       const absent = absentObjectOf(message);
       // One cause often shows in several conditions and on several parents.
-      if (said.has(message) || (absent && isDescribed(absent.kind, absent.key, state))) return [];
-      said.add(message);
+      if (reported.has(message) || (absent && isDescribed(absent.kind, absent.key, state))) return [];
+      reported.add(message);
       const field = /\bspec[\w.[\]-]*/.exec(message)?.[0].replace(/\.$/, '') ?? '';
-      const place = { file: tracked.found.file, line: lineOf(tracked.found, field) };
+      const location = { file: tracked.found.file, line: lineOf(tracked.found, field) };
       const described = describe({ part, condition, message }, state);
-      return [{ ...described, ...place, object: problemNameOf(tracked.object), path: '' }];
+      return [{ ...described, ...location, object: problemNameOf(tracked.object), path: '' }];
     }),
   );
 }

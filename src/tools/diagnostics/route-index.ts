@@ -17,7 +17,7 @@ import type { EndpointStates } from './endpoint-states.js';
 import { backendId, listenerName, routeId } from './object-ids.js';
 import type { PolicyIndex } from './policy-index.js';
 
-interface Place {
+interface Location {
   readonly listener: Listener;
   readonly server: Server;
 }
@@ -31,7 +31,7 @@ export class RouteIndex {
   readonly #configuration: ProxyConfiguration;
   readonly #routes: ReadonlyMap<string, readonly HttpRoute[]>;
   /** TCP, TLS and UDP routes, by id. */
-  readonly #streams: ReadonlyMap<string, readonly Place[]>;
+  readonly #streams: ReadonlyMap<string, readonly Location[]>;
   /** By route key. */
   readonly #hosts: ReadonlyMap<string, readonly { readonly key: string; readonly hostname: string }[]>;
   readonly #upstreams: ReadonlyMap<string, Upstream>;
@@ -47,7 +47,7 @@ export class RouteIndex {
     this.#closedControls = new Set(configuration.accessControls.filter(isClosed).map(({ key }) => key));
     this.#configuration = configuration;
     this.#routes = Map.groupBy(routes, ({ key }) => routeId(key));
-    const streams = this.#places().filter(({ server }) => streamRouteOf(server) !== '');
+    const streams = this.#locations().filter(({ server }) => streamRouteOf(server) !== '');
     this.#streams = Map.groupBy(streams, ({ server }) => routeId(streamRouteOf(server)));
     const hosts = virtualHosts.flatMap(({ key, hostname, routes: keys }) =>
       keys.map((route) => ({ key, hostname, route })),
@@ -79,7 +79,7 @@ export class RouteIndex {
   detail(id: string, states: EndpointStates): RouteDetail | undefined {
     const attachments = [
       ...(this.#routes.get(id) ?? []).map((route) => this.#attachment(route, states)),
-      ...(this.#streams.get(id) ?? []).map((place) => this.#streamAttachment(place, states)),
+      ...(this.#streams.get(id) ?? []).map((location) => this.#streamAttachment(location, states)),
     ];
     return attachments.length > 0 ? { id, attachments } : undefined;
   }
@@ -125,18 +125,18 @@ export class RouteIndex {
 
   #attachment(route: HttpRoute, states: EndpointStates): RouteAttachment {
     const hosts = this.#hosts.get(route.key) ?? [];
-    const places = this.#places().filter(
+    const locations = this.#locations().filter(
       ({ server: { application } }) =>
         application.type === 'http' && hosts.some(({ key }) => application.virtualHosts.includes(key)),
     );
     return {
-      listeners: places.flatMap(({ listener, server }) => listenerViews(listener, server.listeners)),
+      listeners: locations.flatMap(({ listener, server }) => listenerViews(listener, server.listeners)),
       hosts: hostsOf(hosts),
       rules: route.rules.map((rule) => this.rule(route, rule, states)),
     };
   }
 
-  #streamAttachment({ listener, server }: Place, states: EndpointStates): RouteAttachment {
+  #streamAttachment({ listener, server }: Location, states: EndpointStates): RouteAttachment {
     const backends = this.#backends(streamBackendsOf(server), undefined, states);
     const matches = [listener.protocol === 'udp' ? 'all datagrams' : 'all connections'];
     return {
@@ -191,7 +191,7 @@ export class RouteIndex {
     });
   }
 
-  #places(): readonly Place[] {
+  #locations(): readonly Location[] {
     return this.#configuration.listeners.flatMap((listener) =>
       listener.servers.map((server) => ({ listener, server })),
     );

@@ -48,13 +48,13 @@ export class TokenGate implements ActionGate {
       return { status: 401, reason: 'a token is required: send "Authorization: Bearer TOKEN"' };
     const known = tokenFile === undefined ? [] : await readTokens(tokenFile);
     if (known?.some((each) => isSame(each, token)) === true) return { caller: 'token file' };
-    if (reviewer) return this.#ask(reviewer, token, namespace);
+    if (reviewer) return this.#query(reviewer, token, namespace);
     return known
       ? { status: 401, reason: 'the token is not in mgmt.token_file' }
       : { status: 503, reason: 'mgmt.token_file cannot be read, so all tokens are rejected' };
   }
 
-  async #ask(reviewer: TokenReviewer, token: string, namespace: string | undefined): Promise<Admission> {
+  async #query(reviewer: TokenReviewer, token: string, namespace: string | undefined): Promise<Admission> {
     if (this.#reviews >= MAX_REVIEWS)
       return { status: 503, reason: 'too many token reviews are in progress; try again' };
     this.#reviews++;

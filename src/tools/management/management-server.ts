@@ -64,9 +64,9 @@ export class ManagementServer {
     });
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => {
-        const place = `${address === '' ? '*' : address}:${String(port)}`;
+        const location = `${address === '' ? '*' : address}:${String(port)}`;
         reject(
-          new OperatorError('ERR_ENVIRONMENT', `cannot listen on ${place}: ${messageOf(error)}`, {
+          new OperatorError('ERR_ENVIRONMENT', `cannot listen on ${location}: ${messageOf(error)}`, {
             cause: error,
           }),
         );

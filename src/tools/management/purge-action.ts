@@ -10,7 +10,7 @@ const NAMES: readonly string[] = [...LISTS, ...FLAGS, 'namespace'];
 export function purgeAction(purger: CachePurger, logger: Logger): Action {
   return async (parameters, caller): Promise<Reply> => {
     const request = requestOf(parameters);
-    const problems = [...strangers(parameters), ...purgeProblems(request)];
+    const problems = [...unknownParameters(parameters), ...purgeProblems(request)];
     if (problems.length > 0) return { status: 400, body: `${problems.join('\n')}\n` };
     const { objects } = await purger.purge(request);
     logger.info({ by: caller, purged: describePurge(request), objects }, 'cache purged');
@@ -36,7 +36,7 @@ function isSet(parameters: URLSearchParams, name: string): boolean {
 }
 
 /** A misspelt name must not purge more, or less, than was meant. */
-function strangers(parameters: URLSearchParams): readonly string[] {
+function unknownParameters(parameters: URLSearchParams): readonly string[] {
   const unknown = [...new Set(parameters.keys())].filter((name) => !NAMES.includes(name));
   const unclear = FLAGS.filter((name) => !['', 'true', 'false', null].includes(parameters.get(name)));
   return [

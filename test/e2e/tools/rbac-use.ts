@@ -96,7 +96,7 @@ function allowed(rules: readonly Rule[]): Set<string> {
 
 const events = requests();
 const refused = new Set(events.filter(isForbidden).flatMap(signatures));
-const asked = new Set(events.flatMap(signatures));
+const received = new Set(events.flatMap(signatures));
 const permitted = allowed(boundRules());
 /** Policies of other products can only be asked for where they are installed. */
 const groups = new Set(
@@ -106,9 +106,9 @@ const groups = new Set(
 );
 const isInstalled = (entry: string): boolean => groups.has(/\((.*)\)$/.exec(entry)?.[1] ?? '');
 const unused = [...permitted].filter(
-  (entry) => !asked.has(entry) && !seldom.includes(entry) && isInstalled(entry),
+  (entry) => !received.has(entry) && !seldom.includes(entry) && isInstalled(entry),
 );
-console.log(`${events.length} requests of ${asked.size} kinds, ${permitted.size} kinds permitted`);
+console.log(`${events.length} requests of ${received.size} kinds, ${permitted.size} kinds permitted`);
 for (const entry of refused) console.log(`refused: ${entry}`);
 for (const entry of unused) console.log(`never used: ${entry}`);
 process.exitCode = events.length === 0 || refused.size > 0 || unused.length > 0 ? 1 : 0;

@@ -5,15 +5,15 @@ import fc from 'fast-check';
 import { decodeJwt } from 'jose';
 
 import {
-  AccessLab,
+  AccessFixture,
   BASIC,
-  type LabRequest,
+  type FixtureRequest,
   passwordOf,
   TestIssuer,
-} from '../../support/access/access-lab.js';
+} from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
-type Credentials = Pick<LabRequest, 'headers' | 'certificate'>;
+type Credentials = Pick<FixtureRequest, 'headers' | 'certificate'>;
 
 interface Method {
   readonly policy?: object;
@@ -27,10 +27,10 @@ const MODES = ['Private', 'PerUser', 'Shared'];
 
 describeOverProtocols('the cache behind access controls', function (protocol) {
   this.timeout(120_000);
-  const lab = new AccessLab(protocol);
+  const fixture = new AccessFixture(protocol);
   const issuer = new TestIssuer();
   const tokens = new Map<string, string>();
-  const certificates = new Map(USERS.map((user) => [user, lab.authority.client(user)]));
+  const certificates = new Map(USERS.map((user) => [user, fixture.authority.client(user)]));
   const service = { backendRef: { name: 'auth', port: 80 }, path: '/' };
   const session = (user: string): Credentials => ({ headers: { cookie: `session=${user}` } });
   const token = (tokenFrom: string, header: string, prefix: string): Method => ({
@@ -72,16 +72,16 @@ describeOverProtocols('the cache behind access controls', function (protocol) {
           clientCertificate: { required: false, caFrom: { name: 'clients' }, headers: { subject: 'X-User' } },
         },
       },
-      credentials: (user) => ({ certificate: certificates.get(user) ?? lab.authority.client(user) }),
+      credentials: (user) => ({ certificate: certificates.get(user) ?? fixture.authority.client(user) }),
     },
   };
 
-  lab.service('auth', ({ headers }, response) => {
+  fixture.service('auth', ({ headers }, response) => {
     const user = headers.cookie?.slice('session='.length);
     response.writeHead(user === undefined ? 401 : 200, { 'x-user': user ?? '' }).end();
   });
   // The page depends on everything that the backend is told, except where the backend or the policy declares it shared.
-  lab.service('app', (request, response) => {
+  fixture.service('app', (request, response) => {
     const { headers, url = '' } = request;
     const control = new URL(url, 'http://app').searchParams.get('control') ?? '';
     const user = userOf(request);
@@ -97,19 +97,19 @@ describeOverProtocols('the cache behind access controls', function (protocol) {
     for (const mode of MODES) {
       const route = `${name}-${mode.toLowerCase()}`;
       const filters = filter ? [filter] : [];
-      lab.route(route, [
+      fixture.route(route, [
         { name: 'cached', filters },
         { name: 'uncached', filters, matches: [{ headers: [{ name: 'x-uncached', value: '1' }] }] },
       ]);
-      lab.cache(`${route}/cached`, { key: { authenticated: mode } });
-      if (policy) lab.traffic(route, policy);
+      fixture.cache(`${route}/cached`, { key: { authenticated: mode } });
+      if (policy) fixture.traffic(route, policy);
     }
 
   before(async () => {
     for (const sub of USERS) tokens.set(sub, await issuer.sign({ sub }));
-    await lab.start(2);
+    await fixture.start(2);
   });
-  after(() => lab.stop());
+  after(() => fixture.stop());
 
   const visits = fc.record({
     user: fc.constantFrom('ann', 'bob', undefined),
@@ -169,8 +169,8 @@ describeOverProtocols('the cache behind access controls', function (protocol) {
             host: `${name}-${mode.toLowerCase()}.test`,
             path: spelling + query,
           };
-          const cached = await lab.send({ ...request, headers });
-          const uncached = await lab.send({ ...request, headers: { ...headers, 'x-uncached': '1' } });
+          const cached = await fixture.send({ ...request, headers });
+          const uncached = await fixture.send({ ...request, headers: { ...headers, 'x-uncached': '1' } });
           expect(uncached.status).to.be.oneOf([200, 401, 403]);
           expect([cached.status, cached.body]).to.deep.equal([uncached.status, uncached.body]);
           if (String(cached.headers['x-trickster-result']).includes('hit')) hits++;
@@ -195,7 +195,7 @@ describeOverProtocols('the cache behind access controls', function (protocol) {
       const results = [];
       for (const user of ['ann', 'bob', 'ann']) {
         const given = METHODS[route.replace(/-.*/, '')]?.credentials(user);
-        const { headers } = await lab.send({ ...given, host: `${route}.test`, path: `/?control=${control}` });
+        const { headers } = await fixture.send({ ...given, host: `${route}.test`, path: `/?control=${control}` });
         results.push(String(headers['x-trickster-result']).includes('hit') ? 'hit' : 'miss');
       }
       expect(results.join(' ')).to.equal(expected);

@@ -4,7 +4,7 @@ import { unescape } from 'node:querystring';
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { AccessLab, BASIC, passwordOf } from '../../support/access/access-lab.js';
+import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const OFFICE = '192.0.2.10';
@@ -27,7 +27,7 @@ function isGuarded(path: string): boolean {
 
 describeOverProtocols('spellings of a guarded path', function (protocol) {
   this.timeout(120_000);
-  const lab = new AccessLab(protocol);
+  const fixture = new AccessFixture(protocol);
   const credentials = { ...passwordOf('ann'), 'x-forwarded-for': OFFICE };
   const externalAuth = { protocol: 'HTTP', backendRef: { name: 'auth', port: 80 }, http: {} };
   const GUARDS: Readonly<Record<string, { readonly policy?: object; readonly rule?: object }>> = {
@@ -47,24 +47,24 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
     urlRewrite: { path: { type: 'ReplacePrefixMatch', replacePrefixMatch: '/static' } },
   };
 
-  lab.service('app', ({ url }, response) =>
+  fixture.service('app', ({ url }, response) =>
     response.writeHead(200, { 'cache-control': 'public, max-age=600' }).end(url),
   );
-  lab.service('auth', ({ headers }, response) => response.writeHead(headers.authorization ? 200 : 401).end());
+  fixture.service('auth', ({ headers }, response) => response.writeHead(headers.authorization ? 200 : 401).end());
   for (const [name, { policy, rule }] of Object.entries(GUARDS)) {
-    lab.route(name, [
+    fixture.route(name, [
       { name: 'guarded', matches: GUARDED.flatMap(under), ...rule },
       { name: 'rewritten', matches: under('/public/files'), filters: [rewrite] },
       { name: 'open' },
     ]);
-    lab.cache(name);
-    if (policy) lab.traffic(`${name}/guarded`, policy);
+    fixture.cache(name);
+    if (policy) fixture.traffic(`${name}/guarded`, policy);
   }
-  lab.route('excepted', [{ matches: under('/public') }, {}]);
-  lab.traffic('excepted', { authentication: { basic: BASIC, exceptPaths: ['/public'] } });
+  fixture.route('excepted', [{ matches: under('/public') }, {}]);
+  fixture.traffic('excepted', { authentication: { basic: BASIC, exceptPaths: ['/public'] } });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   const slashes = fc.constantFrom('/', '/', '%2F', '%2f', '//', '%5C', '/%2F', '/./', ';a/', '%2F.%2F');
   const parents = fc.constantFrom('..', '%2e%2E', '.%2e', '..;');
@@ -98,11 +98,11 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
     await fc.assert(
       fc.asyncProperty(requests, async ({ guard, ...request }) => {
         const host = `${guard}.test`;
-        const allowed = await lab.send({ ...request, host, isDirect: false, headers: credentials });
+        const allowed = await fixture.send({ ...request, host, isDirect: false, headers: credentials });
         if (PASSABLE.includes(guard)) expect(allowed.status).to.be.oneOf([200, 400]);
         if (allowed.status === 200 && isGuarded(allowed.body)) guarded++;
         const address = request.isDirect ? OFFICE : '203.0.113.7';
-        const { status, body } = await lab.send({
+        const { status, body } = await fixture.send({
           ...request,
           host,
           headers: { 'x-forwarded-for': address },
@@ -116,12 +116,12 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
 
   for (const path of ['/@scope%2fpackage', '/api/v4/projects/group%2Fadmin', '/files/a%2F..%2Fb'])
     it(`leave ${path} open and unchanged`, async () => {
-      const { status, body } = await lab.send({ host: 'password.test', path });
+      const { status, body } = await fixture.send({ host: 'password.test', path });
       expect([status, body]).to.deep.equal([200, path]);
     });
 
   it('are forwarded unchanged with credentials', async () => {
-    const { body } = await lab.send({ host: 'password.test', path: '/admin%2Fusers', headers: credentials });
+    const { body } = await fixture.send({ host: 'password.test', path: '/admin%2Fusers', headers: credentials });
     expect(body).to.equal('/admin%2Fusers');
   });
 });

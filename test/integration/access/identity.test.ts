@@ -1,19 +1,19 @@
 import { expect } from 'chai';
 
 import {
-  AccessLab,
+  AccessFixture,
   BASIC,
-  type LabRequest,
+  type FixtureRequest,
   passwordOf,
   TestIssuer,
-} from '../../support/access/access-lab.js';
+} from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const ORIGIN = 'https://app.test';
 
 describeOverProtocols('identity and the responses of the gateway', function (protocol) {
   this.timeout(60_000);
-  const lab = new AccessLab(protocol);
+  const fixture = new AccessFixture(protocol);
   const [issuer, partner] = [new TestIssuer(), new TestIssuer()];
   const { keys } = issuer;
   const auth = { name: 'auth', port: 80 };
@@ -21,23 +21,23 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
     authorization: `Bearer ${await by.sign(claims)}`,
   });
   const guarded = (name: string, policy: object, rules?: readonly object[]): void => {
-    lab.route(name, rules);
-    lab.traffic(name, policy);
+    fixture.route(name, rules);
+    fixture.traffic(name, policy);
   };
   const statusesOf = async (
     host: string,
-    all: readonly NonNullable<LabRequest['headers']>[],
+    all: readonly NonNullable<FixtureRequest['headers']>[],
   ): Promise<string> => {
     const statuses = [];
-    for (const headers of all) statuses.push((await lab.send({ host, headers })).status);
+    for (const headers of all) statuses.push((await fixture.send({ host, headers })).status);
     return statuses.join(' ');
   };
-  const forwarded = async (request: LabRequest): Promise<unknown> =>
-    JSON.parse((await lab.send(request)).body);
+  const forwarded = async (request: FixtureRequest): Promise<unknown> =>
+    JSON.parse((await fixture.send(request)).body);
 
-  lab.service('app', ({ headers }, response) => response.end(JSON.stringify(headers)));
-  lab.service('silent', () => undefined);
-  lab.service('auth', ({ headers }, response) => {
+  fixture.service('app', ({ headers }, response) => response.end(JSON.stringify(headers)));
+  fixture.service('silent', () => undefined);
+  fixture.service('auth', ({ headers }, response) => {
     const user = headers.authorization ?? (headers['x-real-ip'] === '192.0.2.10' ? 'office' : undefined);
     response
       .writeHead(user === undefined ? 401 : 200, {
@@ -46,11 +46,11 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
       })
       .end();
   });
-  lab.service('by-address', ({ headers }, response) =>
+  fixture.service('by-address', ({ headers }, response) =>
     response.writeHead(headers['x-real-ip'] === '192.0.2.10' ? 200 : 401).end(),
   );
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   guarded('remembered', {
     authentication: {
@@ -68,14 +68,14 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
   it('concurrent clients at one address do not share a decision that sets a cookie', async () => {
     const users = ['ann', 'bob', 'eve', 'joe'];
     const responses = await Promise.all(
-      users.map((authorization) => lab.send({ host: 'office.test', headers: { authorization } })),
+      users.map((authorization) => fixture.send({ host: 'office.test', headers: { authorization } })),
     );
     expect(responses.map(({ headers }) => headers['set-cookie']?.[0])).to.deep.equal(
       users.map((user) => `session=${user}`),
     );
   });
 
-  lab.route('moved', [
+  fixture.route('moved', [
     {
       backendRefs: [],
       filters: [
@@ -88,10 +88,10 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
   ]);
   it('a redirect keeps the origin that a trusted proxy reports', async () => {
     const headers = { 'x-forwarded-proto': 'https', 'x-forwarded-host': 'www.test' };
-    expect((await lab.send({ host: 'moved.test', headers })).headers.location).to.equal(
+    expect((await fixture.send({ host: 'moved.test', headers })).headers.location).to.equal(
       'https://www.test/new',
     );
-    const direct = await lab.send({ host: 'moved.test', headers, isDirect: true });
+    const direct = await fixture.send({ host: 'moved.test', headers, isDirect: true });
     const scheme = protocol === 'TCP' ? 'http' : 'https';
     expect(direct.headers.location?.replace(/:\d+/, '')).to.equal(`${scheme}://moved.test/new`);
   });
@@ -103,8 +103,8 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
     { authentication: { basic: { ...BASIC, userHeader: 'X-User' }, exceptPaths: ['/public'] } },
     [{ matches: [{ path: { value: '/public' } }] }, {}],
   );
-  lab.route('filtered', authorized);
-  lab.route('modified', [
+  fixture.route('filtered', authorized);
+  fixture.route('modified', [
     { filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { remove: ['X-User'] } }] },
   ]);
   guarded('rewritten', { requestRewriter: [['header', 'set', 'X-User', 'nobody']] });
@@ -207,8 +207,8 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
   guarded('series', { authentication: { jwt: { keys, tokenFrom: ['header:X-Token'] } } }, [
     { backendRefs: [{ name: 'prometheus', port: 80 }] },
   ]);
-  lab.cache('series', { provider: 'prometheus' });
-  lab.service('prometheus', ({ headers }, response) => {
+  fixture.cache('series', { provider: 'prometheus' });
+  fixture.service('prometheus', ({ headers }, response) => {
     response.writeHead(200, { 'content-type': 'application/json' });
     response.end(JSON.stringify({ status: 'success', data: [headers['x-token']] }));
   });
@@ -216,7 +216,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
     const results = [];
     for (const sub of ['ann', 'bob', 'ann']) {
       const token = await issuer.sign({ sub });
-      const { headers, body } = await lab.send({
+      const { headers, body } = await fixture.send({
         host: 'series.test',
         path: '/api/v1/labels',
         headers: { 'x-token': token },
@@ -252,8 +252,8 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
         body: 'large',
         headers: { origin: ORIGIN, ...passwordOf('eve') },
       };
-      await lab.send(request);
-      const { status: received, headers } = await lab.send(request);
+      await fixture.send(request);
+      const { status: received, headers } = await fixture.send(request);
       expect(received).to.equal(status);
       expect(headers).to.include({
         'access-control-allow-origin': ORIGIN,
@@ -267,13 +267,13 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
 
   guarded('misspelled', { ipAcl: { allow: ['192.0.2.0/24'] } });
   it('a policy with a misspelled access control fails closed', async () => {
-    expect((await lab.send({ host: 'misspelled.test' })).status).to.equal(500);
+    expect((await fixture.send({ host: 'misspelled.test' })).status).to.equal(500);
   });
 
   guarded('policy-cors', { authentication: { basic: BASIC } });
-  lab.cache('policy-cors', { cors: { headers: { 'Access-Control-Allow-Origin': ORIGIN } } });
+  fixture.cache('policy-cors', { cors: { headers: { 'Access-Control-Allow-Origin': ORIGIN } } });
   it("the gateway's 401 has the CORS headers of a cache policy", async () => {
-    const { status, headers } = await lab.send({ host: 'policy-cors.test' });
+    const { status, headers } = await fixture.send({ host: 'policy-cors.test' });
     expect([status, headers['access-control-allow-origin']]).to.deep.equal([401, ORIGIN]);
   });
 });

@@ -7,12 +7,12 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { AccessLab } from '../../support/access/access-lab.js';
+import { AccessFixture } from '../../support/access/access-fixture.js';
 import { TestBrowser } from '../../support/access/test-browser.js';
 
 describe('OpenID Connect as the authenticator of a class', function () {
   this.timeout(60_000);
-  const lab = new AccessLab();
+  const fixture = new AccessFixture();
   let [issuer, directory] = ['', ''];
   const provider = createServer((_request, response) => {
     const endpoints = {
@@ -23,8 +23,8 @@ describe('OpenID Connect as the authenticator of a class', function () {
       .writeHead(200, { 'content-type': 'application/json' })
       .end(JSON.stringify({ issuer, ...endpoints }));
   });
-  lab.service('app', (_request, response) => response.end());
-  lab.route('app');
+  fixture.service('app', (_request, response) => response.end());
+  fixture.route('app');
 
   before(async () => {
     await once(provider.listen(0, '127.0.0.1'), 'listening');
@@ -37,19 +37,19 @@ describe('OpenID Connect as the authenticator of a class', function () {
       client_secret_file: join(directory, 'secret'),
       scopes: ['groups'],
     };
-    await lab.start(1, {
+    await fixture.start(1, {
       authenticators: { sso: { provider: 'oidc', oidc } },
       defaults: { authenticator_name: 'sso' },
     });
   });
   after(async () => {
-    await lab.stop();
+    await fixture.stop();
     provider.close();
     rmSync(directory, { recursive: true });
   });
 
   it('starts a login with PKCE, and calls no origin that only the discovery document names', async () => {
-    const browser = new TestBrowser(lab, 'ann');
+    const browser = new TestBrowser(fixture, 'ann');
     const login = new URL((await browser.open('http://app.test/')).headers.location ?? '');
     const { state = '', ...parameters } = Object.fromEntries(login.searchParams);
     expect(parameters).to.include({

@@ -2,19 +2,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
-import { type LabResponse, TestIssuer } from '../../support/access/access-lab.js';
-import { OidcLab } from '../../support/access/oidc-lab.js';
+import { type FixtureResponse, TestIssuer } from '../../support/access/access-fixture.js';
+import { OidcFixture } from '../../support/access/oidc-fixture.js';
 import { TestBrowser } from '../../support/access/test-browser.js';
 import { until } from '../../support/until.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
-const seenIn = ({ body }: LabResponse): Readonly<Record<string, string | undefined>> =>
+const seenIn = ({ body }: FixtureResponse): Readonly<Record<string, string | undefined>> =>
   JSON.parse(body) as Record<string, string>;
 
 describeOverProtocols('single sign-on with OpenID Connect', function (protocol) {
   this.timeout(90_000);
-  const lab = new OidcLab(protocol);
-  const [first, second] = lab.replicas;
+  const fixture = new OidcFixture(protocol);
+  const [first, second] = fixture.replicas;
   const issuer = new TestIssuer();
   const browser = (user = 'ann'): TestBrowser => new TestBrowser(first, user);
   const signedIn = async (address: string, user = 'ann'): Promise<TestBrowser> => {
@@ -23,11 +23,11 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     return one;
   };
 
-  lab.application('app');
-  lab.application('other');
-  lab.application('staff', { requiredClaims: [{ claim: 'groups', values: ['staff'] }] });
-  lab.application('short', { clientID: 'short', forwardAccessToken: true });
-  lab.application(
+  fixture.application('app');
+  fixture.application('other');
+  fixture.application('staff', { requiredClaims: [{ claim: 'groups', values: ['staff'] }] });
+  fixture.application('short', { clientID: 'short', forwardAccessToken: true });
+  fixture.application(
     'api',
     {},
     {
@@ -35,17 +35,17 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
       policy: { rateLimits: [{ keys: ['user'], limit: 2, window: '24h' }] },
     },
   );
-  lab.application(
+  fixture.application(
     'corp',
     { cookieDomain: 'corp.test', redirectURL: 'http://a.corp.test/oauth2/callback' },
     { hosts: ['a.corp.test', 'b.corp.test'] },
   );
-  lab.application('wrong-secret', { clientSecret: { name: 'client', key: 'wrong' } });
-  lab.application('wrong-issuer', { issuer: 'http://elsewhere.test' });
-  lab.application('no-secret', { clientSecret: { name: 'missing' } });
-  for (const replica of lab.replicas) replica.cache('app', { key: { authenticated: 'PerUser' } });
-  before(() => lab.start());
-  after(() => lab.stop());
+  fixture.application('wrong-secret', { clientSecret: { name: 'client', key: 'wrong' } });
+  fixture.application('wrong-issuer', { issuer: 'http://elsewhere.test' });
+  fixture.application('no-secret', { clientSecret: { name: 'missing' } });
+  for (const replica of fixture.replicas) replica.cache('app', { key: { authenticated: 'PerUser' } });
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('returns a user with 200 groups to the original URL, on any replica, and hides the cookies from the backend', async () => {
     const ann = browser();
@@ -183,17 +183,17 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
         seenIn(await bob.send('http://short.test/', {}, replica))['authorization'];
       const token = await tokenAt(second);
       await sleep(1_100);
-      Object.assign(lab.counts, { refreshes: 0, rejections: 0 });
+      Object.assign(fixture.counts, { refreshes: 0, rejections: 0 });
       const tokens = await Promise.all(
         Array.from({ length: 24 }, (_, index) => tokenAt(index % 2 === 0 ? first : second)),
       );
-      expect(lab.counts).to.deep.equal({ refreshes: 1, rejections: 0 });
+      expect(fixture.counts).to.deep.equal({ refreshes: 1, rejections: 0 });
       expect(tokens[0])
         .to.match(/^Bearer /)
         .and.not.equal(token);
       const refreshed = await tokenAt(second);
       await until(async () => (await tokenAt(second)) !== refreshed, 100, 30_000);
-      expect(lab.counts).to.deep.equal({ refreshes: 2, rejections: 0 });
+      expect(fixture.counts).to.deep.equal({ refreshes: 2, rejections: 0 });
     },
   );
 
@@ -239,7 +239,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
 
   overTcp('continues sessions while the provider is down, and responds 503 to new logins', async () => {
     const bob = await signedIn('http://short.test/', 'bob');
-    lab.isProviderDown = true;
+    fixture.isProviderDown = true;
     try {
       await sleep(1_100);
       expect((await bob.send('http://short.test/')).status).to.equal(200);
@@ -251,7 +251,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
       );
       expect((await bob.send('http://short.test/')).status).to.equal(200);
     } finally {
-      lab.isProviderDown = false;
+      fixture.isProviderDown = false;
     }
   });
 });

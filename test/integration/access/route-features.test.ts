@@ -2,7 +2,7 @@ import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib'
 
 import { expect } from 'chai';
 
-import { AccessLab } from '../../support/access/access-lab.js';
+import { AccessFixture } from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { until } from '../../support/until.js';
 
@@ -11,21 +11,21 @@ const DECODERS = { gzip: gunzipSync, br: brotliDecompressSync, zstd: zstdDecompr
 
 describeOverProtocols('filters, limits, compression and metrics of a route', function (protocol) {
   this.timeout(60_000);
-  const lab = new AccessLab(protocol);
+  const fixture = new AccessFixture(protocol);
   const mirrored: string[] = [];
   const pages = [{ backendRefs: [{ name: 'pages', port: 80 }] }];
 
-  lab.service('app', ({ url, headers }, response) =>
+  fixture.service('app', ({ url, headers }, response) =>
     response.setHeader('set-cookie', ['a=1', 'b=2']).end(JSON.stringify({ url, ...headers })),
   );
-  lab.service('pages', (_request, response) =>
+  fixture.service('pages', (_request, response) =>
     response.writeHead(200, { 'content-type': 'text/html', 'cache-control': 'max-age=600' }).end(PAGE),
   );
-  lab.service('mirror', ({ url = '' }, response) => {
+  fixture.service('mirror', ({ url = '' }, response) => {
     mirrored.push(url);
     response.end();
   });
-  lab.route('filtered', [
+  fixture.route('filtered', [
     {
       filters: [
         {
@@ -46,25 +46,25 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
       ],
     },
   ]);
-  lab.route('mirrored', [
+  fixture.route('mirrored', [
     { filters: [{ type: 'RequestMirror', requestMirror: { backendRef: { name: 'mirror', port: 80 } } }] },
   ]);
-  lab.route('limited');
-  lab.traffic('limited', { rateLimits: [{ limit: 2, window: '24h' }] });
-  lab.route('internal');
-  lab.traffic('internal', { ipACL: { allow: ['127.0.0.1'] } });
-  lab.route('compressed', pages);
-  lab.traffic('compressed', { compression: { codings: Object.keys(DECODERS) } });
-  lab.cache('compressed');
-  lab.route('counted', pages);
-  lab.cache('counted');
+  fixture.route('limited');
+  fixture.traffic('limited', { rateLimits: [{ limit: 2, window: '24h' }] });
+  fixture.route('internal');
+  fixture.traffic('internal', { ipACL: { allow: ['127.0.0.1'] } });
+  fixture.route('compressed', pages);
+  fixture.traffic('compressed', { compression: { codings: Object.keys(DECODERS) } });
+  fixture.cache('compressed');
+  fixture.route('counted', pages);
+  fixture.cache('counted');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('modifies headers and rewrites the URL', async () => {
     const headers = { 'x-set': 'client', 'x-removed': '1' };
-    const response = await lab.send({ host: 'filtered.test', path: '/a?b', headers });
+    const response = await fixture.send({ host: 'filtered.test', path: '/a?b', headers });
     expect(response.headers).to.deep.include({ 'x-added': '1', 'set-cookie': ['a=1', 'b=2'] });
     expect(JSON.parse(response.body))
       .to.include({ url: '/v2/a?b', host: 'inner.test', 'x-set': 'gateway' })
@@ -72,7 +72,7 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
   });
 
   it('mirrors a request with a body', async () => {
-    const { status } = await lab.send({ host: 'mirrored.test', path: '/copy', method: 'POST', body: 'text' });
+    const { status } = await fixture.send({ host: 'mirrored.test', path: '/copy', method: 'POST', body: 'text' });
     await until(() => mirrored.length > 0);
     expect([status, mirrored]).to.eql([200, ['/copy']]);
   });
@@ -80,21 +80,21 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
   it('limits the rate of each client address', async () => {
     const statuses = [];
     for (const isDirect of [true, true, true, false])
-      statuses.push((await lab.send({ host: 'limited.test', isDirect })).status);
+      statuses.push((await fixture.send({ host: 'limited.test', isDirect })).status);
     expect(statuses).to.eql([200, 200, 429, 200]);
   });
 
   it('checks the address of the peer, whatever an untrusted one forwards', async () => {
     const request = { host: 'internal.test', headers: { 'x-forwarded-for': '127.0.0.1' } };
-    expect((await lab.send(request)).status).to.equal(200);
-    expect((await lab.send({ ...request, isDirect: true })).status).to.equal(403);
+    expect((await fixture.send(request)).status).to.equal(200);
+    expect((await fixture.send({ ...request, isDirect: true })).status).to.equal(403);
   });
 
   for (const [coding, decode] of Object.entries(DECODERS))
     it(`compresses a cache miss and a hit with ${coding}`, async () => {
       const request = { host: 'compressed.test', path: `/${coding}`, headers: { 'accept-encoding': coding } };
       for (const result of ['kmiss', 'hit']) {
-        const { headers, body } = await lab.send(request);
+        const { headers, body } = await fixture.send(request);
         expect(headers['content-encoding']).to.equal(coding);
         expect(headers['x-trickster-result']).to.include(`status=${result}`);
         expect(String(decode(Buffer.from(body, 'latin1'))) === PAGE).to.equal(true);
@@ -102,9 +102,9 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
     });
 
   it('counts requests in the metrics', async () => {
-    for (let count = 0; count < 3; count++) await lab.send({ host: 'counted.test' });
+    for (let count = 0; count < 3; count++) await fixture.send({ host: 'counted.test' });
     const counts = async (): Promise<number[]> => {
-      const lines = (await (await fetch(`http://127.0.0.1:${lab.metricsPort}/metrics`)).text()).split('\n');
+      const lines = (await (await fetch(`http://127.0.0.1:${fixture.metricsPort}/metrics`)).text()).split('\n');
       const own = lines.filter(
         (line) => line.startsWith('trickster_cache_requests_total') && line.includes('counted'),
       );

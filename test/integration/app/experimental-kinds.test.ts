@@ -5,8 +5,8 @@ import { stringify } from 'yaml';
 import { readMessage } from '../../../src/engine/filters/external-auth/protobuf.js';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
 import { freePorts } from '../../support/free-ports.js';
-import { LabGateway } from '../../support/ingress/lab-gateway.js';
-import { CERTIFICATE, LabService } from '../../support/ingress/lab-service.js';
+import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
+import { CERTIFICATE, FixtureService } from '../../support/ingress/fixture-service.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 import { until } from '../../support/until.js';
 
@@ -71,7 +71,7 @@ function zoned(name: string, ports: readonly number[]): readonly object[] {
 describe('XBackend, XTelemetryPolicy and zones', function () {
   this.timeout(60_000);
   const exported = new Map<string, Buffer>();
-  const collector = new LabService(
+  const collector = new FixtureService(
     'collector',
     [
       (request, response) => {
@@ -91,7 +91,7 @@ describe('XBackend, XTelemetryPolicy and zones', function () {
     },
   );
   let servers: readonly AnyProtocolServer[] = [];
-  let gateway: LabGateway;
+  let gateway: FixtureGateway;
   const get = (name: string, headers = {}) =>
     fetch(`http://${addressOf(name)}:${gateway.ports.http}/`, { headers }).then((response) =>
       response.text(),
@@ -121,7 +121,7 @@ describe('XBackend, XTelemetryPolicy and zones', function () {
       targetRefs: [{ kind: 'Service', name: 'probed' }],
       backends: { healthCheck: { tcp: {} } },
     };
-    gateway = await LabGateway.start(
+    gateway = await FixtureGateway.start(
       async ({ http }) =>
         [
           await collector.start(),

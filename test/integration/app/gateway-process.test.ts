@@ -75,7 +75,7 @@ describe('GatewayProcess on files', function () {
       'test',
     );
 
-  const ask = (path = '/'): Promise<Response> => fetch(`http://127.0.0.1:${String(port)}${path}`);
+  const sendRequest = (path = '/'): Promise<Response> => fetch(`http://127.0.0.1:${String(port)}${path}`);
   const mgmt = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${String(mgmtPort)}${path}`);
 
   async function until(what: () => Promise<boolean>): Promise<void> {
@@ -87,7 +87,7 @@ describe('GatewayProcess on files', function () {
   }
 
   const untilMarker = (marker: string): Promise<void> =>
-    until(async () => (await ask()).headers.get('x-marker') === marker);
+    until(async () => (await sendRequest()).headers.get('x-marker') === marker);
 
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'gateway-'));
@@ -109,7 +109,7 @@ describe('GatewayProcess on files', function () {
   });
 
   it('serves what the files say once it is ready', async () => {
-    const response = await ask('/x');
+    const response = await sendRequest('/x');
     expect(response.status).to.equal(200);
     expect(response.headers.get('x-marker')).to.equal('first');
     expect(await response.json()).to.include({ path: '/x', service: 'demo-v1' });
@@ -171,9 +171,9 @@ describe('GatewayProcess on files', function () {
   it('serves a change without losing a request', async () => {
     const enough = new AbortController();
     const load = (async () => {
-      let asked = 0;
-      for (; !enough.signal.aborted; asked += 1) expect((await ask()).status).to.equal(200);
-      return asked;
+      let requests = 0;
+      for (; !enough.signal.aborted; requests += 1) expect((await sendRequest()).status).to.equal(200);
+      return requests;
     })();
     writeFileSync(join(directory, 'route.yaml'), route(originPort, 'second'));
     await untilMarker('second');
@@ -191,7 +191,7 @@ describe('GatewayProcess on files', function () {
     expect(problem).to.match(
       /route\.yaml:\d+: HTTPRoute shop\/web: spec\.rules\[0\]\.backendRefs\[0\]\.port/,
     );
-    expect((await ask()).headers.get('x-marker')).to.equal('second');
+    expect((await sendRequest()).headers.get('x-marker')).to.equal('second');
     writeFileSync(join(directory, 'route.yaml'), route(originPort, 'third'));
     await untilMarker('third');
     expect(await problems()).to.deep.equal([]);
@@ -200,7 +200,7 @@ describe('GatewayProcess on files', function () {
   it('a Service that is gone is reported, answers 500, and heals', async () => {
     const both = route(originPort, 'third');
     writeFileSync(join(directory, 'route.yaml'), both.split('---')[0] ?? '');
-    await until(async () => (await ask()).status === 500);
+    await until(async () => (await sendRequest()).status === 500);
     const text = await statusCommand('HTTPRoute', { mgmt: `http://127.0.0.1:${String(mgmtPort)}` });
     expect(text).to.include('BAD HTTPRoute shop/web').and.include('ResolvedRefs=False BackendNotFound');
     writeFileSync(join(directory, 'route.yaml'), both);
@@ -211,15 +211,15 @@ describe('GatewayProcess on files', function () {
     const mgmtUrl = `http://127.0.0.1:${String(mgmtPort)}`;
     const status = (): Promise<string> => statusCommand('TricksterCachePolicy', { mgmt: mgmtUrl });
     writeFileSync(join(directory, 'policy.yaml'), POLICY);
-    await until(async () => (await ask('/plain')).headers.has('x-trickster-result'));
-    for (let i = 0; i < 10; i++) await ask('/plain');
+    await until(async () => (await sendRequest('/plain')).headers.has('x-trickster-result'));
+    for (let i = 0; i < 10; i++) await sendRequest('/plain');
     await until(async () => (await status()).includes('Effective=False NothingStored'));
     expect(await status())
       .to.include('no-lifetime')
       .and.include('freshness.defaultTTL');
     const explained = await explainCommand([`http://127.0.0.1:${String(port)}/plain`], { mgmt: mgmtUrl });
     expect(explained).to.match(/nothingStored: "?no-lifetime/);
-    await ask('/cached/x');
+    await sendRequest('/cached/x');
     await until(async () => (await status()).startsWith('ok'));
     rmSync(join(directory, 'policy.yaml'));
   });
@@ -251,13 +251,13 @@ spec:
 `;
     const service = route(originPort, 'fifth').split('---')[1] ?? '';
     writeFileSync(join(directory, 'route.yaml'), [at('/canary'), service].join('---'));
-    await until(async () => (await ask('/other')).status === 404);
+    await until(async () => (await sendRequest('/other')).status === 404);
 
     const responses = async (path: string): Promise<number[]> => {
       const seen: number[] = [];
       for (let after = 0; after < 20; after += Number(seen.at(-1) !== 404)) {
-        seen.push((await ask(path)).status);
-        expect((await ask('/canary')).status).to.equal(200);
+        seen.push((await sendRequest(path)).status);
+        expect((await sendRequest('/canary')).status).to.equal(200);
       }
       return seen;
     };
@@ -266,7 +266,7 @@ spec:
       all.push(responses(path));
       writeFileSync(join(directory, `${path.slice(1)}.yaml`), at(path));
       // Not all in one burst.
-      await ask('/canary');
+      await sendRequest('/canary');
     }
     for (const seen of await Promise.all(all))
       expect(seen.slice(seen.indexOf(200))).to.deep.equal(Array.from({ length: 20 }, () => 200));
@@ -285,7 +285,7 @@ spec:
       // no configuration file that was changed, and nothing went wrong.
       ...(['configRestartRequired', 'reconcileErrors', 'tracingSpans'] as const),
     ];
-    await ask();
+    await sendRequest();
     let text = '';
     await until(async () => {
       text = await (await fetch(`http://127.0.0.1:${String(metricsPort)}/metrics`)).text();

@@ -2,9 +2,9 @@ import { expect } from 'chai';
 
 import { stringify } from 'yaml';
 
-import { ask } from '../../support/ingress/ask.js';
-import { LabGateway } from '../../support/ingress/lab-gateway.js';
-import { LabService } from '../../support/ingress/lab-service.js';
+import { sendRequest } from '../../support/ingress/send-request.js';
+import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 
 const API = 'gateway.networking.k8s.io/v1';
@@ -39,20 +39,20 @@ const toOther = { backendRefs: [{ name: 'other', port: 80 }] };
 
 describe('access control on listeners', function () {
   this.timeout(60_000);
-  const app = new LabService('app');
-  const other = new LabService('other');
-  const auth = new LabService('auth', [
+  const app = new FixtureService('app');
+  const other = new FixtureService('other');
+  const auth = new FixtureService('auth', [
     ({ headers: { authorization } }, response) =>
       response.writeHead(authorization ? 200 : 401, { 'x-role': authorization ?? '' }).end(),
   ]);
-  const second = new LabService('second');
+  const second = new FixtureService('second');
   const services = [app, other, auth, second];
-  let gateway: LabGateway;
-  const get = (host: string, target = '/', context: Parameters<typeof ask>[2] = {}) =>
-    ask(gateway.ports, { host, path: target }, context);
+  let gateway: FixtureGateway;
+  const get = (host: string, target = '/', context: Parameters<typeof sendRequest>[2] = {}) =>
+    sendRequest(gateway.ports, { host, path: target }, context);
 
   before(async () => {
-    gateway = await LabGateway.start(async ({ http: port }) => {
+    gateway = await FixtureGateway.start(async ({ http: port }) => {
       const listener = (name: string, ...requests: readonly object[]): object => ({
         name,
         port,
@@ -126,7 +126,7 @@ describe('access control on listeners', function () {
 
   it('a filter that denies ends the request before later filters and routes', async () => {
     expect((await get('filtered.test')).status).to.equal(401);
-    expect([second.asked.length, app.asked.length]).to.deep.equal([0, 0]);
+    expect([second.requests.length, app.requests.length]).to.deep.equal([0, 0]);
   });
 
   it('routes match the headers that a filter set, and forwarding headers are added once', async () => {
@@ -136,7 +136,7 @@ describe('access control on listeners', function () {
       headers: { authorization: 'user', 'x-role': 'admin' },
     });
     expect(response.body).to.equal('app');
-    expect(app.asked.at(-1)?.headers).to.include({
+    expect(app.requests.at(-1)?.headers).to.include({
       'x-forwarded-for': '127.0.0.1',
       via: '1.1 trickster-gateway',
     });

@@ -30,15 +30,15 @@ describe('invariant 9: no secret appears', function () {
   const directory = mkdtempSync(join(tmpdir(), 'secrets-'));
   const certificate = new TestAuthority().server(['shop.test']);
   /** All that the process and its clients have been told, by who has said it. */
-  const heard = new Map<string, string>();
+  const received = new Map<string, string>();
   let gateway: ChildProcess;
   let ended: Promise<unknown>;
 
-  const hear = (who: string, text: string): void => void heard.set(who, (heard.get(who) ?? '') + text);
+  const receive = (who: string, text: string): void => void received.set(who, (received.get(who) ?? '') + text);
 
-  async function ask(who: string, url: string, headers: Record<string, string> = {}): Promise<number> {
+  async function sendRequest(who: string, url: string, headers: Record<string, string> = {}): Promise<number> {
     const response = await fetch(url, { headers, redirect: 'manual' });
-    hear(who, `${JSON.stringify([...response.headers])}${await response.text()}`);
+    receive(who, `${JSON.stringify([...response.headers])}${await response.text()}`);
     return response.status;
   }
 
@@ -177,7 +177,7 @@ describe('invariant 9: no secret appears', function () {
     ended = once(gateway, 'close');
     for (const output of [gateway.stdout, gateway.stderr])
       output?.setEncoding('utf8').on('data', (text: string) => {
-        hear('the log', text);
+        receive('the log', text);
       });
     await until(
       () =>
@@ -194,11 +194,11 @@ describe('invariant 9: no secret appears', function () {
     const bearer = { authorization: `Bearer ${SECRETS['a token that a client sends']}` };
     const query = `?token=${SECRETS['a token in a query']}`;
     const statuses = [
-      await ask('an error page', at(port, '/users/'), basic),
-      await ask('an error page', at(port, '/tokens/'), bearer),
-      await ask('an error page', at(port, `/tokens/${query}`)),
-      await ask('an error page', at(port, '/service/'), bearer),
-      await ask('an error page', at(port, '/nowhere'), basic),
+      await sendRequest('an error page', at(port, '/users/'), basic),
+      await sendRequest('an error page', at(port, '/tokens/'), bearer),
+      await sendRequest('an error page', at(port, `/tokens/${query}`)),
+      await sendRequest('an error page', at(port, '/service/'), bearer),
+      await sendRequest('an error page', at(port, '/nowhere'), basic),
     ];
     expect(statuses).to.deep.equal([401, 401, 401, 503, 404]);
     for (const path of [
@@ -211,13 +211,13 @@ describe('invariant 9: no secret appears', function () {
       'traffic',
       'cache',
     ])
-      expect(await ask(path, at(management, `/trickster/${path}`))).to.equal(200);
+      expect(await sendRequest(path, at(management, `/trickster/${path}`))).to.equal(200);
     const explained = new URLSearchParams({
       url: at(port, '/users/'),
       header: `authorization:${basic.authorization}`,
     });
-    expect(await ask('explain', at(management, `/trickster/explain?${String(explained)}`))).to.equal(200);
-    expect(await ask('a metric', at(metrics, '/metrics'))).to.equal(200);
+    expect(await sendRequest('explain', at(management, `/trickster/explain?${String(explained)}`))).to.equal(200);
+    expect(await sendRequest('a metric', at(metrics, '/metrics'))).to.equal(200);
     gateway.kill('SIGTERM');
     await ended;
   });
@@ -232,13 +232,13 @@ describe('invariant 9: no secret appears', function () {
   for (const [what, secret] of [...Object.entries(SECRETS), ['a private key', key] as const])
     it(what, () => {
       expect(secret).to.have.length.greaterThan(10);
-      for (const [who, text] of heard)
+      for (const [who, text] of received)
         for (const form of [secret, btoa(secret).slice(0, -4), encodeURIComponent(secret)])
           expect(text.includes(form), `${what} in ${who}`).to.equal(false);
     });
 
   it('though there is something to read', () => {
-    expect(heard.get('the log')).to.include('"path":"/tokens/"');
-    expect(heard.get('config')).to.include('redacted').and.to.include('authentication/shop/users');
+    expect(received.get('the log')).to.include('"path":"/tokens/"');
+    expect(received.get('config')).to.include('redacted').and.to.include('authentication/shop/users');
   });
 });

@@ -115,10 +115,10 @@ ${service('odd', secure.port, 'example.com/odd')}${service('untrusted', secure.p
   });
 
   it('answers 500 where a match or a filter has a field of a newer API', async () => {
-    const heard = open.peers.reduce((sum, { bytes }) => sum + bytes, 0);
+    const received = open.peers.reduce((sum, { bytes }) => sum + bytes, 0);
     expect(await statusOf('/admin')).to.equal(500);
     expect(await statusOf('/filtered')).to.equal(500);
-    expect(open.peers.reduce((sum, { bytes }) => sum + bytes, 0)).to.equal(heard);
+    expect(open.peers.reduce((sum, { bytes }) => sum + bytes, 0)).to.equal(received);
     await until(() => gateway.status('HTTPRoute', 'shop').includes('matches[0].cookies is not supported'));
     expect(gateway.status('HTTPRoute', 'shop')).to.match(
       /"type":"PartiallyInvalid".*"reason":"UnsupportedValue"/,
@@ -133,7 +133,7 @@ ${service('odd', secure.port, 'example.com/odd')}${service('untrusted', secure.p
   });
 
   it('asks clients for certificates where a Gateway of API v1.3 does', async () => {
-    const ask = (credentials: ConnectionOptions): Promise<string> =>
+    const sendRequest = (credentials: ConnectionOptions): Promise<string> =>
       new Promise((resolve) => {
         const options = { ca: authority.certificate, servername: 'shop.example.test', ...credentials };
         const socket = connectTls({ host: '127.0.0.1', port: https ?? 0, ...options });
@@ -146,7 +146,7 @@ ${service('odd', secure.port, 'example.com/odd')}${service('untrusted', secure.p
         socket.write('GET / HTTP/1.1\r\nHost: shop.example.test\r\nConnection: close\r\n\r\n');
       });
     const { certificate: cert, privateKey: key } = authority.client('member');
-    expect(await ask({ cert, key })).to.match(/^HTTP\/1\.1 200 /);
-    expect(await ask({})).to.equal('');
+    expect(await sendRequest({ cert, key })).to.match(/^HTTP\/1\.1 200 /);
+    expect(await sendRequest({})).to.equal('');
   });
 });

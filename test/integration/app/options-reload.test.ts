@@ -47,8 +47,8 @@ ${more}`,
     fetch(`http://127.0.0.1:${String(port)}${path}`);
   /** On a connection of its own: those that are open keep the settings of their listener. */
   const post = async (): Promise<number | undefined> => {
-    const asked = request({ port: ports.http, method: 'POST', agent: false }).end('0123456789');
-    const [response] = (await once(asked, 'response')) as [IncomingMessage];
+    const requests = request({ port: ports.http, method: 'POST', agent: false }).end('0123456789');
+    const [response] = (await once(requests, 'response')) as [IncomingMessage];
     response.resume();
     return response.statusCode;
   };

@@ -102,10 +102,10 @@ describe('config/rbac', function () {
   it('allows every request that is made for objects of all kinds', async () => {
     for (const [kind, name] of WITH_STATUS)
       await until(() => gateway.status(kind, name) !== '{}', 20, 20_000);
-    const asked = new Set(gateway.api.requests.flatMap((request) => permissionFor(request) ?? []));
-    expect([...asked].filter((permission) => !allowed.has(permission))).to.deep.equal([]);
-    for (const { plural, group } of KINDS) expect(asked).to.include(`watch ${plural} of "${group}"`);
-    expect(asked).to.include('update xbackendtrafficpolicies/status of "gateway.networking.x-k8s.io"');
-    expect(asked).to.include('create events of ""');
+    const requests = new Set(gateway.api.requests.flatMap((request) => permissionFor(request) ?? []));
+    expect([...requests].filter((permission) => !allowed.has(permission))).to.deep.equal([]);
+    for (const { plural, group } of KINDS) expect(requests).to.include(`watch ${plural} of "${group}"`);
+    expect(requests).to.include('update xbackendtrafficpolicies/status of "gateway.networking.x-k8s.io"');
+    expect(requests).to.include('create events of ""');
   });
 });

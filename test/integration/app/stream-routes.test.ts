@@ -74,7 +74,7 @@ describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two work
   it('serves TCP and UDP on one port number', async () => {
     const one = kept(StreamPeer.connect(ports.stream));
     one.socket.write('hello');
-    await one.hears('plain hello');
+    await one.receives('plain hello');
     const datagrams = await UdpPeer.silent();
     datagrams.send('hello', ports.stream);
     await until(() => datagrams.datagrams.length === 1);
@@ -83,14 +83,14 @@ describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two work
   });
 
   it('passthrough and termination on one port', async () => {
-    for (const [name, said] of [
+    for (const [name, output] of [
       ['through.example.test', 'secret PING'],
       ['ended.example.test', 'plain PING'],
     ] as const) {
       const options = { ca: authority.certificate, servername: name };
       const one = kept(StreamPeer.connectTls(ports.tls, options));
       one.socket.write('PING');
-      await one.hears(said);
+      await one.receives(output);
     }
   });
 

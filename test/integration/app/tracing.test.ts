@@ -35,7 +35,7 @@ describeOverProtocols('tracing', function (protocol) {
   let gatewayProcess: GatewayProcess;
   let origin: Server;
   let collector: Server;
-  let asked: IncomingHttpHeaders[];
+  let requests: IncomingHttpHeaders[];
   let spans: ReceivedSpan[];
 
   async function serve(reply: (headers: IncomingHttpHeaders, body: Buffer) => void): Promise<Server> {
@@ -66,15 +66,15 @@ describeOverProtocols('tracing', function (protocol) {
           });
   }
 
-  const ask = async (traceparent?: string): Promise<string> => {
+  const sendRequest = async (traceparent?: string): Promise<string> => {
     const headers = traceparent === undefined ? {} : { traceparent };
     await getStatus(protocol, port, '/', headers);
-    return String(asked.at(-1)?.['traceparent']);
+    return String(requests.at(-1)?.['traceparent']);
   };
 
   before(async () => {
-    [asked, spans] = [[], []];
-    origin = await serve((headers) => asked.push(headers));
+    [requests, spans] = [[], []];
+    origin = await serve((headers) => requests.push(headers));
     collector = await serve((_headers, body) => {
       readSpans(body);
     });
@@ -112,7 +112,7 @@ describeOverProtocols('tracing', function (protocol) {
   });
 
   it('goes on with the trace of a client: its span, ours, then that of the backend', async () => {
-    const seen = await ask(`00-${TRACE}-${PARENT}-01`);
+    const seen = await sendRequest(`00-${TRACE}-${PARENT}-01`);
     await until(() => spans.filter(({ trace }) => trace === TRACE).length === 2);
     const [request, backend] = spans.filter(({ trace }) => trace === TRACE);
     expect(request).to.include({ name: 'GET /', parent: PARENT });
@@ -122,11 +122,11 @@ describeOverProtocols('tracing', function (protocol) {
 
   it('leaves a trace alone that its client does not record', async () => {
     const given = `00-${'a'.repeat(32)}-${PARENT}-00`;
-    expect(await ask(given)).to.equal(given);
+    expect(await sendRequest(given)).to.equal(given);
   });
 
   it('begins a trace where there is none', async () => {
-    const [, trace, id] = (await ask()).split('-');
+    const [, trace, id] = (await sendRequest()).split('-');
     await until(() => spans.some((span) => span.id === id));
     expect(spans.find((span) => span.id === id)?.trace).to.equal(trace);
   });

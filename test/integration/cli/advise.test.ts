@@ -5,8 +5,8 @@ import { adviseCommand } from '../../../src/tools/cli/advise-command.js';
 import type { AdviceState, RouteAdvice } from '../../../src/tools/management/api/advice.js';
 import { seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
 import { yamlOf } from '../../support/diff.js';
-import { LabGateway } from '../../support/ingress/lab-gateway.js';
-import { LabService } from '../../support/ingress/lab-service.js';
+import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { until } from '../../support/until.js';
 
 type Name = keyof typeof WORKLOADS;
@@ -79,7 +79,7 @@ function hostOf(name: Name): string {
 }
 
 /** Sends a workload, and checks that each client gets the response that the backend has for it. */
-async function replay({ ports }: LabGateway, name: Name, seed: number): Promise<void> {
+async function replay({ ports }: FixtureGateway, name: Name, seed: number): Promise<void> {
   const workload: Workload = WORKLOADS[name];
   const random = seeded(seed);
   const requests = Array.from({ length: REQUESTS[name] }, () => workload.request(random)).values();
@@ -102,7 +102,7 @@ describe('advise', function () {
   const services = new Map(
     NAMES.map((name) => [
       name,
-      new LabService(name, [
+      new FixtureService(name, [
         (request, response) => {
           const { headers, body } = WORKLOADS[name].respond(request);
           response.writeHead(200, headers).end(body);
@@ -111,7 +111,7 @@ describe('advise', function () {
     ]),
   );
   const settings = { engine: { workers: 2 } };
-  const gateways: LabGateway[] = [];
+  const gateways: FixtureGateway[] = [];
   const advice = new Map<string, RouteAdvice>();
   const management = (index: number): string => `http://127.0.0.1:${gateways[index]!.ports.mgmt!}`;
   const state = async (): Promise<AdviceState> =>
@@ -121,7 +121,7 @@ describe('advise', function () {
     const backends = await Promise.all([...services.values()].map((service) => service.start()));
     const start = async (policies: readonly string[]): Promise<void> => {
       gateways.push(
-        await LabGateway.start(
+        await FixtureGateway.start(
           ({ http }) => [yamlOf([...objects(http), ...backends]), ...policies].join('---\n'),
           settings,
         ),
@@ -144,9 +144,9 @@ describe('advise', function () {
 
   for (const name of ['campaign', 'assets', 'store'] as const) {
     it(`predicts the hit ratio of its policy for the ${name} workload within 5 points, and mixes up no clients`, async () => {
-      const before = services.get(name)!.asked.length;
+      const before = services.get(name)!.requests.length;
       await replay(gateways[1]!, name, 11);
-      const hitRatio = 1 - (services.get(name)!.asked.length - before) / REQUESTS[name];
+      const hitRatio = 1 - (services.get(name)!.requests.length - before) / REQUESTS[name];
       expect(hitRatio).to.be.above(0.3);
       expect(advice.get(name)?.savings?.hitRatio).to.be.closeTo(hitRatio, 0.05);
     });

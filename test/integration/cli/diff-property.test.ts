@@ -4,9 +4,9 @@ import fc from 'fast-check';
 
 import type { Diff, Finding } from '../../../src/tools/diff/finding.js';
 import { diffOf, yamlOf } from '../../support/diff.js';
-import { ask } from '../../support/ingress/ask.js';
-import { LabGateway } from '../../support/ingress/lab-gateway.js';
-import { LabService } from '../../support/ingress/lab-service.js';
+import { sendRequest } from '../../support/ingress/send-request.js';
+import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
 
 const CASES = 40;
 const GROUP = 'gateway.networking.k8s.io';
@@ -133,21 +133,21 @@ describe('diff, compared with the running engine', function () {
     .sample(change, CASES)
     .map(({ routes, edit, added }) => [routes, [...routes.with(0, { ...routes[0]!, ...edit }), ...added]]);
   const services = ['one', 'two'].map(
-    (name) => new LabService(name, [({ url = '' }, response) => response.end(`${name} ${url}`)]),
+    (name) => new FixtureService(name, [({ url = '' }, response) => response.end(`${name} ${url}`)]),
   );
-  const gateways: LabGateway[] = [];
+  const gateways: FixtureGateway[] = [];
   let diff: Diff;
 
   /** The client at 127.0.0.1 is refused by the ACL; behind the trusted proxy it may claim an allowed address. */
   async function observe(
-    gateway: LabGateway,
+    gateway: FixtureGateway,
     host: string,
     path: string,
     options: { method: string; headers: object },
   ): Promise<string> {
     const responses = await Promise.all(
       [{}, { 'x-forwarded-for': '192.0.2.1' }].map((client) =>
-        ask(
+        sendRequest(
           gateway.ports,
           { host, path },
           { method: options.method, headers: { ...options.headers, ...client } },
@@ -183,7 +183,7 @@ describe('diff, compared with the running engine', function () {
       ]);
     const configuration = { listeners: { default: { trusted_proxies: ['127.0.0.1'] } } };
     for (const side of [0, 1])
-      gateways.push(await LabGateway.start(({ http }) => manifests(side, http), configuration));
+      gateways.push(await FixtureGateway.start(({ http }) => manifests(side, http), configuration));
     diff = diffOf(manifests(0, 80), manifests(1, 80));
   });
 

@@ -5,8 +5,8 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { freePorts } from '../../support/free-ports.js';
-import { ask } from '../../support/ingress/ask.js';
-import { LabService } from '../../support/ingress/lab-service.js';
+import { sendRequest } from '../../support/ingress/send-request.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -31,7 +31,7 @@ const OBJECTS = [
 describe('An Ingress that wants no access log and no traces', function () {
   this.timeout(60_000);
   const directory = new TemporaryDirectory();
-  const service = new LabService('web', [({ headers }, response) => response.end(headers['traceparent'])]);
+  const service = new FixtureService('web', [({ headers }, response) => response.end(headers['traceparent'])]);
   let source: string;
 
   before(async () => {
@@ -74,7 +74,7 @@ describe('An Ingress that wants no access log and no traces', function () {
       let log = '';
       gateway.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
       const parentAt = async (name: string, path: string): Promise<string> =>
-        (await ask({ http, https }, { host: `${name}.test`, path }, { headers: { traceparent: PARENT } }))
+        (await sendRequest({ http, https }, { host: `${name}.test`, path }, { headers: { traceparent: PARENT } }))
           .body;
       try {
         await until(async () => (await parentAt('wary', '/').catch(() => '')).startsWith('00-'), 50, 50_000);

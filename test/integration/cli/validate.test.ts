@@ -84,7 +84,7 @@ describe('trickster-gateway validate', () => {
     const { text, exitCode } = validateCommand([directory]);
     const lines = text.trimEnd().split('\n');
     expect(exitCode).to.equal(1);
-    const mistakes: readonly (readonly [place: RegExp, words: readonly string[]])[] = [
+    const mistakes: readonly (readonly [location: RegExp, words: readonly string[]])[] = [
       [/gateway\.yaml:\d+: warning: Gateway infra\/gw: /, ['listener https', 'missing-secret is not in']],
       [/routes\.yaml:\d+: warning: HTTPRoute team\/no-service: /, ['Service team/ghost is not in']],
       [/routes\.yaml:\d+: HTTPRoute team\/no-port: /, ['port']],
@@ -99,9 +99,9 @@ describe('trickster-gateway validate', () => {
       ],
       [/routes\.yaml:\d+: warning: TricksterCachePolicy team\/lost: /, ['HTTPRoute team/nowhere is not in']],
     ];
-    for (const [place, words] of mistakes) {
-      const found = lines.find((line) => place.test(line) && words.every((word) => line.includes(word)));
-      expect(found, `${String(place)} ${words.join(' ')} in\n${text}`).to.be.a('string');
+    for (const [location, words] of mistakes) {
+      const found = lines.find((line) => location.test(line) && words.every((word) => line.includes(word)));
+      expect(found, `${String(location)} ${words.join(' ')} in\n${text}`).to.be.a('string');
     }
     expect(lines.at(-1)).to.match(/^\d+ objects, 7 problems, 3 warnings$/);
   });

@@ -24,7 +24,7 @@ import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
-import { toCertificate } from '../../support/engine/stream-lab.js';
+import { toCertificate } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 import {
   authenticationOf,
@@ -119,7 +119,7 @@ describe('authentication, through the whole engine', () => {
     };
   }
 
-  async function ask(
+  async function sendRequest(
     headers: Readonly<Record<string, string>> = {},
   ): Promise<{ readonly status: number | undefined; readonly headers: IncomingHttpHeaders }> {
     const outgoing = request({ host: '127.0.0.1', port, path: '/a?b=1', headers, agent: false }).end();
@@ -135,14 +135,14 @@ describe('authentication, through the whole engine', () => {
     const users = new SecretBytes(JSON.stringify({ alice: hashSync('geheim', 5) }));
     await pool.apply(configurationOf({ basic: { users, userHeader: 'X-Remote-User' } }));
     const forged = { 'x-remote-user': 'admin', x_remote_user: 'admin' };
-    expect((await ask({ ...basic('alice', 'geheim'), ...forged })).status).to.equal(200);
+    expect((await sendRequest({ ...basic('alice', 'geheim'), ...forged })).status).to.equal(200);
     expect(reached).to.have.length(1);
     expect(reached[0]).to.include({ 'x-remote-user': 'alice' });
     expect(reached[0]).to.not.have.any.keys('authorization', 'x_remote_user');
-    const refused = await ask(basic('alice', 'guess'));
+    const refused = await sendRequest(basic('alice', 'guess'));
     expect(refused.status).to.equal(401);
     expect(refused.headers['www-authenticate']).to.equal('Basic realm="Restricted", charset="UTF-8"');
-    expect((await ask(forged)).status).to.equal(401);
+    expect((await sendRequest(forged)).status).to.equal(401);
     expect(reached).to.have.length(1);
   });
 
@@ -151,10 +151,10 @@ describe('authentication, through the whole engine', () => {
       basic: { users: new SecretBytes(JSON.stringify({ alice: password })) },
     });
     await pool.apply(configurationOf(settingsFor('first')));
-    expect((await ask(basic('alice', 'first'))).status).to.equal(200);
+    expect((await sendRequest(basic('alice', 'first'))).status).to.equal(200);
     await pool.apply(configurationOf(settingsFor('second')));
-    expect((await ask(basic('alice', 'first'))).status).to.equal(401);
-    expect((await ask(basic('alice', 'second'))).status).to.equal(200);
+    expect((await sendRequest(basic('alice', 'first'))).status).to.equal(401);
+    expect((await sendRequest(basic('alice', 'second'))).status).to.equal(200);
   });
 
   it('takes tokens that are signed with a key that the issuer publishes', async () => {
@@ -170,14 +170,14 @@ describe('authentication, through the whole engine', () => {
       .setProtectedHeader({ alg: 'ES256' })
       .setExpirationTime('1m')
       .sign(privateKey);
-    expect((await ask({ authorization: `Bearer ${token}` })).status).to.equal(200);
+    expect((await sendRequest({ authorization: `Bearer ${token}` })).status).to.equal(200);
     expect(reached[0]).to.include({ 'x-email': 'a@b.test' });
-    expect((await ask({ authorization: `Bearer ${token}x` })).status).to.equal(401);
+    expect((await sendRequest({ authorization: `Bearer ${token}x` })).status).to.equal(401);
   });
 
   it('answers calls of gRPC with a status of gRPC', async () => {
     await pool.apply(configurationOf({ jwt: { keys: { target: TARGET } } }));
-    const response = await ask({ 'content-type': 'application/grpc' });
+    const response = await sendRequest({ 'content-type': 'application/grpc' });
     expect(response.status).to.equal(200);
     expect(response.headers['grpc-status']).to.equal('16');
   });
@@ -193,12 +193,12 @@ describe('authentication, through the whole engine', () => {
         service: { address: { target: TARGET }, responseHeaders: ['X-User'], signIn: { url: '/start' } },
       }),
     );
-    const sent = await ask();
+    const sent = await sendRequest();
     expect([sent.status, sent.headers.location]).to.deep.equal([
       302,
       `/start?rd=${encodeURIComponent(`http://127.0.0.1:${String(port)}/a?b=1`)}`,
     ]);
-    const known = await ask({ cookie: 'session=1' });
+    const known = await sendRequest({ cookie: 'session=1' });
     expect([known.status, known.headers['set-cookie']]).to.deep.equal([200, ['session=1; HttpOnly']]);
     expect(reached).to.have.length(1);
     expect(reached[0]).to.include({ 'x-user': 'alice' });
@@ -207,7 +207,7 @@ describe('authentication, through the whole engine', () => {
   it('invariant 6: lets nobody in while the service is gone', async () => {
     await pool.apply(configurationOf({ service: { address: { target: TARGET } } }));
     service.close();
-    expect((await ask()).status).to.equal(503);
+    expect((await sendRequest()).status).to.equal(503);
     expect(reached).to.deep.equal([]);
   });
 

@@ -87,7 +87,7 @@ describe('Endpoints that are watched', function () {
   };
 
   /** Each on a connection of its own, so that any worker may have it. */
-  const ask = (headers: Record<string, string> = {}): Promise<Response> =>
+  const sendRequest = (headers: Record<string, string> = {}): Promise<Response> =>
     new Promise((resolve, reject) => {
       get({ host: '127.0.0.1', port, agent: false, headers }, (response) => {
         let body = '';
@@ -99,9 +99,9 @@ describe('Endpoints that are watched', function () {
       }).on('error', reject);
     });
 
-  const askMany = async (count: number): Promise<readonly Response[]> => {
+  const sendMany = async (count: number): Promise<readonly Response[]> => {
     const responses: Response[] = [];
-    for (let index = 0; index < count; index++) responses.push(await ask());
+    for (let index = 0; index < count; index++) responses.push(await sendRequest());
     return responses;
   };
 
@@ -111,7 +111,7 @@ describe('Endpoints that are watched', function () {
   it('takes out who answers 500 after a few requests, whichever worker has them', async () => {
     await pool.apply(configurationOf({ ejection: { ...EJECTION, baseMs: 60_000, maxMs: 60_000 } }));
     await origins[0]!.become('failing');
-    const responses = await askMany(60);
+    const responses = await sendMany(60);
     expect(responses.filter(({ status }) => status === 500)).to.have.length.within(3, 6);
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/most recently status 500/);
   });
@@ -119,9 +119,9 @@ describe('Endpoints that are watched', function () {
   it('tries again later who was taken out', async () => {
     await pool.apply(configurationOf({ ejection: EJECTION }));
     await origins[0]!.become('failing');
-    await askMany(30);
+    await sendMany(30);
     await origins[0]!.become('well');
-    await until(async () => (await ask()).body === 'a');
+    await until(async () => (await sendRequest()).body === 'a');
     expect(pool.endpoints.endpoints.map(({ ejections }) => ejections > 0)).to.include(true);
   });
 
@@ -130,7 +130,7 @@ describe('Endpoints that are watched', function () {
     await origins[0]!.become('failing');
     const startedAt = performance.now();
     let failed = 0;
-    while (performance.now() - startedAt < 1_500) if ((await ask()).status === 500) failed++;
+    while (performance.now() - startedAt < 1_500) if ((await sendRequest()).status === 500) failed++;
     // 50, 100, 200, 400, 800 ms: one error for each return.
     expect(failed).to.be.within(5, 10);
   });
@@ -139,7 +139,7 @@ describe('Endpoints that are watched', function () {
     const ejection = { ...EJECTION, baseMs: 10_000 };
     await pool.apply(configurationOf({ ejection }, { timeouts: { backendRequestMs: 50 } }));
     await origins[1]!.become('hanging');
-    const responses = await askMany(40);
+    const responses = await sendMany(40);
     expect(responses.filter(({ status }) => status !== 200).length).to.be.at.most(4);
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/response timeout/);
   });
@@ -149,10 +149,10 @@ describe('Endpoints that are watched', function () {
     await origins[2]!.become('gone');
     await until(() => pool.endpoints.impaired.length > 0);
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/ECONN/);
-    expect(bodiesOf(await askMany(12))).to.deep.equal(['a', 'b']);
+    expect(bodiesOf(await sendMany(12))).to.deep.equal(['a', 'b']);
     await origins[2]!.become('well');
     await until(() => pool.endpoints.impaired.length === 0);
-    expect(bodiesOf(await askMany(12))).to.deep.equal(['a', 'b', 'c']);
+    expect(bodiesOf(await sendMany(12))).to.deep.equal(['a', 'b', 'c']);
   });
 
   it('probes from one place, however many workers there are, and only while it is configured', async () => {
@@ -164,7 +164,7 @@ describe('Endpoints that are watched', function () {
     expect(performance.now() - startedAt).to.be.above(400);
     await pool.apply(configurationOf({}));
     const before = origins.map(({ probed }) => probed);
-    await askMany(200);
+    await sendMany(200);
     expect(origins.map(({ probed }) => probed)).to.deep.equal(before);
   });
 
@@ -172,30 +172,30 @@ describe('Endpoints that are watched', function () {
     await pool.apply(configurationOf({ health: HEALTH }));
     for (const origin of origins) await origin.become('failing');
     await until(() => pool.endpoints.impaired[0]?.isPanic === true);
-    expect(bodiesOf(await askMany(12))).to.deep.equal(['a', 'b', 'c']);
+    expect(bodiesOf(await sendMany(12))).to.deep.equal(['a', 'b', 'c']);
   });
 
   it('moves a session once when its endpoint is out, and keeps it there', async () => {
     const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
     await pool.apply(configurationOf({ health: HEALTH }, { sessionPersistence }));
-    const first = await ask();
+    const first = await sendRequest();
     const home = origins.find(({ name }) => name === first.body)!;
     await home.become('failing');
     await until(() => pool.endpoints.impaired.length > 0);
-    const moved = await ask({ cookie: first.cookie! });
+    const moved = await sendRequest({ cookie: first.cookie! });
     expect(moved).to.include({ status: 200 });
     expect(moved.body).not.to.equal(home.name);
     await home.become('well');
     await until(() => pool.endpoints.impaired.length === 0);
     const cookie = moved.cookie!;
-    for (let index = 0; index < 6; index++) expect((await ask({ cookie })).body).to.equal(moved.body);
+    for (let index = 0; index < 6; index++) expect((await sendRequest({ cookie })).body).to.equal(moved.body);
   });
 
   it('drains an endpoint that is about to end: who has a session there stays, nobody else comes', async () => {
     const sessionPersistence = { type: 'cookie', name: 'home', lifetime: 'session' } as const;
     const serving = configurationOf({}, { sessionPersistence });
     await pool.apply(serving);
-    const { body, cookie = '' } = await ask();
+    const { body, cookie = '' } = await sendRequest();
     const leaving = origins.find(({ name }) => name === body)!.port;
     await pool.apply({
       ...serving,
@@ -206,10 +206,10 @@ describe('Endpoints that are watched', function () {
         ),
       })),
     });
-    expect(bodiesOf(await askMany(12)))
+    expect(bodiesOf(await sendMany(12)))
       .to.have.length(2)
       .and.not.include(body);
-    for (let index = 0; index < 6; index++) expect((await ask({ cookie })).body).to.equal(body);
+    for (let index = 0; index < 6; index++) expect((await sendRequest({ cookie })).body).to.equal(body);
   });
 
   it('keeps clients in a table that all workers share', async () => {
@@ -220,10 +220,10 @@ describe('Endpoints that are watched', function () {
     } as const;
     await pool.apply(configurationOf({}, { sessionPersistence }));
     const user = { 'x-user': 'ann' };
-    const first = await ask(user);
-    for (let index = 0; index < 8; index++) expect((await ask(user)).body).to.equal(first.body);
+    const first = await sendRequest(user);
+    for (let index = 0; index < 8; index++) expect((await sendRequest(user)).body).to.equal(first.body);
     expect(first.cookie).to.equal(undefined);
-    expect(bodiesOf(await askMany(12))).to.have.length(1);
+    expect(bodiesOf(await sendMany(12))).to.have.length(1);
   });
 
   it('sends to who has the fewest requests in flight of all workers', async () => {
@@ -231,10 +231,10 @@ describe('Endpoints that are watched', function () {
     for (const origin of origins) await origin.become('hanging');
     const held: Promise<Response>[] = [];
     for (let count = 1; count <= 9; count++) {
-      held.push(ask());
-      await until(() => origins.reduce((sum, { asked }) => sum + asked, 0) === count);
+      held.push(sendRequest());
+      await until(() => origins.reduce((sum, { requests }) => sum + requests, 0) === count);
     }
-    expect(origins.map(({ asked }) => asked)).to.deep.equal([3, 3, 3]);
+    expect(origins.map(({ requests }) => requests)).to.deep.equal([3, 3, 3]);
     for (const origin of origins) origin.release();
     await Promise.all(held);
     await until(() => pool.endpoints.endpoints.every(({ inFlight }) => inFlight === 0));

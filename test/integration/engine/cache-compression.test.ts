@@ -74,13 +74,13 @@ describe('compression and the cache', function () {
   for (const [coding, decode] of Object.entries(DECODERS))
     it(`stores one ${coding} variant for all clients and workers`, async () => {
       const path = `/${coding}-page`.replace('/gzip', '/zipped');
-      await pool.ask(path);
+      await pool.sendRequest(path);
       for (const { headers, body } of await pool.requestAll(12, path, accepting(coding))) {
         expect(headers).to.include({ 'content-encoding': coding, vary: 'Accept-Encoding', etag: 'W/"1"' });
         expect(Number(headers['content-length'])).to.equal(body.length);
         expect(decode(Buffer.from(body, 'latin1')).toString() === `1${TEXT}`).to.equal(true);
       }
-      const plain = await pool.ask(path);
+      const plain = await pool.sendRequest(path);
       expect(plain.headers).to.include({ vary: 'Accept-Encoding', etag: '"1"' });
       expect(plain.body === `1${TEXT}`).to.equal(true);
       expect(await storedOf(path)).to.have.length(2);
@@ -89,10 +89,10 @@ describe('compression and the cache', function () {
 
   it('revalidates a variant with its source, and never serves it for a newer source', async () => {
     const path = '/changing?cache-control=no-cache';
-    await pool.ask(path);
-    await pool.ask(path, accepting('gzip'));
+    await pool.sendRequest(path);
+    await pool.sendRequest(path, accepting('gzip'));
     const before = await pool.pool.survey({ most: 100 });
-    await pool.ask(path, accepting('gzip'));
+    await pool.sendRequest(path, accepting('gzip'));
     const after = await pool.pool.survey({ most: 100 });
     // A variant that was made again would have lost its count of hits.
     const variantHits = ({ hottest }: typeof before) =>
@@ -100,12 +100,12 @@ describe('compression and the cache', function () {
     expect([variantHits(before), variantHits(after)]).to.deep.equal([1, 2]);
     site.version = 2;
     for (let time = 0; time < 2; time++)
-      expect(unzipped(await pool.ask(path, accepting('gzip')))[0]).to.equal('2');
+      expect(unzipped(await pool.sendRequest(path, accepting('gzip')))[0]).to.equal('2');
   });
 
   it('purges a variant with its source', async () => {
     const path = '/tagged?cache-tag=shelf';
-    for (let time = 0; time < 2; time++) await pool.ask(path, accepting('gzip'));
+    for (let time = 0; time < 2; time++) await pool.sendRequest(path, accepting('gzip'));
     await pool.pool.purge({ ...NOTHING, tags: ['shelf'] });
     expect(await storedOf(path)).to.deep.equal([]);
   });
@@ -118,8 +118,8 @@ describe('compression and the cache', function () {
       '/image?content-type=image/png': {},
     }))
       for (const coding of ['gzip', 'identity']) {
-        const { etag, vary } = (await pool.ask(path, accepting(coding))).headers;
-        const { status, headers } = await pool.ask(
+        const { etag, vary } = (await pool.sendRequest(path, accepting(coding))).headers;
+        const { status, headers } = await pool.sendRequest(
           path,
           accepting(coding, { 'if-none-match': etag, ...more }),
         );
@@ -129,36 +129,36 @@ describe('compression and the cache', function () {
   });
 
   it('sends several ranges of a stored body uncompressed', async () => {
-    await pool.ask('/ranges');
-    const { status, body } = await pool.ask('/ranges', accepting('gzip', { range: 'bytes=0-0,2-' }));
+    await pool.sendRequest('/ranges');
+    const { status, body } = await pool.sendRequest('/ranges', accepting('gzip', { range: 'bytes=0-0,2-' }));
     expect(status).to.equal(206);
     expect(body.includes(`\r\n\r\n${TEXT.slice(1)}\r\n--`)).to.equal(true);
   });
 
   it("serves clients without gzip from a backend's gzip response", async () => {
-    await pool.ask('/gzip', accepting('gzip, deflate'));
+    await pool.sendRequest('/gzip', accepting('gzip, deflate'));
     for (const { headers, body } of await pool.requestAll(6, '/gzip')) {
       expect(headers)
         .to.include({ vary: 'Accept-Encoding', etag: 'W/"1"' })
         .and.not.have.property('content-encoding');
       expect(body === `1${TEXT}`).to.equal(true);
     }
-    expect((await pool.ask('/gzip', { headers: { range: 'bytes=1-4' } })).body).to.equal(TEXT.slice(0, 4));
-    expect((await pool.ask('/gzip', accepting('br'))).headers['content-encoding']).to.equal('br');
-    expect(unzipped(await pool.ask('/gzip', accepting('gzip'))) === `1${TEXT}`).to.equal(true);
+    expect((await pool.sendRequest('/gzip', { headers: { range: 'bytes=1-4' } })).body).to.equal(TEXT.slice(0, 4));
+    expect((await pool.sendRequest('/gzip', accepting('br'))).headers['content-encoding']).to.equal('br');
+    expect(unzipped(await pool.sendRequest('/gzip', accepting('gzip'))) === `1${TEXT}`).to.equal(true);
     expect(site.fetchesOf('/gzip')).to.equal(1);
   });
 
   it('offers the backend a better coding that it has not seen', async () => {
-    await pool.ask('/gzip-or-br', accepting('gzip'));
-    await pool.ask('/gzip-or-br', accepting('gzip, br'));
+    await pool.sendRequest('/gzip-or-br', accepting('gzip'));
+    await pool.sendRequest('/gzip-or-br', accepting('gzip, br'));
     expect(site.fetchesOf('/gzip-or-br')).to.equal(2);
   });
 
   for (const path of ['/gzip-broken', '/gzip-bomb', '/gzip?cache-control=max-age%3D60,no-transform'])
     it(`fetches again instead of decompressing ${path}`, async () => {
-      await pool.ask(path, accepting('gzip'));
-      expect((await pool.ask(path)).body === `1${TEXT}`).to.equal(true);
+      await pool.sendRequest(path, accepting('gzip'));
+      expect((await pool.sendRequest(path)).body === `1${TEXT}`).to.equal(true);
       expect(site.fetchesOf(path)).to.equal(2);
     });
 });
@@ -198,9 +198,9 @@ describe('variants and slices in the second tier', function () {
   it('survive a restart, but not a purge', async () => {
     const range = { headers: { range: 'bytes=1000000-2200000' } };
     const first = await restart();
-    for (let time = 0; time < 2; time++) await first.ask('/page', accepting('gzip'));
-    await first.ask('/gzip', accepting('gzip'));
-    await first.ask('/film', { headers: { range: 'bytes=0-' } });
+    for (let time = 0; time < 2; time++) await first.sendRequest('/page', accepting('gzip'));
+    await first.sendRequest('/gzip', accepting('gzip'));
+    await first.sendRequest('/film', { headers: { range: 'bytes=0-' } });
     const fetches = site.requests.length;
     // A page and its variant, a gzip response and its variant index, a film and its three slices.
     await until(
@@ -211,17 +211,17 @@ describe('variants and slices in the second tier', function () {
     );
 
     const second = await restart();
-    expect(unzipped(await second.ask('/page', accepting('gzip'))) === `1${TEXT}`).to.equal(true);
+    expect(unzipped(await second.sendRequest('/page', accepting('gzip'))) === `1${TEXT}`).to.equal(true);
     // The page and its variant.
     await until(() => countOf(second, 'get', 'hit') === 2, 20, 20_000);
-    expect((await second.ask('/gzip')).body === `1${TEXT}`).to.equal(true);
-    const part = await second.ask('/film', range);
+    expect((await second.sendRequest('/gzip')).body === `1${TEXT}`).to.equal(true);
+    const part = await second.sendRequest('/film', range);
     expect(part.headers['cache-status']).to.include('hit; detail=filesystem');
     expect(part.body === FILM.slice(1_000_000, 2_200_001)).to.equal(true);
     expect(site.requests).to.have.length(fetches);
     await second.pool.purge({ ...NOTHING, prefixes: ['http://a.test/f'] });
 
-    await (await restart()).ask('/film', range);
+    await (await restart()).sendRequest('/film', range);
     expect(site.requests).to.have.length(fetches + 3);
   });
 });

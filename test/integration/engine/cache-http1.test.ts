@@ -6,7 +6,7 @@ import type { ResponseStep } from '../../../src/engine/exchange/exchange.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
-import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
+import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import type { RawClient } from '../../support/engine/raw-client.js';
 import { ok, type OriginConnection, RawOrigin } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
@@ -18,7 +18,7 @@ const CHUNKED = `HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n${FRESH}ETag: 
 for (const transport of TRANSPORTS) {
   const { name } = transport;
   describe(`object cache behind HTTP/1.1 over the ${name} transport`, () => {
-    let lab: Http1Lab;
+    let fixture: Http1Fixture;
     let store: CacheStore;
     let nowMs: number;
     const wheel = new TimerWheel(5);
@@ -42,7 +42,7 @@ for (const transport of TRANSPORTS) {
         now: () => nowMs,
         background: {
           fetch: (like, head, tap) => {
-            lab.runner.fetch(like, head, tap);
+            fixture.runner.fetch(like, head, tap);
           },
         },
       });
@@ -52,7 +52,7 @@ for (const transport of TRANSPORTS) {
           return cache.admit(exchange);
         },
       };
-      lab = await Http1Lab.start({
+      fixture = await Http1Fixture.start({
         transport: transport.make((fault) => faults.push(fault)),
         cache: counted,
       });
@@ -60,7 +60,7 @@ for (const transport of TRANSPORTS) {
 
     afterEach(async () => {
       for (const client of clients.splice(0)) client.destroy();
-      await lab.stop();
+      await fixture.stop();
       wheel.stop();
       for (const origin of origins.splice(0)) await origin.stop();
       expect(faults.splice(0)).to.deep.equal([]);
@@ -68,14 +68,14 @@ for (const transport of TRANSPORTS) {
 
     function cached(port: number): void {
       const key = 'Service/test/cached/80';
-      lab.upstream({
+      fixture.upstream({
         key,
         protocol: 'http',
         endpoints: [{ address: '127.0.0.1', port }],
         connectTimeoutMs: 2000,
       });
-      const backends = new WeightedBackends([lab.backend(key, { policy: CACHING_POLICY })]);
-      lab.rule('/', { backends, responseSteps });
+      const backends = new WeightedBackends([fixture.backend(key, { policy: CACHING_POLICY })]);
+      fixture.rule('/', { backends, responseSteps });
     }
 
     async function responding(...args: Parameters<typeof RawOrigin.responding>): Promise<RawOrigin> {
@@ -97,7 +97,7 @@ for (const transport of TRANSPORTS) {
     }
 
     async function client(): Promise<RawClient> {
-      const opened = await lab.client();
+      const opened = await fixture.client();
       clients.push(opened);
       return opened;
     }
@@ -194,7 +194,7 @@ for (const transport of TRANSPORTS) {
       const reply = follower.get('/');
       await until(() => admitted >= 2);
       leader.destroy();
-      await until(() => lab.records.some(({ termination }) => termination === 'client'));
+      await until(() => fixture.records.some(({ termination }) => termination === 'client'));
       requested[0]!.send(ok('hello', FRESH));
       expect((await reply).body).to.equal('hello');
       expect(origin.requests).to.equal(1);
@@ -208,7 +208,7 @@ for (const transport of TRANSPORTS) {
       requested[0]!.send(`HTTP/1.1 200 OK\r\nContent-Length: 10\r\n${FRESH}\r\n01234`);
       await leader.until(() => leader.text.endsWith('01234'));
       leader.destroy();
-      await until(() => lab.records.some(({ termination }) => termination === 'client'));
+      await until(() => fixture.records.some(({ termination }) => termination === 'client'));
       requested[0]!.send('56789');
       await until(() => store.statistics.objects === 1);
       expect((await (await client()).get('/')).body).to.equal('0123456789');

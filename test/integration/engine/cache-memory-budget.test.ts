@@ -14,7 +14,7 @@ import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { DEFAULT_BUDGET_BYTES, memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
-import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
+import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import { privateStore } from '../../support/engine/private-store.js';
 import { until } from '../../support/until.js';
 
@@ -29,7 +29,7 @@ describe('compressed responses from the cache', function () {
     const body = url === '/small' ? TEXT.slice(0, 1_000) : TEXT;
     response.writeHead(200, { ...fields, 'content-length': body.length }).end(body);
   });
-  let lab: Http1Lab;
+  let fixture: Http1Fixture;
   let store: CacheStore;
   let responseSteps: ResponseStep[];
   let usedBefore: number;
@@ -41,14 +41,14 @@ describe('compressed responses from the cache', function () {
     store = privateStore({ maxSizeBytes: 8e6, maxObjectBytes: 1e6 });
     const stores = new Map([['default', store]]);
     const cache = new ObjectCache({ stores, negativeCaches: new Map(), timers: wheel });
-    lab = await Http1Lab.start({ transport: TRANSPORTS[0]!.make(() => undefined), cache });
+    fixture = await Http1Fixture.start({ transport: TRANSPORTS[0]!.make(() => undefined), cache });
     const key = 'Service/test/cached/80';
     const endpoints = [{ address: '127.0.0.1', port: (origin.address() as AddressInfo).port }];
-    lab.upstream({ key, protocol: 'http', endpoints, connectTimeoutMs: 2000 });
+    fixture.upstream({ key, protocol: 'http', endpoints, connectTimeoutMs: 2000 });
     const policy = { ...CACHING_POLICY, collapsedForwarding: 'progressive' } as const;
     const compression = { codings: ['gzip'], contentTypes: ['text/plain'], minBytes: 1 } as const;
-    lab.rule('/', {
-      backends: new WeightedBackends([lab.backend(key, { policy })]),
+    fixture.rule('/', {
+      backends: new WeightedBackends([fixture.backend(key, { policy })]),
       compression,
       responseSteps,
     });
@@ -64,12 +64,12 @@ describe('compressed responses from the cache', function () {
     await until(() => memoryBudget.usedBytes() === usedBefore);
     // A body that is still leased would not be freed.
     await store.purge({ by: 'everything', isSoft: false, atMs: Infinity });
-    await lab.stop();
+    await fixture.stop();
     expect(store.statistics.bytes).to.equal(0);
   });
 
-  async function ask(path: string, headers: OutgoingHttpHeaders = GZIP) {
-    const request = get({ host: '127.0.0.1', port: lab.port, path, headers, agent: false });
+  async function sendRequest(path: string, headers: OutgoingHttpHeaders = GZIP) {
+    const request = get({ host: '127.0.0.1', port: fixture.port, path, headers, agent: false });
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     const body = await buffer(response);
     const coding = response.headers['content-encoding'];
@@ -80,7 +80,7 @@ describe('compressed responses from the cache', function () {
     await start();
     memoryBudget.setLimit(1);
     for (const path of ['/', '/', '/small', '/small']) {
-      const { coding, headers, text } = await ask(path);
+      const { coding, headers, text } = await sendRequest(path);
       expect([coding, headers.vary, TEXT.startsWith(text)]).to.deep.equal([
         undefined,
         'Accept-Encoding',
@@ -88,15 +88,15 @@ describe('compressed responses from the cache', function () {
       ]);
     }
     memoryBudget.setLimit(DEFAULT_BUDGET_BYTES);
-    expect((await ask('/')).coding).to.equal('gzip');
+    expect((await sendRequest('/')).coding).to.equal('gzip');
   });
 
   it('need no budget once their variant is stored', async () => {
     await start();
-    for (let time = 0; time < 2; time++) await ask('/');
+    for (let time = 0; time < 2; time++) await sendRequest('/');
     memoryBudget.setLimit(1);
     for (let time = 0; time < 8; time++) {
-      const { coding, text } = await ask('/');
+      const { coding, text } = await sendRequest('/');
       expect([coding, text === TEXT]).to.deep.equal(['gzip', true]);
     }
   });
@@ -109,23 +109,23 @@ describe('compressed responses from the cache', function () {
       },
     });
     await start();
-    await ask('/');
-    expect((await ask('/')).headers).to.include({
+    await sendRequest('/');
+    expect((await sendRequest('/')).headers).to.include({
       'content-encoding': 'gzip',
       vary: 'Origin, Accept-Encoding',
     });
     for (fields of [{ 'cache-control': 'no-transform' }, { 'content-type': 'image/png' }]) {
-      const { coding, text } = await ask('/');
+      const { coding, text } = await sendRequest('/');
       expect([coding, text === TEXT]).to.deep.equal([undefined, true]);
     }
   });
 
   it('are complete when the cache has no room for the variant', async () => {
     await start();
-    await ask('/');
+    await sendRequest('/');
     store.begin = () => undefined;
     for (let time = 0; time < 2; time++) {
-      const { coding, text } = await ask('/');
+      const { coding, text } = await sendRequest('/');
       expect([coding, text === TEXT]).to.deep.equal(['gzip', true]);
     }
   });

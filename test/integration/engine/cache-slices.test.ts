@@ -8,7 +8,7 @@ import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { CACHING_POLICY } from '../../support/engine/cache-harness.js';
-import { Http1Lab, TRANSPORTS } from '../../support/engine/http1-lab.js';
+import { Http1Fixture, TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import type { RawClient, RawResponse } from '../../support/engine/raw-client.js';
 import { until } from '../../support/until.js';
 import { privateStore } from '../../support/engine/private-store.js';
@@ -95,7 +95,7 @@ for (const transport of TRANSPORTS) {
   describe(`parts of a large response over the ${transport.name} transport`, () => {
     const wheel = new TimerWheel(5);
     let film: Film;
-    let lab: Http1Lab;
+    let fixture: Http1Fixture;
     let store: CacheStore;
     let nowMs: number;
     const clients: RawClient[] = [];
@@ -113,27 +113,27 @@ for (const transport of TRANSPORTS) {
         now: () => nowMs,
         background: {
           fetch: (like, head, tap) => {
-            lab.runner.fetch(like, head, tap);
+            fixture.runner.fetch(like, head, tap);
           },
         },
       });
-      lab = await Http1Lab.start({ transport: transport.make((fault) => faults.push(fault)), cache });
+      fixture = await Http1Fixture.start({ transport: transport.make((fault) => faults.push(fault)), cache });
       const key = 'Service/test/film/80';
       const endpoints = [{ address: '127.0.0.1', port: await film.listen() }];
-      lab.upstream({ key, protocol: 'http', endpoints, connectTimeoutMs: 2000 });
-      lab.rule('/', { backends: new WeightedBackends([lab.backend(key, { policy: CACHING_POLICY })]) });
+      fixture.upstream({ key, protocol: 'http', endpoints, connectTimeoutMs: 2000 });
+      fixture.rule('/', { backends: new WeightedBackends([fixture.backend(key, { policy: CACHING_POLICY })]) });
     });
 
     afterEach(async () => {
       for (const client of clients.splice(0)) client.destroy();
-      await lab.stop();
+      await fixture.stop();
       wheel.stop();
       await film.stop();
       expect(faults.splice(0)).to.deep.equal([]);
     });
 
     async function viewer(): Promise<RawClient> {
-      const client = await lab.client();
+      const client = await fixture.client();
       clients.push(client);
       return client;
     }

@@ -18,7 +18,7 @@ import {
   streamListener,
   streamServer,
   streamUpstream,
-} from '../../support/engine/stream-lab.js';
+} from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
 import { until } from '../../support/until.js';

@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import { selfSigned } from '../../support/certificates.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
-import { streamSuite } from '../../support/engine/stream-lab.js';
+import { streamSuite } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 
 const UPLOAD = Buffer.alloc(8 * 1024 * 1024, 'x');
@@ -23,7 +23,7 @@ function respondAndClose(socket: Socket, response: string): void {
   });
 }
 
-streamSuite('a backend that closes during an upload', ({ lab, cleanUp }) => {
+streamSuite('a backend that closes during an upload', ({ fixture, cleanUp }) => {
   async function upload(response: string, isSecure: boolean): Promise<string[]> {
     const { certificate: cert, privateKey: key } = selfSigned(['app.test']);
     const respond = (socket: Socket): void => {
@@ -40,7 +40,7 @@ streamSuite('a backend that closes during an upload', ({ lab, cleanUp }) => {
       connectTimeoutMs: 10_000,
       ...(isSecure && { tls }),
     }));
-    await lab().serve({ ...simple, upstreams });
+    await fixture().serve({ ...simple, upstreams });
     const outcomes: string[] = [];
     for (let i = 0; i < 5; i++) {
       const client = await RawClient.open(port);

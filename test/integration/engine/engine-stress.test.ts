@@ -61,11 +61,11 @@ describe('engine under stress', function () {
           violence,
           cuts: violence,
           largest: 3_000_000,
-          goesOn: (asked) => asked < requests,
+          goesOn: (received) => received < requests,
         });
         expect([...faults, ...outcome.faults]).to.deep.equal([]);
-        if (violence === 0) expect(outcome.complete).to.equal(outcome.asked);
-        else expect(outcome.complete).to.be.within(1, outcome.asked - 1);
+        if (violence === 0) expect(outcome.complete).to.equal(outcome.requests);
+        else expect(outcome.complete).to.be.within(1, outcome.requests - 1);
       });
     }
   }

@@ -12,7 +12,7 @@ import {
 import type { ResponseTap } from '../../../src/engine/exchange/exchange.js';
 import { RELAY, SWALLOW } from '../../../src/engine/exchange/contracts/tap-verdict.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
@@ -31,24 +31,24 @@ const source = { resume: () => undefined, cancel: () => undefined };
 
 /** Notes what it hears; tests override what they need. */
 class ProbeTap implements ResponseTap {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
   onHead: ResponseTap['onHead'] = (_exchange, head) => {
-    this.heard.push(`head ${String(head.status)}`);
+    this.received.push(`head ${String(head.status)}`);
     return RELAY;
   };
   onFailure: ResponseTap['onFailure'] = () => false;
   wants = false;
 
   onData(bodyChunk: BodyChunk): void {
-    this.heard.push(bodyChunk.copy().toString());
+    this.received.push(bodyChunk.copy().toString());
   }
 
   onEnd(): void {
-    this.heard.push('end');
+    this.received.push('end');
   }
 
   onAbort(): void {
-    this.heard.push('abort');
+    this.received.push('abort');
   }
 
   wantsRest(): boolean {
@@ -56,26 +56,26 @@ class ProbeTap implements ResponseTap {
   }
 }
 
-labSuite('the seam between exchange and cache', ({ startLab, responding, start }) => {
+fixtureSuite('the seam between exchange and cache', ({ startFixture, responding, start }) => {
   async function cached(admit: ResponseCache['admit'], reply: string, extra: Partial<CachePolicy> = {}) {
     const origin = await responding(() => reply);
-    const lab = await startLab({ cache: { admit } });
-    lab.route('/o', [origin.port]);
-    const backend = lab.backend('Service/test//o/80', { policy: { ...policy, ...extra } });
-    lab.rule('/', { backends: new WeightedBackends([backend]) });
-    return { lab, origin, client: await lab.client() };
+    const fixture = await startFixture({ cache: { admit } });
+    fixture.route('/o', [origin.port]);
+    const backend = fixture.backend('Service/test//o/80', { policy: { ...policy, ...extra } });
+    fixture.rule('/', { backends: new WeightedBackends([backend]) });
+    return { fixture, origin, client: await fixture.client() };
   }
 
   it('a tap hears the response and its end', async () => {
     const tap = new ProbeTap();
-    const { client, lab } = await cached((exchange) => {
+    const { client, fixture } = await cached((exchange) => {
       exchange.tap = tap;
       exchange.cacheResult = 'kmiss';
       return FETCH;
     }, ok('body'));
     expect((await client.get('/')).body).to.equal('body');
-    expect(tap.heard).to.deep.equal(['head 200', 'body', 'end']);
-    expect(lab.records[0]?.termination).to.equal('complete');
+    expect(tap.received).to.deep.equal(['head 200', 'body', 'end']);
+    expect(fixture.records[0]?.termination).to.equal('complete');
     client.destroy();
   });
 
@@ -131,7 +131,7 @@ labSuite('the seam between exchange and cache', ({ startLab, responding, start }
   it('swallows a 304 and answers with what is stored', async () => {
     const tap = new ProbeTap();
     tap.onHead = (exchange, head) => {
-      tap.heard.push(`head ${String(head.status)}`);
+      tap.received.push(`head ${String(head.status)}`);
       const stored = Buffer.from('stored');
       exchange.respondHead(
         new PlainResponseHead(200, new FieldList(), 6),
@@ -147,7 +147,7 @@ labSuite('the seam between exchange and cache', ({ startLab, responding, start }
     }, 'HTTP/1.1 304 Not Modified\r\nETag: "e"\r\n\r\n');
     expect((await client.get('/')).body).to.equal('stored');
     expect((await client.get('/')).body).to.equal('stored');
-    expect(tap.heard).to.deep.equal(['head 304', 'end', 'head 304', 'end']);
+    expect(tap.received).to.deep.equal(['head 304', 'end', 'head 304', 'end']);
     client.destroy();
   });
 
@@ -159,7 +159,7 @@ labSuite('the seam between exchange and cache', ({ startLab, responding, start }
     }, 'nonsense\r\n\r\n');
     expect((await client.get('/')).status).to.equal(502);
     tap.onFailure = (exchange, status) => {
-      tap.heard.push(`failure ${String(status)}`);
+      tap.received.push(`failure ${String(status)}`);
       exchange.sendResponse(
         new PlainResponseHead(200, new FieldList(['x-stale', '1'])),
         Buffer.from('stale'),
@@ -167,7 +167,7 @@ labSuite('the seam between exchange and cache', ({ startLab, responding, start }
       return true;
     };
     expect((await client.get('/')).body).to.equal('stale');
-    expect(tap.heard).to.deep.equal(['abort', 'failure 502', 'abort']);
+    expect(tap.received).to.deep.equal(['abort', 'failure 502', 'abort']);
     client.destroy();
   });
 
@@ -180,7 +180,7 @@ labSuite('the seam between exchange and cache', ({ startLab, responding, start }
           connection.send('HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhello');
         });
       });
-      const lab = await startLab({
+      const fixture = await startFixture({
         cache: {
           admit: (exchange) => {
             exchange.tap = tap;
@@ -188,35 +188,35 @@ labSuite('the seam between exchange and cache', ({ startLab, responding, start }
           },
         },
       });
-      lab.route('/o', [origin.port]);
-      const backend = lab.backend('Service/test//o/80', { policy });
-      lab.rule('/', { backends: new WeightedBackends([backend]) });
-      const client = await lab.client();
+      fixture.route('/o', [origin.port]);
+      const backend = fixture.backend('Service/test//o/80', { policy });
+      fixture.rule('/', { backends: new WeightedBackends([backend]) });
+      const client = await fixture.client();
       client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
       await client.until(() => client.text.endsWith('hello'));
       client.destroy();
-      await until(() => lab.records.length === 1);
-      expect(lab.records[0]?.termination).to.equal('client');
+      await until(() => fixture.records.length === 1);
+      expect(fixture.records[0]?.termination).to.equal('client');
       if (wants) origin.connections[0]!.send('world');
-      await until(() => ['end', 'abort'].includes(tap.heard.at(-1) ?? ''));
-      expect(tap.heard).to.deep.equal(
+      await until(() => ['end', 'abort'].includes(tap.received.at(-1) ?? ''));
+      expect(tap.received).to.deep.equal(
         wants ? ['head 200', 'hello', 'world', 'end'] : ['head 200', 'hello', 'abort'],
       );
-      expect(lab.records).to.have.length(1);
+      expect(fixture.records).to.have.length(1);
     });
   }
 
   it('fetches for its own sake', async () => {
     const tap = new ProbeTap();
-    const { client, lab, origin } = await cached((exchange) => {
-      lab.runner.fetch(exchange, PlainRequestHead.of(exchange.request), tap);
+    const { client, fixture, origin } = await cached((exchange) => {
+      fixture.runner.fetch(exchange, PlainRequestHead.of(exchange.request), tap);
       return PASS;
     }, ok('body'));
     await client.get('/');
-    await until(() => tap.heard.at(-1) === 'end');
-    expect(tap.heard).to.deep.equal(['head 200', 'body', 'end']);
+    await until(() => tap.received.at(-1) === 'end');
+    expect(tap.received).to.deep.equal(['head 200', 'body', 'end']);
     expect(origin.requests).to.equal(2);
-    expect(lab.records).to.have.length(1);
+    expect(fixture.records).to.have.length(1);
     client.destroy();
   });
 });

@@ -116,7 +116,7 @@ describe('external authorization over gRPC, through the whole engine', () => {
     origin.close();
   });
 
-  const ask = (token: string, body = 'hello world') =>
+  const sendRequest = (token: string, body = 'hello world') =>
     fetch(`http://127.0.0.1:${String(port)}/x`, {
       method: 'POST',
       body,
@@ -124,7 +124,7 @@ describe('external authorization over gRPC, through the whole engine', () => {
     });
 
   it('lets through what the service allows, as it wants it', async () => {
-    const response = await ask('let-me-in');
+    const response = await sendRequest('let-me-in');
     expect([response.status, await response.text()]).to.deep.equal([200, 'served']);
     expect(response.headers.get('x-checked')).to.equal('yes');
     expect(reached).to.have.length(1);
@@ -134,20 +134,20 @@ describe('external authorization over gRPC, through the whole engine', () => {
   });
 
   it('refuses a body that the service could not judge as a whole', async () => {
-    const response = await ask('let-me-in', 'hello, world');
+    const response = await sendRequest('let-me-in', 'hello, world');
     expect(response.status).to.equal(413);
     expect(reached).to.deep.equal([]);
   });
 
   it('gives the denial to the client, and the backend hears nothing', async () => {
-    const response = await ask('guess');
+    const response = await sendRequest('guess');
     expect([response.status, await response.text()]).to.deep.equal([401, 'who are you?']);
     expect(reached).to.deep.equal([]);
   });
 
   it('invariant 6: denies when the service is gone', async () => {
     service.forceShutdown();
-    const response = await ask('let-me-in');
+    const response = await sendRequest('let-me-in');
     expect(response.status).to.equal(503);
     expect(reached).to.deep.equal([]);
   });

@@ -126,10 +126,10 @@ describe('Health checks', () => {
   ] as const) {
     it(`ask a gRPC server that says ${status} by its own protocol`, async () => {
       const server = createHttp2();
-      const asked: string[] = [];
+      const requests: string[] = [];
       server.on('stream', (stream: ServerHttp2Stream, headers) => {
         stream.on('data', (bytes: Buffer) =>
-          asked.push(`${headers[':path'] ?? ''} ${bytes.toString('hex')}`),
+          requests.push(`${headers[':path'] ?? ''} ${bytes.toString('hex')}`),
         );
         stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
         stream.on('wantTrailers', () => {
@@ -139,7 +139,7 @@ describe('Health checks', () => {
       });
       const port = await listen(server);
       expect(await verdictOn(port, { type: 'grpc', service: 'cart' })).to.equal(verdict);
-      expect(asked[0]).to.equal('/grpc.health.v1.Health/Check 00000000060a0463617274');
+      expect(requests[0]).to.equal('/grpc.health.v1.Health/Check 00000000060a0463617274');
     });
   }
 
@@ -152,8 +152,8 @@ describe('Health checks', () => {
     const port = await listen(server);
     const tls = { serverName: 'shop.test', subjectAltNames: [], caBundle: authority.certificate };
     expect(await verdictOn(port, HTTP, { tls })).to.equal('well');
-    const stranger = { ...tls, caBundle: new TestAuthority().certificate };
-    await verdictOn(port, HTTP, { key: 'Service/ns/other/80', tls: stranger });
+    const outsider = { ...tls, caBundle: new TestAuthority().certificate };
+    await verdictOn(port, HTTP, { key: 'Service/ns/other/80', tls: outsider });
     await until(() => watch.impaired.length > 0);
   });
 });

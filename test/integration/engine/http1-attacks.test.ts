@@ -1,9 +1,9 @@
 import { expect } from 'chai';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-labSuite('HTTP/1.1 against attackers', ({ responding, start, startLab }) => {
+fixtureSuite('HTTP/1.1 against attackers', ({ responding, start, startFixture }) => {
   describe('ambiguous requests', () => {
     const attacks: readonly (readonly [string, string, number])[] = [
       ['CL and TE', 'POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\nGET /evil HTTP/1.1\r\nHost: a\r\n\r\n', 400],
@@ -17,10 +17,10 @@ labSuite('HTTP/1.1 against attackers', ({ responding, start, startLab }) => {
     ]; // prettier-ignore
     for (const [title, bytes, status] of attacks) {
       it(`${title}: ${String(status)}, close, and nothing reaches a backend`, async () => {
-        const lab = await startLab();
+        const fixture = await startFixture();
         const origin = await responding(() => ok('fine'));
-        lab.route('/', [origin.port]);
-        const client = await lab.client();
+        fixture.route('/', [origin.port]);
+        const client = await fixture.client();
         client.send(bytes);
         const response = await client.response();
         expect(response.status).to.equal(status);
@@ -28,8 +28,8 @@ labSuite('HTTP/1.1 against attackers', ({ responding, start, startLab }) => {
         await client.closed();
         expect(client.text).to.equal('');
         expect(origin.received).to.equal('');
-        expect(lab.refused.map((refused) => refused.status)).to.deep.equal([status]);
-        const canary = await lab.client();
+        expect(fixture.refused.map((refused) => refused.status)).to.deep.equal([status]);
+        const canary = await fixture.client();
         expect((await canary.get('/canary')).body).to.equal('fine');
         canary.destroy();
         client.destroy();
@@ -38,14 +38,14 @@ labSuite('HTTP/1.1 against attackers', ({ responding, start, startLab }) => {
 
     for (const method of ['GET', 'DELETE', 'OPTIONS']) {
       it(`CVE-2026-29057 ${method} with a chunked body is framed for the backend`, async () => {
-        const lab = await startLab();
+        const fixture = await startFixture();
         const origin = await start((connection) => {
           connection.socket.on('data', () => {
             if (connection.received.endsWith('0\r\n\r\n')) connection.send(ok('one'));
           });
         });
-        lab.route('/', [origin.port]);
-        const client = await lab.client();
+        fixture.route('/', [origin.port]);
+        const client = await fixture.client();
         client.send(`${method} / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n`);
         client.send('1f\r\nGET /evil HTTP/1.1\r\nHost: a\r\n\r\n\r\n0\r\n\r\n');
         expect((await client.response()).body).to.equal('one');
@@ -56,12 +56,12 @@ labSuite('HTTP/1.1 against attackers', ({ responding, start, startLab }) => {
     }
 
     it('a chunk that breaks within the body: 400 and the request to the backend is aborted', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await start((connection) => {
         connection.onRequest(() => undefined);
       });
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.send('POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nabcd\r\n');
       await until(() => origin.received.includes('abcd'));
       client.send('zz\r\n');

@@ -3,17 +3,17 @@ import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { RESPONDED, CONTINUE, SUSPENDED } from '../../../src/engine/exchange/contracts/step-outcome.js';
 import type { RequestStep, ResponseStep } from '../../../src/engine/exchange/exchange.js';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
+fixtureSuite('HTTP/1.1 fields and steps', ({ responding, start, startFixture }) => {
   describe('fields', () => {
     it('replaces forwarded fields of an untrusted client, and keeps its own when Connection names them (CVE-2024-45410)', async () => {
-      const lab = await startLab({ forwarded: 'both' });
+      const fixture = await startFixture({ forwarded: 'both' });
       const origin = await responding(() => ok('x'));
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       await client.get(
         '/',
         'app.test',
@@ -30,10 +30,10 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
     });
 
     it('names the host of each request, whatever was asked before on the connection', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await responding(() => ok('x'));
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       for (const host of ['a.test', 'a.test', 'a.test', 'b.test', 'a.test', 'b.test', 'b.test']) {
         await client.get('/', host);
         const last = origin.received.slice(origin.received.lastIndexOf('GET '));
@@ -44,10 +44,10 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
     });
 
     it('continues what a trusted proxy says', async () => {
-      const lab = await startLab({ settings: { trustedProxies: ['127.0.0.0/8'] } });
+      const fixture = await startFixture({ settings: { trustedProxies: ['127.0.0.0/8'] } });
       const origin = await responding(() => ok('x'));
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       await client.get('/', 'app.test', 'X-Forwarded-For: 9.9.9.9\r\nX-Forwarded-Proto: https\r\n');
       expect(origin.received).to.contain('x-forwarded-for: 9.9.9.9, 127.0.0.1\r\n');
       expect(origin.received).to.match(/X-Forwarded-Proto: https\r\n/i);
@@ -56,15 +56,15 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
     });
 
     it('hop-by-hop fields of responses are not forwarded', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await responding(() =>
         ok(
           'x',
           'Connection: keep-alive, X-Hop\r\nKeep-Alive: timeout=9\r\nX-Hop: 1\r\nProxy-Authenticate: a\r\nTrailer: b\r\nX-Keep: 1\r\n',
         ),
       );
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       const { head } = await client.get('/');
       expect(head).to.match(/x-keep/i);
       expect(head).not.to.match(/x-hop|keep-alive|proxy-auth|trailer/i);
@@ -72,7 +72,7 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
     });
 
     it('a rewritten authority is the only Host', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await responding(() => ok('x'));
       const rename: RequestStep = {
         run: ({ request }) => {
@@ -82,8 +82,8 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
           return CONTINUE;
         },
       };
-      lab.route('/', [origin.port], { requestSteps: [rename] });
-      const client = await lab.client();
+      fixture.route('/', [origin.port], { requestSteps: [rename] });
+      const client = await fixture.client();
       await client.get('/old?q=1');
       expect(origin.received).to.match(/^GET \/new\/old\?q=1 HTTP\/1\.1\r\nhost: x\.test\r\n/);
       expect(origin.received.match(/host:/gi)).to.have.length(2);
@@ -93,10 +93,10 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
     });
 
     it('a target in absolute form replaces Host', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await responding(() => ok('x'));
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.send('GET http://other.test/a HTTP/1.1\r\nHost: app.test\r\n\r\n');
       await client.response();
       expect(origin.received).to.match(/^GET \/a HTTP\/1\.1\r\nhost: other\.test\r\n/);
@@ -117,12 +117,12 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
       ['/../../a?x=/../y', '/a?x=/../y'],
     ] as const) {
       it(`${path} is matched and forwarded as ${forwarded}`, async () => {
-        const lab = await startLab();
+        const fixture = await startFixture();
         const origin = await responding((head) => ok(head.split(' ')[1]!));
         const admin = await responding(() => ok('admin'));
-        lab.route('/', [origin.port]);
-        lab.route('/admin', [admin.port]);
-        const client = await lab.client();
+        fixture.route('/', [origin.port]);
+        fixture.route('/admin', [admin.port]);
+        const client = await fixture.client();
         const { body } = await client.get(path);
         expect(body).to.equal(forwarded.startsWith('/admin') ? 'admin' : forwarded);
         client.destroy();
@@ -132,7 +132,7 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
 
   describe('steps', () => {
     it('answer, suspend, and change responses', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await responding(() => ok('secret', 'X-Old: 1\r\n'));
       const deny: RequestStep = {
         run: (exchange) => {
@@ -155,9 +155,9 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
           head.fields.set('content-length', '1');
         },
       };
-      lab.route('/deny', [origin.port], { requestSteps: [deny] });
-      lab.route('/wait', [origin.port], { requestSteps: [wait, wait], responseSteps: [change] });
-      const client = await lab.client();
+      fixture.route('/deny', [origin.port], { requestSteps: [deny] });
+      fixture.route('/wait', [origin.port], { requestSteps: [wait, wait], responseSteps: [change] });
+      const client = await fixture.client();
       const redirect = await client.get('/deny');
       expect([redirect.status, redirect.field('location'), redirect.body]).to.deep.equal([302, '/there', '']);
       const response = await client.get('/wait');
@@ -169,7 +169,7 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
     });
 
     it('collect the body, and it still reaches the backend', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await start((connection) => {
         connection.socket.on('data', () => {
           if (connection.received.endsWith('world')) connection.send(ok('done'));
@@ -190,10 +190,10 @@ labSuite('HTTP/1.1 fields and steps', ({ responding, start, startLab }) => {
           return SUSPENDED;
         },
       });
-      lab.route('/small', [origin.port], { requestSteps: [look(100)] });
-      lab.route('/limit', [origin.port], { requestSteps: [look(7)] });
+      fixture.route('/small', [origin.port], { requestSteps: [look(100)] });
+      fixture.route('/limit', [origin.port], { requestSteps: [look(7)] });
       for (const path of ['/small', '/limit']) {
-        const client = await lab.client();
+        const client = await fixture.client();
         client.send(`POST ${path} HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nhello`);
         await until(() => tapped.at(-1) === 'hello');
         client.send('world');

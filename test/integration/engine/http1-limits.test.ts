@@ -1,18 +1,18 @@
 import { expect } from 'chai';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
+fixtureSuite('HTTP/1.1 limits', ({ responding, start, startFixture }) => {
   describe('limits', () => {
     it('a head that takes too long is 408', async () => {
-      const lab = await startLab({ settings: { readHeaderTimeoutMs: 60 } });
-      const slow = await lab.client();
+      const fixture = await startFixture({ settings: { readHeaderTimeoutMs: 60 } });
+      const slow = await fixture.client();
       slow.send('GET / HTTP/1.1\r\nHost: a\r\nX: ');
       expect((await slow.response()).status).to.equal(408);
       await slow.closed();
-      expect(lab.refused.map(({ status }) => status)).to.deep.equal([408]);
-      const silent = await lab.client();
+      expect(fixture.refused.map(({ status }) => status)).to.deep.equal([408]);
+      const silent = await fixture.client();
       await silent.closed();
       expect(silent.text).to.equal('');
       slow.destroy();
@@ -20,21 +20,21 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
     });
 
     it('an idle connection is closed', async () => {
-      const lab = await startLab({ settings: { keepAliveTimeoutMs: 50 } });
-      const client = await lab.client();
+      const fixture = await startFixture({ settings: { keepAliveTimeoutMs: 50 } });
+      const client = await fixture.client();
       expect((await client.get('/')).status).to.equal(404);
       await client.closed();
       client.destroy();
-      await until(() => lab.server.size === 0);
+      await until(() => fixture.server.size === 0);
     });
 
     it('a body that stalls is 408', async () => {
-      const lab = await startLab({ timeouts: { bodyMs: 50 } });
+      const fixture = await startFixture({ timeouts: { bodyMs: 50 } });
       const origin = await start((connection) => {
         connection.onRequest(() => undefined);
       });
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.send('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nabc');
       expect((await client.response()).status).to.equal(408);
       await until(() => origin.connections[0]!.closed);
@@ -42,15 +42,15 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
     });
 
     it('a body over the limit is 413, announced or not', async () => {
-      const lab = await startLab({ settings: { maxRequestBodyBytes: 100 } });
+      const fixture = await startFixture({ settings: { maxRequestBodyBytes: 100 } });
       const origin = await start((connection) => {
         connection.onRequest(() => undefined);
       });
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.send('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 101\r\n\r\n');
       expect((await client.response()).status).to.equal(413);
-      const other = await lab.client();
+      const other = await fixture.client();
       other.send(
         'POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n32\r\n' + 'x'.repeat(50) + '\r\n',
       );
@@ -63,10 +63,10 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
     });
 
     it('a head byte by byte is served', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await responding((head) => ok(head.split(' ')[1]!));
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       for (const byte of `\r\nGET /${'slow'.repeat(20)} HTTP/1.1\r\nHost: a\r\n\r\n`) {
         client.send(byte);
         await new Promise((resolve) => setImmediate(resolve));
@@ -76,7 +76,7 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
     });
 
     it('a client that reads slowly holds the backend back', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       let sent = 0;
       const total = 64 * 1024 * 1024;
       const chunk = Buffer.alloc(64 * 1024, 'z');
@@ -95,8 +95,8 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
           push();
         });
       });
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.socket.pause();
       client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
       let last = -1;
@@ -111,14 +111,14 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
     });
 
     it('a client that does not read is given up', async () => {
-      const lab = await startLab({ timeouts: { writeMs: 80 } });
+      const fixture = await startFixture({ timeouts: { writeMs: 80 } });
       const origin = await responding(() => ok('z'.repeat(32 * 1024 * 1024)));
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.socket.pause();
       client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
-      await until(() => lab.records.length === 1);
-      expect(lab.records[0]?.termination).to.equal('client');
+      await until(() => fixture.records.length === 1);
+      expect(fixture.records[0]?.termination).to.equal('client');
       client.destroy();
     });
   });
@@ -127,14 +127,14 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
     const head = 'POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n';
 
     it('the client is told to continue when a backend takes the body', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await start((connection) => {
         connection.socket.on('data', () => {
           if (connection.received.endsWith('body')) connection.send(ok('done'));
         });
       });
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.send(head);
       expect((await client.response()).status).to.equal(100);
       client.send('body');
@@ -144,8 +144,8 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
     });
 
     it('a response without a backend comes instead, and the connection closes', async () => {
-      const lab = await startLab();
-      const client = await lab.client();
+      const fixture = await startFixture();
+      const client = await fixture.client();
       client.send(head);
       const response = await client.response();
       expect(response.status).to.equal(404);
@@ -156,8 +156,8 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
   });
 
   it('an early response: the rest of a small body is dropped and the connection kept', async () => {
-    const lab = await startLab();
-    const client = await lab.client();
+    const fixture = await startFixture();
+    const client = await fixture.client();
     client.send('POST /nowhere HTTP/1.1\r\nHost: a\r\nContent-Length: 1000\r\n\r\n' + 'x'.repeat(400));
     expect((await client.response()).status).to.equal(404);
     client.send('x'.repeat(600));
@@ -166,8 +166,8 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
   });
 
   it('an early response to a large body closes, and the client can read it', async () => {
-    const lab = await startLab({ settings: { maxRequestBodyBytes: -1 } });
-    const client = await lab.client();
+    const fixture = await startFixture({ settings: { maxRequestBodyBytes: -1 } });
+    const client = await fixture.client();
     client.send(`POST /nowhere HTTP/1.1\r\nHost: a\r\nContent-Length: ${String(64 * 1024 * 1024)}\r\n\r\n`);
     client.send(Buffer.alloc(1024 * 1024));
     const response = await client.response();
@@ -178,17 +178,17 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
 
   describe('drain', () => {
     it('idle connections close, busy ones after a response that says so', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await start((connection) => {
         connection.onRequest(() => undefined);
       });
-      lab.route('/', [origin.port]);
-      const idle = await lab.client();
-      await until(() => lab.server.size === 1);
-      const busy = await lab.client();
+      fixture.route('/', [origin.port]);
+      const idle = await fixture.client();
+      await until(() => fixture.server.size === 1);
+      const busy = await fixture.client();
       busy.send('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
       await until(() => origin.requests === 1);
-      lab.server.drain();
+      fixture.server.drain();
       await idle.closed();
       origin.connections[0]!.send(ok('last'));
       const response = await busy.response();
@@ -197,7 +197,7 @@ labSuite('HTTP/1.1 limits', ({ responding, start, startLab }) => {
       await busy.closed();
       idle.destroy();
       busy.destroy();
-      await until(() => lab.server.size === 0);
+      await until(() => fixture.server.size === 0);
     });
   });
 });

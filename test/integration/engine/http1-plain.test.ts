@@ -1,24 +1,24 @@
 import { expect } from 'chai';
-import type { Http1Lab } from '../../support/engine/http1-lab.js';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import type { Http1Fixture } from '../../support/engine/http1-fixture.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { until } from '../../support/until.js';
 import { ok, type RawOrigin } from '../../support/engine/raw-origin.js';
 
-labSuite('HTTP/1.1 proxying', (suite) => {
-  let lab: Http1Lab;
+fixtureSuite('HTTP/1.1 proxying', (suite) => {
+  let fixture: Http1Fixture;
   beforeEach(async () => {
-    lab = await suite.startLab();
+    fixture = await suite.startFixture();
   });
 
   async function responding(reply: Parameters<typeof suite.responding>[0]): Promise<RawOrigin> {
     const origin = await suite.responding(reply);
-    lab.route('/', [origin.port]);
+    fixture.route('/', [origin.port]);
     return origin;
   }
 
   it('forwards a request and its response, and keeps both connections', async () => {
     const origin = await responding((head) => ok(`answer to ${head.split(' ')[1]!}`, 'X-Origin: yes\r\n'));
-    const client = await lab.client();
+    const client = await fixture.client();
     const first = await client.get('/one?a=b', 'App.Test:8080', 'X-Client: yes\r\n');
     expect(first.status).to.equal(200);
     expect(first.body).to.equal('answer to /one?a=b');
@@ -31,7 +31,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
       /^GET \/one\?a=b HTTP\/1\.1\r\nHost: App\.Test:8080\r\nX-Client: yes\r\n/,
     );
     expect(origin.received).to.contain('\r\nx-forwarded-for: 127.0.0.1\r\nx-forwarded-proto: http\r\n');
-    expect(lab.records.map(({ path, status, termination }) => [path, status, termination])).to.deep.equal([
+    expect(fixture.records.map(({ path, status, termination }) => [path, status, termination])).to.deep.equal([
       ['/one?a=b', 200, 'complete'],
       ['/two', 200, 'complete'],
     ]);
@@ -39,10 +39,10 @@ labSuite('HTTP/1.1 proxying', (suite) => {
   });
 
   it('answers 404 where nothing matches, 500 and 503 where the rule says so', async () => {
-    lab.rule('/none', {});
-    lab.rule('/refused', { refusal: { status: 500, reason: 'r' } });
-    lab.route('/empty', []);
-    const client = await lab.client();
+    fixture.rule('/none', {});
+    fixture.rule('/refused', { refusal: { status: 500, reason: 'r' } });
+    fixture.route('/empty', []);
+    const client = await fixture.client();
     expect((await client.get('/nowhere')).status).to.equal(404);
     expect((await client.get('/none')).status).to.equal(500);
     expect((await client.get('/refused')).status).to.equal(500);
@@ -58,8 +58,8 @@ labSuite('HTTP/1.1 proxying', (suite) => {
         if (/hello$|x-sum: 1\r\n\r\n$/i.test(connection.received)) connection.send(ok('thanks'));
       });
     });
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     client.send('POST /a HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello');
     expect((await client.response()).body).to.equal('thanks');
     client.send('POST /b HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n5;x=y\r\nhel');
@@ -70,7 +70,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
     expect(origin.received).to.match(
       /transfer-encoding: chunked\r\n\r\n3\r\nhel\r\n8\r\nlo world\r\n0\r\nx-sum: 1\r\n\r\n$/,
     );
-    expect(lab.records.map(({ requestBytes }) => requestBytes)).to.deep.equal([5, 11]);
+    expect(fixture.records.map(({ requestBytes }) => requestBytes)).to.deep.equal([5, 11]);
     expect(origin.connections.length).to.equal(1);
     client.destroy();
   });
@@ -85,7 +85,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
       setImmediate(() => connection.socket.end('rest'));
       return 'HTTP/1.1 200 OK\r\n\r\nstart ';
     });
-    const client = await lab.client();
+    const client = await fixture.client();
     const chunked = await client.get('/chunked');
     expect(chunked.body).to.equal('abcdefg');
     expect(client.trailers).to.equal('x-t: 1\r\n\r\n');
@@ -100,12 +100,12 @@ labSuite('HTTP/1.1 proxying', (suite) => {
 
   it('speaks HTTP/1.0 to clients that do', async () => {
     await responding(() => 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n');
-    const old = await lab.client();
+    const old = await fixture.client();
     const response = await old.send('GET / HTTP/1.0\r\n\r\n').response();
     expect(response.body).to.equal('abc');
     expect(response.field('connection')).to.equal('close');
     await old.closed();
-    const keeping = await lab.client();
+    const keeping = await fixture.client();
     keeping.send('GET / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\n\r\n');
     // The length of the whole body is known by then, or the connection closes.
     expect((await keeping.response()).body).to.equal('abc');
@@ -118,21 +118,21 @@ labSuite('HTTP/1.1 proxying', (suite) => {
       'GET / HTTP/1.0\r\n\r\n',
       'GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n',
     ]) {
-      const leaving = await lab.client();
+      const leaving = await fixture.client();
       expect((await leaving.send(request).response()).body.length).to.equal(300_000);
-      await until(() => lab.server.size === 0);
+      await until(() => fixture.server.size === 0);
       await leaving.closed();
       expect(leaving.error).to.equal(undefined);
       leaving.destroy();
     }
-    const posting = await lab.client();
+    const posting = await fixture.client();
     posting.send('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nConnection: close\r\n\r\nx');
     expect((await posting.response()).status).to.equal(200);
     await posting.closed();
     // As some clients do behind a body.
     posting.send('\r\n');
-    expect((await lab.client().then((other) => other.get('/'))).status).to.equal(200);
-    expect([lab.server.size > 1, posting.error]).to.deep.equal([true, undefined]);
+    expect((await fixture.client().then((other) => other.get('/'))).status).to.equal(200);
+    expect([fixture.server.size > 1, posting.error]).to.deep.equal([true, undefined]);
     posting.destroy();
     expect(origin.received.match(/POST/g)).to.have.length(1);
   });
@@ -141,7 +141,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
     await responding((head) =>
       head.startsWith('HEAD') ? 'HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n' : ok('body'),
     );
-    const client = await lab.client();
+    const client = await fixture.client();
     client.send('HEAD / HTTP/1.1\r\nHost: a\r\n\r\n');
     const head = await client.response(true);
     expect(head.field('content-length')).to.equal('1000');
@@ -151,7 +151,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
 
   it('answers pipelined requests in order, one at a time', async () => {
     const origin = await responding((head) => ok(head.split(' ')[1]!));
-    const client = await lab.client();
+    const client = await fixture.client();
     client.send(
       ['/1', '/2', '/missing-host'].map((path) => `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`).join(''),
     );
@@ -165,7 +165,7 @@ labSuite('HTTP/1.1 proxying', (suite) => {
   it('streams a large body down unchanged', async () => {
     const body = Buffer.alloc(3_000_000, 'abcdefghij').toString('latin1');
     await responding(() => ok(body));
-    const client = await lab.client();
+    const client = await fixture.client();
     const response = await client.get('/large');
     expect(response.body === body).to.equal(true);
     client.destroy();
@@ -178,8 +178,8 @@ labSuite('HTTP/1.1 proxying', (suite) => {
         if (connection.received.endsWith('THE END')) connection.send(ok('got it'));
       });
     });
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     client.send(
       `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${String(body.length + 7)}\r\n\r\n${body}THE END`,
     );

@@ -8,7 +8,7 @@ import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import { RESPONDED } from '../../../src/engine/exchange/contracts/step-outcome.js';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
@@ -42,15 +42,15 @@ function unchunked(text: string): string {
   }
 }
 
-labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
+fixtureSuite('HTTP/1.1 streams', ({ startFixture, responding, start }) => {
   const text = pattern(2_000_000);
 
   it('a stored response, whole, also to a client that has ended its side', async () => {
-    const lab = await startLab();
+    const fixture = await startFixture();
     const body = Buffer.alloc(20_000_000, 'a');
     const calls: string[] = [];
     const source = { resume: () => calls.push('taken'), cancel: () => calls.push('lost') };
-    lab.rule('/', {
+    fixture.rule('/', {
       requestSteps: [
         {
           run: (exchange) => {
@@ -61,7 +61,7 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
         },
       ],
     });
-    const socket = connect({ port: lab.port, host: '127.0.0.1', allowHalfOpen: true });
+    const socket = connect({ port: fixture.port, host: '127.0.0.1', allowHalfOpen: true });
     socket.end('GET / HTTP/1.1\r\nHost: a.test\r\n\r\n');
     // The end has come before it reads.
     await once(socket, 'finish');
@@ -71,12 +71,12 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
   });
 
   it('chunked down, in chunks of many sizes', async () => {
-    const lab = await startLab();
+    const fixture = await startFixture();
     const origin = await responding(
       () => 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n' + chunked(text),
     );
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     client.send('GET / HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nHost: a\r\n\r\n');
     // Read slowly at first, so that writes are kept by the transport.
     client.socket.pause();
@@ -88,7 +88,7 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
   });
 
   it('chunked up, in chunks of many sizes, twice on one connection', async () => {
-    const lab = await startLab();
+    const fixture = await startFixture();
     const origin = await start((connection) => {
       connection.socket.on('data', () => {
         if (!connection.received.endsWith('\r\n0\r\n\r\n')) return;
@@ -97,8 +97,8 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
         connection.received = '';
       });
     });
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     for (let i = 0; i < 2; i++) {
       client.send('POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n' + chunked(text));
       expect((await client.response()).body).to.equal('same');
@@ -108,26 +108,26 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
   });
 
   it('a body until close, to a client of HTTP/1.0', async () => {
-    const lab = await startLab();
+    const fixture = await startFixture();
     const origin = await start((connection) => {
       connection.onRequest(() => {
         connection.send('HTTP/1.1 200 OK\r\n\r\n');
         connection.socket.end(Buffer.from(text, 'latin1'));
       });
     });
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     client.send('GET / HTTP/1.0\r\n\r\n');
     expect((await client.response()).body === text).to.equal(true);
     client.destroy();
   });
 
   it('large heads in both directions', async () => {
-    const lab = await startLab();
+    const fixture = await startFixture();
     const large = pattern(40_000);
     const origin = await responding(() => ok('body', `X-Large: ${large}\r\n`));
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     const response = await client.get('/', 'a', `X-Up: ${large}\r\n`);
     expect(response.field('x-large') === large).to.equal(true);
     expect(response.body).to.equal('body');
@@ -136,7 +136,7 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
   });
 
   it('many clients at once, each with its own bytes, some of which leave', async () => {
-    const lab = await startLab();
+    const fixture = await startFixture();
     const origin = await responding((head) => {
       const id = head.split(' ')[1]!.slice(1);
       const body = `${id},`.repeat(20_000);
@@ -144,10 +144,10 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
         ? ok(body)
         : 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n' + chunked(body);
     });
-    lab.route('/', [origin.port]);
+    fixture.route('/', [origin.port]);
     await Promise.all(
       Array.from({ length: 24 }, async (_, i) => {
-        const client = await lab.client();
+        const client = await fixture.client();
         if (i % 6 === 5) {
           client.send(`GET /${String(i)} HTTP/1.1\r\nHost: a\r\n\r\n`);
           await client.until(() => client.received.length > 1000);
@@ -162,7 +162,7 @@ labSuite('HTTP/1.1 streams', ({ startLab, responding, start }) => {
         client.destroy();
       }),
     );
-    await until(() => lab.records.length === 64);
-    expect(lab.records.filter(({ termination }) => termination === 'upstream')).to.deep.equal([]);
+    await until(() => fixture.records.length === 64);
+    expect(fixture.records.filter(({ termination }) => termination === 'upstream')).to.deep.equal([]);
   });
 });

@@ -3,8 +3,8 @@ import { setTimeout as wait } from 'node:timers/promises';
 
 import { expect } from 'chai';
 import * as counter from '../../../src/shared/telemetry/engine-counters.js';
-import type { LabOptions } from '../../support/engine/http1-lab.js';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import type { FixtureOptions } from '../../support/engine/http1-fixture.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import type { OriginConnection } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
@@ -29,20 +29,20 @@ async function untilStalled(socket: Socket): Promise<void> {
   }
 }
 
-labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
+fixtureSuite('HTTP/1.1 tunnels', ({ start, startFixture }) => {
   /** A tunnel that is open; `early` comes in one write with the 101. */
-  async function openTunnel(options: Omit<LabOptions, 'transport'> = {}, early = '') {
-    const lab = await startLab(options);
+  async function openTunnel(options: Omit<FixtureOptions, 'transport'> = {}, early = '') {
+    const fixture = await startFixture(options);
     const origin = await start((connection) => {
       connection.onRequest(() => {
         connection.send(SWITCH + early);
       });
     });
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     client.send(UPGRADE);
     await client.response();
-    return { lab, client, backend: origin.connections[0]! };
+    return { fixture, client, backend: origin.connections[0]! };
   }
 
   /** What the backend has received behind the head. */
@@ -50,14 +50,14 @@ labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
     return backend.received.slice(backend.received.indexOf('\r\n\r\n') + 4);
   }
 
-  async function isEmpty(lab: Awaited<ReturnType<typeof startLab>>): Promise<void> {
-    await until(() => lab.server.size === 0);
-    await until(() => lab.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE] === 0);
-    expect(lab.counters[counter.TUNNELS_ACTIVE]).to.equal(0);
+  async function isEmpty(fixture: Awaited<ReturnType<typeof startFixture>>): Promise<void> {
+    await until(() => fixture.server.size === 0);
+    await until(() => fixture.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE] === 0);
+    expect(fixture.counters[counter.TUNNELS_ACTIVE]).to.equal(0);
   }
 
   it('counts every byte of both directions', async () => {
-    const { lab, client, backend } = await openTunnel({}, 'early');
+    const { fixture, client, backend } = await openTunnel({}, 'early');
     await client.until(() => client.text === 'early');
     for (let i = 1; i <= 5; i++) {
       client.send('ping!');
@@ -71,8 +71,8 @@ labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
     backend.socket.end();
     await client.closed();
     expect(client.text).to.equal(`early${'pong'.repeat(5)}last`);
-    await isEmpty(lab);
-    expect(lab.records).to.deep.equal([
+    await isEmpty(fixture);
+    expect(fixture.records).to.deep.equal([
       {
         path: '/ws',
         status: 101,
@@ -86,19 +86,19 @@ labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
   });
 
   it('the backend ends first: what the client says goes on', async () => {
-    const { lab, client, backend } = await openTunnel();
+    const { fixture, client, backend } = await openTunnel();
     backend.socket.end('bye');
     await client.closed();
     expect(client.text).to.equal('bye');
     client.send('still here');
     await until(() => tunnelled(backend) === 'still here');
     client.socket.end();
-    await isEmpty(lab);
-    expect(lab.records[0]).to.include({ termination: 'complete', requestBytes: 10, responseBytes: 3 });
+    await isEmpty(fixture);
+    expect(fixture.records[0]).to.include({ termination: 'complete', requestBytes: 10, responseBytes: 3 });
   });
 
   it('a client that does not read stops the backend, and the other direction goes on', async () => {
-    const { lab, client, backend } = await openTunnel();
+    const { fixture, client, backend } = await openTunnel();
     client.socket.pause();
     // More than all buffers of the system hold.
     const sent = pattern(8 * LARGE, 7);
@@ -114,12 +114,12 @@ labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
     client.send('again');
     await until(() => tunnelled(backend) === 'upagain');
     client.socket.resetAndDestroy();
-    await isEmpty(lab);
-    expect(lab.records[0]).to.include({ requestBytes: 7, responseBytes: sent.length });
+    await isEmpty(fixture);
+    expect(fixture.records[0]).to.include({ requestBytes: 7, responseBytes: sent.length });
   }).timeout(60_000);
 
   it('a backend that does not read stops the client', async () => {
-    const { lab, client, backend } = await openTunnel();
+    const { fixture, client, backend } = await openTunnel();
     backend.socket.pause();
     const sent = pattern(8 * LARGE, 11);
     client.send(sent);
@@ -137,53 +137,53 @@ labSuite('HTTP/1.1 tunnels', ({ start, startLab }) => {
     await until(() => received === sent.length);
     expect(Buffer.concat(parts).equals(sent)).to.equal(true);
     client.socket.resetAndDestroy();
-    await isEmpty(lab);
-    expect(lab.records[0]).to.include({ requestBytes: sent.length, responseBytes: 4 });
+    await isEmpty(fixture);
+    expect(fixture.records[0]).to.include({ requestBytes: sent.length, responseBytes: 4 });
   }).timeout(60_000);
 
   it('much that comes with the 101 is in front of what follows', async () => {
     const early = pattern(LARGE, 3).toString('latin1');
-    const { lab, client, backend } = await openTunnel({}, early);
+    const { fixture, client, backend } = await openTunnel({}, early);
     client.send('hello');
     await until(() => tunnelled(backend) === 'hello');
     backend.send('!');
     await client.until(() => client.received.length === LARGE + 1);
     expect(client.text === `${early}!`).to.equal(true);
     client.socket.resetAndDestroy();
-    await isEmpty(lab);
-    expect(lab.records[0]).to.include({ requestBytes: 5, responseBytes: LARGE + 1 });
+    await isEmpty(fixture);
+    expect(fixture.records[0]).to.include({ requestBytes: 5, responseBytes: LARGE + 1 });
   });
 
   it('is cut when the client takes nothing for too long', async () => {
-    const { lab, client, backend } = await openTunnel({ timeouts: { writeMs: 100 } });
+    const { fixture, client, backend } = await openTunnel({ timeouts: { writeMs: 100 } });
     client.socket.pause();
     backend.socket.write(pattern(8 * LARGE, 5));
     await until(() => backend.closed);
-    await isEmpty(lab);
-    expect(lab.records[0]).to.include({ termination: 'client', detail: 'the client stopped reading' });
+    await isEmpty(fixture);
+    expect(fixture.records[0]).to.include({ termination: 'client', detail: 'the client stopped reading' });
     client.destroy();
   }).timeout(60_000);
 
   it('goes on while the server drains, and ends with it', async () => {
-    const { lab, client, backend } = await openTunnel();
-    lab.server.drain();
+    const { fixture, client, backend } = await openTunnel();
+    fixture.server.drain();
     client.send('one');
     await until(() => tunnelled(backend) === 'one');
     backend.send('two');
     await client.until(() => client.text === 'two');
-    lab.server.close();
+    fixture.server.close();
     await client.closed();
     await until(() => backend.closed);
-    await isEmpty(lab);
+    await isEmpty(fixture);
   });
 
   it('a backend that breaks off is seen by the client', async () => {
-    const { lab, client, backend } = await openTunnel();
+    const { fixture, client, backend } = await openTunnel();
     backend.send('x');
     await client.until(() => client.text === 'x');
     backend.socket.resetAndDestroy();
     await client.closed();
-    await isEmpty(lab);
-    expect(lab.records[0]).to.include({ termination: 'upstream', responseBytes: 1 });
+    await isEmpty(fixture);
+    expect(fixture.records[0]).to.include({ termination: 'upstream', responseBytes: 1 });
   });
 });

@@ -2,26 +2,26 @@ import { expect } from 'chai';
 import * as counter from '../../../src/shared/telemetry/engine-counters.js';
 import { modifierOperations } from '../../../src/engine/filters/header-operations.js';
 import { compileUrlRewrite } from '../../../src/engine/filters/url-rewrite.js';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok, type OriginScript } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
+fixtureSuite('HTTP/1.1 upgrades', ({ start, startFixture }) => {
   describe('upgrades', () => {
     const UPGRADE =
       'GET /ws HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: k\r\n\r\n';
     const SWITCH =
       'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: s\r\n\r\n';
 
-    async function tunnel(script: OriginScript, options: Parameters<typeof startLab>[0] = {}) {
-      const lab = await startLab(options);
+    async function tunnel(script: OriginScript, options: Parameters<typeof startFixture>[0] = {}) {
+      const fixture = await startFixture(options);
       const origin = await start(script);
-      lab.route('/', [origin.port], { requestMs: 10_000, backendRequestMs: 10_000, awaitHeadMs: 10_000 });
-      return { lab, origin, client: await lab.client() };
+      fixture.route('/', [origin.port], { requestMs: 10_000, backendRequestMs: 10_000, awaitHeadMs: 10_000 });
+      return { fixture, origin, client: await fixture.client() };
     }
 
     it('keeps early bytes in both directions, and no timeout cuts it', async () => {
-      const { lab, origin, client } = await tunnel((connection) => {
+      const { fixture, origin, client } = await tunnel((connection) => {
         connection.onRequest(() => {
           connection.send(SWITCH + 'early server');
         });
@@ -35,21 +35,21 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
       await client.until(() => client.text === 'early server');
       await until(() => origin.received.endsWith('\r\n\r\nearly client'));
       expect(origin.received).to.match(/connection: upgrade\r\nupgrade: websocket\r\n/);
-      lab.skip(60_000);
+      fixture.skip(60_000);
       client.send('late client');
       await until(() => origin.received.endsWith('late client'));
       origin.connections[0]!.send('late server');
       await client.until(() => client.text.endsWith('late server'));
-      expect(lab.counters[counter.TUNNELS_ACTIVE]).to.equal(1);
+      expect(fixture.counters[counter.TUNNELS_ACTIVE]).to.equal(1);
       origin.connections[0]!.socket.end();
       await client.closed();
       client.socket.end('bye');
-      await until(() => lab.records.length === 1);
+      await until(() => fixture.records.length === 1);
       await until(() => origin.received.endsWith('bye'));
-      expect(lab.records[0]).to.include({ status: 101, termination: 'complete' });
-      await until(() => lab.server.size === 0);
-      expect(lab.counters[counter.TUNNELS_ACTIVE]).to.equal(0);
-      expect(lab.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE]).to.equal(0);
+      expect(fixture.records[0]).to.include({ status: 101, termination: 'complete' });
+      await until(() => fixture.server.size === 0);
+      expect(fixture.counters[counter.TUNNELS_ACTIVE]).to.equal(0);
+      expect(fixture.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE]).to.equal(0);
     });
 
     it('carries much, both ways at once', async () => {
@@ -77,25 +77,25 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
           connection.send(SWITCH);
         });
       };
-      const { client, origin, lab } = await tunnel(script, { settings });
+      const { client, origin, fixture } = await tunnel(script, { settings });
       client.send(UPGRADE);
       await client.response();
-      lab.skip(15_000);
+      fixture.skip(15_000);
       client.send('alive');
       await until(() => origin.received.endsWith('alive'));
-      lab.skip(15_000);
+      fixture.skip(15_000);
       expect(origin.connections[0]!.closed).to.equal(false);
-      lab.skip(15_000);
+      fixture.skip(15_000);
       await client.closed();
       await until(() => origin.connections[0]!.closed);
-      expect(lab.records[0]).to.include({
+      expect(fixture.records[0]).to.include({
         termination: 'timeout',
         detail: 'the stream idle timeout expired',
       });
     });
 
     it('a client that vanishes ends the tunnel at the backend', async () => {
-      const { client, origin, lab } = await tunnel((connection) => {
+      const { client, origin, fixture } = await tunnel((connection) => {
         connection.onRequest(() => {
           connection.send(SWITCH);
         });
@@ -104,12 +104,12 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
       await client.response();
       client.socket.resetAndDestroy();
       await until(() => origin.connections[0]!.closed);
-      expect(lab.records[0]?.termination).to.equal('client');
-      expect(lab.counters[counter.TUNNELS_ACTIVE]).to.equal(0);
+      expect(fixture.records[0]?.termination).to.equal('client');
+      expect(fixture.counters[counter.TUNNELS_ACTIVE]).to.equal(0);
     });
 
     it('goes through the filters of its rule, and the response with its key', async () => {
-      const lab = await startLab();
+      const fixture = await startFixture();
       const origin = await start((connection) => {
         connection.onRequest(() => {
           connection.send(SWITCH);
@@ -126,8 +126,8 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
         add: [],
         remove: ['connection'],
       });
-      lab.route('/', [origin.port], { requestSteps: [rewrite], responseSteps: [responseStep] });
-      const client = await lab.client();
+      fixture.route('/', [origin.port], { requestSteps: [rewrite], responseSteps: [responseStep] });
+      const client = await fixture.client();
       client.send(UPGRADE);
       const response = await client.response();
       expect(response.status).to.equal(101);
@@ -173,22 +173,22 @@ labSuite('HTTP/1.1 upgrades', ({ start, startLab }) => {
 
   it('hands HTTP/2 by prior knowledge over', async () => {
     const taken: string[] = [];
-    const lab = await startLab({
+    const fixture = await startFixture({
       http2: (transport, _context, received) => {
         taken.push(received.toString('latin1'));
         transport.destroy();
       },
     });
-    const client = await lab.client();
+    const client = await fixture.client();
     client.send('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nrest');
     await client.closed();
     expect(taken).to.deep.equal(['PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nrest']);
-    expect(lab.server.size).to.equal(0);
+    expect(fixture.server.size).to.equal(0);
   });
 
   it('gRPC requests get gRPC errors', async () => {
-    const lab = await startLab();
-    const client = await lab.client();
+    const fixture = await startFixture();
+    const client = await fixture.client();
     const { status, head } = await client.get('/none', 'a', 'Content-Type: application/grpc+proto\r\n');
     expect(status).to.equal(200);
     expect(head).to.contain('grpc-status: 12\r\n');

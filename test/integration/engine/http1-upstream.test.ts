@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import * as counter from '../../../src/shared/telemetry/engine-counters.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
-import type { Http1Lab } from '../../support/engine/http1-lab.js';
-import { labSuite } from '../../support/engine/lab-suite.js';
+import type { Http1Fixture } from '../../support/engine/http1-fixture.js';
+import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
@@ -10,12 +10,12 @@ import { until } from '../../support/until.js';
 const DEAD_PORT = 1;
 const GET = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
 
-labSuite('HTTP/1.1 backends', (suite) => {
-  let lab: Http1Lab;
+fixtureSuite('HTTP/1.1 backends', (suite) => {
+  let fixture: Http1Fixture;
   const { responding, start } = suite;
 
   beforeEach(async () => {
-    lab = await suite.startLab();
+    fixture = await suite.startFixture();
   });
 
   describe('truncated and over-long bodies', () => {
@@ -31,13 +31,13 @@ labSuite('HTTP/1.1 backends', (suite) => {
             connection.socket.end(reply);
           });
         });
-        lab.route('/', [origin.port]);
-        const client = await lab.client();
+        fixture.route('/', [origin.port]);
+        const client = await fixture.client();
         client.send(GET);
         await client.closed();
         expect(client.text).to.match(/^HTTP\/1\.1 200 OK/);
         expect(client.text).not.to.match(/0\r\n\r\n$/);
-        expect(lab.records[0]?.termination).to.equal('upstream');
+        expect(fixture.records[0]?.termination).to.equal('upstream');
       });
     }
 
@@ -47,8 +47,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
           connection.send('HTTP/1.1 200 OK\r\n\r\npart');
         });
       });
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       client.send('GET / HTTP/1.0\r\n\r\n');
       await client.until(() => client.text.endsWith('part'));
       origin.connections[0]!.socket.resetAndDestroy();
@@ -60,8 +60,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
       const origin = await responding(
         () => 'HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabcHTTP/1.1 200 OK\r\n',
       );
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       expect((await client.get('/')).body).to.equal('abc');
       expect((await client.get('/')).body).to.equal('abc');
       expect(origin.connections.length).to.equal(2);
@@ -79,8 +79,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
   ] as const) {
     it(`a response that breaks framing is 502: ${title}`, async () => {
       const origin = await responding(() => reply);
-      lab.route('/', [origin.port]);
-      const client = await lab.client();
+      fixture.route('/', [origin.port]);
+      const client = await fixture.client();
       expect((await client.get('/')).status).to.equal(502);
       expect((await client.get('/')).status).to.equal(502);
       expect(origin.connections.length).to.equal(2);
@@ -90,11 +90,11 @@ labSuite('HTTP/1.1 backends', (suite) => {
 
   it('bytes on an idle connection poison it', async () => {
     const origin = await responding(() => ok('fine'));
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     await client.get('/');
     origin.connections[0]!.send('HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nevil');
-    await until(() => lab.counters[counter.UPSTREAM_POISONED_TOTAL] === 1);
+    await until(() => fixture.counters[counter.UPSTREAM_POISONED_TOTAL] === 1);
     expect((await client.get('/')).body).to.equal('fine');
     expect(origin.connections.length).to.equal(2);
     client.destroy();
@@ -107,8 +107,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
         else connection.socket.destroy();
       });
     });
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     expect((await client.get('/')).body).to.equal('from 1');
     expect((await client.get('/')).body).to.equal('from 2');
     client.send('PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\n\r\nbody');
@@ -122,36 +122,36 @@ labSuite('HTTP/1.1 backends', (suite) => {
 
   it('closes idle connections before the backend does', async () => {
     const origin = await responding(() => ok('x', 'Keep-Alive: timeout=1\r\n'));
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     await client.get('/');
     await until(
-      () => origin.connections[0]!.closed || lab.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE] === 0,
+      () => origin.connections[0]!.closed || fixture.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE] === 0,
     );
-    expect(lab.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE]).to.equal(0);
+    expect(fixture.counters[counter.UPSTREAM_CONNECTIONS_ACTIVE]).to.equal(0);
     client.destroy();
   });
 
   it('connection refused is 503, and another endpoint is tried first', async () => {
     const dead = DEAD_PORT;
-    lab.route('/dead', [dead]);
+    fixture.route('/dead', [dead]);
     const origin = await responding(() => ok('alive'));
-    lab.route('/half', [dead, origin.port]);
-    const client = await lab.client();
+    fixture.route('/half', [dead, origin.port]);
+    const client = await fixture.client();
     expect((await client.get('/dead')).status).to.equal(503);
-    expect(lab.counters[counter.UPSTREAM_CONNECT_FAILURES]).to.equal(1);
-    expect(lab.counters[counter.UPSTREAM_CONNECTIONS_TOTAL]).to.equal(0);
+    expect(fixture.counters[counter.UPSTREAM_CONNECT_FAILURES]).to.equal(1);
+    expect(fixture.counters[counter.UPSTREAM_CONNECTIONS_TOTAL]).to.equal(0);
     for (let i = 0; i < 4; i++) expect((await client.get('/half')).body).to.equal('alive');
     client.destroy();
   });
 
   it('a bad backendRef answers 500 for its share of the requests only', async () => {
     const origin = await responding(() => ok('alive'));
-    lab.route('/a', [origin.port]);
-    const good = lab.backend('Service/test//a/80', { weight: 3 });
-    const ghost = lab.backend('', { upstream: undefined, refusal: { status: 500, reason: 'ghost' } });
-    lab.rule('/share', { backends: new WeightedBackends([good, ghost]) });
-    const client = await lab.client();
+    fixture.route('/a', [origin.port]);
+    const good = fixture.backend('Service/test//a/80', { weight: 3 });
+    const ghost = fixture.backend('', { upstream: undefined, refusal: { status: 500, reason: 'ghost' } });
+    fixture.rule('/share', { backends: new WeightedBackends([good, ghost]) });
+    const client = await fixture.client();
     const statuses: number[] = [];
     for (let i = 0; i < 8; i++) statuses.push((await client.get('/share')).status);
     expect(statuses.filter((status) => status === 500).length).to.equal(2);
@@ -163,41 +163,41 @@ labSuite('HTTP/1.1 backends', (suite) => {
 
     it('asks attempts + 1 times at most and passes the last response on', async () => {
       const origin = await responding(() => 'HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno');
-      lab.route('/', [origin.port], { retry });
-      const client = await lab.client();
+      fixture.route('/', [origin.port], { retry });
+      const client = await fixture.client();
       const response = await client.get('/');
       expect(response.status).to.equal(503);
       expect(response.body).to.equal('no');
       expect(origin.requests).to.equal(3);
-      expect(lab.records[0]?.attempts).to.equal(3);
+      expect(fixture.records[0]?.attempts).to.equal(3);
       client.destroy();
     });
 
     it('attempts 0 is none', async () => {
       const origin = await responding(() => 'HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno');
-      lab.route('/', [origin.port], { retry: { ...retry, attempts: 0 } });
-      const client = await lab.client();
+      fixture.route('/', [origin.port], { retry: { ...retry, attempts: 0 } });
+      const client = await fixture.client();
       expect((await client.get('/')).status).to.equal(503);
       expect(origin.requests).to.equal(1);
       client.destroy();
     });
 
     it('sends the body again', async () => {
-      let asked = 0;
+      let received = 0;
       const origin = await start((connection) => {
         connection.socket.on('data', () => {
           if (!connection.received.endsWith('world')) return;
-          connection.send(++asked === 1 ? 'HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n' : ok('yes'));
+          connection.send(++received === 1 ? 'HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n' : ok('yes'));
           connection.received = '';
         });
       });
-      lab.route('/', [origin.port], { retry });
-      const client = await lab.client();
+      fixture.route('/', [origin.port], { retry });
+      const client = await fixture.client();
       client.send('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nhello');
       await until(() => origin.received.endsWith('hello'));
       client.send('world');
       expect((await client.response()).body).to.equal('yes');
-      expect(asked).to.equal(2);
+      expect(received).to.equal(2);
       client.destroy();
     });
 
@@ -208,8 +208,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
             connection.send('HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n');
         });
       });
-      lab.route('/', [origin.port], { retry });
-      const client = await lab.client();
+      fixture.route('/', [origin.port], { retry });
+      const client = await fixture.client();
       const body = 'x'.repeat(200_000) + 'END';
       client.send(`POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${String(body.length)}\r\n\r\n${body}`);
       expect((await client.response()).status).to.equal(500);
@@ -218,10 +218,10 @@ labSuite('HTTP/1.1 backends', (suite) => {
     });
 
     it('retries connection errors and says 503 when none is left', async () => {
-      lab.route('/', [DEAD_PORT], { retry });
-      const client = await lab.client();
+      fixture.route('/', [DEAD_PORT], { retry });
+      const client = await fixture.client();
       expect((await client.get('/')).status).to.equal(503);
-      expect(lab.records[0]?.attempts).to.equal(3);
+      expect(fixture.records[0]?.attempts).to.equal(3);
       client.destroy();
     });
 
@@ -231,12 +231,12 @@ labSuite('HTTP/1.1 backends', (suite) => {
           if (connection.index === 3 && index === 1) connection.send(ok('third time'));
         });
       });
-      lab.route('/each', [origin.port], { retry, backendRequestMs: 200 });
-      lab.route('/all', [origin.port], { retry, backendRequestMs: 200, requestMs: 390 });
-      const client = await lab.client();
+      fixture.route('/each', [origin.port], { retry, backendRequestMs: 200 });
+      fixture.route('/all', [origin.port], { retry, backendRequestMs: 200, requestMs: 390 });
+      const client = await fixture.client();
       expect((await client.get('/each')).body).to.equal('third time');
       expect((await client.get('/all')).status).to.equal(504);
-      expect(lab.records[1]?.attempts).to.equal(2);
+      expect(fixture.records[1]?.attempts).to.equal(2);
       client.destroy();
     });
   });
@@ -245,10 +245,10 @@ labSuite('HTTP/1.1 backends', (suite) => {
     const origin = await start((connection) => {
       connection.onRequest(() => undefined);
     });
-    lab.route('/request', [origin.port], { requestMs: 50 });
-    lab.route('/backend', [origin.port], { backendRequestMs: 50 });
-    lab.route('/head', [origin.port], { awaitHeadMs: 50 });
-    const client = await lab.client();
+    fixture.route('/request', [origin.port], { requestMs: 50 });
+    fixture.route('/backend', [origin.port], { backendRequestMs: 50 });
+    fixture.route('/head', [origin.port], { awaitHeadMs: 50 });
+    const client = await fixture.client();
     for (const path of ['/request', '/backend', '/head']) {
       const started = performance.now();
       expect((await client.get(path)).status).to.equal(504);
@@ -261,28 +261,28 @@ labSuite('HTTP/1.1 backends', (suite) => {
 
   it('a time that is over within the response aborts it', async () => {
     const origin = await responding(() => 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\npart');
-    lab.route('/', [origin.port], { requestMs: 60 });
-    const client = await lab.client();
+    fixture.route('/', [origin.port], { requestMs: 60 });
+    const client = await fixture.client();
     client.send(GET);
     await client.closed();
     expect(client.text).to.match(/part$/);
-    expect(lab.records[0]?.termination).to.equal('timeout');
+    expect(fixture.records[0]?.termination).to.equal('timeout');
   });
 
   it('a client that leaves takes its request along', async () => {
     const origin = await start((connection) => {
       connection.onRequest(() => undefined);
     });
-    lab.route('/', [origin.port]);
+    fixture.route('/', [origin.port]);
     for (const leave of ['destroy', 'end'] as const) {
-      const client = await lab.client();
+      const client = await fixture.client();
       client.send(GET);
       await until(() => origin.connections.some(({ requests, closed }) => requests === 1 && !closed));
       client.socket[leave]();
       await until(() => origin.connections.every(({ closed }) => closed));
       client.destroy();
     }
-    expect(lab.records.map(({ termination, status }) => [termination, status])).to.deep.equal([
+    expect(fixture.records.map(({ termination, status }) => [termination, status])).to.deep.equal([
       ['client', 0],
       ['client', 0],
     ]);
@@ -294,8 +294,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
         'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Early Hints\r\nLink: </a.css>; rel=preload\r\n\r\n' +
         ok('final'),
     );
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     client.send(GET);
     const hints = await client.response();
     expect(hints.status).to.equal(103);
@@ -317,8 +317,8 @@ labSuite('HTTP/1.1 backends', (suite) => {
         })();
       });
     });
-    lab.route('/', [origin.port]);
-    const client = await lab.client();
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
     client.send(GET);
     expect((await client.response()).status).to.equal(103);
     const response = await client.response();
@@ -332,12 +332,12 @@ labSuite('HTTP/1.1 backends', (suite) => {
       connection.onRequest(() => undefined);
     });
     const second = await responding(() => ok('second'));
-    lab.route('/', [first.port]);
-    const client = await lab.client();
+    fixture.route('/', [first.port]);
+    const client = await fixture.client();
     client.send(GET);
     await until(() => first.requests === 1);
-    lab.route('/', [second.port]);
-    const other = await lab.client();
+    fixture.route('/', [second.port]);
+    const other = await fixture.client();
     expect((await other.get('/')).body).to.equal('second');
     first.connections[0]!.send(ok('first'));
     expect((await client.response()).body).to.equal('first');

@@ -14,9 +14,9 @@ import { memoryBudget } from '../../../src/shared/util/memory-budget.js';
 import { TestAuthority } from '../../support/certificates.js';
 import { canServeHttp3 } from '../../support/client-protocols.js';
 import { dataFrame, headersFrame, Http3Client, requestFrame } from '../../support/engine/http3-client.js';
-import { digestOf, http3Configuration, Http3Origin, patterned } from '../../support/engine/http3-lab.js';
+import { digestOf, http3Configuration, Http3Origin, patterned } from '../../support/engine/http3-fixture.js';
 import { QuicClient, type QuicClientOptions } from '../../support/engine/quic-client.js';
-import { StreamLab, streamListener, streamServer } from '../../support/engine/stream-lab.js';
+import { StreamFixture, streamListener, streamServer } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
@@ -34,7 +34,7 @@ describe('HTTP/3 through a data plane', function () {
   if (!canServeHttp3()) return;
   this.timeout(30_000);
   let transport: EpollTransport;
-  let lab: StreamLab;
+  let fixture: StreamFixture;
   let origin: Http3Origin;
   let originPort: number;
   let port: number;
@@ -42,7 +42,7 @@ describe('HTTP/3 through a data plane', function () {
 
   const serve = (
     ...rest: [Parameters<typeof http3Configuration>[2]?, Parameters<typeof http3Configuration>[3]?]
-  ): Promise<void> => lab.serve(http3Configuration(port, originPort, ...rest));
+  ): Promise<void> => fixture.serve(http3Configuration(port, originPort, ...rest));
 
   async function connect(options: QuicClientOptions = {}): Promise<Http3Client> {
     const client = await Http3Client.connect(port, { serverName: 'a.test', ...options });
@@ -80,7 +80,7 @@ describe('HTTP/3 through a data plane', function () {
   });
 
   beforeEach(async () => {
-    lab = new StreamLab(transport);
+    fixture = new StreamFixture(transport);
     origin = new Http3Origin();
     [originPort, port, clients] = [await origin.listen(), await freePort(), []];
     await serve();
@@ -88,7 +88,7 @@ describe('HTTP/3 through a data plane', function () {
 
   afterEach(async () => {
     for (const client of clients) client.close();
-    await lab.dataPlane.close();
+    await fixture.dataPlane.close();
     origin.close();
     expect(memoryBudget.usedBytes('http3')).to.equal(0);
   });
@@ -261,7 +261,7 @@ describe('HTTP/3 through a data plane', function () {
     try {
       expect(digestOf((await client.request('/bytes/200000')).body)).to.equal(digestOf(patterned(200_000)));
       clients.push(new QuicClient(port, { serverName: 'a.test' }));
-      await until(() => lab.counters.readListener(0).connectionsRefused > 0);
+      await until(() => fixture.counters.readListener(0).connectionsRefused > 0);
     } finally {
       memoryBudget.setLimit(limitBytes);
     }
@@ -278,7 +278,7 @@ describe('HTTP/3 through a data plane', function () {
   it('compresses a large response', async () => {
     const { routes } = http3Configuration(port, originPort);
     const compression = { codings: ['gzip' as const], contentTypes: ['*'], minBytes: 0 };
-    await lab.serve({
+    await fixture.serve({
       routes: routes.map((route) => ({
         ...route,
         rules: route.rules.map((rule) => ({ ...rule, compression })),
@@ -297,7 +297,7 @@ describe('HTTP/3 through a data plane', function () {
     });
     await once(backend.listen(0, '127.0.0.1'), 'listening');
     const { upstreams } = http3Configuration(port, (backend.address() as AddressInfo).port);
-    await lab.serve({ upstreams: upstreams.map((upstream) => ({ ...upstream, protocol: 'h2c' })) });
+    await fixture.serve({ upstreams: upstreams.map((upstream) => ({ ...upstream, protocol: 'h2c' })) });
     const head = requestFrame('/', { ...POST, 'content-type': 'application/grpc', te: 'trailers' });
     const call = await (await connect()).open(Buffer.concat([head, dataFrame('ping')]), false);
     await call.receive(() => String(call.body) === 'ping');
@@ -358,7 +358,7 @@ describe('HTTP/3 through a data plane', function () {
 
   it('advertises the public port over HTTP/2, until HTTP/3 is turned off', async () => {
     const configuration = http3Configuration(port, originPort);
-    await lab.serve({
+    await fixture.serve({
       listeners: configuration.listeners.map((listener) => ({ ...listener, publicPort: 443 })),
     });
     const client = await connect();
@@ -382,7 +382,7 @@ describe('HTTP/3 through a data plane', function () {
 
   it('gives the port to a UDP listener', async () => {
     const udp = streamListener({ protocol: 'udp', port, servers: [streamServer([])] });
-    await lab.serve({ listeners: [...http3Configuration(port, originPort).listeners, udp] });
+    await fixture.serve({ listeners: [...http3Configuration(port, originPort).listeners, udp] });
     expect(await altSvcOf('a.test')).to.equal(undefined);
   });
 
@@ -393,8 +393,8 @@ describe('HTTP/3 through a data plane', function () {
     await serve();
     other.close();
     expect(await altSvcOf('a.test')).to.equal(undefined);
-    await lab.dataPlane.close();
-    lab = new StreamLab(new NetTransport(ignore));
+    await fixture.dataPlane.close();
+    fixture = new StreamFixture(new NetTransport(ignore));
     await serve();
     expect(await altSvcOf('a.test')).to.equal(undefined);
   });
@@ -403,7 +403,7 @@ describe('HTTP/3 through a data plane', function () {
     const client = await connect();
     const call = await client.open(requestFrame('/held'), true);
     await until(() => origin.held.length === 1);
-    const drained = lab.dataPlane.drain(20_000);
+    const drained = fixture.dataPlane.drain(20_000);
     await goAwayOf(client, 4);
     expect((await client.request('/')).state).to.equal('reset');
     origin.held[0]?.response.end(patterned(300_000));
@@ -417,7 +417,7 @@ describe('HTTP/3 through a data plane', function () {
     const first = await connect();
     const second = new QuicClient(port, { serverName: 'a.test' });
     clients.push(second);
-    await until(() => lab.counters.readListener(0).connectionsRefused > 0);
+    await until(() => fixture.counters.readListener(0).connectionsRefused > 0);
     expect(second.isSecure).to.equal(false);
     first.close();
     await second.until(() => second.isSecure);
@@ -433,7 +433,7 @@ describe('HTTP/3 through a data plane', function () {
     expect(retries).to.equal(0);
     for (let count = 0; count < VALIDATE_FROM; count++)
       clients.push(new QuicClient(port, { serverName: 'a.test', loses: (_, isIncoming) => isIncoming }));
-    await until(() => lab.counters.readListener(0).connectionsAccepted > VALIDATE_FROM);
+    await until(() => fixture.counters.readListener(0).connectionsAccepted > VALIDATE_FROM);
     expect((await (await connect({ loses: countRetries })).request('/')).status).to.equal(200);
     expect(retries).to.be.above(0);
   });

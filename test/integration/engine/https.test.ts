@@ -10,7 +10,7 @@ import { DEFAULT_LISTENER_SETTINGS, type Listener } from '../../../src/shared/ir
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import type { ServerTls } from '../../../src/shared/ir/tls.js';
 import { TestAuthority, type IssuedCertificate } from '../../support/certificates.js';
-import { streamSuite, streamUpstream, toCertificate } from '../../support/engine/stream-lab.js';
+import { streamSuite, streamUpstream, toCertificate } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 
 const authority = new TestAuthority();
@@ -19,7 +19,7 @@ const first = authority.server(['*.example.test']);
 const second = authority.server(['*.example.test']);
 const other = authority.server(['other.test']);
 const me = clients.client('me');
-const stranger = new TestAuthority('Nobody').client('me');
+const outsider = new TestAuthority('Nobody').client('me');
 
 interface RequestInfo {
   readonly port: number;
@@ -36,7 +36,7 @@ interface Response {
 }
 
 /** What was answered, or the code of what went wrong. */
-function ask({
+function sendRequest({
   port,
   servername = 'a.example.test',
   host = servername,
@@ -73,7 +73,7 @@ function ask({
   });
 }
 
-streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
+streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
   let originPort: number;
 
   beforeEach(async () => {
@@ -157,10 +157,10 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
   it('carries a tunnel, small messages and more than every buffer holds', async () => {
     const port = await freePort();
     const served = [{ port, servers: { 'a.example.test': plain('first') } }];
-    await lab().serve(configuration(served, { first }));
+    await fixture().serve(configuration(served, { first }));
     const headers = { connection: 'Upgrade', upgrade: 'echo', host: 'a.example.test' };
-    const asked = { host: '127.0.0.1', port, servername: 'a.example.test', ca: authority.certificate };
-    const outgoing = request({ ...asked, headers, agent: false }).end();
+    const requests = { host: '127.0.0.1', port, servername: 'a.example.test', ca: authority.certificate };
+    const outgoing = request({ ...requests, headers, agent: false }).end();
     const [, socket] = (await once(outgoing, 'upgrade')) as [unknown, TLSSocket];
     let received = Buffer.alloc(0);
     socket.on('data', (bytes: Buffer) => (received = Buffer.concat([received, bytes])));
@@ -180,16 +180,16 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
   it('new handshakes get the new certificate, while open connections go on', async () => {
     const port = await freePort();
     const listeners = [{ port, servers: { '*.example.test': plain('Secret/ns/wild') } }];
-    await lab().serve(configuration(listeners, { 'Secret/ns/wild': first }));
+    await fixture().serve(configuration(listeners, { 'Secret/ns/wild': first }));
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     cleanUp(() => {
       agent.destroy();
     });
-    const before = (await ask({ port, agent })) as Response;
+    const before = (await sendRequest({ port, agent })) as Response;
     expect(before.status).to.equal(200);
-    await lab().serve(configuration(listeners, { 'Secret/ns/wild': second }));
-    expect(await ask({ port, agent }), 'the open connection').to.deep.equal(before);
-    const after = (await ask({ port })) as Response;
+    await fixture().serve(configuration(listeners, { 'Secret/ns/wild': second }));
+    expect(await sendRequest({ port, agent }), 'the open connection').to.deep.equal(before);
+    const after = (await sendRequest({ port })) as Response;
     expect(after.status).to.equal(200);
     expect(after.fingerprint).to.not.equal(before.fingerprint);
   });
@@ -203,9 +203,9 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
       other: authority.server(['b.other.test']),
     };
     const servers = { '': { certificates: Object.keys(issued) } };
-    await lab().serve(configuration([{ port, servers }], issued));
+    await fixture().serve(configuration([{ port, servers }], issued));
     const shown = async (servername: string): Promise<string | undefined> => {
-      const reply = await ask({ port, servername });
+      const reply = await sendRequest({ port, servername });
       if (typeof reply === 'string') return reply;
       return Object.entries(issued).find(
         ([, { certificate }]) => new X509Certificate(certificate).fingerprint256 === reply.fingerprint,
@@ -220,30 +220,30 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
   it('a request whose host belongs to another server of the port gets 421', async () => {
     const port = await freePort();
     const servers = { '*.example.test': plain('Secret/ns/wild'), 'other.test': plain('Secret/ns/other') };
-    await lab().serve(
+    await fixture().serve(
       configuration([{ port, servers }], { 'Secret/ns/wild': first, 'Secret/ns/other': other }),
     );
-    expect(await ask({ port, servername: 'other.test' })).to.include({ status: 200, body: 'other.test /' });
-    expect(await ask({ port, host: 'b.example.test' })).to.include({ status: 200 });
-    expect(await ask({ port, host: 'other.test' })).to.include({ status: 421 });
-    expect(await ask({ port, servername: 'nobody.test' }), 'no server of this name').to.be.a('string');
+    expect(await sendRequest({ port, servername: 'other.test' })).to.include({ status: 200, body: 'other.test /' });
+    expect(await sendRequest({ port, host: 'b.example.test' })).to.include({ status: 200 });
+    expect(await sendRequest({ port, host: 'other.test' })).to.include({ status: 421 });
+    expect(await sendRequest({ port, servername: 'nobody.test' }), 'no server of this name').to.be.a('string');
   });
 
   it('answers a client without SNI, for the hosts of one server only', async () => {
     const port = await freePort();
     const servers = { '*.example.test': plain('Secret/ns/wild'), 'other.test': plain('Secret/ns/other') };
-    await lab().serve(
+    await fixture().serve(
       configuration([{ port, servers }], { 'Secret/ns/wild': first, 'Secret/ns/other': other }),
     );
     const responses = [];
     for (const host of ['127.0.0.1', 'a.example.test', 'other.test'])
-      responses.push(((await ask({ port, servername: '', host })) as Response).status);
+      responses.push(((await sendRequest({ port, servername: '', host })) as Response).status);
     expect(responses).to.deep.equal([421, 200, 421]);
   });
 
   it('the port in :authority does not matter, and reaches the backend', async () => {
     const port = await freePort();
-    await lab().serve(configuration([{ port, servers: { '*.example.test': plain('c') } }], { c: first }));
+    await fixture().serve(configuration([{ port, servers: { '*.example.test': plain('c') } }], { c: first }));
     const session = http2.connect(`https://127.0.0.1:${port}`, {
       servername: 'a.example.test',
       ca: authority.certificate,
@@ -251,12 +251,12 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
     cleanUp(() => {
       session.destroy();
     });
-    for (const asked of ['a.example.test:8443', 'A.Example.Test', 'a.example.test.']) {
-      const stream = session.request({ ':authority': asked, ':path': '/x' });
+    for (const requests of ['a.example.test:8443', 'A.Example.Test', 'a.example.test.']) {
+      const stream = session.request({ ':authority': requests, ':path': '/x' });
       let body = '';
       stream.setEncoding('utf8').on('data', (text: string) => (body += text));
       await once(stream, 'end');
-      expect(body).to.equal(`${asked} /x`);
+      expect(body).to.equal(`${requests} /x`);
     }
   });
 
@@ -266,7 +266,7 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
       certificates: ['c'],
       clientValidation: { mode, caBundle: clients.certificate },
     });
-    await lab().serve(
+    await fixture().serve(
       configuration(
         [
           { port: open, servers: { '*.example.test': plain('c') } },
@@ -276,20 +276,20 @@ streamSuite('HTTPS listeners', ({ lab, cleanUp }) => {
         { c: first },
       ),
     );
-    expect(await ask({ port: open })).to.include({ status: 200 });
-    for (const client of [undefined, stranger, me])
-      expect(await ask({ port: fallback, ...(client && { client }) })).to.include({ status: 200 });
-    expect(await ask({ port: strict, client: me })).to.include({ status: 200 });
-    expect(await ask({ port: strict }), 'without a certificate').to.be.a('string');
-    expect(await ask({ port: strict, client: stranger }), 'of another CA').to.be.a('string');
-    expect(await ask({ port: strict, client: me }), 'the port still serves').to.include({ status: 200 });
+    expect(await sendRequest({ port: open })).to.include({ status: 200 });
+    for (const client of [undefined, outsider, me])
+      expect(await sendRequest({ port: fallback, ...(client && { client }) })).to.include({ status: 200 });
+    expect(await sendRequest({ port: strict, client: me })).to.include({ status: 200 });
+    expect(await sendRequest({ port: strict }), 'without a certificate').to.be.a('string');
+    expect(await sendRequest({ port: strict, client: outsider }), 'of another CA').to.be.a('string');
+    expect(await sendRequest({ port: strict, client: me }), 'the port still serves').to.include({ status: 200 });
   });
 
   it('a server whose certificate is not there is not served, and others are', async () => {
     const port = await freePort();
     const servers = { '*.example.test': plain('c'), 'other.test': plain('missing') };
-    await lab().serve(configuration([{ port, servers }], { c: first }));
-    expect(await ask({ port })).to.include({ status: 200 });
-    expect(await ask({ port, servername: 'other.test' })).to.be.a('string');
+    await fixture().serve(configuration([{ port, servers }], { c: first }));
+    expect(await sendRequest({ port })).to.include({ status: 200 });
+    expect(await sendRequest({ port, servername: 'other.test' })).to.be.a('string');
   });
 });

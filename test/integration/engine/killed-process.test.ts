@@ -77,7 +77,7 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
   it('serves no wrong byte, before and after', async () => {
     let [right, fromFiles] = [0, 0];
     const wrong: string[] = [];
-    const ask = async (port: number): Promise<void> => {
+    const sendRequest = async (port: number): Promise<void> => {
       const path = `/${String(Math.floor(Math.random() * PATHS))}`;
       const response = await fetch(`http://127.0.0.1:${String(port)}${path}`, {
         headers: { host: 'a.test' },
@@ -94,7 +94,7 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
       let left = MAX_WORK / 2 + Math.random() * MAX_WORK;
       const clients = Array.from({ length: CLIENTS }, async () => {
         // What is cut off is an error, which a client sees.
-        while (left-- > 0) await ask(Number(port)).catch(() => undefined);
+        while (left-- > 0) await sendRequest(Number(port)).catch(() => undefined);
         child.kill('SIGKILL');
       });
       await Promise.all([once(child, 'close'), ...clients]);

@@ -12,7 +12,7 @@ import {
   streamServer,
   streamSuite,
   streamUpstream,
-} from '../../support/engine/stream-lab.js';
+} from '../../support/engine/stream-fixture.js';
 import { StreamOrigin } from '../../support/engine/stream-peer.js';
 import { UdpPeer } from '../../support/engine/udp-peer.js';
 
@@ -51,7 +51,7 @@ const PROTOCOLS = {
   },
 };
 
-streamSuite('Balancing by client', ({ lab, cleanUp }) => {
+streamSuite('Balancing by client', ({ fixture, cleanUp }) => {
   const keyOf = (name: string): string => `Service/ns/${name}/80/relay`;
 
   for (const [protocol, { start, whoResponses }] of Object.entries(PROTOCOLS)) {
@@ -83,7 +83,7 @@ streamSuite('Balancing by client', ({ lab, cleanUp }) => {
       const serve = (names: readonly string[]): Promise<void> => {
         const endpoints = names.map((name) => ports[name] ?? 0);
         const upstream = streamUpstream(keyOf('all'), endpoints, { balancing: { method: 'hrw' } });
-        return lab().serve({
+        return fixture().serve({
           listeners: [{ ...listener, servers: [streamServer([upstream.key])] }],
           upstreams: [upstream],
         });
@@ -104,7 +104,7 @@ streamSuite('Balancing by client', ({ lab, cleanUp }) => {
         const backends = NAMES.map((name) => ({ upstream: keyOf(name), weight: weights[name] ?? 1 }));
         const server = streamServer(backends);
         const application = { ...server.application, isByClient: true };
-        return lab().serve({
+        return fixture().serve({
           listeners: [{ ...listener, servers: [{ ...server, application }] }],
           upstreams,
         });

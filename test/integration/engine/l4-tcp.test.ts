@@ -11,7 +11,7 @@ import {
   streamServer,
   streamSuite,
   streamUpstream,
-} from '../../support/engine/stream-lab.js';
+} from '../../support/engine/stream-fixture.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { silentPort } from '../../support/silent-port.js';
 import { until } from '../../support/until.js';
@@ -20,7 +20,7 @@ const A = 'Service/ns/a/80/relay';
 const B = 'Service/ns/b/80/relay';
 const MEBIBYTE = 1024 * 1024;
 
-streamSuite('TCP relay', ({ lab, cleanUp }) => {
+streamSuite('TCP relay', ({ fixture, cleanUp }) => {
   let port: number;
   let listener: Listener;
 
@@ -43,7 +43,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
 
   async function relayed(script?: (peer: StreamPeer) => void): Promise<[StreamPeer, StreamPeer]> {
     const started = await origin(script);
-    await lab().serve({ listeners: [listener], upstreams: [streamUpstream(A, [started.port])] });
+    await fixture().serve({ listeners: [listener], upstreams: [streamUpstream(A, [started.port])] });
     const one = client();
     await until(() => started.peers.length === 1);
     return [one, started.peers[0]!];
@@ -54,7 +54,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
     const ports = origins.map((one) => one.port);
     const balancing = { method: 'hrw' } as const;
     const serve = (among: readonly number[]): Promise<unknown> =>
-      lab().serve({ listeners: [listener], upstreams: [streamUpstream(A, among, { balancing })] });
+      fixture().serve({ listeners: [listener], upstreams: [streamUpstream(A, among, { balancing })] });
     const homeOf = async (): Promise<number> => {
       const before = origins.map(({ peers }) => peers.length);
       client();
@@ -73,9 +73,9 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
 
   it('lets the server speak first, without a byte of the client', async () => {
     const [one, server] = await relayed(echo('220 ready '));
-    await one.hears('220 ready ');
+    await one.receives('220 ready ');
     one.socket.write('HELO');
-    await one.hears('220 ready HELO');
+    await one.receives('220 ready HELO');
     expect(server.text).to.equal('HELO');
   });
 
@@ -83,7 +83,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
     it(`tells a backend who the client is, before its first byte (PROXY version ${version})`, async () => {
       const started = await origin();
       const upstream = streamUpstream(A, [started.port], { proxyProtocol: version });
-      await lab().serve({ listeners: [listener], upstreams: [upstream] });
+      await fixture().serve({ listeners: [listener], upstreams: [upstream] });
       const one = client();
       one.socket.write('HELO');
       await until(() => started.peers[0]?.text.endsWith('HELO') === true);
@@ -97,17 +97,17 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
   it('counts connections and bytes while they flow', async () => {
     const [one] = await relayed(echo('hi '));
     one.socket.write('12345');
-    await one.hears('hi 12345');
-    expect(lab().counts(listener)).to.include({
+    await one.receives('hi 12345');
+    expect(fixture().counts(listener)).to.include({
       connectionsAccepted: 1,
       connectionsActive: 1,
       bytesReceived: 5,
       bytesSent: 8,
     });
-    expect(lab().read('upstreamConnectionsActive')).to.equal(1);
+    expect(fixture().read('upstreamConnectionsActive')).to.equal(1);
     one.socket.destroy();
-    await until(() => lab().counts(listener).connectionsActive === 0);
-    expect(lab().read('upstreamConnectionsActive')).to.equal(0);
+    await until(() => fixture().counts(listener).connectionsActive === 0);
+    expect(fixture().read('upstreamConnectionsActive')).to.equal(0);
   });
 
   it('the client ends first and still gets everything', async () => {
@@ -120,7 +120,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
     expect(server.text).to.equal('question');
     expect(one.received.equals(response)).to.equal(true);
     expect(one.error).to.equal(undefined);
-    await until(() => lab().counts(listener).connectionsActive === 0);
+    await until(() => fixture().counts(listener).connectionsActive === 0);
   });
 
   it('the server ends first and still gets everything', async () => {
@@ -131,12 +131,12 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
     one.socket.end(upload);
     await until(() => server.closed);
     expect(server.received.equals(upload)).to.equal(true);
-    await until(() => lab().counts(listener).connectionsActive === 0);
+    await until(() => fixture().counts(listener).connectionsActive === 0);
   });
 
   it('a reset of the client resets the server', async () => {
     const [one, server] = await relayed(echo('hi'));
-    await one.hears('hi');
+    await one.receives('hi');
     one.socket.resetAndDestroy();
     await until(() => server.closed);
     expect(server.error?.code).to.equal('ECONNRESET');
@@ -144,7 +144,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
 
   it('a reset of the server resets the client', async () => {
     const [one, server] = await relayed(echo('hi'));
-    await one.hears('hi');
+    await one.receives('hi');
     server.socket.resetAndDestroy();
     await until(() => one.closed);
     expect(one.error?.code).to.equal('ECONNRESET');
@@ -158,7 +158,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
       const bytes = randomBytes(24 * MEBIBYTE);
       writer.socket.end(bytes);
       const carried = (): number => {
-        const counts = lab().counts(listener);
+        const counts = fixture().counts(listener);
         return counts.bytesSent + counts.bytesReceived;
       };
       // What the kernel's buffers of two connections take, and no more.
@@ -178,7 +178,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
 
   it('carries many connections in both directions at a time, each its own bytes', async () => {
     const started = await origin(({ socket }) => socket.pipe(socket));
-    await lab().serve({ listeners: [listener], upstreams: [streamUpstream(A, [started.port])] });
+    await fixture().serve({ listeners: [listener], upstreams: [streamUpstream(A, [started.port])] });
     await Promise.all(
       Array.from({ length: 24 }, async (_, index) => {
         const one = client();
@@ -193,35 +193,35 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
         expect(one.received.equals(bytes)).to.equal(true);
       }),
     );
-    await until(() => lab().counts(listener).connectionsActive === 0);
+    await until(() => fixture().counts(listener).connectionsActive === 0);
   });
 
   it('tries the next endpoint when one does not listen', async () => {
     const started = await origin(echo('up'));
     const dead = await freePort();
-    await lab().serve({ listeners: [listener], upstreams: [streamUpstream(A, [dead, started.port])] });
-    for (let index = 0; index < 4; index++) await client().hears('up');
-    expect(lab().read('upstreamConnectionsFailed')).to.be.within(1, 4);
+    await fixture().serve({ listeners: [listener], upstreams: [streamUpstream(A, [dead, started.port])] });
+    for (let index = 0; index < 4; index++) await client().receives('up');
+    expect(fixture().read('upstreamConnectionsFailed')).to.be.within(1, 4);
   });
 
   it('resets the client when nobody listens, and when there is nobody', async () => {
     const dead = await freePort();
     const upstream = streamUpstream(A, [dead]);
-    await lab().serve({ listeners: [listener], upstreams: [upstream] });
+    await fixture().serve({ listeners: [listener], upstreams: [upstream] });
     const first = client();
     await until(() => first.closed);
     expect(first.error?.code).to.equal('ECONNRESET');
-    await lab().serve({ upstreams: [{ ...upstream, endpoints: [] }] });
+    await fixture().serve({ upstreams: [{ ...upstream, endpoints: [] }] });
     const second = client();
     await until(() => second.closed);
-    await lab().serve({ upstreams: [] });
+    await fixture().serve({ upstreams: [] });
     const third = client();
     await until(() => third.closed);
     const routeless = streamListener({ protocol: 'tcp', port, servers: [streamServer([])] });
-    await lab().serve({ listeners: [routeless] });
+    await fixture().serve({ listeners: [routeless] });
     const fourth = client();
     await until(() => fourth.closed);
-    expect(lab().counts(listener)).to.include({ connectionsAccepted: 4, connectionsActive: 0 });
+    expect(fixture().counts(listener)).to.include({ connectionsAccepted: 4, connectionsActive: 0 });
   });
 
   it('chooses backends by weight; refusals take their share', async () => {
@@ -235,7 +235,7 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
         { weight: 0 },
       ]),
     ];
-    await lab().serve({
+    await fixture().serve({
       listeners: [{ ...listener, servers }],
       upstreams: [streamUpstream(A, [names[0]!.port]), streamUpstream(B, [names[1]!.port])],
     });
@@ -252,33 +252,33 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
   it('the route that serves now gets new connections, the old ones stay', async () => {
     const [old, young] = [await origin(echo('old')), await origin(echo('young'))];
     const upstreams = [streamUpstream(A, [old.port]), streamUpstream(B, [young.port])];
-    await lab().serve({ listeners: [listener], upstreams });
+    await fixture().serve({ listeners: [listener], upstreams });
     const before = client();
-    await before.hears('old');
-    await lab().serve({ listeners: [{ ...listener, servers: [streamServer([B])] }] });
-    await client().hears('young');
+    await before.receives('old');
+    await fixture().serve({ listeners: [{ ...listener, servers: [streamServer([B])] }] });
+    await client().receives('young');
     before.socket.write(' still');
-    await before.hears('old still');
+    await before.receives('old still');
   });
 
   it('no change of the configuration closes a connection but of its own endpoint', async () => {
     const [here, other] = [await origin(echo('here')), await origin(echo('other'))];
     const upstream = streamUpstream(A, [here.port]);
-    await lab().serve({ listeners: [listener], upstreams: [upstream] });
+    await fixture().serve({ listeners: [listener], upstreams: [upstream] });
     const idle = Array.from({ length: 100 }, client);
-    await Promise.all(idle.map((one) => one.hears('here')));
+    await Promise.all(idle.map((one) => one.receives('here')));
 
     const second = streamListener({ protocol: 'tcp', port: await freePort(), servers: [streamServer([B])] });
-    await lab().serve({
+    await fixture().serve({
       listeners: [listener, second],
       upstreams: [upstream, streamUpstream(B, [other.port])],
     });
-    await lab().serve({ upstreams: [streamUpstream(A, [here.port, other.port])] });
-    await lab().serve({ upstreams: [streamUpstream(A, [other.port])] });
-    await lab().serve({ upstreams: [streamUpstream(A, [here.port, other.port])] });
-    await lab().serve({ listeners: [] });
+    await fixture().serve({ upstreams: [streamUpstream(A, [here.port, other.port])] });
+    await fixture().serve({ upstreams: [streamUpstream(A, [other.port])] });
+    await fixture().serve({ upstreams: [streamUpstream(A, [here.port, other.port])] });
+    await fixture().serve({ listeners: [] });
     for (const one of idle) one.socket.write('!');
-    await Promise.all(idle.map((one) => one.hears('here!')));
+    await Promise.all(idle.map((one) => one.receives('here!')));
     const late = client();
     await until(() => late.closed);
     expect(late.error?.code).to.equal('ECONNREFUSED');
@@ -286,10 +286,10 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
 
   it('drains: relays go on until they end by themselves', async () => {
     const [one] = await relayed(echo('hi'));
-    await one.hears('hi');
-    const drained = lab().dataPlane.drain(5_000);
+    await one.receives('hi');
+    const drained = fixture().dataPlane.drain(5_000);
     one.socket.write(' again');
-    await one.hears('hi again');
+    await one.receives('hi again');
     one.socket.end();
     await drained;
     await until(() => one.closed);
@@ -298,8 +298,8 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
 
   it('drains: what does not end in time is reset', async () => {
     const [one, server] = await relayed(echo('hi'));
-    await one.hears('hi');
-    await lab().dataPlane.drain(50);
+    await one.receives('hi');
+    await fixture().dataPlane.drain(50);
     await until(() => one.closed && server.closed);
     expect(one.error?.code).to.equal('ECONNRESET');
   });
@@ -307,42 +307,42 @@ streamSuite('TCP relay', ({ lab, cleanUp }) => {
   it('keeps nothing of a client that left before its backend was connected in time', async () => {
     const silent = await silentPort();
     const upstream = streamUpstream(A, [silent.port], { connectTimeoutMs: 200 });
-    await lab().serve({ listeners: [listener], upstreams: [upstream] });
+    await fixture().serve({ listeners: [listener], upstreams: [upstream] });
     const one = client();
     await once(one.socket, 'connect');
     one.socket.resetAndDestroy();
-    await until(() => lab().counts(listener).connectionsAccepted === 1);
-    await until(() => lab().counts(listener).connectionsActive === 0);
+    await until(() => fixture().counts(listener).connectionsAccepted === 1);
+    await until(() => fixture().counts(listener).connectionsActive === 0);
     await silent.close();
   });
 
   it('serves TCP beside UDP on one port', async () => {
     const started = await origin(echo('tcp'));
     const udp = streamListener({ protocol: 'udp', port, servers: [streamServer([B])] });
-    await lab().serve({ listeners: [listener, udp], upstreams: [streamUpstream(A, [started.port])] });
-    await client().hears('tcp');
+    await fixture().serve({ listeners: [listener, udp], upstreams: [streamUpstream(A, [started.port])] });
+    await client().receives('tcp');
   });
 
   it('honours the limit of connections', async () => {
     const started = await origin(echo('hi'));
     const limited = { ...listener, settings: { ...listener.settings, connectionsLimit: 1 } };
-    await lab().serve({ listeners: [limited], upstreams: [streamUpstream(A, [started.port])] });
+    await fixture().serve({ listeners: [limited], upstreams: [streamUpstream(A, [started.port])] });
     const first = client();
-    await first.hears('hi');
+    await first.receives('hi');
     const second = client();
     await until(() => second.closed || second.ended);
     expect(second.text).to.equal('');
     first.socket.destroy();
-    await until(() => lab().counts(listener).connectionsActive === 0);
-    await client().hears('hi');
+    await until(() => fixture().counts(listener).connectionsActive === 0);
+    await client().receives('hi');
   });
 
   it('takes the PROXY header off', async () => {
     const started = await origin(echo('hi '));
     const behind = { ...listener, settings: { ...listener.settings, proxyProtocol: true } };
-    await lab().serve({ listeners: [behind], upstreams: [streamUpstream(A, [started.port])] });
+    await fixture().serve({ listeners: [behind], upstreams: [streamUpstream(A, [started.port])] });
     const one = client();
     one.socket.write('PROXY TCP4 192.0.2.7 192.0.2.8 1234 80\r\npayload');
-    await one.hears('hi payload');
+    await one.receives('hi payload');
   });
 });

@@ -15,7 +15,7 @@ import {
   streamSuite,
   streamUpstream,
   toCertificate,
-} from '../../support/engine/stream-lab.js';
+} from '../../support/engine/stream-fixture.js';
 import { echo, StreamOrigin, StreamPeer } from '../../support/engine/stream-peer.js';
 import { until } from '../../support/until.js';
 
@@ -28,7 +28,7 @@ const authority = new TestAuthority();
 const behind = authority.server(['a.example.test', 'b.example.test', 'backend.test']);
 const atGateway = authority.server(['t.example.test']);
 
-streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
+streamSuite('TLS listeners without HTTP', ({ fixture, cleanUp }) => {
   let port: number;
 
   beforeEach(async () => {
@@ -38,7 +38,7 @@ streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
   const certificates = [toCertificate(CERTIFICATE, atGateway)];
 
   async function serve(servers: readonly Server[], upstreams: readonly Upstream[]): Promise<void> {
-    await lab().serve({
+    await fixture().serve({
       listeners: [streamListener({ protocol: 'tls', port, servers })],
       upstreams,
       certificates,
@@ -88,7 +88,7 @@ streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
     );
     const one = client('a.example.test');
     one.socket.write('PING');
-    await one.hears('secret PING');
+    await one.receives('secret PING');
     expect(one.tls.getPeerCertificate().subject.CN).to.equal(behind.commonName);
     expect(started.peers[0]!.tls.servername).to.equal('a.example.test');
   });
@@ -121,10 +121,10 @@ streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
       [streamUpstream(RELAY, [exact.port]), streamUpstream(OTHER, [wild.port])],
     );
     const checked = { checkServerIdentity: () => undefined };
-    await client('a.example.test').hears('exact');
-    await client('A.EXAMPLE.test', checked).hears('exact');
-    await client('b.example.test').hears('wild');
-    await client('x.y.example.test', checked).hears('wild');
+    await client('a.example.test').receives('exact');
+    await client('A.EXAMPLE.test', checked).receives('exact');
+    await client('b.example.test').receives('wild');
+    await client('x.y.example.test', checked).receives('wild');
     await isCut(client('example.test'));
     await isCut(client('', checked));
     const garbage = raw();
@@ -162,7 +162,7 @@ streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
     );
     const one = client('t.example.test');
     one.socket.write('PING');
-    await one.hears('plain PING');
+    await one.receives('plain PING');
     expect(origin.peers[0]!.text).to.equal('PING');
     one.socket.end();
     await until(() => one.closed && origin.peers[0]!.ended);
@@ -196,14 +196,14 @@ streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
         streamServer([STREAM], { hostname: 't.example.test', certificate: CERTIFICATE }),
       ],
     });
-    await lab().serve({
+    await fixture().serve({
       ...https,
       listeners: [listener],
       upstreams: [streamUpstream(RELAY, [through.port]), streamUpstream(STREAM, [ended.port])],
       certificates,
     });
-    await client('a.example.test').hears('through');
-    await client('t.example.test').hears('ended');
+    await client('a.example.test').receives('through');
+    await client('t.example.test').receives('ended');
     const web = client('h.example.test', { checkServerIdentity: () => undefined });
     web.socket.write('GET / HTTP/1.1\r\nHost: h.example.test\r\n\r\n');
     await until(() => web.text.startsWith('HTTP/1.1 '));
@@ -229,7 +229,7 @@ streamSuite('TLS listeners without HTTP', ({ lab, cleanUp }) => {
       const started = await encryptedAgain(tls);
       const one = client('t.example.test');
       one.socket.write('PING');
-      await one.hears('again PING');
+      await one.receives('again PING');
       expect(started.peers[0]!.tls.servername).to.equal('backend.test');
     });
 

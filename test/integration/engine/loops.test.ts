@@ -7,14 +7,14 @@ import type { HttpFilter } from '../../../src/shared/ir/http-filter.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 import { ok, RawOrigin } from '../../support/engine/raw-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
-import { streamSuite } from '../../support/engine/stream-lab.js';
+import { streamSuite } from '../../support/engine/stream-fixture.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 
 const SELF = 'Service/ns/self/80';
 const HEADERS = { type: 'request-headers', set: [], add: [], remove: [] } as const;
 
-streamSuite('a route that leads back to the gateway', ({ lab, cleanUp }) => {
+streamSuite('a route that leads back to the gateway', ({ fixture, cleanUp }) => {
   let port: number;
 
   async function serve(filters: readonly HttpFilter[], originPort?: number): Promise<RawClient> {
@@ -22,7 +22,7 @@ streamSuite('a route that leads back to the gateway', ({ lab, cleanUp }) => {
     const self = { address: '127.0.0.1', port };
     const simple = simpleConfiguration({ port, origins: [{ ...self, port: originPort ?? port }], filters });
     const upstreams = simple.upstreams.flatMap((one) => [one, { ...one, key: SELF, endpoints: [self] }]);
-    await lab().serve({ ...simple, upstreams });
+    await fixture().serve({ ...simple, upstreams });
     const client = await RawClient.open(port);
     cleanUp(() => {
       client.destroy();
@@ -49,7 +49,7 @@ streamSuite('a route that leads back to the gateway', ({ lab, cleanUp }) => {
     it(`ends with 508 after five passes ${title}`, async () => {
       const client = await serve([filter]);
       expect((await client.get('/')).status).to.equal(508);
-      expect(lab().read('upstreamConnectionsOpened')).to.equal(5);
+      expect(fixture().read('upstreamConnectionsOpened')).to.equal(5);
     });
   }
 
@@ -61,7 +61,7 @@ streamSuite('a route that leads back to the gateway', ({ lab, cleanUp }) => {
       'response',
     )) as [Record<string, unknown>];
     session.destroy();
-    expect([headers[':status'], lab().read('upstreamConnectionsOpened')]).to.deep.equal([508, 3]);
+    expect([headers[':status'], fixture().read('upstreamConnectionsOpened')]).to.deep.equal([508, 3]);
   });
 
   it('keeps the entries of other CDNs', async () => {
@@ -76,7 +76,7 @@ streamSuite('a route that leads back to the gateway', ({ lab, cleanUp }) => {
     const mirror = { type: 'mirror', upstream: SELF, numerator: 1, denominator: 1 } as const;
     const client = await serve([{ ...HEADERS, remove: ['cdn-loop'] }, mirror, { ...mirror }], origin.port);
     await client.get('/');
-    await until(() => lab().read('mirrorsSent') === 2 && origin.requests >= 3);
-    expect([origin.requests, lab().read('mirrorsDropped')]).to.deep.equal([3, 0]);
+    await until(() => fixture().read('mirrorsSent') === 2 && origin.requests >= 3);
+    expect([origin.requests, fixture().read('mirrorsDropped')]).to.deep.equal([3, 0]);
   });
 });

@@ -68,9 +68,9 @@ describeWithRedis('Redis below memory', () => {
 
   describe('that has no place left', () => {
     const running: TierProcess[] = [];
-    let place: TierBench;
+    let location: TierBench;
     const start = async (): Promise<TierProcess> => {
-      const process = new TierProcess((events) => place.open(events));
+      const process = new TierProcess((events) => location.open(events));
       running.push(process);
       await process.connected();
       return process;
@@ -81,13 +81,13 @@ describeWithRedis('Redis below memory', () => {
     });
 
     it('still gives what it has, and takes what is purged for gone', async () => {
-      place = bench();
+      location = bench();
       const first = await start();
       for (const key of ['kept', 'meant']) await first.store(key, key);
       const client = new Redis(server?.port ?? 0, '127.0.0.1');
       await client.config('SET', 'maxmemory', '1');
       try {
-        const second = new TierProcess((events) => place.open(events));
+        const second = new TierProcess((events) => location.open(events));
         running.push(second);
         await until(async () => (await second.loadFromTier('kept')) === 'kept');
         await first.purge({ by: 'uri', value: 'http://a.test/meant', isSoft: false, atMs: Date.now() });
@@ -101,7 +101,7 @@ describeWithRedis('Redis below memory', () => {
     });
 
     it('gives nothing back that was purged, even without its list of purges', async () => {
-      place = bench();
+      location = bench();
       const first = await start();
       await first.store('purged', 'old', { tags: ['meant'] });
       await first.purge({ by: 'tag', value: 'meant', isSoft: false, atMs: Date.now() });

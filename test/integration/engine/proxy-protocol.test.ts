@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { ProxyHeaderReader } from '../../../src/engine/proxy-protocol/proxy-header-reader.js';
 import type { Acceptor } from '../../../src/engine/transport/transport.js';
-import { TRANSPORTS } from '../../support/engine/http1-lab.js';
+import { TRANSPORTS } from '../../support/engine/http1-fixture.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 
 /** Longer than any test takes: only the test of the time-out has one, so that a busy machine changes nothing. */
@@ -14,7 +14,7 @@ for (const { name, make } of TRANSPORTS) {
     let acceptor: Acceptor;
     // Of the test that runs: its time for a header, and what its one connection comes to.
     let timeoutMs = NEVER_MS;
-    let heard: Promise<string>;
+    let received: Promise<string>;
     let notify: (what: string) => void;
 
     before(async () => {
@@ -40,7 +40,7 @@ for (const { name, make } of TRANSPORTS) {
 
     beforeEach(() => {
       timeoutMs = NEVER_MS;
-      ({ promise: heard, resolve: notify } = Promise.withResolvers<string>());
+      ({ promise: received, resolve: notify } = Promise.withResolvers<string>());
     });
 
     after(async () => {
@@ -58,7 +58,7 @@ for (const { name, make } of TRANSPORTS) {
           client.send(chunk);
           await new Promise((resolve) => setImmediate(resolve));
         }
-        expect(await heard).to.equal(want);
+        expect(await received).to.equal(want);
         await client.closed();
         client.destroy();
       });
@@ -68,7 +68,7 @@ for (const { name, make } of TRANSPORTS) {
       timeoutMs = 60;
       const client = await RawClient.open(acceptor.port);
       client.send('PROXY TCP4');
-      expect(await heard).to.equal('timed out waiting for the PROXY header');
+      expect(await received).to.equal('timed out waiting for the PROXY header');
       await client.closed();
       client.destroy();
     });
@@ -76,7 +76,7 @@ for (const { name, make } of TRANSPORTS) {
     it('a connection that ends first', async () => {
       const client = await RawClient.open(acceptor.port);
       client.send('PROXY').socket.end();
-      expect(await heard).to.equal('the connection ended before its PROXY header');
+      expect(await received).to.equal('the connection ended before its PROXY header');
       client.destroy();
     });
   });

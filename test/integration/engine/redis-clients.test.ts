@@ -16,7 +16,7 @@ const BYTES = Buffer.from('a record');
 
 /** Two replicas: one has what the other has written, and hears of its purges. */
 async function expectShared(options: Partial<RedisOptions>): Promise<void> {
-  const heard: Purge[] = [];
+  const received: Purge[] = [];
   const [first, second] = [1, 2].map(
     () =>
       new RedisTier(
@@ -34,7 +34,7 @@ async function expectShared(options: Partial<RedisOptions>): Promise<void> {
           logger: createLogger('silent'),
           ...options,
         },
-        { purged: (purge) => heard.push(purge), isInMemory: () => false },
+        { purged: (purge) => received.push(purge), isInMemory: () => false },
       ),
   );
   if (!first || !second) throw new Error('there are two');
@@ -44,7 +44,7 @@ async function expectShared(options: Partial<RedisOptions>): Promise<void> {
       return (await second.read(ADDRESS).catch(() => undefined))?.equals(BYTES) === true;
     });
     await first.purge({ by: 'tag', value: 'a', isSoft: false, atMs: 1 });
-    await until(() => heard.some(({ by }) => by === 'tag'));
+    await until(() => received.some(({ by }) => by === 'tag'));
     await first.purge({ by: 'uri', value: ADDRESS.uri, isSoft: false, atMs: 1 });
     expect(await second.read(ADDRESS)).to.equal(undefined);
   } finally {

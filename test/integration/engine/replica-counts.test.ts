@@ -36,7 +36,7 @@ class Replica {
   }
 
   /** How many of so many requests are let in. */
-  ask(requests: number, remoteAddress: string): number {
+  sendRequest(requests: number, remoteAddress: string): number {
     const exchanges = Array.from({ length: requests }, () => {
       const exchange = new FakeExchange({}, { context: { remoteAddress } });
       this.#guard.admit(exchange);
@@ -100,12 +100,12 @@ describeWithRedis('a rate limit of several replicas', function () {
   });
 
   it('is one limit', async () => {
-    expect(one.ask(6, '192.0.2.1')).to.equal(6);
+    expect(one.sendRequest(6, '192.0.2.1')).to.equal(6);
     await published(6);
-    expect(other.ask(1, '192.0.2.1')).to.equal(1);
+    expect(other.sendRequest(1, '192.0.2.1')).to.equal(1);
     await until(() => other.known('192.0.2.1') === 7);
-    expect(other.ask(9, '192.0.2.1')).to.equal(3);
-    expect(other.ask(11, '192.0.2.2')).to.equal(10);
+    expect(other.sendRequest(9, '192.0.2.1')).to.equal(3);
+    expect(other.sendRequest(11, '192.0.2.2')).to.equal(10);
   });
 
   it('is what workers of several processes count with', async () => {
@@ -123,15 +123,15 @@ describeWithRedis('a rate limit of several replicas', function () {
     try {
       // Who has told something makes the same keys as the others from then on.
       for (const [index, pool] of pools.entries()) {
-        await pool.ask('/', { headers: { 'x-client': `first of ${String(index)}` } });
+        await pool.sendRequest('/', { headers: { 'x-client': `first of ${String(index)}` } });
         await published(index + 1);
       }
-      const asking = { headers: { 'x-client': 'somebody' } };
-      const responses = await pools[0].requestAll(6, '/', asking);
+      const sending = { headers: { 'x-client': 'somebody' } };
+      const responses = await pools[0].requestAll(6, '/', sending);
       expect(responses.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
       await published(8);
       let admitted = 0;
-      while ((await pools[1].ask('/', asking)).status === 200) await published(8 + ++admitted);
+      while ((await pools[1].sendRequest('/', sending)).status === 200) await published(8 + ++admitted);
       // One more may come in before the response of Redis.
       expect(admitted).to.be.within(4, 5);
     } finally {
@@ -141,26 +141,26 @@ describeWithRedis('a rate limit of several replicas', function () {
 
   it('holds for each alone while Redis is gone, and for all when it is back with nothing in it', async () => {
     await server.stop();
-    expect([one.ask(11, '192.0.2.1'), other.ask(11, '192.0.2.1')]).to.deep.equal([10, 10]);
-    expect([one.ask(6, '192.0.2.2'), other.ask(2, '192.0.2.2')]).to.deep.equal([6, 2]);
+    expect([one.sendRequest(11, '192.0.2.1'), other.sendRequest(11, '192.0.2.1')]).to.deep.equal([10, 10]);
+    expect([one.sendRequest(6, '192.0.2.2'), other.sendRequest(2, '192.0.2.2')]).to.deep.equal([6, 2]);
     await server.run();
     await published(28);
-    expect(other.ask(1, '192.0.2.2')).to.equal(1);
+    expect(other.sendRequest(1, '192.0.2.2')).to.equal(1);
     await until(() => other.known('192.0.2.2') === 9);
-    expect(other.ask(9, '192.0.2.2')).to.equal(1);
+    expect(other.sendRequest(9, '192.0.2.2')).to.equal(1);
   });
 
   it('holds for each alone while Redis hangs, and counts nothing twice when it goes on', async () => {
     server.signal('SIGSTOP');
-    expect(one.ask(2, '192.0.2.1')).to.equal(2);
+    expect(one.sendRequest(2, '192.0.2.1')).to.equal(2);
     await until(() => one.lines.length > 0);
     expect(one.lines[0]).to.include('rate limits apply per replica');
-    expect(one.ask(2, '192.0.2.1')).to.equal(2);
+    expect(one.sendRequest(2, '192.0.2.1')).to.equal(2);
     server.signal('SIGCONT');
     await published(4);
-    other.ask(1, '192.0.2.1');
+    other.sendRequest(1, '192.0.2.1');
     await until(() => other.known('192.0.2.1') === 5);
-    expect(other.ask(9, '192.0.2.1')).to.equal(5);
+    expect(other.sendRequest(9, '192.0.2.1')).to.equal(5);
     await until(() => one.lines.length === 2);
     expect(one.lines[1]).to.include('rate limits are shared between replicas again');
   });

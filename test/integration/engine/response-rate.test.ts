@@ -44,7 +44,7 @@ describe('a limited response rate', function () {
   ] as const)
     it(`holds for a response ${from}, which arrives whole`, async () => {
       const start = performance.now();
-      const reply = await pool.ask(path);
+      const reply = await pool.sendRequest(path);
       const seconds = (performance.now() - start) / 1000;
       expect(hashOf(reply.body)).to.equal(sent);
       // 100 KiB go at once, and a tenth of a second's worth.

@@ -9,13 +9,13 @@ const SOME = 40;
 
 describe('the cache of two workers', function () {
   this.timeout(30_000);
-  let lab: CachingPool;
-  afterEach(() => lab.close());
+  let fixture: CachingPool;
+  afterEach(() => fixture.close());
 
   it('answers everybody with the new version once a client has put it there', async () => {
     let version = 1;
     let fetches = 0;
-    lab = new CachingPool({
+    fixture = new CachingPool({
       workers: 2,
       origin: (request, response) => {
         if (request.method === 'PUT') {
@@ -27,51 +27,51 @@ describe('the cache of two workers', function () {
         response.writeHead(200, { 'cache-control': 'max-age=600' }).end(`version ${String(version)}`);
       },
     });
-    await lab.start();
+    await fixture.start();
     for (let round = 1; round <= 5; round++) {
       const bodies: string[] = [];
-      for (let i = 0; i < SOME; i++) bodies.push((await lab.ask('/a')).body);
+      for (let i = 0; i < SOME; i++) bodies.push((await fixture.sendRequest('/a')).body);
       expect(new Set(bodies)).to.deep.equal(new Set([`version ${String(round)}`]));
       expect(fetches, 'one for all workers').to.equal(round);
-      expect((await lab.ask('/a', { method: 'PUT' })).status).to.equal(204);
+      expect((await fixture.sendRequest('/a', { method: 'PUT' })).status).to.equal(204);
     }
-    await lab.ask('/a');
+    await fixture.sendRequest('/a');
     const reported = (): number =>
-      lab.pool.caches().reduce((sum, { usage }) => sum + (usage.objects ?? 0), 0);
+      fixture.pool.caches().reduce((sum, { usage }) => sum + (usage.objects ?? 0), 0);
     await until(() => reported() > 0);
     expect(reported(), 'one store is reported once').to.equal(1);
   });
 
   it('is purged for all of them, also when one of them dies meanwhile', async () => {
     let version = 1;
-    lab = new CachingPool({
+    fixture = new CachingPool({
       workers: 2,
       origin: ({ url = '' }, response) => {
         const headers = { 'cache-control': 'max-age=600', 'cache-tag': `all, ${url.slice(1)}` };
         response.writeHead(200, headers).end(`version ${String(version)}`);
       },
     });
-    await lab.start();
+    await fixture.start();
     const seen = async (path: string): Promise<string[]> => {
       const bodies: string[] = [];
-      for (let i = 0; i < SOME; i++) bodies.push((await lab.ask(path)).body);
+      for (let i = 0; i < SOME; i++) bodies.push((await fixture.sendRequest(path)).body);
       return [...new Set(bodies)];
     };
     for (const path of ['/a', '/b']) expect(await seen(path)).to.deep.equal(['version 1']);
     version = 2;
-    expect(await lab.pool.purge(purgeRequest({ tags: ['a'] }))).to.deep.equal({ objects: 1 });
+    expect(await fixture.pool.purge(purgeRequest({ tags: ['a'] }))).to.deep.equal({ objects: 1 });
     expect(await seen('/a')).to.deep.equal(['version 2']);
     expect(await seen('/b')).to.deep.equal(['version 1']);
-    const purged = lab.pool.purge(purgeRequest({ hosts: ['a.test'] }));
-    await Promise.all([purged, lab.handles[0]?.terminate()]);
+    const purged = fixture.pool.purge(purgeRequest({ hosts: ['a.test'] }));
+    await Promise.all([purged, fixture.handles[0]?.terminate()]);
     expect(await seen('/b')).to.deep.equal(['version 2']);
-    expect(await lab.pool.purge(purgeRequest({ everything: true, namespace: 'other' }))).to.deep.equal({
+    expect(await fixture.pool.purge(purgeRequest({ everything: true, namespace: 'other' }))).to.deep.equal({
       objects: 0,
     });
   });
 
   it('says what it has, and why it has not', async () => {
-    lab = new CachingPool({
+    fixture = new CachingPool({
       workers: 2,
       origin: ({ url = '' }, response) => {
         const headers = { 'cache-control': 'max-age=600', ...(url === '/cookie' && { 'set-cookie': 'a=b' }) };
@@ -81,42 +81,42 @@ describe('the cache of two workers', function () {
         response.end('x'.repeat(url.length * 1000));
       },
     });
-    await lab.start();
-    for (const path of ['/a?token=s3cret', '/large/page', '/a?token=s3cret', '/cookie']) await lab.ask(path);
+    await fixture.start();
+    for (const path of ['/a?token=s3cret', '/large/page', '/a?token=s3cret', '/cookie']) await fixture.sendRequest(path);
     // A worker counts a request after its response has left.
-    await until(() => routeHitsOf(lab.pool)[0]?.requests === 4);
-    const { total, routes, hosts, largest, hottest } = await lab.pool.survey({ most: 1 });
+    await until(() => routeHitsOf(fixture.pool)[0]?.requests === 4);
+    const { total, routes, hosts, largest, hottest } = await fixture.pool.survey({ most: 1 });
     expect(total).to.include({ objects: 2, hits: 1 });
     expect(routes.map(({ requests, hits }) => [requests, hits])).to.deep.equal([[4, 1]]);
     expect(hosts.map(({ host, objects }) => [host, objects])).to.deep.equal([['a.test', 2]]);
     expect(hottest.map(({ address }) => address)).to.deep.equal(['http://a.test/a?token=…']);
     expect(largest.map(({ address }) => address)).to.deep.equal(['http://a.test/a?token=…']);
-    expect((await lab.pool.survey({ most: 1, host: 'b.test' })).total.objects).to.equal(0);
-    const stored = await lab.pool.inspect('http://a.test/large/page');
+    expect((await fixture.pool.survey({ most: 1, host: 'b.test' })).total.objects).to.equal(0);
+    const stored = await fixture.pool.inspect('http://a.test/large/page');
     expect(stored.stored).to.have.length(1);
     expect(stored.stored[0]).to.include({ status: 200, bytes: 11_000 });
     expect(stored.last?.said).to.contain('stored');
-    const refused = await lab.pool.inspect('http://A.test:80/cookie');
+    const refused = await fixture.pool.inspect('http://A.test:80/cookie');
     expect(refused.stored).to.deep.equal([]);
     expect(refused.last?.said).to.contain('detail=set-cookie');
-    expect(await lab.pool.inspect('http://a.test/never')).to.deep.equal({ stored: [] });
-    await lab.ask('/endless');
-    const endless = await lab.pool.inspect('http://a.test/endless');
+    expect(await fixture.pool.inspect('http://a.test/never')).to.deep.equal({ stored: [] });
+    await fixture.sendRequest('/endless');
+    const endless = await fixture.pool.inspect('http://a.test/endless');
     expect(endless.stored).to.deep.equal([]);
     expect(endless.last?.said).to.contain('detail=size');
   });
 
   it('asks once for 300 clients, however long the origin takes', async () => {
     let fetches = 0;
-    lab = new CachingPool({
+    fixture = new CachingPool({
       workers: 2,
       origin: (_request, response) => {
         fetches++;
         setTimeout(() => response.writeHead(200, { 'cache-control': 'max-age=600' }).end('slow'), 7_000);
       },
     });
-    await lab.start();
-    const responses = await lab.requestAll(300, '/slow');
+    await fixture.start();
+    const responses = await fixture.requestAll(300, '/slow');
     expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set(['slow']));
     expect(fetches).to.equal(1);
   });
@@ -126,7 +126,7 @@ describe('the cache of two workers', function () {
     const PART = 'x'.repeat(50_000);
     let fetches = 0;
     let hasEnded = false;
-    lab = new CachingPool({
+    fixture = new CachingPool({
       workers: 2,
       policy: { collapsedForwarding: 'progressive' },
       origin: (_request, response) => {
@@ -140,24 +140,24 @@ describe('the cache of two workers', function () {
         });
       },
     });
-    await lab.start();
+    await fixture.start();
     let early = 0;
     const onBeginning = (): void => {
       if (!hasEnded) early++;
     };
-    const responses = await lab.requestAll(CLIENTS, '/film', { onBeginning });
+    const responses = await fixture.requestAll(CLIENTS, '/film', { onBeginning });
     expect(responses.every(({ body }) => body === PART + PART)).to.equal(true);
     expect(fetches).to.equal(1);
   });
 
   it('asks once for each part of a film that viewers on both seek in', async () => {
     const LENGTH = 5_000_000;
-    const asked: string[] = [];
-    lab = new CachingPool({
+    const received: string[] = [];
+    fixture = new CachingPool({
       workers: 2,
       origin: ({ headers }, response) => {
         const range = headers.range ?? '';
-        asked.push(range);
+        received.push(range);
         const [first = 0, end = 0] = range.slice('bytes='.length).split('-').map(Number);
         const last = Math.min(end, LENGTH - 1);
         response.writeHead(206, {
@@ -168,9 +168,9 @@ describe('the cache of two workers', function () {
         setTimeout(() => response.end(Buffer.alloc(last - first + 1, 'x')), 200);
       },
     });
-    await lab.start();
+    await fixture.start();
     const watch = async (range: string): Promise<void> => {
-      const responses = await lab.requestAll(SOME, '/film', { headers: { range: `bytes=${range}` } });
+      const responses = await fixture.requestAll(SOME, '/film', { headers: { range: `bytes=${range}` } });
       expect(
         new Set(responses.map(({ status, body }) => `${String(status)} ${String(body.length)}`)).size,
       ).to.equal(1);
@@ -178,59 +178,59 @@ describe('the cache of two workers', function () {
     };
     await watch('0-1999999');
     await Promise.all([watch('1500000-3499999'), watch('2000000-3999999')]);
-    expect(asked.length).to.equal(new Set(asked).size);
+    expect(received.length).to.equal(new Set(received).size);
   });
 
   it('asks once for each variant, for all who reload, and for what has expired', async () => {
-    const asked: string[] = [];
-    lab = new CachingPool({
+    const received: string[] = [];
+    fixture = new CachingPool({
       workers: 2,
       origin: ({ headers }, response) => {
         const language = headers['accept-language'] ?? '';
-        asked.push(language);
+        received.push(language);
         const fields = { 'cache-control': 'max-age=1', vary: 'accept-language', etag: `"${language}"` };
         const isKnown = headers['if-none-match'] === fields.etag;
         setTimeout(() => response.writeHead(isKnown ? 304 : 200, fields).end(isKnown ? '' : language), 300);
       },
     });
-    await lab.start();
+    await fixture.start();
     const languages = ['de', 'en', 'fr'];
-    const askEach = async (more = {}): Promise<void> => {
-      asked.length = 0;
+    const sendEach = async (more = {}): Promise<void> => {
+      received.length = 0;
       const all = languages.map(async (language) => {
-        const responses = await lab.requestAll(SOME, '/v', {
+        const responses = await fixture.requestAll(SOME, '/v', {
           headers: { 'accept-language': language, ...more },
         });
         expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([language]));
       });
       await Promise.all(all);
-      expect(asked.sort()).to.deep.equal(languages);
+      expect(received.sort()).to.deep.equal(languages);
     };
-    await askEach();
-    await askEach({ 'cache-control': 'no-cache' });
+    await sendEach();
+    await sendEach({ 'cache-control': 'no-cache' });
     await new Promise((resolve) => setTimeout(resolve, 1_100));
-    await askEach();
+    await sendEach();
   });
 
   it('goes on when the worker that fetches for all has died', async () => {
     let fetches = 0;
-    lab = new CachingPool({
+    fixture = new CachingPool({
       workers: 2,
       origin: (_request, response) => {
         // The first one is never answered.
         if (++fetches > 1) response.writeHead(200, { 'cache-control': 'max-age=600' }).end('late');
       },
     });
-    await lab.start();
-    const first = lab.ask('/dying').catch(() => undefined);
+    await fixture.start();
+    const first = fixture.sendRequest('/dying').catch(() => undefined);
     await until(() => fetches === 1);
     const connections = (): number[] =>
-      lab.pool.blocks().map((block) => block.readListener(0).connectionsActive);
+      fixture.pool.blocks().map((block) => block.readListener(0).connectionsActive);
     const leading = connections().indexOf(1);
-    const others = Array.from({ length: SOME }, () => lab.ask('/dying').catch(() => undefined));
+    const others = Array.from({ length: SOME }, () => fixture.sendRequest('/dying').catch(() => undefined));
     await until(() => connections().reduce((sum, active) => sum + active) === SOME + 1);
     const surviving = connections()[1 - leading];
-    await lab.handles[leading]?.terminate();
+    await fixture.handles[leading]?.terminate();
     const responses = (await Promise.all(others)).filter((reply) => reply !== undefined);
     expect(responses.map(({ body }) => body)).to.deep.equal(Array<string>(surviving ?? 0).fill('late'));
     expect(await first).to.equal(undefined);

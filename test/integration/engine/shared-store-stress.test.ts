@@ -19,7 +19,7 @@ describe('a shared store whose threads die', function () {
       { default: { maxSizeBytes: 2_000_000, maxObjectSizeBytes: 60_000 } },
       THREADS,
     );
-    const memory = caches.shareOf(0).memories['default'];
+    const memory = caches.shareOf(0).buffers['default'];
     if (!memory) throw new Error('no shared memory');
     const reads = new SharedArrayBuffer(4);
     const wrong: string[] = [];

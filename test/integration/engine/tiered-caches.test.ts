@@ -70,30 +70,30 @@ function written(pool: CachingPool): number {
 }
 
 /** Whoever looks into the tier from now on finds the response, with its variant index. Rejects when the tier does not take it. */
-async function askKept(pool: CachingPool, path: string): Promise<Response> {
+async function sendKeptAlive(pool: CachingPool, path: string): Promise<Response> {
   const before = written(pool);
-  const reply = await pool.ask(path);
+  const reply = await pool.sendRequest(path);
   const isFetched = String(reply.headers[CACHE_STATUS]).endsWith('stored');
   if (isFetched) await until(() => written(pool) >= before + 2, 5, 3_000);
   return reply;
 }
 
 /** Workers, and what is below them, take their time to start where many tests run at once. */
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 /** At once, whichever worker is asked next. */
 async function expectHeldChanges(replicas: Replicas): Promise<void> {
   const pool = await replicas.start();
   const changes: Readonly<Record<string, (path: string) => Promise<unknown>>> = {
-    'an unsafe method': (path) => pool.ask(path, { method: 'PUT' }),
+    'an unsafe method': (path) => pool.sendRequest(path, { method: 'PUT' }),
     'a purge of the address': (path) => pool.pool.purge({ ...NOTHING, urls: [`http://a.test${path}`] }),
     'a purge by tag': () => pool.pool.purge({ ...NOTHING, tags: ['all'] }),
     'a purge of everything': () => pool.pool.purge({ ...NOTHING, everything: true }),
-    'a newer copy': (path) => pool.ask(path, { headers: { 'cache-control': 'no-cache' } }),
+    'a newer copy': (path) => pool.sendRequest(path, { headers: { 'cache-control': 'no-cache' } }),
   };
   for (const [index, [what, change]] of Object.entries(changes).entries()) {
     const path = `/${String(index)}`;
-    const { body: old } = await askKept(pool, path);
+    const { body: old } = await sendKeptAlive(pool, path);
     await change(path);
     const responses = await pool.requestAll(8, path);
     const bodies = new Set(responses.map(({ body }) => body));
@@ -103,7 +103,7 @@ async function expectHeldChanges(replicas: Replicas): Promise<void> {
 }
 
 describe('a cache with files below memory', function () {
-  this.timeout(PATIENCE_MS);
+  this.timeout(TIMEOUT_MS);
   const folder = new TemporaryDirectory();
   let tests = 0;
   let replicas: Replicas;
@@ -125,13 +125,13 @@ describe('a cache with files below memory', function () {
       const first = await replicas.start(workers);
       const texts = ['a', 'b'].map((accept) => ({ headers: { accept } }));
       const before: Response[] = [];
-      for (const asking of texts) before.push(await first.ask('/a', asking));
+      for (const sending of texts) before.push(await first.sendRequest('/a', sending));
       // Each with its variant index.
       await until(() => written(first) >= 3);
       await first.close();
       const second = await replicas.start(workers);
-      for (const [index, asking] of texts.entries()) {
-        const responses = await second.requestAll(8, '/a', asking);
+      for (const [index, sending] of texts.entries()) {
+        const responses = await second.requestAll(8, '/a', sending);
         expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([before[index]?.body]));
         const found = responses.map(({ headers }) => headers[CACHE_STATUS]);
         expect(found.some((status) => String(status).includes('; hit; detail=filesystem; ttl='))).to.equal(
@@ -147,34 +147,34 @@ describe('a cache with files below memory', function () {
 
   it('never brings back what an unsafe request or a purge has dropped', async () => {
     const first = await replicas.start();
-    for (const path of ['/put', '/purged', '/kept']) await askKept(first, path);
+    for (const path of ['/put', '/purged', '/kept']) await sendKeptAlive(first, path);
     await first.close();
     const second = await replicas.start();
-    expect((await second.ask('/put', { method: 'PUT' })).status).to.equal(204);
+    expect((await second.sendRequest('/put', { method: 'PUT' })).status).to.equal(204);
     for (const reply of await second.requestAll(8, '/put')) expect(reply.body).to.equal('version 4');
     await second.pool.purge({ ...NOTHING, prefixes: ['http://a.test/pur'] });
-    expect((await second.ask('/purged')).body).to.equal('version 5');
+    expect((await second.sendRequest('/purged')).body).to.equal('version 5');
     await until(() => written(second) >= 4);
     await second.close();
     const third = await replicas.start();
-    expect((await third.ask('/put')).body).to.equal('version 4');
-    expect((await third.ask('/purged')).body).to.equal('version 5');
-    expect((await third.ask('/kept')).body).to.equal('version 3');
+    expect((await third.sendRequest('/put')).body).to.equal('version 4');
+    expect((await third.sendRequest('/purged')).body).to.equal('version 5');
+    expect((await third.sendRequest('/kept')).body).to.equal('version 3');
   });
 
   it('answers only-if-cached and HEAD from files as well', async () => {
     const first = await replicas.start();
-    await askKept(first, '/a');
+    await sendKeptAlive(first, '/a');
     await first.close();
     const second = await replicas.start();
     expect(await second.pool.inspect('http://a.test/a'), 'not denied').to.deep.equal({
       stored: [],
       below: ['filesystem'],
     });
-    expect((await second.ask('/a', { method: 'HEAD' })).headers[CACHE_STATUS]).to.contain('; hit');
+    expect((await second.sendRequest('/a', { method: 'HEAD' })).headers[CACHE_STATUS]).to.contain('; hit');
     const only = { headers: { 'cache-control': 'only-if-cached' } };
-    expect((await second.ask('/a', only)).status).to.equal(200);
-    expect((await second.ask('/b', only)).status).to.equal(504);
+    expect((await second.sendRequest('/a', only)).status).to.equal(200);
+    expect((await second.sendRequest('/b', only)).status).to.equal(504);
   });
 });
 
@@ -194,7 +194,7 @@ function redisAt(port: number, rest: Partial<RedisOptions> = {}): RedisOptions {
 }
 
 describeWithRedis('a cache with Redis below memory', function () {
-  this.timeout(PATIENCE_MS);
+  this.timeout(TIMEOUT_MS);
   let replicas: Replicas | undefined;
   let server: RedisServer | undefined;
   let primary: RedisServer | undefined;
@@ -211,10 +211,10 @@ describeWithRedis('a cache with Redis below memory', function () {
     let tries = 0;
     const isShared = async (): Promise<boolean> => {
       const path = `/probe${String(tries++)}`;
-      const { body } = await askKept(first, path);
-      return (await askKept(second, path)).body === body;
+      const { body } = await sendKeptAlive(first, path);
+      return (await sendKeptAlive(second, path)).body === body;
     };
-    await until(() => isShared().catch(() => false), 50, PATIENCE_MS / 2);
+    await until(() => isShared().catch(() => false), 50, TIMEOUT_MS / 2);
   }
 
   it('shares the slices of a large response', async () => {
@@ -223,14 +223,14 @@ describeWithRedis('a cache with Redis below memory', function () {
     const [first, second] = [await replicas.start(1), await replicas.start(1)];
     await untilShared(first, second);
     const range = { headers: { range: 'bytes=1000000-1100000' } };
-    await first.ask('/film', range);
+    await first.sendRequest('/film', range);
     const bytesWritten = (): number =>
       first.pool
         .caches()
         .flatMap(({ operations }) => operations)
         .find(({ operation, status }) => operation === 'set' && status === 'ok')?.bytes ?? 0;
-    await until(() => bytesWritten() > FILM.length, 20, PATIENCE_MS / 2);
-    const { headers, body } = await second.ask('/film', range);
+    await until(() => bytesWritten() > FILM.length, 20, TIMEOUT_MS / 2);
+    const { headers, body } = await second.sendRequest('/film', range);
     expect(headers[CACHE_STATUS]).to.include('hit; detail=redis');
     expect([body === FILM.slice(1_000_000, 1_100_001), replicas.slices]).to.deep.equal([true, 2]);
   });
@@ -240,14 +240,14 @@ describeWithRedis('a cache with Redis below memory', function () {
     replicas = new Replicas(redisAt(server.port));
     const [first, second] = [await replicas.start(), await replicas.start()];
     await untilShared(first, second);
-    const { body } = await askKept(first, '/a');
-    expect((await second.ask('/a')).body).to.equal(body);
-    expect((await first.ask('/a', { method: 'PUT' })).status).to.equal(204);
-    await until(async () => (await askKept(second, '/a')).body !== body);
-    const newer = await second.ask('/a');
-    expect((await first.ask('/a')).body, 'the new version').to.equal(newer.body);
+    const { body } = await sendKeptAlive(first, '/a');
+    expect((await second.sendRequest('/a')).body).to.equal(body);
+    expect((await first.sendRequest('/a', { method: 'PUT' })).status).to.equal(204);
+    await until(async () => (await sendKeptAlive(second, '/a')).body !== body);
+    const newer = await second.sendRequest('/a');
+    expect((await first.sendRequest('/a')).body, 'the new version').to.equal(newer.body);
     await second.pool.purge({ ...NOTHING, tags: ['all'] });
-    await until(async () => (await first.ask('/a')).body !== newer.body);
+    await until(async () => (await first.sendRequest('/a')).body !== newer.body);
   });
 
   it('holds a purge, an unsafe method and a newer copy before their caller has a response', async () => {
@@ -262,7 +262,7 @@ describeWithRedis('a cache with Redis below memory', function () {
     const [first, second] = [await replicas.start(), await replicas.start()];
     await untilShared(first, second);
     await server.stop();
-    for (let i = 0; i < 20; i++) expect((await first.ask(`/gone${String(i)}`)).status).to.equal(200);
+    for (let i = 0; i < 20; i++) expect((await first.sendRequest(`/gone${String(i)}`)).status).to.equal(200);
     await server.run();
     await untilShared(first, second);
   });
@@ -294,7 +294,7 @@ describeWithRedis('a cache with Redis below memory', function () {
       const pool = await replicas.start();
       const startedAt = performance.now();
       for (let i = 0; i < 20; i++) {
-        const responses = [await pool.ask(`/${String(i)}`), await pool.ask(`/${String(i)}`)];
+        const responses = [await pool.sendRequest(`/${String(i)}`), await pool.sendRequest(`/${String(i)}`)];
         expect(responses.map(({ status }) => status)).to.deep.equal([200, 200]);
         expect(responses[1]?.body, 'from memory').to.equal(responses[0]?.body);
       }

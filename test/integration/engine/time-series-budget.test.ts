@@ -49,7 +49,7 @@ describe('time series and the memory budget', function () {
   });
 
   async function statusOf(query: string): Promise<string> {
-    const { headers, body } = await pool.ask(pathOf(query), {
+    const { headers, body } = await pool.sendRequest(pathOf(query), {
       headers: query === 'gzip' ? { 'accept-encoding': 'gzip' } : {},
     });
     if (headers['content-encoding'] === undefined)

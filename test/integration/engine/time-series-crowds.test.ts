@@ -13,16 +13,16 @@ const CROWD = 60;
 describe('many who ask a database the same', function () {
   this.timeout(60_000);
   let pool: CachingPool;
-  let asked: string[];
+  let requests: string[];
   let reply: (request: IncomingMessage, response: ServerResponse) => void;
 
   beforeEach(async () => {
-    asked = [];
+    requests = [];
     pool = new CachingPool({
       workers: 2,
       policy: { provider: 'prometheus' },
       origin: (request, response) => {
-        asked.push(request.url ?? '');
+        requests.push(request.url ?? '');
         reply(request, response);
       },
     });
@@ -58,15 +58,15 @@ describe('many who ask a database the same', function () {
       pool.requestAll(CROWD, '/api/v1/labels'),
     ]);
     expect([bodiesOf(series), bodiesOf(labels)]).to.deep.equal([1, 1]);
-    expect(asked.length).to.be.within(2, 4);
+    expect(requests.length).to.be.within(2, 4);
   });
 
   it('do not wait for a request that hangs', async () => {
     for (const path of [rangeTo(THEN), '/api/v1/labels']) {
-      const before = asked.length;
+      const before = requests.length;
       reply = () => undefined;
-      pool.ask(path).catch(() => undefined);
-      await until(() => asked.length > before);
+      pool.sendRequest(path).catch(() => undefined);
+      await until(() => requests.length > before);
     }
     reply = responseAfter(0);
     const responses = await Promise.all(
@@ -74,14 +74,14 @@ describe('many who ask a database the same', function () {
     );
     expect(responses.flat().every(({ status }) => status === 200)).to.equal(true);
     expect(responses.map(bodiesOf)).to.deep.equal([1, 1]);
-    expect(asked.length).to.be.within(4, 6);
+    expect(requests.length).to.be.within(4, 6);
   });
 
   it('cause one request of each worker for points that are never stored', async () => {
     reply = responseAfter(300);
     const responses = await pool.requestAll(CROWD, rangeTo(Math.floor(Date.now() / 1000)));
     expect(responses.every(({ status }) => status === 200)).to.equal(true);
-    expect(asked.length).to.be.at.most(2);
+    expect(requests.length).to.be.at.most(2);
   });
 
   it('have all failed when the backend gives one of them no response', async () => {
@@ -93,7 +93,7 @@ describe('many who ask a database the same', function () {
       pool.requestAll(CROWD, '/api/v1/labels'),
     ]);
     expect(responses.flat().every(({ status }) => status >= 502)).to.equal(true);
-    expect(asked.length).to.be.at.most(8);
+    expect(requests.length).to.be.at.most(8);
   });
 });
 
@@ -101,7 +101,7 @@ describe('many who ask Graphite for the first time', function () {
   this.timeout(30_000);
 
   it('have each worker ask once how far apart points are', async () => {
-    const { listener, asked } = serveModel(MODEL_GRAPHITE);
+    const { listener, requests } = serveModel(MODEL_GRAPHITE);
     const pool = new CachingPool({
       workers: 2,
       policy: { provider: 'graphite' },
@@ -118,7 +118,7 @@ describe('many who ask Graphite for the first time', function () {
         `/render?target=m.*&from=${String(THEN)}&until=${String(THEN + 600)}&format=json`,
       );
       // For an age before and one after that of the window; a minute may pass meanwhile.
-      expect(asked.filter((query) => query.includes('format=raw')).length).to.be.within(1, 6);
+      expect(requests.filter((query) => query.includes('format=raw')).length).to.be.within(1, 6);
     } finally {
       await pool.close();
     }

@@ -88,12 +88,12 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
     before(() => pool.start());
     after(() => pool.close());
     beforeEach(() => {
-      server.asked.length = 0;
+      server.requests.length = 0;
       server.faults.length = 0;
     });
 
-    const ask = (window: Window): Promise<Response> =>
-      pool.ask(`${path}?${new URLSearchParams(parametersOf(window)).toString()}`);
+    const sendRequest = (window: Window): Promise<Response> =>
+      pool.sendRequest(`${path}?${new URLSearchParams(parametersOf(window)).toString()}`);
     const ownResponse = (window: Window): string =>
       model.responseFor({ parameters: new URLSearchParams(parametersOf(window)), body: '' }, Date.now());
     const textOf = ({ body }: Response): string => Buffer.from(body, 'latin1').toString();
@@ -101,12 +101,12 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
     it('answers any windows as the database alone would', async () => {
       let stored = 0;
       await fc.assert(
-        fc.asyncProperty(windows, async (asked) => {
-          for (const { back, length, step, fill, isNow } of asked) {
+        fc.asyncProperty(windows, async (requests) => {
+          for (const { back, length, step, fill, isNow } of requests) {
             const to = Math.floor(Date.now() / 1000) - (isNow ? 0 : back);
             const window = { from: to - length, to, step, fill };
             const before = ownResponse(window);
-            const response = await ask(window);
+            const response = await sendRequest(window);
             if (/status=p?hit/.test(String(response.headers['x-trickster-result']))) stored += 1;
             expect([before, ownResponse(window)], JSON.stringify(window)).to.include(textOf(response));
           }
@@ -120,9 +120,9 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
       // Earlier than everything that is asked for above.
       const to = Math.floor(Date.now() / 3_600_000) * 3600 - 8 * 3600;
       const window = { from: to - 3600, to, step: 20, fill: 'fill(none)' };
-      await ask(window);
+      await sendRequest(window);
       const moved = { ...window, from: window.from + 60, to: to + 60 };
-      const { headers, body } = await ask(moved);
+      const { headers, body } = await sendRequest(moved);
       const result = String(headers['x-trickster-result']);
       expect(result, String(headers['cache-status'])).to.match(/status=phit/);
       const fetched = [...result.matchAll(/(\d+)-(\d+)/g)].map(([, from, end]) => Number(end) - Number(from));
@@ -144,7 +144,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
         const until = { there: to, before: bucketOf(to) - 1 };
         const expected = ownResponse({ ...window, from: from[starts], to: until[ends] });
         for (const time of ['first', 'second'])
-          expect(textOf(await ask({ ...window, hint: `trickster-step-align:${mode}` })), time).to.equal(
+          expect(textOf(await sendRequest({ ...window, hint: `trickster-step-align:${mode}` })), time).to.equal(
             expected,
           );
       });
@@ -166,10 +166,10 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
         if (fault(right) === right) continue;
         // More than any of them asks for one response.
         server.faults.push(fault, fault, fault, fault);
-        const wrong = textOf(await ask(window));
+        const wrong = textOf(await sendRequest(window));
         server.faults.length = 0;
         expect(wrong, name).to.equal(fault(right));
-        expect(textOf(await ask(window)), name).to.equal(right);
+        expect(textOf(await sendRequest(window)), name).to.equal(right);
       }
     });
   });

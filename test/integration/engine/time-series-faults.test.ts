@@ -20,7 +20,7 @@ describe('time series when the backend fails', function () {
       return;
     }
     const parameters = new URLSearchParams((request.url ?? '').split('?')[1]);
-    prometheus.asked.push(-1);
+    prometheus.requests.push(-1);
     response.writeHead(200, { 'content-type': 'application/json', 'content-encoding': coding });
     response.end(compressors[coding](modelResponse(parameters, Date.now())));
   };
@@ -40,7 +40,7 @@ describe('time series when the backend fails', function () {
     await partial.close();
   });
   beforeEach(() => {
-    prometheus.asked.length = 0;
+    prometheus.requests.length = 0;
     prometheus.faults.length = 0;
   });
 
@@ -51,61 +51,61 @@ describe('time series when the backend fails', function () {
       end: String(THEN + 15 * (points - 1)),
       step: '15',
     });
-  const ask = (from: CachingPool, query: string, points: number, headers = {}): Promise<Response> =>
-    from.ask(`/api/v1/query_range?${parametersOf(query, points).toString()}`, { headers });
+  const sendRequest = (from: CachingPool, query: string, points: number, headers = {}): Promise<Response> =>
+    from.sendRequest(`/api/v1/query_range?${parametersOf(query, points).toString()}`, { headers });
   const rightResponse = (query: string, points: number): string =>
     Buffer.from(modelResponse(parametersOf(query, points), Date.now())).toString('latin1');
   const DOWN = { status: 503, body: '{"status":"error","errorType":"unavailable","error":"no"}' };
 
   it('answers what is wholly stored, and repeats the error where half of it is missing', async () => {
-    await ask(pool, 'down', 40);
+    await sendRequest(pool, 'down', 40);
     prometheus.faults.push(() => DOWN);
-    expect((await ask(pool, 'down', 20)).body).to.equal(rightResponse('down', 20));
-    const half = await ask(pool, 'down', 60);
+    expect((await sendRequest(pool, 'down', 20)).body).to.equal(rightResponse('down', 20));
+    const half = await sendRequest(pool, 'down', 60);
     expect([half.status, half.body]).to.deep.equal([DOWN.status, DOWN.body]);
-    expect((await ask(pool, 'down', 60)).body).to.equal(rightResponse('down', 60));
-    expect(prometheus.asked).to.deep.equal([40, 20, 20]);
+    expect((await sendRequest(pool, 'down', 60)).body).to.equal(rightResponse('down', 60));
+    expect(prometheus.requests).to.deep.equal([40, 20, 20]);
   });
 
   it('answers the stored half with a warning where that is wanted, and never takes it for the whole', async () => {
-    await ask(partial, 'partial', 40);
+    await sendRequest(partial, 'partial', 40);
     prometheus.faults.push(() => DOWN);
-    const half = await ask(partial, 'partial', 60);
+    const half = await sendRequest(partial, 'partial', 60);
     expect(half.status).to.equal(200);
     expect(half.headers['x-trickster-result']).to.match(
       /status=phit; failed=\[1700000600000-1700000885000\]$/,
     );
     expect(half.body.startsWith(rightResponse('partial', 40).slice(0, -1))).to.equal(true);
     expect(half.body).to.match(/,"warnings":\["[^"]+"\]\}$/);
-    expect((await ask(partial, 'partial', 60)).body).to.equal(rightResponse('partial', 60));
+    expect((await sendRequest(partial, 'partial', 60)).body).to.equal(rightResponse('partial', 60));
 
     prometheus.faults.push(() => DOWN);
-    expect((await ask(partial, 'nothing', 60)).status).to.equal(503);
+    expect((await sendRequest(partial, 'nothing', 60)).status).to.equal(503);
   });
 
   it('has the backend say all of it when the missing half comes with a warning', async () => {
-    await ask(pool, 'warned', 40);
+    await sendRequest(pool, 'warned', 40);
     const warn = (reply: string): { status: number; body: string } => ({
       status: 200,
       body: reply.replace(/\}$/, ',"warnings":["a store is away"]}'),
     });
     prometheus.faults.push(warn, warn);
-    const warned = await ask(pool, 'warned', 60);
+    const warned = await sendRequest(pool, 'warned', 60);
     expect(warned.body).to.equal(
       rightResponse('warned', 60).replace(/\}$/, ',"warnings":["a store is away"]}'),
     );
-    expect((await ask(pool, 'warned', 60)).body).to.equal(rightResponse('warned', 60));
+    expect((await sendRequest(pool, 'warned', 60)).body).to.equal(rightResponse('warned', 60));
   });
 
   for (const coding of ['gzip', 'zstd']) {
     it(`hands on what the backend has compressed with ${coding}, and stores it as it was before`, async () => {
-      const first = await ask(pool, coding, 200, { 'accept-encoding': `${coding}, br` });
+      const first = await sendRequest(pool, coding, 200, { 'accept-encoding': `${coding}, br` });
       expect(first.headers['content-encoding']).to.equal(coding);
-      const { headers, body } = await ask(pool, coding, 200);
+      const { headers, body } = await sendRequest(pool, coding, 200);
       // Who comes before it is decoded waits for that.
       expect(headers['x-trickster-result']).to.match(/^engine=DeltaProxyCache; status=(proxy-)?hit$/);
       expect(body).to.equal(rightResponse(coding, 200));
-      expect(prometheus.asked).to.deep.equal([-1]);
+      expect(prometheus.requests).to.deep.equal([-1]);
     });
   }
 });

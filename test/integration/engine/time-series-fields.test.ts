@@ -21,15 +21,15 @@ describe('fields of queries', function () {
   before(() => pool.start());
   after(() => pool.close());
 
-  const ask = (path: string, origin?: string): Promise<Response> =>
-    pool.ask(path, { headers: origin === undefined ? {} : { origin } });
+  const sendRequest = (path: string, origin?: string): Promise<Response> =>
+    pool.sendRequest(path, { headers: origin === undefined ? {} : { origin } });
   const resultOf = async (path: string, headers: Record<string, string>): Promise<string | undefined> =>
-    /status=[\w-]+/.exec(String((await pool.ask(path, { headers })).headers['x-trickster-result']))?.[0];
+    /status=[\w-]+/.exec(String((await pool.sendRequest(path, { headers })).headers['x-trickster-result']))?.[0];
 
   for (const path of [`/api/v1/query_range?query=up&${WINDOW}`, `/api/v1/labels?${WINDOW}`]) {
     it(`let pages of the origin that asks read ${path}`, async () => {
       for (const origin of ['http://grafana.test', 'http://other.test', undefined]) {
-        const responses = [await ask(path, origin), await ask(path, origin), await ask(path, origin)];
+        const responses = [await sendRequest(path, origin), await sendRequest(path, origin), await sendRequest(path, origin)];
         expect(responses.map(({ headers }) => headers['access-control-allow-origin'])).to.deep.equal([
           origin,
           origin,
@@ -57,11 +57,11 @@ describe('fields of queries', function () {
   ] as const) {
     it(`renew stored ${name} when a client wants no stored answer`, async () => {
       faults.push((reply) => ({ status: 200, body: reply.replaceAll('"api"', '"old"') }));
-      expect((await ask(path)).body).to.include('"old"');
+      expect((await sendRequest(path)).body).to.include('"old"');
       const small = path.replace(/start=\d+&end=\d+/, part);
-      expect((await ask(small)).body).to.include('"old"');
+      expect((await sendRequest(small)).body).to.include('"old"');
       for (const headers of [{ 'cache-control': 'no-cache' }, {}]) {
-        const { body } = await pool.ask(small, { headers });
+        const { body } = await pool.sendRequest(small, { headers });
         expect(body).to.include('"api"').and.not.include('"old"');
       }
     });
@@ -69,7 +69,7 @@ describe('fields of queries', function () {
 
   it('keep a query away from the store', async () => {
     const path = `/api/v1/query_range?query=away&${WINDOW}`;
-    await ask(path);
+    await sendRequest(path);
     expect(await resultOf(path, { 'x-live': '1' })).to.equal('status=proxy-only');
     expect(await resultOf(path, { 'cache-control': 'no-store' })).to.equal('status=proxy-only');
     expect(await resultOf(path, {})).to.equal('status=hit');

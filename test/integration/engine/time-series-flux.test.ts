@@ -52,7 +52,7 @@ describe('stored series of Flux', function () {
         const query = `from(bucket: "lab") |> ${range} |> filter(fn: (r) => r["_measurement"] == "cpu") |> aggregateWindow(every: 1m, ${aggregate}) |> yield(name: "a")`;
         const body = annotations ? JSON.stringify({ query, dialect: { annotations } }) : query;
         const headers = { 'content-type': annotations ? 'application/json' : 'application/vnd.flux' };
-        const reply = await pool.ask('/api/v2/query?org=o', { method: 'POST', headers, body });
+        const reply = await pool.sendRequest('/api/v2/query?org=o', { method: 'POST', headers, body });
         expect(reply.headers['x-trickster-result'], range).to.include(`status=${status}`);
         expect(Buffer.from(reply.body, 'latin1').toString(), range).to.equal(RECORDED.get(body));
         cacheStatus = reply.headers['cache-status'];

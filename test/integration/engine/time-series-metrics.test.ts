@@ -20,11 +20,11 @@ describe('metrics of time series', function () {
   after(() => pool.close());
 
   it('say how many steps were stored, how many were fetched, and which queries were refused', async () => {
-    const ask = async (points: number): Promise<number> => {
+    const sendRequest = async (points: number): Promise<number> => {
       const end = THEN + 15 * (points - 1);
-      return (await pool.ask(`/api/v1/query_range?query=up&step=15&start=${THEN}&end=${end}`)).status;
+      return (await pool.sendRequest(`/api/v1/query_range?query=up&step=15&start=${THEN}&end=${end}`)).status;
     };
-    expect([await ask(100), await ask(100), await ask(110), await ask(300)]).to.deep.equal([
+    expect([await sendRequest(100), await sendRequest(100), await sendRequest(110), await sendRequest(300)]).to.deep.equal([
       200, 200, 200, 400,
     ]);
     const registry = new Registry();

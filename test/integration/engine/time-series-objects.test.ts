@@ -12,14 +12,14 @@ const LONG = JSON.stringify({
 
 describe('queries that are stored as a whole', function () {
   this.timeout(20_000);
-  let asked: string[] = [];
+  let requests: string[] = [];
   let respondWith = (): readonly [status: number, body: string] => [200, LONG];
   const origin = (request: IncomingMessage, response: ServerResponse): void => {
     const chunks: Buffer[] = [];
     request.on('data', (chunk: Buffer) => chunks.push(chunk));
     request.on('end', () => {
       const path = `${request.url ?? ''} ${Buffer.concat(chunks).toString()}`.trim();
-      asked.push(path);
+      requests.push(path);
       const [status, body] = respondWith();
       response.writeHead(status, { 'content-type': 'application/json' }).end(body);
     });
@@ -29,14 +29,14 @@ describe('queries that are stored as a whole', function () {
   before(() => pool.start());
   after(() => pool.close());
   beforeEach(() => {
-    asked = [];
+    requests = [];
     respondWith = () => [200, LONG];
   });
 
   const statusOf = ({ headers }: Response): string | undefined =>
     /status=([\w-]+)/.exec(String(headers['x-trickster-result']))?.[1];
   const post = (path: string, body: string, headers = {}): Promise<Response> =>
-    pool.ask(path, {
+    pool.sendRequest(path, {
       method: 'POST',
       headers: {
         'content-type': 'application/x-www-form-urlencoded',
@@ -55,10 +55,10 @@ describe('queries that are stored as a whole', function () {
     '/api/v1/query?query=up&time=1700000000',
   ]) {
     it(`asks the backend once for ${path}`, async () => {
-      expect(statusOf(await pool.ask(path))).to.equal('kmiss');
-      const again = await pool.ask(path);
+      expect(statusOf(await pool.sendRequest(path))).to.equal('kmiss');
+      const again = await pool.sendRequest(path);
       expect([statusOf(again), again.body]).to.deep.equal(['hit', LONG]);
-      expect(asked).to.have.length(1);
+      expect(requests).to.have.length(1);
     });
   }
 
@@ -67,7 +67,7 @@ describe('queries that are stored as a whole', function () {
     await post('/api/v1/series', 'match[]=b');
     await post('/api/v1/series', 'match[]=a', { authorization: 'Basic YTpi' });
     expect(statusOf(await post('/api/v1/series', 'match[]=a'))).to.equal('hit');
-    expect(asked).to.deep.equal([
+    expect(requests).to.deep.equal([
       '/api/v1/series match[]=a',
       '/api/v1/series match[]=b',
       '/api/v1/series match[]=a',
@@ -85,24 +85,24 @@ describe('queries that are stored as a whole', function () {
     for (const [index, reply] of bad.entries()) {
       const path = `/api/v1/query?query=bad${String(index)}`;
       respondWith = () => reply;
-      const first = await pool.ask(path);
+      const first = await pool.sendRequest(path);
       expect([first.status, first.body]).to.deep.equal(reply);
       respondWith = () => [200, LONG];
-      expect((await pool.ask(path)).body).to.equal(LONG);
+      expect((await pool.sendRequest(path)).body).to.equal(LONG);
     }
   });
 
   it('asks once for what many want at the same time, whichever worker they are at', async () => {
     const responses = await pool.requestAll(40, '/api/v1/labels?match[]=together');
     expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([LONG]));
-    expect(asked).to.have.length(1);
+    expect(requests).to.have.length(1);
   });
 
   it('compresses for who takes that', async () => {
     const decoders = { gzip: gunzipSync, zstd: zstdDecompressSync };
-    await pool.ask('/api/v1/labels?c');
+    await pool.sendRequest('/api/v1/labels?c');
     for (const [coding, decode] of Object.entries(decoders)) {
-      const { headers, body } = await pool.ask('/api/v1/labels?c', {
+      const { headers, body } = await pool.sendRequest('/api/v1/labels?c', {
         headers: { 'accept-encoding': coding },
       });
       expect(headers['content-encoding']).to.equal(coding);

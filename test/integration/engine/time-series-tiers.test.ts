@@ -34,7 +34,7 @@ async function closeAll(): Promise<void> {
 }
 
 /** Requests the steps from one to another, and checks that the response is the backend's. */
-async function ask(
+async function sendRequest(
   pool: CachingPool,
   query: string,
   [from, to]: readonly [number, number],
@@ -42,16 +42,16 @@ async function ask(
 ): Promise<Response> {
   const window = { start: String(THEN + 15 * from), end: String(THEN + 15 * to), step: '15' };
   const parameters = new URLSearchParams({ query, ...window });
-  const response = await pool.ask(`/api/v1/query_range?${parameters.toString()}`, { headers });
+  const response = await pool.sendRequest(`/api/v1/query_range?${parameters.toString()}`, { headers });
   expect(response.body).to.equal(modelResponse(parameters, Date.now()));
   return response;
 }
 
 /** The number of steps that a request makes the backend evaluate. */
-async function fetchedBy(...request: Parameters<typeof ask>): Promise<number> {
-  prometheus.asked.length = 0;
-  await ask(...request);
-  return prometheus.asked.reduce((sum, steps) => sum + steps, 0);
+async function fetchedBy(...request: Parameters<typeof sendRequest>): Promise<number> {
+  prometheus.requests.length = 0;
+  await sendRequest(...request);
+  return prometheus.requests.reduce((sum, steps) => sum + steps, 0);
 }
 
 describe('time series with a cache file', function () {
@@ -71,16 +71,16 @@ describe('time series with a cache file', function () {
       readTimeoutMs: 20_000,
     } as const;
     const first = await start(tier);
-    await ask(first, 'purged', [0, 10]);
+    await sendRequest(first, 'purged', [0, 10]);
     await first.pool.purge({ ...NOTHING, urls: [RANGE] });
-    await ask(first, 'kept', [0, 600]);
-    await ask(first, 'kept', [0, 610]);
+    await sendRequest(first, 'kept', [0, 600]);
+    await sendRequest(first, 'kept', [0, 610]);
     const written = (): number | undefined =>
       first.pool.caches().find(({ provider }) => provider === 'filesystem')?.usage.objects;
     await until(() => written() === 4);
     await first.close();
     const second = await start(tier);
-    expect((await ask(second, 'kept', [5, 610])).headers['cache-status']).to.contain(
+    expect((await sendRequest(second, 'kept', [5, 610])).headers['cache-status']).to.contain(
       'hit; detail=filesystem',
     );
     expect(await fetchedBy(second, 'kept', [0, 620])).to.equal(10);
@@ -139,37 +139,37 @@ describeWithRedis('time series with Redis', function () {
   });
 
   it('are hits on another replica, as is each extension, for the same tenant only', async () => {
-    await shared(3, () => ask(a, 'shared', [0, 600]));
-    expect((await ask(b, 'shared', [0, 600])).headers['cache-status']).to.contain('hit; detail=redis');
+    await shared(3, () => sendRequest(a, 'shared', [0, 600]));
+    expect((await sendRequest(b, 'shared', [0, 600])).headers['cache-status']).to.contain('hit; detail=redis');
     expect(await shared(1, () => fetchedBy(b, 'shared', [0, 610]))).to.equal(10);
     expect(await fetchedBy(a, 'shared', [10, 610])).to.equal(0);
     expect(await shared(1, () => fetchedBy(b, 'shared', [0, 10], { 'x-scope-orgid': 'other' }))).to.equal(11);
   });
 
   it('expire one by one', async () => {
-    await shared(1, () => ask(a, 'expiring', [0, 10]));
+    await shared(1, () => sendRequest(a, 'expiring', [0, 10]));
     for (const key of await redis.keys('test:1:default:series:*'))
       expect(await redis.pttl(key)).to.be.within(5 * 3_600_000, 6 * 3_600_000);
   });
 
   it('keep the steps of both replicas when they overwrite one block', async () => {
-    await shared(1, () => ask(a, 'overwritten', [0, 50]));
-    await shared(1, () => ask(b, 'overwritten', [51, 100], { 'cache-control': 'no-cache' }));
+    await shared(1, () => sendRequest(a, 'overwritten', [0, 50]));
+    await shared(1, () => sendRequest(b, 'overwritten', [51, 100], { 'cache-control': 'no-cache' }));
     expect(await shared(1, () => fetchedBy(a, 'overwritten', [0, 100]))).to.equal(0);
     expect(await fetchedBy(b, 'overwritten', [0, 100])).to.equal(0);
   });
 
   it('are shared when stored as a whole', async () => {
     const path = `/api/v1/labels?start=${THEN}&end=${THEN}&step=1`;
-    const first = await shared(1, () => a.ask(path));
-    const second = await b.ask(path);
+    const first = await shared(1, () => a.sendRequest(path));
+    const second = await b.sendRequest(path);
     expect(second.headers['cache-status']).to.contain('hit; detail=redis');
     expect(second.body).to.equal(first.body);
   });
 
   for (const [name, purge] of Object.entries({ URL: { urls: [RANGE] }, host: { hosts: ['a.test'] } })) {
     it(`are gone from Redis and every replica after a purge by ${name}`, async () => {
-      for (const query of ['both', 'one']) await shared(1, () => ask(a, `${query}_${name}`, [0, 10]));
+      for (const query of ['both', 'one']) await shared(1, () => sendRequest(a, `${query}_${name}`, [0, 10]));
       expect(await fetchedBy(b, `both_${name}`, [0, 10])).to.equal(0);
       await a.pool.purge({ ...NOTHING, ...purge });
       await until(async () => (await b.pool.inspect(RANGE)).series === undefined);
@@ -185,7 +185,7 @@ describeWithRedis('time series with Redis', function () {
         Math.floor(random() * 20 * round),
         20 * round + Math.floor(random() * 40),
       ];
-      await Promise.all([a, b, a, b].map((pool) => ask(pool, 'racing', window())));
+      await Promise.all([a, b, a, b].map((pool) => sendRequest(pool, 'racing', window())));
     }
   });
 });

@@ -30,17 +30,17 @@ describe('time series', function () {
   before(() => pool.start());
   after(() => pool.close());
   beforeEach(() => {
-    prometheus.asked.length = 0;
+    prometheus.requests.length = 0;
     prometheus.faults.length = 0;
   });
 
-  const ask = (window: Window, isPost = false): Promise<Response> => {
+  const sendRequest = (window: Window, isPost = false): Promise<Response> => {
     const text = parametersOf(window).toString();
     const headers = {
       'content-type': 'application/x-www-form-urlencoded',
       'content-length': String(text.length),
     };
-    return isPost ? pool.ask(RANGE, { method: 'POST', headers, body: text }) : pool.ask(`${RANGE}?${text}`);
+    return isPost ? pool.sendRequest(RANGE, { method: 'POST', headers, body: text }) : pool.sendRequest(`${RANGE}?${text}`);
   };
   const resultOf = ({ headers }: Response): string => String(headers['x-trickster-result']);
 
@@ -59,12 +59,12 @@ describe('time series', function () {
         for (const { query, from, points, step, phase, isPost, isNow } of windows) {
           const now = Math.floor(Date.now() / 1000 / step) * step;
           const start = (isNow ? now - points * step : Math.floor((THEN + from * 15) / step) * step) + phase;
-          const asked = { query, start, end: start + points * step, step };
-          const before = modelResponse(parametersOf(asked), Date.now());
-          const response = await ask(asked, isPost);
-          const possible = [before, modelResponse(parametersOf(asked), Date.now())];
+          const requests = { query, start, end: start + points * step, step };
+          const before = modelResponse(parametersOf(requests), Date.now());
+          const response = await sendRequest(requests, isPost);
+          const possible = [before, modelResponse(parametersOf(requests), Date.now())];
           expect(response.status).to.equal(200);
-          expect(possible, JSON.stringify(asked)).to.include(Buffer.from(response.body, 'latin1').toString());
+          expect(possible, JSON.stringify(requests)).to.include(Buffer.from(response.body, 'latin1').toString());
         }
       }),
       { numRuns: 25 },
@@ -73,22 +73,22 @@ describe('time series', function () {
 
   it('fetches only what is missing, whichever worker is asked', async () => {
     const first = { query: 'missing', start: THEN, end: THEN + 15 * 99, step: 15 };
-    expect(resultOf(await ask(first))).to.match(
+    expect(resultOf(await sendRequest(first))).to.match(
       /^engine=DeltaProxyCache; status=kmiss; fetched=\[1700000000000-1700001485000\]$/,
     );
     for (let i = 0; i < 6; i++)
-      expect(resultOf(await ask(first))).to.equal('engine=DeltaProxyCache; status=hit');
-    expect(resultOf(await ask({ ...first, start: THEN + 15 * 50, end: THEN + 15 * 109 }))).to.match(
+      expect(resultOf(await sendRequest(first))).to.equal('engine=DeltaProxyCache; status=hit');
+    expect(resultOf(await sendRequest({ ...first, start: THEN + 15 * 50, end: THEN + 15 * 109 }))).to.match(
       /status=phit/,
     );
-    expect(prometheus.asked).to.deep.equal([100, 10]);
+    expect(prometheus.requests).to.deep.equal([100, 10]);
   });
 
   it('asks once for what many want at the same time', async () => {
     const window = { query: 'together', start: THEN, end: THEN + 600, step: 15 };
-    const responses = await Promise.all(Array.from({ length: 50 }, () => ask(window)));
+    const responses = await Promise.all(Array.from({ length: 50 }, () => sendRequest(window)));
     expect(new Set(responses.map(({ body }) => body)).size).to.equal(1);
-    expect(prometheus.asked).to.deep.equal([41]);
+    expect(prometheus.requests).to.deep.equal([41]);
   });
 
   it('never keeps a response that is not whole, and hands it on as it is', async () => {
@@ -107,8 +107,8 @@ describe('time series', function () {
       });
       prometheus.faults.push(give);
       const right = modelResponse(parametersOf(window), Date.now());
-      expect((await ask(window)).body, name).to.equal(Buffer.from(fault(right)).toString('latin1'));
-      expect(Buffer.from((await ask(window)).body, 'latin1').toString(), name).to.equal(right);
+      expect((await sendRequest(window)).body, name).to.equal(Buffer.from(fault(right)).toString('latin1'));
+      expect(Buffer.from((await sendRequest(window)).body, 'latin1').toString(), name).to.equal(right);
     }
   });
 });

@@ -30,7 +30,7 @@ interface Response {
   readonly headers: NodeJS.Dict<string | string[]>;
 }
 
-function ask(port: number, { agent = false }: { agent?: Agent | false } = {}): Promise<Response | Error> {
+function sendRequest(port: number, { agent = false }: { agent?: Agent | false } = {}): Promise<Response | Error> {
   return new Promise((resolve) => {
     const request = get({ host: '127.0.0.1', port, agent }, (response) => {
       let body = '';
@@ -48,7 +48,7 @@ function ask(port: number, { agent = false }: { agent?: Agent | false } = {}): P
 async function untilServed(port: number): Promise<void> {
   const deadline = Date.now() + 5_000;
   for (;;) {
-    const reply = await ask(port);
+    const reply = await sendRequest(port);
     if (!(reply instanceof Error)) return;
     if (Date.now() > deadline) throw reply;
   }
@@ -110,7 +110,7 @@ describe('WorkerPool', function () {
     const result = await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
     expect(result.revision).to.equal(1);
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
-    const reply = await ask(port);
+    const reply = await sendRequest(port);
     expect(reply).to.include({ status: 200, body: 'a' });
     // Another thread counts, maybe after the client has its response.
     const sent = `GET / HTTP/1.1\r\nHost: 127.0.0.1:${String(port)}\r\nConnection: close\r\n\r\n`;
@@ -131,7 +131,7 @@ describe('WorkerPool', function () {
     await pool.apply({ ...simple, listeners });
     const agents = Array.from({ length: 40 }, () => new Agent({ keepAlive: true }));
     const served: Agent[] = [];
-    for (const agent of agents) if (!((await ask(port, { agent })) instanceof Error)) served.push(agent);
+    for (const agent of agents) if (!((await sendRequest(port, { agent })) instanceof Error)) served.push(agent);
     expect(served).to.have.length(5);
     served[0]?.destroy();
     await untilServed(port);
@@ -159,7 +159,7 @@ describe('WorkerPool', function () {
       { ...upstream, key: 'shadow', endpoints: [{ address: '127.0.0.1', port: address.port }] },
     ]);
     await pool.apply({ ...simple, upstreams });
-    for (let request = 0; request < 40; request += 1) await ask(port);
+    for (let request = 0; request < 40; request += 1) await sendRequest(port);
     const sent = (): number => pool.blocks().reduce((sum, block) => sum + block.read('mirrorsSent'), 0);
     await until(() => sent() >= 10);
     expect([copies, sent()]).to.deep.equal([10, 10]);
@@ -182,7 +182,7 @@ describe('WorkerPool', function () {
     const first = await pool.apply(both);
     expect(first.listeners.get(keyOfPort(taken))).to.include({ state: 'failed', code: 'EADDRINUSE' });
     expect(first.listeners.get(keyOfPort(free))).to.deep.equal({ state: 'serving' });
-    expect(await ask(free)).to.include({ status: 200 });
+    expect(await sendRequest(free)).to.include({ status: 200 });
 
     holder.close();
     await once(holder, 'close');
@@ -221,7 +221,7 @@ describe('WorkerPool', function () {
     const clients = Array.from({ length: 8 }, async () => {
       const seen = new Set<string>();
       while (running) {
-        const reply = await ask(port, { agent });
+        const reply = await sendRequest(port, { agent });
         if (reply instanceof Error) throw reply;
         expect(reply.status).to.equal(200);
         // The header is the route's, the body the backend's: both of the same revision.
@@ -250,7 +250,7 @@ describe('WorkerPool', function () {
     expect(result.listeners.get(keyOfPort(port))).to.deep.equal({ state: 'serving' });
     await handles[1]?.terminate();
     await untilServed(port);
-    const reply = await ask(port);
+    const reply = await sendRequest(port);
     expect(reply).to.include({ status: 200, body: 'b' });
     expect(await metrics.text()).to.match(/trickster_engine_worker_restarts_total [1-9]/);
   });
@@ -311,12 +311,12 @@ describe('WorkerPool', function () {
     if (typeof address !== 'object' || address === null) throw new Error('no address');
     await pool.apply(simpleConfiguration({ port, origins: [{ address: '127.0.0.1', port: address.port }] }));
     const begun = once(slow, 'request');
-    const reply = ask(port);
+    const reply = sendRequest(port);
     await begun;
     const drained = pool.drain(5_000);
     // Accepting has stopped when a new connection is refused.
     const deadline = Date.now() + 5_000;
-    while (!((await ask(port)) instanceof Error)) expect(Date.now()).to.be.below(deadline);
+    while (!((await sendRequest(port)) instanceof Error)) expect(Date.now()).to.be.below(deadline);
     slow.emit('finish-now');
     expect(await reply).to.include({ status: 200, body: 'first last' });
     await drained;
@@ -327,6 +327,6 @@ describe('WorkerPool', function () {
     const port = await freePort();
     await pool.apply(simpleConfiguration({ port, origins: ports.slice(0, 1) }));
     await pool.apply(EMPTY_CONFIGURATION);
-    expect(await ask(port)).to.be.instanceOf(Error);
+    expect(await sendRequest(port)).to.be.instanceOf(Error);
   });
 });

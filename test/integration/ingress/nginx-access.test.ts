@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
 /** Of alice with the password wonderland: `openssl passwd -apr1 -salt trickste wonderland`. */
@@ -10,8 +10,8 @@ const mallory = { headers: { authorization: `Basic ${btoa('alice:guess')}` } };
 
 describeOverProtocols('passwords and satisfy of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab(protocol);
-  lab.add(`
+  const fixture = new IngressFixture(protocol);
+  fixture.add(`
 apiVersion: v1
 kind: Secret
 metadata: {name: file, namespace: shop}
@@ -22,56 +22,56 @@ kind: Secret
 metadata: {name: map, namespace: shop}
 stringData: {alice: '${HASH}'}
 `);
-  const file = lab.ingress('file', '{auth-type: basic, auth-secret: file, auth-realm: Staff only}');
-  const map = lab.ingress('map', '{auth-type: basic, auth-secret: shop/map, auth-secret-type: auth-map}');
-  const away = lab.ingress('away', '{auth-type: basic, auth-secret: other/file}');
-  const missing = lab.ingress('missing', '{auth-type: basic, auth-secret: nowhere}');
-  const digest = lab.ingress('digest', '{auth-type: digest, auth-secret: file}');
-  const typeless = lab.ingress('typeless', 'auth-secret: file');
-  const either = lab.ingress(
+  const file = fixture.ingress('file', '{auth-type: basic, auth-secret: file, auth-realm: Staff only}');
+  const map = fixture.ingress('map', '{auth-type: basic, auth-secret: shop/map, auth-secret-type: auth-map}');
+  const away = fixture.ingress('away', '{auth-type: basic, auth-secret: other/file}');
+  const missing = fixture.ingress('missing', '{auth-type: basic, auth-secret: nowhere}');
+  const digest = fixture.ingress('digest', '{auth-type: digest, auth-secret: file}');
+  const typeless = fixture.ingress('typeless', 'auth-secret: file');
+  const either = fixture.ingress(
     'either',
     '{satisfy: any, auth-type: basic, auth-secret: file, whitelist-source-range: 127.0.0.0/8}',
   );
-  const elsewhere = lab.ingress(
+  const elsewhere = fixture.ingress(
     'elsewhere',
     '{satisfy: any, auth-type: basic, auth-secret: file, whitelist-source-range: 192.0.2.0/24}',
   );
-  const undenied = lab.ingress(
+  const undenied = fixture.ingress(
     'undenied',
     '{satisfy: any, auth-type: basic, auth-secret: file, denylist-source-range: 192.0.2.0/24}',
   );
-  const unread = lab.ingress(
+  const unread = fixture.ingress(
     'unread',
     '{satisfy: any, auth-type: basic, auth-secret: file, whitelist-source-range: everybody}',
   );
-  const both = lab.ingress(
+  const both = fixture.ingress(
     'both',
     '{satisfy: all, auth-type: basic, auth-secret: file, whitelist-source-range: 192.0.2.0/24}',
   );
 
-  const site = lab.ingress('site', '{}');
-  const admin = lab.ingress('admin', '{auth-type: basic, auth-secret: file}', {
+  const site = fixture.ingress('site', '{}');
+  const admin = fixture.ingress('admin', '{auth-type: basic, auth-secret: file}', {
     host: 'site.test',
     paths: { '/admin': 'Prefix' },
   });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('let in who knows the password and keep it from the backend', async () => {
-    const refused = await file.ask();
+    const refused = await file.sendRequest();
     expect(refused.status).to.equal(401);
     expect(refused.headers['www-authenticate']).to.match(/realm="Staff only"/);
-    expect((await file.ask('/', mallory)).status).to.equal(401);
-    expect((await file.ask('/', alice)).status).to.equal(200);
-    expect(file.service.asked.map(({ headers }) => headers.authorization)).to.deep.equal([undefined]);
-    expect((await map.ask('/', alice)).status).to.equal(200);
+    expect((await file.sendRequest('/', mallory)).status).to.equal(401);
+    expect((await file.sendRequest('/', alice)).status).to.equal(200);
+    expect(file.service.requests.map(({ headers }) => headers.authorization)).to.deep.equal([undefined]);
+    expect((await map.sendRequest('/', alice)).status).to.equal(200);
   });
 
   it('are asked for in whichever way a path is written', async () => {
     for (const path of ['/admin', '//admin', '/./admin//x', '/%61dmin'])
-      expect((await admin.ask(path)).status, path).to.equal(401);
-    expect((await site.ask('//administrator')).status).to.equal(200);
+      expect((await admin.sendRequest(path)).status, path).to.equal(401);
+    expect((await site.sendRequest('//administrator')).status).to.equal(200);
   });
 
   it('close what they guard when the users cannot be found or asked', async () => {
@@ -82,24 +82,24 @@ stringData: {alice: '${HASH}'}
       [unread, 503],
       [missing, 500],
     ] as const) {
-      expect((await closed.ask('/', alice)).status, closed.name).to.equal(status);
+      expect((await closed.sendRequest('/', alice)).status, closed.name).to.equal(status);
       expect(closed.problems(), closed.name).to.have.length(1);
     }
   });
 
   it('let an address stand for the password only when both are there and one is enough', async () => {
-    expect((await either.ask()).status).to.equal(200);
-    expect((await elsewhere.ask()).status).to.equal(401);
-    expect((await elsewhere.ask('/', alice)).status).to.equal(200);
-    expect((await undenied.ask()).status).to.equal(401);
-    expect((await both.ask('/', alice)).status).to.equal(403);
+    expect((await either.sendRequest()).status).to.equal(200);
+    expect((await elsewhere.sendRequest()).status).to.equal(401);
+    expect((await elsewhere.sendRequest('/', alice)).status).to.equal(200);
+    expect((await undenied.sendRequest()).status).to.equal(401);
+    expect((await both.sendRequest('/', alice)).status).to.equal(403);
   });
 });
 
 describeOverProtocols('passwords of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab(protocol);
-  lab.add(`
+  const fixture = new IngressFixture(protocol);
+  fixture.add(`
 apiVersion: v1
 kind: Secret
 metadata: {name: file, namespace: shop}
@@ -107,16 +107,16 @@ stringData: {auth: 'alice:${HASH}'}
 `);
   // As cert-manager edits an Ingress (`http01-edit-in-place`).
   const challenge = '/.well-known/acme-challenge/abc';
-  const site = lab.ingress('site', '{auth-type: basic, auth-secret: file}', {
+  const site = fixture.ingress('site', '{auth-type: basic, auth-secret: file}', {
     paths: { '/': 'Prefix', [challenge]: 'Exact' },
   });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('are not asked of who makes the certificate of the host', async () => {
-    expect((await site.ask(challenge)).status).to.equal(200);
+    expect((await site.sendRequest(challenge)).status).to.equal(200);
     for (const path of ['/', `${challenge}d`, '/.well-known/acme-challenge/..;/admin'])
-      expect((await site.ask(path)).status, path).to.equal(401);
+      expect((await site.sendRequest(path)).status, path).to.equal(401);
   });
 });

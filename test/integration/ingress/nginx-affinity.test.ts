@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
-import type { Response } from '../../support/ingress/lab-service.js';
+import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingress-fixture.js';
+import type { Response } from '../../support/ingress/fixture-service.js';
 
 const three = ['a', 'b', 'c'].map(
   (name): Response =>
@@ -11,10 +11,10 @@ const three = ['a', 'b', 'c'].map(
 
 describe('sessions of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const served = (name: string, annotations: string) =>
-    lab.ingress(name, annotations, {
-      service: lab.service(name, ...three),
+    fixture.ingress(name, annotations, {
+      service: fixture.service(name, ...three),
       paths: { '/': 'Prefix', '/cart': 'Prefix' },
     });
   const plain = served('plain', 'affinity: cookie');
@@ -30,10 +30,10 @@ describe('sessions of ingress-nginx', function () {
   );
 
   // Which endpoint is first depends on nothing that both forms have in common.
-  before(() => lab.start({ isMigrated: false }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
 
-  const cookieOf = async (ingress: LabIngress) => (await ingress.ask()).headers['set-cookie']?.[0] ?? '';
+  const cookieOf = async (ingress: FixtureIngress) => (await ingress.sendRequest()).headers['set-cookie']?.[0] ?? '';
 
   it('have the cookie that they ask for', async () => {
     expect((await cookieOf(plain)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
@@ -51,7 +51,7 @@ describe('sessions of ingress-nginx', function () {
     const [cookie = ''] = (await cookieOf(all)).split(';', 1);
     const responses = [];
     for (const path of ['/', '/cart', '/', '/cart', '/', '/cart'])
-      responses.push(await all.ask(path, { headers: { cookie } }));
+      responses.push(await all.sendRequest(path, { headers: { cookie } }));
     expect(new Set(responses.map(({ body }) => body)).size).to.equal(1);
     expect(responses.flatMap(({ headers }) => headers['set-cookie'] ?? [])).to.deep.equal([]);
   });

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
-import type { Response } from '../../support/ingress/lab-service.js';
+import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingress-fixture.js';
+import type { Response } from '../../support/ingress/fixture-service.js';
 
 const silent: Response = () => undefined;
 const broken: Response = (request) => request.socket.destroy();
@@ -12,9 +12,9 @@ const failing: Response = (request, response) => {
 
 describe('timeouts and further attempts of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const served = (name: string, annotations: string, reply: Response) =>
-    lab.ingress(name, annotations, { service: lab.service(name, reply) });
+    fixture.ingress(name, annotations, { service: fixture.service(name, reply) });
   const read = served('read', 'proxy-read-timeout: 1', silent);
   const plain = served('plain', '{proxy-next-upstream: error timeout, proxy-read-timeout: 1}', broken);
   const off = served('off', 'proxy-next-upstream: "off"', broken);
@@ -23,18 +23,18 @@ describe('timeouts and further attempts of ingress-nginx', function () {
   const all = served('all', 'proxy-next-upstream: http_502 non_idempotent', failing);
   const unread = served('unread', 'proxy-next-upstream: sometimes', failing);
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   /** Requests that the backend has got, those for the migrated form left out. */
-  const attemptsOf = async ({ ask, service }: LabIngress, method = 'GET') => {
-    const before = service.asked.length;
-    const { status: hasResponse } = await ask('/', { method });
-    return [hasResponse, service.asked.length - before];
+  const attemptsOf = async ({ sendRequest, service }: FixtureIngress, method = 'GET') => {
+    const before = service.requests.length;
+    const { status: hasResponse } = await sendRequest('/', { method });
+    return [hasResponse, service.requests.length - before];
   };
 
   it('answer 504 when a backend is silent for too long', async () => {
-    expect((await read.ask()).status).to.equal(504);
+    expect((await read.sendRequest()).status).to.equal(504);
   });
 
   it('send a request again that got no response, as often as they say', async () => {

@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { TestAuthority } from '../../support/certificates.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { type Response, CERTIFICATE } from '../../support/ingress/lab-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { type Response, CERTIFICATE } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
 /** What the backend was spoken to in, and by whom. */
@@ -17,9 +17,9 @@ const describeRequest: Response = (request, response) => {
 
 describeOverProtocols('protocols of backends of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab(protocol);
+  const fixture = new IngressFixture(protocol);
   const secretOf = (name: string, stringData: object) => {
-    lab.add(
+    fixture.add(
       stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
     );
   };
@@ -29,7 +29,7 @@ describeOverProtocols('protocols of backends of ingress-nginx', function (protoc
   secretOf('trusted', { 'ca.crt': CERTIFICATE.certificate });
   secretOf('stranger', { 'ca.crt': new TestAuthority().certificate });
   const served = (name: string, annotations: string) =>
-    lab.ingress(name, annotations, { service: lab.service(name, describeRequest) });
+    fixture.ingress(name, annotations, { service: fixture.service(name, describeRequest) });
   const plain = served('plain', 'backend-protocol: HTTP');
   const https = served('https', 'backend-protocol: HTTPS');
   const grpc = served('grpc', 'backend-protocol: GRPC');
@@ -49,26 +49,26 @@ describeOverProtocols('protocols of backends of ingress-nginx', function (protoc
   );
   const unproven = served('unproven', '{backend-protocol: HTTPS, proxy-ssl-verify: "on"}');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('are spoken, without a look at certificates', async () => {
-    expect((await plain.ask()).body).to.equal('1.1 plain nobody');
-    expect((await https.ask()).body).to.equal('1.1 TLS nobody');
-    expect((await grpc.ask()).body).to.equal('2.0 plain nobody');
-    expect((await grpcs.ask()).body).to.equal('2.0 TLS nobody');
+    expect((await plain.sendRequest()).body).to.equal('1.1 plain nobody');
+    expect((await https.sendRequest()).body).to.equal('1.1 TLS nobody');
+    expect((await grpc.sendRequest()).body).to.equal('2.0 plain nobody');
+    expect((await grpcs.sendRequest()).body).to.equal('2.0 TLS nobody');
   });
 
   it('are verified on demand, and the gateway shows who it is', async () => {
-    expect((await verified.ask()).body).to.equal('1.1 TLS gateway');
-    expect((await misnamed.ask()).status).to.equal(503);
-    expect((await untrusted.ask()).status).to.equal(503);
+    expect((await verified.sendRequest()).body).to.equal('1.1 TLS gateway');
+    expect((await misnamed.sendRequest()).status).to.equal(503);
+    expect((await untrusted.sendRequest()).status).to.equal(503);
   });
 
   it('are said to be missing or unverified', async () => {
-    expect((await ajp.ask()).body).to.equal('1.1 plain nobody');
+    expect((await ajp.sendRequest()).body).to.equal('1.1 plain nobody');
     expect(ajp.problems()).to.match(/"AJP" is not supported/);
-    expect((await unproven.ask()).body).to.equal('1.1 TLS nobody');
+    expect((await unproven.sendRequest()).body).to.equal('1.1 TLS nobody');
     expect(unproven.problems()).to.match(/backends are not verified: add proxy-ssl-secret/);
   });
 });

@@ -2,14 +2,14 @@ import { request } from 'node:http';
 
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Response } from '../../support/ingress/lab-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import type { Response } from '../../support/ingress/fixture-service.js';
 
 describe('requests to backends of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const served = (name: string, annotations: string, ...responses: readonly Response[]) =>
-    lab.ingress(name, annotations, { service: lab.service(name, ...responses) });
+    fixture.ingress(name, annotations, { service: fixture.service(name, ...responses) });
   const closing = [
     served('close', 'connection-proxy-header: close'),
     served('old', 'proxy-http-version: "1.0"'),
@@ -39,22 +39,22 @@ describe('requests to backends of ingress-nginx', function () {
   );
 
   before(() =>
-    lab.start({ isMigrated: false, listeners: { default: { max_request_body_size_bytes: '1Gi' } } }),
+    fixture.start({ isMigrated: false, listeners: { default: { max_request_body_size_bytes: '1Gi' } } }),
   );
-  after(() => lab.stop());
+  after(() => fixture.stop());
 
   it('have a connection each where that is asked for', async () => {
-    for (const { ask, service } of closing) {
-      await ask();
-      await ask();
-      expect(service.asked.map(({ headers }) => headers.connection)).to.deep.equal(['close', 'close']);
+    for (const { sendRequest, service } of closing) {
+      await sendRequest();
+      await sendRequest();
+      expect(service.requests.map(({ headers }) => headers.connection)).to.deep.equal(['close', 'close']);
     }
   });
 
   it('end with 504 when the backend takes no more of the body', async () => {
     const upload = request({
       host: '127.0.0.1',
-      port: lab.ports.http,
+      port: fixture.ports.http,
       method: 'POST',
       headers: { host: 'deaf.test' },
     });
@@ -70,18 +70,18 @@ describe('requests to backends of ingress-nginx', function () {
   });
 
   it('are sent again within their time only', async () => {
-    await Promise.all([late.ask(), early.ask()]);
-    expect([late.service.asked.length, early.service.asked.length]).to.deep.equal([1, 3]);
+    await Promise.all([late.sendRequest(), early.sendRequest()]);
+    expect([late.service.requests.length, early.service.requests.length]).to.deep.equal([1, 3]);
   });
 
   it('go to a subset of the endpoints for one key', async () => {
-    const responses = await Promise.all(Array.from({ length: 50 }, () => subset.ask('/?user=alice')));
+    const responses = await Promise.all(Array.from({ length: 50 }, () => subset.sendRequest('/?user=alice')));
     expect(new Set(responses.map(({ body }) => body)).size).to.equal(2);
   });
 
   it('bring SameSite=None only to browsers that know it', async () => {
     const cookieFor = async (agent: string) =>
-      String((await sticky.ask('/', { headers: { 'user-agent': agent } })).headers['set-cookie']);
+      String((await sticky.sendRequest('/', { headers: { 'user-agent': agent } })).headers['set-cookie']);
     expect(await cookieFor('Chrome/131.0')).to.include('SameSite=None');
     expect(await cookieFor('Chrome/65.0'))
       .to.include('INGRESSCOOKIE')

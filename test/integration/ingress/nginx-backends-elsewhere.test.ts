@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 import { AnyProtocolServer } from '../../support/any-protocol-server.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { CERTIFICATE, LabService } from '../../support/ingress/lab-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { CERTIFICATE, FixtureService } from '../../support/ingress/fixture-service.js';
 
 const SHA_OF_SECRET = '{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=';
 const ann = { headers: { authorization: `Basic ${btoa('ann:secret')}` } };
@@ -24,28 +24,28 @@ const INGRESSES = { group: 'networking.k8s.io', kind: 'Ingress' };
 
 describe('references of an Ingress beyond its namespace', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   let outside: AnyProtocolServer;
   const external = (name: string, externalName: string, ports: readonly object[] = []) => {
-    lab.add(object('Service', `shop/${name}`, { spec: { type: 'ExternalName', externalName, ports } }));
-    return lab.ingress(name, '{}', { service: new LabService(name) });
+    fixture.add(object('Service', `shop/${name}`, { spec: { type: 'ExternalName', externalName, ports } }));
+    return fixture.ingress(name, '{}', { service: new FixtureService(name) });
   };
   for (const namespace of ['open', 'closed']) {
-    lab.addService(new LabService('api', [], { namespace }));
-    lab.add(users(`${namespace}/users`));
+    fixture.addService(new FixtureService('api', [], { namespace }));
+    fixture.add(users(`${namespace}/users`));
   }
-  lab.add(grant('open', { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute' }, 'Service'));
-  lab.add(grant('open', INGRESSES, 'Secret'));
-  lab.addService(new LabService('auth', [], { namespace: 'login' }));
-  lab.add(grant('login', INGRESSES, 'Service'));
+  fixture.add(grant('open', { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute' }, 'Service'));
+  fixture.add(grant('open', INGRESSES, 'Secret'));
+  fixture.addService(new FixtureService('auth', [], { namespace: 'login' }));
+  fixture.add(grant('login', INGRESSES, 'Service'));
   const granted = external('granted', 'api.open.svc.cluster.local');
   const forbidden = [external('long', 'api.closed.svc.cluster.local.'), external('short', 'api.closed')];
   const chained = external('chained', 'granted.shop.svc');
-  const shared = lab.ingress('shared', '{auth-type: basic, auth-secret: open/users}');
-  const foreign = lab.ingress('foreign', '{auth-type: basic, auth-secret: closed/users}');
-  const absent = lab.ingress('absent', '{auth-type: basic, auth-secret: open/nobody}');
-  const ungranted = lab.ingress('ungranted', 'auth-url: http://api.closed.svc/check');
-  const login = lab.ingress('login', 'auth-url: http://auth.login.svc/check');
+  const shared = fixture.ingress('shared', '{auth-type: basic, auth-secret: open/users}');
+  const foreign = fixture.ingress('foreign', '{auth-type: basic, auth-secret: closed/users}');
+  const absent = fixture.ingress('absent', '{auth-type: basic, auth-secret: open/nobody}');
+  const ungranted = fixture.ingress('ungranted', 'auth-url: http://api.closed.svc/check');
+  const login = fixture.ingress('login', 'auth-url: http://auth.login.svc/check');
 
   before(async () => {
     outside = await AnyProtocolServer.start((request, response) => {
@@ -56,51 +56,51 @@ describe('references of an Ingress beyond its namespace', function () {
     const ports = [{ port: 80, targetPort: outside.port }];
     external('named', 'localhost', ports);
     external('numbered', '127.0.0.1', ports);
-    lab.ingress('by-address', `auth-url: "http://127.0.0.1:${String(outside.port)}/check?rd=$request_uri"`);
-    lab.ingress('self-signed', `auth-url: https://127.0.0.1:${String(outside.port)}/check`);
-    await lab.start({
+    fixture.ingress('by-address', `auth-url: "http://127.0.0.1:${String(outside.port)}/check?rd=$request_uri"`);
+    fixture.ingress('self-signed', `auth-url: https://127.0.0.1:${String(outside.port)}/check`);
+    await fixture.start({
       isMigrated: false,
       kubernetes: { external_names: true },
       ingress: { verify_auth_url: false },
     });
   });
   after(async () => {
-    await lab.stop();
+    await fixture.stop();
     outside.stop();
   });
 
   it('reach the addresses of an ExternalName Service from the first request on', async () => {
     for (const host of ['named.test', 'numbered.test'])
-      expect((await lab.ask({ host, path: '/a' })).body).to.equal('outside /a');
+      expect((await fixture.sendRequest({ host, path: '/a' })).body).to.equal('outside /a');
   });
 
   it('need a ReferenceGrant for an ExternalName that names a Service of another namespace', async () => {
-    expect((await granted.ask()).body).to.equal('api');
+    expect((await granted.sendRequest()).body).to.equal('api');
     for (const one of forbidden) {
-      expect((await one.ask()).status, one.name).to.equal(500);
+      expect((await one.sendRequest()).status, one.name).to.equal(500);
       expect(one.problems(), one.name).to.match(/no ReferenceGrant in namespace closed/);
     }
-    expect((await chained.ask()).status).to.equal(500);
+    expect((await chained.sendRequest()).status).to.equal(500);
   });
 
   it('use a Secret of another namespace only with a ReferenceGrant', async () => {
-    expect([(await shared.ask()).status, (await shared.ask('/', ann)).status]).to.deep.equal([401, 200]);
-    expect((await foreign.ask('/', ann)).status).to.equal(503);
+    expect([(await shared.sendRequest()).status, (await shared.sendRequest('/', ann)).status]).to.deep.equal([401, 200]);
+    expect((await foreign.sendRequest('/', ann)).status).to.equal(503);
     expect(foreign.problems()).to.match(/Secret closed\/users in another namespace: add a ReferenceGrant/);
-    expect((await absent.ask('/', ann)).status).to.equal(500);
+    expect((await absent.sendRequest('/', ann)).status).to.equal(500);
     expect(absent.problems()).to.match(
       /Secret open\/nobody in metadata.annotations\[".*auth-secret"\] does not exist/,
     );
   });
 
   it('call an authentication Service of another namespace only with a ReferenceGrant', async () => {
-    expect((await ungranted.ask()).status).to.equal(500);
+    expect((await ungranted.sendRequest()).status).to.equal(500);
     expect(ungranted.problems()).to.match(/auth-url"\]: no ReferenceGrant/);
     expect(login.problems()).to.deep.equal([]);
   });
 
   it('call an auth-url by address, with variables, and without verification if the operator says so', async () => {
-    const statusAt = async (host: string, path: string) => (await lab.ask({ host, path })).status;
+    const statusAt = async (host: string, path: string) => (await fixture.sendRequest({ host, path })).status;
     expect([
       await statusAt('by-address.test', '/a'),
       await statusAt('by-address.test', '/deny'),

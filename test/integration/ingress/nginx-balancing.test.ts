@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Response } from '../../support/ingress/lab-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import type { Response } from '../../support/ingress/fixture-service.js';
 
 const three = ['a', 'b', 'c'].map(
   (name): Response =>
@@ -11,15 +11,15 @@ const three = ['a', 'b', 'c'].map(
 
 describe('balancing of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const hashed = (name: string, variable: string) =>
-    lab.ingress(name, `upstream-hash-by: ${variable}`, { service: lab.service(name, ...three) });
+    fixture.ingress(name, `upstream-hash-by: ${variable}`, { service: fixture.service(name, ...three) });
   const byUri = hashed('by-uri', '"${request_uri}-text"');
   const byHeader = hashed('by-header', '$host$http_x_user');
   const byAddress = hashed('by-address', '$binary_remote_addr');
   const byNothing = hashed('by-nothing', '$msec');
-  const ewma = lab.ingress('ewma', 'load-balance: ewma', {
-    service: lab.service(
+  const ewma = fixture.ingress('ewma', 'load-balance: ewma', {
+    service: fixture.service(
       'ewma',
       (_request, response) => setTimeout(() => response.end('slow'), 100),
       ...three,
@@ -27,33 +27,33 @@ describe('balancing of ingress-nginx', function () {
   });
 
   // Which endpoint has a value depends on its address, which others have for the migrated form.
-  before(() => lab.start({ isMigrated: false }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
 
-  const responsesOf = async (ask: (index: number) => Promise<{ readonly body: string }>) => {
+  const responsesOf = async (sendRequest: (index: number) => Promise<{ readonly body: string }>) => {
     const responses = [];
-    for (let index = 0; index < 24; index += 1) responses.push((await ask(index)).body);
+    for (let index = 0; index < 24; index += 1) responses.push((await sendRequest(index)).body);
     return new Set(responses).size;
   };
 
   it('send requests with the same value to the same endpoint, and others to all', async () => {
-    expect(await responsesOf(() => byUri.ask('/one?a=1'))).to.equal(1);
-    expect(await responsesOf((index) => byUri.ask(`/one?a=${String(index)}`))).to.equal(3);
-    expect(await responsesOf(() => byHeader.ask('/', { headers: { 'x-user': 'alice' } }))).to.equal(1);
+    expect(await responsesOf(() => byUri.sendRequest('/one?a=1'))).to.equal(1);
+    expect(await responsesOf((index) => byUri.sendRequest(`/one?a=${String(index)}`))).to.equal(3);
+    expect(await responsesOf(() => byHeader.sendRequest('/', { headers: { 'x-user': 'alice' } }))).to.equal(1);
     expect(
-      await responsesOf((index) => byHeader.ask('/', { headers: { 'x-user': String(index) } })),
+      await responsesOf((index) => byHeader.sendRequest('/', { headers: { 'x-user': String(index) } })),
     ).to.equal(3);
-    expect(await responsesOf((index) => byAddress.ask(`/${String(index)}`))).to.equal(1);
+    expect(await responsesOf((index) => byAddress.sendRequest(`/${String(index)}`))).to.equal(1);
   });
 
   it('say which variable tells nobody apart', async () => {
-    expect(await responsesOf(() => byNothing.ask())).to.equal(3);
+    expect(await responsesOf(() => byNothing.sendRequest())).to.equal(3);
     expect(byNothing.problems()).to.match(/"\$msec" is not one of/);
   });
 
   it('send most requests to endpoints that are fast', async () => {
     const responses = [];
-    for (let index = 0; index < 30; index += 1) responses.push((await ewma.ask()).body);
+    for (let index = 0; index < 30; index += 1) responses.push((await ewma.sendRequest()).body);
     expect(responses.filter((body) => body === 'slow').length).to.be.within(1, 4);
   });
 });

@@ -1,40 +1,40 @@
 import { expect } from 'chai';
 
 import { selfSigned } from '../../support/certificates.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 const listeners = { default: { trusted_proxies: ['127.0.0.1'] } };
 
 describe('Ingresses of ingress-nginx behind a trusted proxy', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const { certificate, privateKey } = selfSigned(['shop.test']);
-  lab.add(`
+  fixture.add(`
 apiVersion: v1
 kind: Secret
 metadata: {name: cert, namespace: shop}
 type: kubernetes.io/tls
 data: {tls.crt: ${btoa(certificate)}, tls.key: ${btoa(privateKey)}}
 `);
-  const shop = lab.ingress('shop', '', { spec: 'tls: [{hosts: [shop.test], secretName: cert}]' });
-  const site = lab.ingress('site', '', {
+  const shop = fixture.ingress('shop', '', { spec: 'tls: [{hosts: [shop.test], secretName: cert}]' });
+  const site = fixture.ingress('site', '', {
     paths: { '/': 'Prefix', '/admin-help': 'Prefix', '/admin/open': 'Prefix' },
   });
-  lab.ingress('admin', 'whitelist-source-range: 192.0.2.0/24', {
+  fixture.ingress('admin', 'whitelist-source-range: 192.0.2.0/24', {
     host: 'site.test',
     paths: { '/admin': 'ImplementationSpecific' },
   });
 
-  before(() => lab.start({ listeners }));
-  after(() => lab.stop());
+  before(() => fixture.start({ listeners }));
+  after(() => fixture.stop());
 
   it('serve a host with a certificate if the proxy has terminated TLS', async () => {
-    const { status, headers } = await shop.ask('/', { headers: { 'x-forwarded-proto': 'https' } });
+    const { status, headers } = await shop.sendRequest('/', { headers: { 'x-forwarded-proto': 'https' } });
     expect([status, headers['strict-transport-security']]).to.deep.equal([
       200,
       'max-age=31536000; includeSubDomains',
     ]);
-    expect((await shop.ask('/', { headers: { 'x-forwarded-proto': 'http' } })).status).to.equal(308);
+    expect((await shop.sendRequest('/', { headers: { 'x-forwarded-proto': 'http' } })).status).to.equal(308);
   });
 
   for (const path of [
@@ -46,34 +46,34 @@ data: {tls.crt: ${btoa(certificate)}, tls.key: ${btoa(privateKey)}}
     '/admin-helper',
   ])
     it(`guard ${path} by the ImplementationSpecific path /admin`, async () => {
-      expect((await site.ask(path)).status).to.equal(403);
+      expect((await site.sendRequest(path)).status).to.equal(403);
     });
 
   for (const path of ['/admi', '/admin-help/x', '/admin/open'])
     it(`serve ${path} by the longest prefix`, async () => {
-      expect((await site.ask(path)).body).to.equal('site');
+      expect((await site.sendRequest(path)).body).to.equal('site');
     });
 });
 
 describe('forwarded-for-header in the ConfigMap of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  lab.add(`
+  const fixture = new IngressFixture();
+  fixture.add(`
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: controller, namespace: ingress-nginx}
 data: {use-forwarded-headers: 'true', forwarded-for-header: CF-Connecting-IP}
 `);
-  const office = lab.ingress('office', 'whitelist-source-range: 192.0.2.0/24');
+  const office = fixture.ingress('office', 'whitelist-source-range: 192.0.2.0/24');
 
   before(() =>
-    lab.start({ listeners, isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }),
+    fixture.start({ listeners, isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }),
   );
-  after(() => lab.stop());
+  after(() => fixture.stop());
 
   it('names the header that an allowlist reads', async () => {
     const statusOf = async (named: string, usual: string): Promise<number> =>
-      (await office.ask('/', { headers: { 'cf-connecting-ip': named, 'x-forwarded-for': usual } })).status;
+      (await office.sendRequest('/', { headers: { 'cf-connecting-ip': named, 'x-forwarded-for': usual } })).status;
     expect(await statusOf('192.0.2.1', '203.0.113.7')).to.equal(200);
     expect(await statusOf('203.0.113.7', '192.0.2.1')).to.equal(403);
   });

@@ -1,16 +1,16 @@
 import { expect } from 'chai';
 
-import { type RequestSpec } from '../../support/ingress/ask.js';
-import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
+import { type RequestSpec } from '../../support/ingress/send-request.js';
+import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingress-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
 describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab(protocol);
+  const fixture = new IngressFixture(protocol);
   /** An Ingress and its canary, which has the same host. */
   const pair = (name: string, annotations: string, paths?: Readonly<Record<string, 'Exact' | 'Prefix'>>) => ({
-    main: lab.ingress(name, '{}'),
-    canary: lab.ingress(`${name}-canary`, `{canary: true, ${annotations}}`, {
+    main: fixture.ingress(name, '{}'),
+    canary: fixture.ingress(`${name}-canary`, `{canary: true, ${annotations}}`, {
       host: `${name}.test`,
       ...(paths && { paths }),
     }),
@@ -26,14 +26,14 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   const total = pair('total', 'canary-weight: 1, canary-weight-total: 1000');
   const lost = pair('lost', 'canary-weight: 100', { '/other': 'Exact' });
   const idle = pair('idle', 'canary-weight: 0');
-  const capital = lab.ingress('capital', '{}');
-  lab.ingress('capital-canary', '{canary: "True", canary-by-header: X-Canary}', { host: 'capital.test' });
+  const capital = fixture.ingress('capital', '{}');
+  fixture.ingress('capital-canary', '{canary: "True", canary-by-header: X-Canary}', { host: 'capital.test' });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
-  const isCanary = async ({ main }: { readonly main: LabIngress }, asking?: RequestSpec) =>
-    (await main.ask('/some/path', asking)).body.endsWith('canary');
+  const isCanary = async ({ main }: { readonly main: FixtureIngress }, sending?: RequestSpec) =>
+    (await main.sendRequest('/some/path', sending)).body.endsWith('canary');
   const by = (name: string, text: string): RequestSpec => ({ headers: { [name]: text } });
 
   it('get who asks for them by a header', async () => {
@@ -49,7 +49,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   it('are canaries in whichever way true is written', async () => {
     expect(await isCanary({ main: capital })).to.equal(false);
     expect(await isCanary({ main: capital }, by('x-canary', 'always'))).to.equal(true);
-    expect(lab.problemsOf('capital-canary')).to.deep.equal([]);
+    expect(fixture.problemsOf('capital-canary')).to.deep.equal([]);
   });
 
   it('ask the header before the cookie and the cookie before the weight', async () => {
@@ -65,7 +65,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   });
 
   it('get their share', async () => {
-    const shareOf = async (served: { readonly main: LabIngress }) => {
+    const shareOf = async (served: { readonly main: FixtureIngress }) => {
       let canaries = 0;
       for (let time = 0; time < 40; time += 1) canaries += (await isCanary(served)) ? 1 : 0;
       return canaries;
@@ -76,7 +76,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
   });
 
   it('without an Ingress beside them get nothing, and say so', async () => {
-    expect((await lost.main.ask('/other')).body).to.equal('lost');
+    expect((await lost.main.sendRequest('/other')).body).to.equal('lost');
     expect(lost.canary.problems()).to.match(/no other Ingress of this namespace has the same host/);
     expect(weight.canary.problems()).to.deep.equal([]);
   });

@@ -2,11 +2,11 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { selfSigned, TestAuthority } from '../../support/certificates.js';
-import type { RequestSpec } from '../../support/ingress/ask.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import type { RequestSpec } from '../../support/ingress/send-request.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 const partners = new TestAuthority('Partners');
-const strangers = new TestAuthority('Strangers');
+const outsiders = new TestAuthority('Strangers');
 
 function showing({ certificate, privateKey }: ReturnType<TestAuthority['client']>): RequestSpec {
   return { isSecure: true, tls: { cert: certificate, key: privateKey } };
@@ -14,17 +14,17 @@ function showing({ certificate, privateKey }: ReturnType<TestAuthority['client']
 
 const nobody: RequestSpec = { isSecure: true };
 const alice = showing(partners.client('alice'));
-const mallory = showing(strangers.client('alice'));
+const mallory = showing(outsiders.client('alice'));
 const server = showing(partners.server(['alice']));
 
 describe('certificates of clients, as ingress-nginx asks for them', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const addSecret = (name: string, stringData: object, namespace = 'shop'): void => {
-    lab.add(stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData }));
+    fixture.add(stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData }));
   };
   addSecret('ca', { 'ca.crt': partners.certificate });
-  addSecret('other-ca', { 'ca.crt': strangers.certificate });
+  addSecret('other-ca', { 'ca.crt': outsiders.certificate });
   addSecret('revoking', { 'ca.crt': partners.certificate, 'ca.crl': 'a list' });
   // Of alice with the password wonderland: `openssl passwd -apr1 -salt trickste wonderland`.
   addSecret('users', { auth: 'alice:$apr1$trickste$G1fFFuLTzE6T8Kl/b.mL9.' });
@@ -34,7 +34,7 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
   addSecret('cert', { 'tls.crt': certificate, 'tls.key': privateKey });
 
   const ingress = (name: string, annotations: string, host = `${name}.test`, path = '/') =>
-    lab.ingress(name, annotations, {
+    fixture.ingress(name, annotations, {
       host,
       paths: { [path]: 'Prefix' },
       spec: `tls: [{hosts: [${host}], secretName: cert}]`,
@@ -54,8 +54,8 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
     '/relaxed',
   );
   const challenge = '/.well-known/acme-challenge/abc';
-  const solver = lab.ingress('solver', '{}', { host: 'on.test', paths: { [challenge]: 'Exact' } });
-  const wider = lab.ingress('wider', '{}', {
+  const solver = fixture.ingress('solver', '{}', { host: 'on.test', paths: { [challenge]: 'Exact' } });
+  const wider = fixture.ingress('wider', '{}', {
     host: 'on.test',
     paths: { '/wider': 'Prefix' },
     spec: `rules: [${['on.test', 'wider.test'].map(ruleOfWider).join()}]`,
@@ -93,17 +93,17 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
   ] as const;
   const besideAway = ingress('beside-away', '{}', 'away.test', '/beside');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('let in who has one of the CA, and tell the backend whose it is', async () => {
-    expect((await on.ask('/', nobody)).status).to.equal(400);
-    expect((await on.ask('/', mallory)).status).to.equal(400);
-    expect((await on.ask('/', server)).status).to.equal(400);
-    expect(on.service.asked).to.have.length(0);
+    expect((await on.sendRequest('/', nobody)).status).to.equal(400);
+    expect((await on.sendRequest('/', mallory)).status).to.equal(400);
+    expect((await on.sendRequest('/', server)).status).to.equal(400);
+    expect(on.service.requests).to.have.length(0);
     const lying = { 'ssl-client-subject-dn': 'CN=root', ssl_client_verify: 'FAILED' };
-    expect((await on.ask('/', { ...alice, headers: lying })).status).to.equal(200);
-    const headers = on.service.asked[0]?.headers ?? {};
+    expect((await on.sendRequest('/', { ...alice, headers: lying })).status).to.equal(200);
+    const headers = on.service.requests[0]?.headers ?? {};
     expect(headers).to.include({
       'ssl-client-verify': 'SUCCESS',
       'ssl-client-subject-dn': 'CN=alice',
@@ -114,110 +114,110 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
   });
 
   it('are verified before a snippet runs, and give it their variables', async () => {
-    expect((await scripted.ask('/', mallory)).status).to.equal(400);
-    expect((await scripted.ask('/', alice)).body).to.match(/^SUCCESS CN=alice -----BEGIN%20CERTIFICATE/);
+    expect((await scripted.sendRequest('/', mallory)).status).to.equal(400);
+    expect((await scripted.sendRequest('/', alice)).body).to.match(/^SUCCESS CN=alice -----BEGIN%20CERTIFICATE/);
   });
 
   it('are asked for at the whole host, and at no other', async () => {
     for (const one of [beside, relaxed, strict]) {
       const path = `/${one.name}`;
-      expect((await one.ask(path, nobody)).status, one.name).to.equal(400);
-      expect((await one.ask(path, alice)).status, one.name).to.equal(200);
+      expect((await one.sendRequest(path, nobody)).status, one.name).to.equal(400);
+      expect((await one.sendRequest(path, alice)).status, one.name).to.equal(200);
     }
-    expect(strict.service.asked[0]?.headers['ssl-client-verify']).to.equal('SUCCESS');
-    expect((await open.ask('/', nobody)).status).to.equal(200);
-    expect((await open.ask('/', mallory)).status).to.equal(200);
+    expect(strict.service.requests[0]?.headers['ssl-client-verify']).to.equal('SUCCESS');
+    expect((await open.sendRequest('/', nobody)).status).to.equal(200);
+    expect((await open.sendRequest('/', mallory)).status).to.equal(200);
   });
 
   it('are asked for at all hosts of an Ingress that shares one, which is said', async () => {
-    expect((await wider.ask('/wider', nobody)).status).to.equal(400);
-    expect((await lab.ask({ host: 'wider.test', path: '/wider' })).status).to.equal(400);
+    expect((await wider.sendRequest('/wider', nobody)).status).to.equal(400);
+    expect((await fixture.sendRequest({ host: 'wider.test', path: '/wider' })).status).to.equal(400);
     expect(wider.problems()).to.have.length(1);
   });
 
   it('are not asked of who makes the certificate of the host', async () => {
-    expect((await solver.ask(challenge)).status).to.equal(200);
+    expect((await solver.sendRequest(challenge)).status).to.equal(200);
   });
 
   it('are those of the CA of each host', async () => {
-    expect((await other.ask('/', alice)).status).to.equal(400);
-    expect((await other.ask('/', mallory)).status).to.equal(200);
+    expect((await other.sendRequest('/', alice)).status).to.equal(400);
+    expect((await other.sendRequest('/', mallory)).status).to.equal(200);
   });
 
   it('may be left out where they are optional', async () => {
-    expect((await optional.ask('/', nobody)).status).to.equal(200);
-    expect((await optional.ask('/', mallory)).status).to.equal(400);
-    expect((await any.ask('/', mallory)).status).to.equal(200);
-    expect(optional.service.asked[0]?.headers['ssl-client-verify']).to.equal('NONE');
-    expect(any.service.asked[0]?.headers['ssl-client-verify']).to.match(/^FAILED:/);
+    expect((await optional.sendRequest('/', nobody)).status).to.equal(200);
+    expect((await optional.sendRequest('/', mallory)).status).to.equal(400);
+    expect((await any.sendRequest('/', mallory)).status).to.equal(200);
+    expect(optional.service.requests[0]?.headers['ssl-client-verify']).to.equal('NONE');
+    expect(any.service.requests[0]?.headers['ssl-client-verify']).to.match(/^FAILED:/);
   });
 
   it('are not made up by clients where nobody asks for them', async () => {
     const headers = { 'ssl-client-verify': 'SUCCESS', 'ssl-client-subject-dn': 'CN=root' };
-    expect((await off.ask('/', { ...nobody, headers })).status).to.equal(200);
-    const seen = off.service.asked[0]?.headers;
+    expect((await off.sendRequest('/', { ...nobody, headers })).status).to.equal(200);
+    const seen = off.service.requests[0]?.headers;
     expect(seen)
       .to.include({ 'ssl-client-verify': 'NONE' })
       .and.not.to.have.property('ssl-client-subject-dn');
   });
 
   it('can be asked for a name', async () => {
-    expect((await named.ask('/', alice)).status).to.equal(200);
-    expect((await named.ask('/', nobody)).status).to.equal(400);
-    expect((await bob.ask('/', alice)).status).to.equal(403);
+    expect((await named.sendRequest('/', alice)).status).to.equal(200);
+    expect((await named.sendRequest('/', nobody)).status).to.equal(400);
+    expect((await bob.sendRequest('/', alice)).status).to.equal(403);
   });
 
   it('send who has none to a page', async () => {
-    const { status, headers } = await page.ask('/', nobody);
+    const { status, headers } = await page.sendRequest('/', nobody);
     expect([status, headers.location]).to.deep.equal([302, 'https://help.test/tls']);
-    expect((await page.ask('/', alice)).status).to.equal(200);
+    expect((await page.sendRequest('/', alice)).status).to.equal(200);
   });
 
   it('are not got around without TLS', async () => {
-    expect((await plain.ask('/')).status).to.equal(400);
-    expect((await plain.ask('/', alice)).status).to.equal(200);
+    expect((await plain.sendRequest('/')).status).to.equal(400);
+    expect((await plain.sendRequest('/', alice)).status).to.equal(200);
   });
 
   it('are needed besides everything else', async () => {
-    expect((await either.ask('/', nobody)).status).to.equal(400);
-    expect((await either.ask('/', alice)).status).to.equal(200);
+    expect((await either.sendRequest('/', nobody)).status).to.equal(400);
+    expect((await either.sendRequest('/', alice)).status).to.equal(200);
   });
 
   it('close what they guard when nobody can tell', async () => {
     for (const [one, status] of closed) {
-      expect((await one.ask('/', alice)).status, one.name).to.equal(status);
+      expect((await one.sendRequest('/', alice)).status, one.name).to.equal(status);
       expect(one.problems(), one.name).to.have.length(1);
     }
-    expect((await besideAway.ask('/beside', alice)).status).to.equal(503);
+    expect((await besideAway.sendRequest('/beside', alice)).status).to.equal(503);
     expect(besideAway.problems()).to.have.length(1);
   });
 });
 
 describe('a CA of clients that is not there', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const { certificate, privateKey } = selfSigned(['*.test']);
   const secrets = {
     cert: { 'tls.crt': certificate, 'tls.key': privateKey },
     damaged: { 'ca.crt': 'nothing' },
   };
   for (const [name, stringData] of Object.entries(secrets))
-    lab.add(
+    fixture.add(
       stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
     );
   const ingress = (name: string, annotations: string) =>
-    lab.ingress(name, annotations, { spec: `tls: [{hosts: [${name}.test], secretName: cert}]` });
+    fixture.ingress(name, annotations, { spec: `tls: [{hosts: [${name}.test], secretName: cert}]` });
   const closed = [
     ingress('missing', 'auth-tls-secret: shop/nowhere'),
     ingress('damaged', 'auth-tls-secret: shop/damaged'),
   ];
   const open = ingress('open', '{}');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('closes its host and no other, also once migrated', async () => {
-    for (const one of closed) expect((await one.ask('/', alice)).status, one.name).to.equal(500);
-    expect((await open.ask('/', nobody)).status).to.equal(200);
+    for (const one of closed) expect((await one.sendRequest('/', alice)).status, one.name).to.equal(500);
+    expect((await open.sendRequest('/', nobody)).status).to.equal(200);
   });
 });

@@ -7,7 +7,7 @@ import { brotliDecompressSync, createGunzip, gunzipSync, zstdDecompressSync } fr
 
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 const TEXT = randomBytes(3_000_000).toString('hex');
 const PAGE = TEXT.slice(0, 100_000);
@@ -15,8 +15,8 @@ const DECODERS = { gzip: gunzipSync, br: brotliDecompressSync, zstd: zstdDecompr
 
 describe('compression of responses', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  lab.add(`
+  const fixture = new IngressFixture();
+  fixture.add(`
 {apiVersion: v1, kind: ConfigMap, metadata: {name: controller, namespace: nginx}, data: {use-gzip: 'true', enable-brotli: 'true'}}
 ---
 apiVersion: trickstercache.org/v1alpha1
@@ -24,7 +24,7 @@ kind: TricksterTrafficPolicy
 metadata: {name: all, namespace: shop}
 spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, br, gzip]}}`);
   let open: ServerResponse;
-  const service = lab.service('site', ({ url = '' }, response) => {
+  const service = fixture.service('site', ({ url = '' }, response) => {
     const { pathname, searchParams } = new URL(url, 'http://site');
     const usual = { 'content-type': 'text/HTML; charset=utf-8', etag: '"1"', 'cache-control': 'max-age=600' };
     response.writeHead(200, { ...usual, ...Object.fromEntries(searchParams) });
@@ -32,26 +32,26 @@ spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, b
     if (pathname === '/open') (open = response).write('first');
     else response.end({ '/large': TEXT, '/short': 'abc' }[pathname] ?? PAGE);
   });
-  const site = lab.ingress('site', '', { service });
-  const all = lab.ingress('all', '', { service });
-  const slow = lab.ingress('slow', 'limit-rate: 50', { service });
-  const cached = lab.ingress('cached', 'handler: proxycache', { service, prefix: 'trickstercache.org/' });
+  const site = fixture.ingress('site', '', { service });
+  const all = fixture.ingress('all', '', { service });
+  const slow = fixture.ingress('slow', 'limit-rate: 50', { service });
+  const cached = fixture.ingress('cached', 'handler: proxycache', { service, prefix: 'trickstercache.org/' });
   const taking = (coding: string) => ({ headers: { 'accept-encoding': coding } });
   const unzipped = (body: string) => gunzipSync(Buffer.from(body, 'latin1')).toString();
 
   before(() =>
-    lab.start({
+    fixture.start({
       isMigrated: false,
       engine: { workers: 2 },
       ingress: { nginx_configmap: 'nginx/controller' },
     }),
   );
-  after(() => lab.stop());
+  after(() => fixture.stop());
 
   async function begin(path: string): Promise<IncomingMessage> {
     const headers = { host: 'site.test', 'accept-encoding': 'gzip', te: 'trailers' };
     const [response] = (await once(
-      get({ host: '127.0.0.1', port: lab.ports.http, path, headers }),
+      get({ host: '127.0.0.1', port: fixture.ports.http, path, headers }),
       'response',
     )) as [IncomingMessage];
     return response;
@@ -59,7 +59,7 @@ spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, b
 
   for (const [coding, decode] of Object.entries(DECODERS))
     it(`with ${coding} loses no byte`, async () => {
-      const { headers, body } = await all.ask('/large', taking(coding));
+      const { headers, body } = await all.sendRequest('/large', taking(coding));
       expect(headers).to.include({ 'content-encoding': coding, vary: 'Accept-Encoding', etag: 'W/"1"' });
       expect(body.length).to.be.below(TEXT.length * 0.7);
       expect(decode(Buffer.from(body, 'latin1')).toString() === TEXT).to.equal(true);
@@ -71,7 +71,7 @@ spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, b
       'gzip, br;q=0.5': 'gzip',
       'gzip;q=0': undefined,
     }))
-      expect((await site.ask('/', taking(accepted))).headers['content-encoding']).to.equal(coding);
+      expect((await site.sendRequest('/', taking(accepted))).headers['content-encoding']).to.equal(coding);
   });
 
   it('leaves alone what is short, a picture, compressed, or not to be changed', async () => {
@@ -81,23 +81,23 @@ spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, b
       '/?content-encoding=x',
       '/?cache-control=no-transform',
     ])
-      expect((await site.ask(path, taking('gzip'))).body, path).to.be.oneOf(['abc', PAGE]);
+      expect((await site.sendRequest(path, taking('gzip'))).body, path).to.be.oneOf(['abc', PAGE]);
   });
 
   it('serves every client from one stored copy', async () => {
     for (let time = 0; time < 4; time++) {
-      expect(unzipped((await cached.ask('/stored', taking('gzip'))).body)).to.equal(PAGE);
-      expect((await cached.ask('/stored')).body).to.equal(PAGE);
+      expect(unzipped((await cached.sendRequest('/stored', taking('gzip'))).body)).to.equal(PAGE);
+      expect((await cached.sendRequest('/stored')).body).to.equal(PAGE);
     }
-    const range = await cached.ask('/stored', {
+    const range = await cached.sendRequest('/stored', {
       headers: { range: 'bytes=0-999', 'accept-encoding': 'gzip' },
     });
     expect(range.body).to.equal(PAGE.slice(0, 1000));
-    expect(service.asked.filter(({ url }) => url === '/stored')).to.have.length(1);
+    expect(service.requests.filter(({ url }) => url === '/stored')).to.have.length(1);
   });
 
   it('goes with a limit of speed', async () => {
-    expect(unzipped((await slow.ask('/', taking('gzip'))).body)).to.equal(PAGE);
+    expect(unzipped((await slow.sendRequest('/', taking('gzip'))).body)).to.equal(PAGE);
   });
 
   it('keeps trailers, and the connection for the next request', async () => {
@@ -109,7 +109,7 @@ spec: {targetRefs: [{kind: Ingress, name: all}], compression: {codings: [zstd, b
   });
 
   it('goes with the flow control of HTTP/2', async () => {
-    const session = connect(`http://127.0.0.1:${lab.ports.http}`);
+    const session = connect(`http://127.0.0.1:${fixture.ports.http}`);
     const bodies = await Promise.all(
       ['/large', '/trailers'].map((path) =>
         buffer(session.request({ ':authority': 'site.test', ':path': path, 'accept-encoding': 'gzip' })),

@@ -3,27 +3,27 @@ import { once } from 'node:events';
 import { expect } from 'chai';
 import { stringify } from 'yaml';
 import { freePorts } from '../../support/free-ports.js';
-import { ask } from '../../support/ingress/ask.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { LabService, CERTIFICATE } from '../../support/ingress/lab-service.js';
+import { sendRequest } from '../../support/ingress/send-request.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { FixtureService, CERTIFICATE } from '../../support/ingress/fixture-service.js';
 
 const configMap = (name: string, data: object): string =>
   stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name }, data });
-const withoutEndpoints = (lab: IngressLab, name: string): LabService => {
-  lab.add(
+const withoutEndpoints = (fixture: IngressFixture, name: string): FixtureService => {
+  fixture.add(
     `{apiVersion: v1, kind: Service, metadata: {name: ${name}, namespace: shop}, spec: {ports: [{port: 80}]}}`,
   );
-  return new LabService(name);
+  return new FixtureService(name);
 };
 
 describe('the controller behaviour of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const echo = createSocket('udp4').on('message', (message, { port }) => {
     echo.send(message, port, '127.0.0.1');
   });
   let [tcpPort, udpPort] = [0, 0];
-  lab.add(
+  fixture.add(
     configMap('nginx', {
       'allow-cross-namespace-resources': 'true',
       'use-proxy-protocol': 'true',
@@ -31,43 +31,43 @@ describe('the controller behaviour of ingress-nginx', function () {
       'proxy-body-size': '0',
     }),
   );
-  lab.add(
+  fixture.add(
     `{apiVersion: v1, kind: Secret, metadata: {name: users, namespace: infra}, stringData: {auth: "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="}}`,
   );
-  lab.addService(
-    new LabService(
+  fixture.addService(
+    new FixtureService(
       'pages',
       [(request, response) => response.writeHead(404).end(`page ${String(request.headers['x-code'])}`)],
       { namespace: 'infra' },
     ),
   );
-  const plain = lab.ingress('plain', '{}');
-  const waiting = lab.ingress('waiting', '{}', { spec: 'tls: [{hosts: [waiting.test], secretName: later}]' });
-  const guarded = lab.ingress(
+  const plain = fixture.ingress('plain', '{}');
+  const waiting = fixture.ingress('waiting', '{}', { spec: 'tls: [{hosts: [waiting.test], secretName: later}]' });
+  const guarded = fixture.ingress(
     'guarded',
     `{auth-type: basic, auth-secret: infra/users, enable-cors: true, configuration-snippet: 'proxy_set_header X-User $remote_user; proxy_set_header Authorization $http_authorization; more_set_headers "X-Id: $req_id";'}`,
   );
-  const erring = lab.ingress('erring', 'custom-http-errors: "404"', {
-    service: lab.service('erring', (_request, response) => response.writeHead(404).end()),
+  const erring = fixture.ingress('erring', 'custom-http-errors: "404"', {
+    service: fixture.service('erring', (_request, response) => response.writeHead(404).end()),
   });
-  lab.ingress('canary', '{canary: true, canary-weight: 100}', {
+  fixture.ingress('canary', '{canary: true, canary-weight: 100}', {
     host: 'plain.test',
-    service: withoutEndpoints(lab, 'idle'),
+    service: withoutEndpoints(fixture, 'idle'),
   });
-  const detecting = lab.ingress(
+  const detecting = fixture.ingress(
     'detecting',
     '{enable-modsecurity: true, modsecurity-snippet: SecRuleEngine DetectionOnly}',
   );
-  const blocking = lab.ingress(
+  const blocking = fixture.ingress(
     'blocking',
     '{enable-modsecurity: true, modsecurity-snippet: "Include /etc/rules.conf"}',
   );
-  const ahead = lab.ingress('ahead', '{rewrite-target: /v2/$1}', {
+  const ahead = fixture.ingress('ahead', '{rewrite-target: /v2/$1}', {
     paths: { '/((?!internal).*)': 'ImplementationSpecific' },
   });
-  lab.ingress('aliased', String.raw`server-alias: '~^shop\d+\.example\.test$'`);
-  const listed = lab.ingress('listed', '{enable-cors: true, cors-allow-origin: "https://a.test"}', {
-    service: lab.service('listed', (_request, response) =>
+  fixture.ingress('aliased', String.raw`server-alias: '~^shop\d+\.example\.test$'`);
+  const listed = fixture.ingress('listed', '{enable-cors: true, cors-allow-origin: "https://a.test"}', {
+    service: fixture.service('listed', (_request, response) =>
       response.setHeader('access-control-allow-origin', 'https://b.test').end(),
     ),
   });
@@ -77,7 +77,7 @@ describe('the controller behaviour of ingress-nginx', function () {
     await once(echo.bind(0, '127.0.0.1'), 'listening');
     const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${String(echo.address().port)}` };
     const spec = { ports: [{ name: 'dns', port: 53, protocol: 'UDP' }] };
-    lab.add(
+    fixture.add(
       stringify({
         apiVersion: 'v1',
         kind: 'Service',
@@ -85,38 +85,38 @@ describe('the controller behaviour of ingress-nginx', function () {
         spec,
       }),
     );
-    lab.add(configMap('tcp', { [tcpPort]: 'shop/plain:80', 1: 'shop/nowhere:80' }));
-    lab.add(configMap('udp', { [udpPort]: 'shop/echo:dns' }));
+    fixture.add(configMap('tcp', { [tcpPort]: 'shop/plain:80', 1: 'shop/nowhere:80' }));
+    fixture.add(configMap('udp', { [udpPort]: 'shop/echo:dns' }));
     const ingress = {
       nginx_configmap: 'infra/nginx',
       tcp_services_configmap: 'infra/tcp',
       udp_services_configmap: 'infra/udp',
       default_backend_service: 'infra/pages',
     };
-    await lab.start({ isMigrated: false, ingress });
+    await fixture.start({ isMigrated: false, ingress });
   });
   after(async () => {
-    await lab.stop();
+    await fixture.stop();
     echo.close();
   });
 
   it('serves HTTPS with a self-signed certificate where there is no other', async () => {
-    expect((await plain.ask('/', { isSecure: true })).body).to.equal('plain');
-    expect((await waiting.ask('/', { isSecure: true })).body).to.equal('waiting');
+    expect((await plain.sendRequest('/', { isSecure: true })).body).to.equal('plain');
+    expect((await waiting.sendRequest('/', { isSecure: true })).body).to.equal('waiting');
     expect(waiting.problems()).to.match(/Secret shop\/later does not exist/);
-    expect((await lab.ask({ host: 'unknown.test', path: '/' }, { isSecure: true })).status).to.equal(404);
+    expect((await fixture.sendRequest({ host: 'unknown.test', path: '/' }, { isSecure: true })).status).to.equal(404);
   });
 
   it('answers /healthz for unknown hosts only', async () => {
-    expect((await lab.ask({ host: '10.0.0.1', path: '/healthz' })).status).to.equal(200);
-    expect((await lab.ask({ host: '10.0.0.1', path: '/other' })).status).to.equal(404);
-    expect((await plain.ask('/healthz')).body).to.equal('plain');
+    expect((await fixture.sendRequest({ host: '10.0.0.1', path: '/healthz' })).status).to.equal(200);
+    expect((await fixture.sendRequest({ host: '10.0.0.1', path: '/other' })).status).to.equal(404);
+    expect((await plain.sendRequest('/healthz')).body).to.equal('plain');
   });
 
   it('gives the backend the authenticated user, not the one that the client claims', async () => {
     const authorization = `Basic ${btoa('ann:secret')}`;
-    const { headers } = await guarded.ask('/', { headers: { authorization, 'x-user': 'admin' } });
-    expect(guarded.service.asked[0]?.headers).to.include({
+    const { headers } = await guarded.sendRequest('/', { headers: { authorization, 'x-user': 'admin' } });
+    expect(guarded.service.requests[0]?.headers).to.include({
       'x-user': 'ann',
       authorization,
       'x-request-id': headers['x-id'],
@@ -124,15 +124,15 @@ describe('the controller behaviour of ingress-nginx', function () {
   });
 
   it('adds CORS and snippet headers to its own 401', async () => {
-    const { status, headers } = await guarded.ask();
+    const { status, headers } = await guarded.sendRequest();
     expect([status, headers['access-control-allow-origin']]).to.deep.equal([401, '*']);
     expect(headers['x-id']).to.match(/^[0-9a-f]{32}$/);
-    expect((await guarded.ask('/', { method: 'OPTIONS' })).status).to.equal(204);
+    expect((await guarded.sendRequest('/', { method: 'OPTIONS' })).status).to.equal(204);
   });
 
   it('leaves CORS to the backend for origins that are not listed', async () => {
     const allowedFor = async (origin: string) =>
-      (await listed.ask('/', { headers: { origin } })).headers['access-control-allow-origin'];
+      (await listed.sendRequest('/', { headers: { origin } })).headers['access-control-allow-origin'];
     expect([await allowedFor('https://a.test'), await allowedFor('https://b.test')]).to.deep.equal([
       'https://a.test',
       'https://b.test',
@@ -140,37 +140,37 @@ describe('the controller behaviour of ingress-nginx', function () {
   });
 
   it('takes error pages from the global default backend', async () => {
-    expect((await erring.ask()).body).to.equal('page 404');
+    expect((await erring.sendRequest()).body).to.equal('page 404');
   });
 
   it('sends the share of a canary without endpoints to the main Service', async () => {
-    expect((await plain.ask()).body).to.equal('plain');
+    expect((await plain.sendRequest()).body).to.equal('plain');
   });
 
   it('serves without ModSecurity only if it would not block', async () => {
-    expect([(await detecting.ask()).status, (await blocking.ask()).status]).to.deep.equal([200, 503]);
+    expect([(await detecting.sendRequest()).status, (await blocking.sendRequest()).status]).to.deep.equal([200, 503]);
     expect(detecting.problems()).to.match(/not inspected/);
   });
 
   it('matches negative lookaheads and regex aliases', async () => {
-    expect([(await ahead.ask('/shop')).status, (await ahead.ask('/Internal/a')).status]).to.deep.equal([
+    expect([(await ahead.sendRequest('/shop')).status, (await ahead.sendRequest('/Internal/a')).status]).to.deep.equal([
       200, 404,
     ]);
-    expect(ahead.service.asked.map(({ url }) => url)).to.deep.equal(['/v2/shop']);
-    expect((await lab.ask({ host: 'shop12.example.test', path: '/' })).body).to.equal('aliased');
-    expect((await lab.ask({ host: 'shopx.example.test', path: '/' })).status).to.equal(404);
+    expect(ahead.service.requests.map(({ url }) => url)).to.deep.equal(['/v2/shop']);
+    expect((await fixture.sendRequest({ host: 'shop12.example.test', path: '/' })).body).to.equal('aliased');
+    expect((await fixture.sendRequest({ host: 'shopx.example.test', path: '/' })).status).to.equal(404);
   });
 
   it('forwards the ports of tcp-services and udp-services', async () => {
-    expect((await ask({ http: tcpPort, https: 0 }, { host: 'any', path: '/' })).body).to.equal('plain');
+    expect((await sendRequest({ http: tcpPort, https: 0 }, { host: 'any', path: '/' })).body).to.equal('plain');
     const client = createSocket('udp4');
     client.send('ping', udpPort, '127.0.0.1');
     expect(String(await once(client, 'message').finally(() => client.close()))).to.match(/^ping/);
-    expect(lab.problemsOf('tcp', 'ConfigMap')).to.match(/Service shop\/nowhere does not exist/);
+    expect(fixture.problemsOf('tcp', 'ConfigMap')).to.match(/Service shop\/nowhere does not exist/);
   });
 
   it('reports the keys of the ConfigMap that it ignores', () => {
-    expect(lab.problemsOf('nginx', 'ConfigMap')).to.deep.equal([
+    expect(fixture.problemsOf('nginx', 'ConfigMap')).to.deep.equal([
       'data["use-proxy-protocol"] is ignored: use listeners.default.proxy_protocol in the configuration file',
       'data["worker-cpu-affinity"] is ignored: the gateway has no such setting',
     ]);
@@ -179,14 +179,14 @@ describe('the controller behaviour of ingress-nginx', function () {
 
 describe('the fallback certificate', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  const own = lab.ingress('own', '{}', {
+  const fixture = new IngressFixture();
+  const own = fixture.ingress('own', '{}', {
     host: 'backend.test',
     spec: 'tls: [{hosts: [backend.test], secretName: own}]',
   });
-  lab.ingress('others', '{}', { spec: 'defaultBackend: {service: {name: others, port: {number: 80}}}' });
+  fixture.ingress('others', '{}', { spec: 'defaultBackend: {service: {name: others, port: {number: 80}}}' });
   const stringData = { 'tls.crt': CERTIFICATE.certificate, 'tls.key': CERTIFICATE.privateKey };
-  lab.add(
+  fixture.add(
     stringify({
       apiVersion: 'v1',
       kind: 'Secret',
@@ -196,50 +196,50 @@ describe('the fallback certificate', function () {
     }),
   );
 
-  before(() => lab.start({ isMigrated: false }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
 
   it('serves a default backend, without a warning for hosts that have their own certificate', async () => {
-    expect((await lab.ask({ host: 'unknown.test', path: '/' }, { isSecure: true })).body).to.equal('others');
-    expect((await own.ask('/', { isSecure: true })).body).to.equal('own');
+    expect((await fixture.sendRequest({ host: 'unknown.test', path: '/' }, { isSecure: true })).body).to.equal('others');
+    expect((await own.sendRequest('/', { isSecure: true })).body).to.equal('own');
     expect(own.problems()).to.deep.equal([]);
   });
 });
 
 describe('nginx_strict', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  const service = lab.service('app', (_request, response) =>
+  const fixture = new IngressFixture();
+  const service = fixture.service('app', (_request, response) =>
     response.setHeader('x-accel-buffering', 'no').end(),
   );
-  const app = lab.ingress('app', '{}', {
+  const app = fixture.ingress('app', '{}', {
     service,
     spec: 'defaultBackend: {service: {name: app, port: {number: 80}}}',
   });
-  const stripped = lab.ingress('stripped', 'rewrite-target: /$1', {
+  const stripped = fixture.ingress('stripped', 'rewrite-target: /$1', {
     paths: { '/api/(.*)': 'ImplementationSpecific' },
   });
 
   before(() =>
-    lab.start({
+    fixture.start({
       ingress: { nginx_strict: true },
       listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
     }),
   );
-  after(() => lab.stop());
+  after(() => fixture.stop());
 
   it('refuses what ingress-nginx refuses', async () => {
-    expect((await app.ask('/', { method: 'TRACE' })).status).to.equal(405);
+    expect((await app.sendRequest('/', { method: 'TRACE' })).status).to.equal(405);
     const announced = { 'content-length': 1024 * 1024 + 1, expect: '100-continue' };
-    expect((await app.ask('/', { method: 'POST', headers: announced })).status).to.equal(413);
-    expect((await lab.ask({ host: 'unknown.test', path: '/' })).status).to.equal(404);
+    expect((await app.sendRequest('/', { method: 'POST', headers: announced })).status).to.equal(413);
+    expect((await fixture.sendRequest({ host: 'unknown.test', path: '/' })).status).to.equal(404);
   });
 
   it('changes what ingress-nginx changes', async () => {
-    const { headers } = await app.ask('/', { headers: { 'x-forwarded-host': 'public.test' } });
+    const { headers } = await app.sendRequest('/', { headers: { 'x-forwarded-host': 'public.test' } });
     expect(headers).not.to.have.any.keys('server', 'x-accel-buffering');
-    expect(service.asked.at(-1)?.headers.host).to.equal('public.test');
-    await stripped.ask('/api/a%2Fb//c');
-    expect(stripped.service.asked[0]?.url).to.equal('/a/b/c');
+    expect(service.requests.at(-1)?.headers.host).to.equal('public.test');
+    await stripped.sendRequest('/api/a%2Fb//c');
+    expect(stripped.service.requests[0]?.url).to.equal('/a/b/c');
   });
 });

@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('the ConfigMap of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  lab.add(`
+  const fixture = new IngressFixture();
+  fixture.add(`
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: controller, namespace: ingress-nginx}
@@ -32,55 +32,55 @@ kind: ConfigMap
 metadata: {name: for-backends, namespace: ingress-nginx}
 data: {X-Path: $request_uri}
 `);
-  const service = lab.service('open', (_request, response) => {
+  const service = fixture.service('open', (_request, response) => {
     response.writeHead(302, { location: 'http://inner.test/a', 'x-powered-by': 'magic' });
     response.end();
   });
-  const open = lab.ingress('open', '{whitelist-source-range: 127.0.0.1, enable-global-auth: false}', {
+  const open = fixture.ingress('open', '{whitelist-source-range: 127.0.0.1, enable-global-auth: false}', {
     service,
   });
-  lab.service('auth', (_request, response) => {
+  fixture.service('auth', (_request, response) => {
     response.writeHead(401).end();
   });
-  const authenticated = lab.ingress('authenticated', 'whitelist-source-range: 127.0.0.1');
-  const limited = lab.ingress(
+  const authenticated = fixture.ingress('authenticated', 'whitelist-source-range: 127.0.0.1');
+  const limited = fixture.ingress(
     'limited',
     '{whitelist-source-range: 127.0.0.1, enable-global-auth: "False", limit-rpm: 1, limit-burst-multiplier: 1}',
   );
-  const usual = lab.ingress('usual', '');
+  const usual = fixture.ingress('usual', '');
 
-  before(() => lab.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }));
+  after(() => fixture.stop());
 
   it('holds where an Ingress has no annotation', async () => {
-    expect((await usual.ask()).status).to.equal(403);
-    const { status, headers } = await open.ask('/b?c=d');
+    expect((await usual.sendRequest()).status).to.equal(403);
+    const { status, headers } = await open.sendRequest('/b?c=d');
     expect([status, headers.location]).to.deep.equal([302, 'https://outer.test/a']);
   });
 
   it('has everybody asked who he is, but where an Ingress says no', async () => {
-    expect((await authenticated.ask()).status).to.equal(401);
+    expect((await authenticated.sendRequest()).status).to.equal(401);
   });
 
   it('has who asks too much answered its status', async () => {
     const statuses = [];
-    for (let time = 0; time < 3; time += 1) statuses.push((await limited.ask()).status);
+    for (let time = 0; time < 3; time += 1) statuses.push((await limited.sendRequest()).status);
     expect(statuses).to.deep.equal([200, 200, 429]);
   });
 
   it('names headers for clients and backends', async () => {
-    const { headers } = await open.ask('/b?c=d');
+    const { headers } = await open.sendRequest('/b?c=d');
     expect(headers).to.include({ 'x-frame-options': 'DENY', 'x-snippet': 'all' });
     expect(headers).not.to.have.property('x-powered-by');
-    expect(open.service.asked.at(-1)?.headers).to.include({ 'x-path': '/b?c=d', 'x-original-uri': '/b?c=d' });
+    expect(open.service.requests.at(-1)?.headers).to.include({ 'x-path': '/b?c=d', 'x-original-uri': '/b?c=d' });
     expect(open.problems()).to.deep.equal([]);
   });
 });
 
 describe('what the ConfigMap of ingress-nginx keeps out', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  lab.add(`
+  const fixture = new IngressFixture();
+  fixture.add(`
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: controller, namespace: ingress-nginx}
@@ -88,13 +88,13 @@ data:
   block-cidrs: '127.0.0.0/8'
   http-snippet: 'map $uri $allow { default 1; } limit_req_zone $allow zone=a:1m rate=1r/s;'
 `);
-  const blocked = lab.ingress('blocked', 'whitelist-source-range: 127.0.0.1');
+  const blocked = fixture.ingress('blocked', 'whitelist-source-range: 127.0.0.1');
 
-  before(() => lab.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }));
+  after(() => fixture.stop());
 
   it('stays out, whatever an Ingress allows', async () => {
-    expect((await blocked.ask()).status).to.equal(403);
+    expect((await blocked.sendRequest()).status).to.equal(403);
     expect(blocked.problems()).to.deep.equal([]);
   });
 });

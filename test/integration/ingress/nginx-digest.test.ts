@@ -2,58 +2,58 @@ import { hash } from 'node:crypto';
 
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const md5 = (...parts: readonly string[]): string => hash('md5', parts.join(':'));
 
 describeOverProtocols('auth-type: digest of ingress-nginx', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab(protocol);
+  const fixture = new IngressFixture(protocol);
   const lines = [`alice:lab:${md5('alice:lab:secret')}`, `bob:other:${md5('bob:lab:secret')}`];
-  lab.add(
+  fixture.add(
     `{apiVersion: v1, kind: Secret, metadata: {name: users, namespace: shop}, stringData: {auth: "\\uFEFF${lines.join('\\r\\n')}"}}`,
   );
-  const camera = lab.ingress('camera', '{auth-type: digest, auth-secret: users, auth-realm: lab}');
-  const empty = lab.ingress('empty', '{auth-type: digest, auth-secret: users, auth-realm: nobody}');
+  const camera = fixture.ingress('camera', '{auth-type: digest, auth-secret: users, auth-realm: lab}');
+  const empty = fixture.ingress('empty', '{auth-type: digest, auth-secret: users, auth-realm: nobody}');
 
   // Each gateway has nonces of its own.
-  before(() => lab.start({ isMigrated: false, engine: { workers: 2 } }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false, engine: { workers: 2 } }));
+  after(() => fixture.stop());
 
   const newNonce = async () =>
-    /nonce="([^"]+)"/.exec(String((await camera.ask()).headers['www-authenticate']))![1]!;
-  function ask(
+    /nonce="([^"]+)"/.exec(String((await camera.sendRequest()).headers['www-authenticate']))![1]!;
+  function sendRequest(
     nonce: string,
     { user = 'alice', password = 'secret', nc = '00000001', uri = '/%7Ea?b,c' } = {},
   ) {
     const response = md5(md5(user, 'lab', password), nonce, nc, 'xyz', 'auth', md5('GET', uri));
     const authorization = `Digest username="${user}", realm="lab", nonce="${nonce}", uri="${uri}", cnonce="xyz", nc=${nc}, qop=auth, response="${response}"`;
-    return camera.ask('/%7Ea?b,c', { headers: { authorization } });
+    return camera.sendRequest('/%7Ea?b,c', { headers: { authorization } });
   }
 
   it('lets a user in at every worker, and keeps the credentials from the backend', async () => {
     const nonce = await newNonce();
     for (let count = 1; count < 10; count++)
-      expect((await ask(nonce, { nc: `0000000${count}` })).status).to.equal(200);
-    expect(camera.service.asked.at(-1)?.headers).not.to.have.property('authorization');
+      expect((await sendRequest(nonce, { nc: `0000000${count}` })).status).to.equal(200);
+    expect(camera.service.requests.at(-1)?.headers).not.to.have.property('authorization');
   });
 
   it('takes a request once', async () => {
     const nonce = await newNonce();
-    expect((await ask(nonce)).status).to.equal(200);
+    expect((await sendRequest(nonce)).status).to.equal(200);
     for (let time = 0; time < 10; time++)
-      expect((await ask(nonce)).headers['www-authenticate']).to.include('stale=true');
+      expect((await sendRequest(nonce)).headers['www-authenticate']).to.include('stale=true');
   });
 
   it('refuses a wrong password, realm, address or nonce', async () => {
     for (const wrong of [{ password: 'guess' }, { user: 'bob' }, { uri: '/other' }])
-      expect((await ask(await newNonce(), wrong)).status).to.equal(401);
-    expect((await ask(`${Date.now()}-a.b`)).status).to.equal(401);
+      expect((await sendRequest(await newNonce(), wrong)).status).to.equal(401);
+    expect((await sendRequest(`${Date.now()}-a.b`)).status).to.equal(401);
   });
 
   it('is closed when the realm has no user', async () => {
-    expect((await empty.ask()).status).to.equal(500);
+    expect((await empty.sendRequest()).status).to.equal(500);
     expect(empty.problems()).to.match(/no htdigest entry for the realm "nobody"/);
   });
 });

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 
-import type { LabResponse } from '../../support/ingress/ask.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { type Response, LabService } from '../../support/ingress/lab-service.js';
+import type { FixtureResponse } from '../../support/ingress/send-request.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { type Response, FixtureService } from '../../support/ingress/fixture-service.js';
 
 /** Says what it was asked for, with a status of its own. */
 const pages: Response = (request, response) => {
@@ -31,7 +31,7 @@ interface Seen {
   readonly published: Readonly<Record<string, string>>;
 }
 
-function seen({ body }: LabResponse): Seen {
+function seen({ body }: FixtureResponse): Seen {
   return JSON.parse(body) as Seen;
 }
 
@@ -47,11 +47,11 @@ const app: Response = (request, response) => {
 
 describe('error pages of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  const errors = lab.service('errors', pages);
-  lab.service('broken', (_request, response) => response.destroy());
-  lab.service('silent', () => undefined);
-  lab.add(`
+  const fixture = new IngressFixture();
+  const errors = fixture.service('errors', pages);
+  fixture.service('broken', (_request, response) => response.destroy());
+  fixture.service('silent', () => undefined);
+  fixture.add(`
 apiVersion: v1
 kind: Service
 metadata: {name: idle, namespace: shop}
@@ -63,37 +63,37 @@ metadata: {name: users, namespace: shop}
 stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
 `);
   const named = 'custom-http-errors: "404, 413,503"';
-  const shop = lab.ingress('shop', `{${named}, default-backend: errors, proxy-body-size: 1k}`, {
-    service: lab.service('app', app),
+  const shop = fixture.ingress('shop', `{${named}, default-backend: errors, proxy-body-size: 1k}`, {
+    service: fixture.service('app', app),
   });
-  const guarded = lab.ingress(
+  const guarded = fixture.ingress(
     'guarded',
     '{custom-http-errors: "401", default-backend: errors, auth-type: basic, auth-secret: users}',
   );
-  const ofGateway = lab.ingress(
+  const ofGateway = fixture.ingress(
     'of-gateway',
     `{${named}, default-backend: errors, proxy-body-size: 1k, disable-proxy-intercept-errors: "true"}`,
-    { service: lab.service('other', app) },
+    { service: fixture.service('other', app) },
   );
-  const idle = lab.ingress('idle', 'default-backend: errors', { service: new LabService('idle') });
-  const gone = lab.ingress('gone', 'default-backend: errors', { service: new LabService('nobody') });
-  const limited = lab.ingress('limited', '{default-backend: errors, denylist-source-range: 127.0.0.0/8}');
-  const broken = lab.ingress('broken-pages', `{${named}, default-backend: broken}`, {
-    service: lab.service('app-2', app),
+  const idle = fixture.ingress('idle', 'default-backend: errors', { service: new FixtureService('idle') });
+  const gone = fixture.ingress('gone', 'default-backend: errors', { service: new FixtureService('nobody') });
+  const limited = fixture.ingress('limited', '{default-backend: errors, denylist-source-range: 127.0.0.0/8}');
+  const broken = fixture.ingress('broken-pages', `{${named}, default-backend: broken}`, {
+    service: fixture.service('app-2', app),
   });
-  const silent = lab.ingress('silent-pages', `{${named}, default-backend: silent}`, {
-    service: lab.service('app-3', app),
+  const silent = fixture.ingress('silent-pages', `{${named}, default-backend: silent}`, {
+    service: fixture.service('app-3', app),
   });
-  const missing = lab.ingress('missing', `{${named}, default-backend: nowhere}`, {
-    service: lab.service('app-4', app),
+  const missing = fixture.ingress('missing', `{${named}, default-backend: nowhere}`, {
+    service: fixture.service('app-4', app),
   });
-  const alone = lab.ingress('alone', named, { service: lab.service('app-5', app) });
+  const alone = fixture.ingress('alone', named, { service: fixture.service('app-5', app) });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('come from the default backend, which is told what went wrong', async () => {
-    const reply = await shop.ask('/404/toys?a=1', {
+    const reply = await shop.sendRequest('/404/toys?a=1', {
       headers: { accept: 'text/html', authorization: 'Basic eDp5' },
     });
     expect(reply.status).to.equal(418);
@@ -111,39 +111,39 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
         'x-service-port': '80',
       },
     });
-    expect(errors.asked.at(-1)?.headers['x-request-id']).to.match(/^[0-9a-f]{32}$/);
+    expect(errors.requests.at(-1)?.headers['x-request-id']).to.match(/^[0-9a-f]{32}$/);
   });
 
   it('are for the named statuses, whatever the method', async () => {
-    expect((await shop.ask('/500')).body).to.equal('app');
-    expect((await shop.ask('/200')).body).to.equal('app');
-    const posted = await shop.ask('/503', { method: 'POST', body: 'text' });
+    expect((await shop.sendRequest('/500')).body).to.equal('app');
+    expect((await shop.sendRequest('/200')).body).to.equal('app');
+    const posted = await shop.sendRequest('/503', { method: 'POST', body: 'text' });
     expect(seen(posted)).to.deep.include({ method: 'GET', url: '/' });
-    const head = await shop.ask('/404', { method: 'HEAD' });
+    const head = await shop.sendRequest('/404', { method: 'HEAD' });
     expect([head.status, head.body]).to.deep.equal([418, '']);
     expect(Number(head.headers['content-length'])).to.be.greaterThan(0);
   });
 
   it('do not wait for the end of what they replace', async () => {
-    for (let time = 0; time < 3; time += 1) expect(seen(await shop.ask('/404/endless')).url).to.equal('/');
+    for (let time = 0; time < 3; time += 1) expect(seen(await shop.sendRequest('/404/endless')).url).to.equal('/');
   });
 
   it('are for errors of the gateway as well', async () => {
     const large = { method: 'POST', body: Buffer.alloc(200_000, 'x') };
-    for (const { ask } of [shop, ofGateway])
-      expect(seen(await ask('/', large)).published['x-code']).to.equal('413');
-    expect((await ofGateway.ask('/404')).body).to.equal('app');
+    for (const { sendRequest } of [shop, ofGateway])
+      expect(seen(await sendRequest('/', large)).published['x-code']).to.equal('413');
+    expect((await ofGateway.sendRequest('/404')).body).to.equal('app');
   });
 
   it('leave what browsers need to ask for a password', async () => {
-    const reply = await guarded.ask();
+    const reply = await guarded.sendRequest();
     expect(reply.status).to.equal(418);
     expect(reply.headers['www-authenticate']).to.match(/^Basic realm="Restricted"/);
   });
 
   it('stand for a Service that nobody is behind', async () => {
-    for (const { ask, service } of [idle, gone]) {
-      const reply = await ask('/style.css?a=1');
+    for (const { sendRequest, service } of [idle, gone]) {
+      const reply = await sendRequest('/style.css?a=1');
       expect(reply.status).to.equal(418);
       expect(seen(reply)).to.deep.include({ url: '/style.css?a=1' });
       expect(seen(reply).published).to.include({
@@ -152,19 +152,19 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
         'x-service-port': '80',
       });
     }
-    expect((await limited.ask()).status).to.equal(403);
+    expect((await limited.sendRequest()).status).to.equal(403);
   });
 
   it('are plain while the default backend does not answer', async () => {
-    for (const { ask } of [broken, silent]) {
-      const reply = await ask('/404');
+    for (const { sendRequest } of [broken, silent]) {
+      const reply = await sendRequest('/404');
       expect([reply.status, reply.body]).to.deep.equal([404, '404 Not Found\n']);
     }
   });
 
   it('are told of when nobody has them', async () => {
-    for (const { ask, problems } of [missing, alone]) {
-      expect((await ask('/404')).body).to.equal('app');
+    for (const { sendRequest, problems } of [missing, alone]) {
+      expect((await sendRequest('/404')).body).to.equal('app');
       expect(problems()).to.have.length(1);
     }
     expect(missing.problems()).to.match(/needs Service shop\/nowhere, which does not exist/);

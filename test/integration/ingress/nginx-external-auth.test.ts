@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Response } from '../../support/ingress/lab-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import type { Response } from '../../support/ingress/fixture-service.js';
 
 /** Knows alice by her cookie. */
 const evaluate: Response = (request, response) => {
@@ -13,57 +13,57 @@ const alice = { headers: { cookie: 'user=alice' } };
 
 describe('external authentication of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  const auth = lab.service('auth', evaluate);
-  lab.add(`
+  const fixture = new IngressFixture();
+  const auth = fixture.service('auth', evaluate);
+  fixture.add(`
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: told, namespace: shop}
 data: {X-Shop: toys}
 `);
   const url = 'auth-url: "http://auth.shop.svc.cluster.local/check?a=1"';
-  const plain = lab.ingress(
+  const plain = fixture.ingress(
     'plain',
     `{${url}, auth-method: POST, auth-response-headers: X-User, auth-proxy-set-headers: told}`,
   );
-  const signIn = lab.ingress(
+  const signIn = fixture.ingress(
     'sign-in',
     '{auth-url: "https://$host/oauth2/auth", auth-signin: "https://$host/oauth2/start?rd=$escaped_request_uri"}',
   );
-  lab.ingress('oauth2', '{}', { host: 'sign-in.test', service: auth, paths: { '/oauth2': 'Prefix' } });
-  const elsewhere = lab.ingress('elsewhere', `{${url}, auth-signin: "https://login.test/"}`);
-  const remembered = lab.ingress(
+  fixture.ingress('oauth2', '{}', { host: 'sign-in.test', service: auth, paths: { '/oauth2': 'Prefix' } });
+  const elsewhere = fixture.ingress('elsewhere', `{${url}, auth-signin: "https://login.test/"}`);
+  const remembered = fixture.ingress(
     'remembered',
     `{${url}, auth-cache-key: "$cookie_user", auth-cache-duration: "202 401 10m"}`,
   );
-  const nobody = lab.ingress('nobody', 'auth-url: "https://$host/oauth2/auth"', {
+  const nobody = fixture.ingress('nobody', 'auth-url: "https://$host/oauth2/auth"', {
     paths: { '/shop': 'Prefix' },
   });
   // As the documentation of Authelia and of authentik has them.
-  const authelia = lab.ingress(
+  const authelia = fixture.ingress(
     'authelia',
     `{${url}, auth-signin: "https://login.test?rm=$request_method", auth-snippet: "proxy_set_header X-Forwarded-Method $request_method;"}`,
   );
-  const authentik = lab.ingress(
+  const authentik = fixture.ingress(
     'authentik',
     `{${url}, auth-signin: "https://login.test/start?rd=$scheme://$http_host$escaped_request_uri", auth-snippet: "proxy_set_header X-Forwarded-Host $http_host;\\r\\nproxy_set_header X-Plain text;"}`,
   );
-  const published = lab.ingress('told', `{${url}, auth-snippet: "proxy_set_header X-Client $geoip2_city;"}`);
-  const insecure = lab.ingress('insecure', 'auth-url: ftp://127.0.0.1/check');
+  const published = fixture.ingress('told', `{${url}, auth-snippet: "proxy_set_header X-Client $geoip2_city;"}`);
+  const insecure = fixture.ingress('insecure', 'auth-url: ftp://127.0.0.1/check');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('lets in whom the service lets in, and tells the backend what it says', async () => {
-    expect((await plain.ask()).status).to.equal(401);
-    expect((await plain.ask('/', { headers: { ...alice.headers, 'x-user': 'mallory' } })).status).to.equal(
+    expect((await plain.sendRequest()).status).to.equal(401);
+    expect((await plain.sendRequest('/', { headers: { ...alice.headers, 'x-user': 'mallory' } })).status).to.equal(
       200,
     );
-    expect(plain.service.asked.map(({ headers }) => [headers['x-user'], headers['x-other']])).to.deep.equal([
+    expect(plain.service.requests.map(({ headers }) => [headers['x-user'], headers['x-other']])).to.deep.equal([
       ['alice', undefined],
     ]);
-    const asked = auth.asked.at(-1);
-    expect([asked?.method, asked?.url, asked?.headers['x-shop']]).to.deep.equal([
+    const requests = auth.requests.at(-1);
+    expect([requests?.method, requests?.url, requests?.headers['x-shop']]).to.deep.equal([
       'POST',
       '/check?a=1',
       'toys',
@@ -71,38 +71,38 @@ data: {X-Shop: toys}
   });
 
   it('sends users to sign in, and asks whoever serves the path of the same host', async () => {
-    const reply = await signIn.ask('/toys?a=1');
+    const reply = await signIn.sendRequest('/toys?a=1');
     expect([reply.status, reply.headers.location]).to.deep.equal([302, '/oauth2/start?rd=%2Ftoys%3Fa%3D1']);
-    expect((await signIn.ask('/toys', alice)).status).to.equal(200);
-    expect((await elsewhere.ask('/toys')).headers.location).to.equal(
+    expect((await signIn.sendRequest('/toys', alice)).status).to.equal(200);
+    expect((await elsewhere.sendRequest('/toys')).headers.location).to.equal(
       'https://login.test/?rd=http%3A%2F%2Felsewhere.test%2Ftoys',
     );
   });
 
   it('understands what its services ask for', async () => {
-    expect((await authelia.ask('/a')).headers.location).to.equal(
+    expect((await authelia.sendRequest('/a')).headers.location).to.equal(
       'https://login.test?rm=GET&rd=http%3A%2F%2Fauthelia.test%2Fa',
     );
-    expect((await authentik.ask('/a')).headers.location).to.equal(
+    expect((await authentik.sendRequest('/a')).headers.location).to.equal(
       'https://login.test/start?rd=http%3A%2F%2Fauthentik.test%2Fa',
     );
-    expect(auth.asked.at(-1)?.headers).to.include({
+    expect(auth.requests.at(-1)?.headers).to.include({
       'x-forwarded-host': 'authentik.test',
       'x-plain': 'text',
     });
-    expect((await authentik.ask('/a', alice)).status).to.equal(200);
+    expect((await authentik.sendRequest('/a', alice)).status).to.equal(200);
     expect([...authelia.problems(), ...authentik.problems()]).to.deep.equal([]);
   });
 
   it('remembers answers', async () => {
-    const before = auth.asked.length;
-    for (let time = 0; time < 3; time += 1) expect((await remembered.ask('/', alice)).status).to.equal(200);
-    expect(auth.asked.length - before).to.equal(1);
+    const before = auth.requests.length;
+    for (let time = 0; time < 3; time += 1) expect((await remembered.sendRequest('/', alice)).status).to.equal(200);
+    expect(auth.requests.length - before).to.equal(1);
   });
 
   it('closes what it guards when nobody can be asked', async () => {
     for (const closed of [nobody, insecure, published]) {
-      expect((await closed.ask('/shop', alice)).status, closed.name).to.equal(503);
+      expect((await closed.sendRequest('/shop', alice)).status, closed.name).to.equal(503);
       expect(closed.problems(), closed.name).to.have.length(1);
     }
   });

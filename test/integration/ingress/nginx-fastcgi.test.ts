@@ -3,20 +3,20 @@ import { randomBytes } from 'node:crypto';
 import { expect } from 'chai';
 
 import { type CgiCall, output, record, startApplication } from '../../support/fastcgi-application.js';
-import type { RequestSpec } from '../../support/ingress/ask.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { LabService } from '../../support/ingress/lab-service.js';
+import type { RequestSpec } from '../../support/ingress/send-request.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 
 describeOverProtocols('FastCGI applications behind Ingresses', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab(protocol);
+  const fixture = new IngressFixture(protocol);
   const served = (name: string, params: string) =>
-    lab.ingress(
+    fixture.ingress(
       name,
       `{backend-protocol: FCGI, fastcgi-index: index.php, fastcgi-params-configmap: ${params}}`,
       {
-        service: new LabService('php'),
+        service: new FixtureService('php'),
       },
     );
   const blog = served('blog', 'params');
@@ -31,14 +31,14 @@ describeOverProtocols('FastCGI applications behind Ingresses', function (protoco
     return output(`Status: 201 Created\r\n\r\n${body.toString('latin1')}`);
   }
 
-  async function published(path: string, asking?: RequestSpec): Promise<CgiCall['variables']> {
-    expect((await blog.ask(path, asking)).status).to.equal(201);
+  async function published(path: string, sending?: RequestSpec): Promise<CgiCall['variables']> {
+    expect((await blog.sendRequest(path, sending)).status).to.equal(201);
     return latest;
   }
 
   before(async () => {
     application = await startApplication(response);
-    lab.add(`
+    fixture.add(`
 apiVersion: v1
 kind: Service
 metadata: {name: php, namespace: shop, annotations: {trickstercache.org/endpoint: '127.0.0.1:${application.port}'}}
@@ -48,10 +48,10 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: params, namespace: shop}
 data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
-    await lab.start();
+    await fixture.start();
   });
   after(async () => {
-    await lab.stop();
+    await fixture.stop();
     application.stop();
   });
 
@@ -80,21 +80,21 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
   for (const [how, headers] of Object.entries({ with: {}, without: { 'transfer-encoding': 'chunked' } }))
     it(`get and give every byte of a large body ${how} a length`, async () => {
       const body = randomBytes(6_000_000);
-      const echoed = await blog.ask('/', { method: 'POST', headers, body });
+      const echoed = await blog.sendRequest('/', { method: 'POST', headers, body });
       expect(Buffer.from(echoed.body, 'latin1').equals(body)).to.equal(true);
       expect(latest['CONTENT_LENGTH']).to.equal('6000000');
     });
 
   it('are 502 when they speak something else', async () => {
-    expect((await blog.ask('/http')).status).to.equal(502);
+    expect((await blog.sendRequest('/http')).status).to.equal(502);
   });
 
   it('do not give half a response for a whole one', async () => {
-    expect(await blog.ask('/crash').catch((error: unknown) => error)).to.be.instanceOf(Error);
+    expect(await blog.sendRequest('/crash').catch((error: unknown) => error)).to.be.instanceOf(Error);
   });
 
   it('are not asked without their parameters', async () => {
-    expect((await lost.ask()).status).to.equal(503);
+    expect((await lost.sendRequest()).status).to.equal(503);
     expect(lost.problems()).to.match(/ConfigMap shop\/missing, which does not exist/);
   });
 });

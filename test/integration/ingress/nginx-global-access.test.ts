@@ -1,11 +1,11 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('whom the ConfigMap of ingress-nginx keeps out and lets in', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  lab.add(`
+  const fixture = new IngressFixture();
+  fixture.add(`
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: controller, namespace: nginx}
@@ -17,17 +17,17 @@ data:
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: users, namespace: shop}, stringData: {alice: '{SHA}${'A'.repeat(27)}='}}`);
   const paths = { '/': 'Prefix', '/healthz': 'Exact' } as const;
-  const site = lab.ingress('site', '');
-  const guarded = lab.ingress('guarded', '{auth-type: basic, auth-secret: users}', { paths });
-  const office = lab.ingress(
+  const site = fixture.ingress('site', '');
+  const guarded = fixture.ingress('guarded', '{auth-type: basic, auth-secret: users}', { paths });
+  const office = fixture.ingress(
     'office',
     '{auth-type: basic, auth-secret: users, satisfy: any, allowlist-source-range: 192.0.2.0/24}',
     { paths },
   );
-  const secure = lab.ingress('secure', 'force-ssl-redirect: true', { paths });
+  const secure = fixture.ingress('secure', 'force-ssl-redirect: true', { paths });
 
-  before(() => lab.start({ isMigrated: false, ingress: { nginx_configmap: 'nginx/controller' } }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'nginx/controller' } }));
+  after(() => fixture.stop());
 
   it('by User-Agent and Referer', async () => {
     const statuses = {
@@ -39,19 +39,19 @@ data:
       'Tool/1x0': 200,
     };
     for (const [agent, status] of Object.entries(statuses))
-      expect((await site.ask('/', { headers: { 'user-agent': agent } })).status, agent).to.equal(status);
-    expect((await site.ask('/', { headers: { referer: 'https://spam.test/' } })).status).to.equal(403);
+      expect((await site.sendRequest('/', { headers: { 'user-agent': agent } })).status, agent).to.equal(status);
+    expect((await site.sendRequest('/', { headers: { referer: 'https://spam.test/' } })).status).to.equal(403);
   });
 
   it('without password or TLS at some paths, but not from every address', async () => {
-    const asked = [guarded, secure, office].flatMap(({ ask }) => [ask('/healthz'), ask('/')]);
-    expect((await Promise.all(asked)).map(({ status }) => status)).to.deep.equal([
+    const requests = [guarded, secure, office].flatMap(({ sendRequest }) => [sendRequest('/healthz'), sendRequest('/')]);
+    expect((await Promise.all(requests)).map(({ status }) => status)).to.deep.equal([
       200, 401, 200, 308, 403, 401,
     ]);
   });
 
   it('never with the header Proxy', async () => {
-    await site.ask('/', { headers: { proxy: 'a.test' } });
-    expect(site.service.asked.at(-1)?.headers).not.to.have.property('proxy');
+    await site.sendRequest('/', { headers: { proxy: 'a.test' } });
+    expect(site.service.requests.at(-1)?.headers).not.to.have.property('proxy');
   });
 });

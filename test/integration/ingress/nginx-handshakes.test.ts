@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../../support/certificates.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { revocationList } from '../../support/revocation-list.js';
 
 const SHORT = 'ECDHE-ECDSA-AES128-GCM-SHA256';
@@ -14,9 +14,9 @@ const LONG = 'ECDHE-ECDSA-AES256-GCM-SHA384';
 for (const transport of ['handle', 'net'])
   describe(`handshakes of ingress-nginx on the ${transport} transport`, function () {
     this.timeout(60_000);
-    const lab = new IngressLab();
+    const fixture = new IngressFixture();
     const addSecret = (name: string, stringData: object) => {
-      lab.add(
+      fixture.add(
         stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, stringData }),
       );
     };
@@ -28,10 +28,10 @@ for (const transport of ['handle', 'net'])
     addSecret('ca', { 'ca.crt': root.certificate });
     addSecret('listed', { 'ca.crt': root.certificate, 'ca.crl': revocationList(root, gone) });
     const served = (name: string, annotations: string) =>
-      lab.ingress(name, annotations, {
+      fixture.ingress(name, annotations, {
         host: `${name}.shop.test`,
         spec: 'tls: [{hosts: ["*.shop.test"], secretName: cert}]',
-        service: lab.service(name, ({ socket }, response) =>
+        service: fixture.service(name, ({ socket }, response) =>
           response.end((socket as Partial<TLSSocket>).getCipher?.().name ?? 'plain'),
         ),
       });
@@ -48,14 +48,14 @@ for (const transport of ['handle', 'net'])
     );
     const auto = served('auto', '{backend-protocol: AUTO_HTTP, ssl-redirect: false}');
 
-    before(() => lab.start({ engine: { workers: 1, transport }, isMigrated: transport === 'handle' }));
-    after(() => lab.stop());
+    before(() => fixture.start({ engine: { workers: 1, transport }, isMigrated: transport === 'handle' }));
+    after(() => fixture.stop());
 
     async function visit(name: string, options: ConnectionOptions) {
       const servername = `${name}.shop.test`;
       const socket = connect({
         host: '127.0.0.1',
-        port: lab.ports.https,
+        port: fixture.ports.https,
         servername,
         ca: own.certificate,
         ...options,
@@ -81,7 +81,7 @@ for (const transport of ['handle', 'net'])
     it('have the ciphers and versions of their own host, though hosts share a certificate', async () => {
       expect(await cipherOf('strict', SHORT)).to.equal('refused');
       expect(await cipherOf('strict', LONG)).to.equal(LONG);
-      expect((await strict.ask('/', { isSecure: true })).status).to.equal(200);
+      expect((await strict.sendRequest('/', { isSecure: true })).status).to.equal(200);
       expect(strict.problems()).to.deep.equal([]);
       expect(await cipherOf('modern', LONG)).to.equal('refused');
       expect(await cipherOf('polite', `${LONG}:${SHORT}`)).to.equal(LONG);
@@ -106,8 +106,8 @@ for (const transport of ['handle', 'net'])
     });
 
     it('with backends are as they are asked for', async () => {
-      expect((await old.ask('/', { isSecure: true })).body).to.equal(LONG);
-      expect((await auto.ask()).body).to.equal('plain');
-      expect((await auto.ask('/', { isSecure: true })).body).to.match(/^TLS_/);
+      expect((await old.sendRequest('/', { isSecure: true })).body).to.equal(LONG);
+      expect((await auto.sendRequest()).body).to.equal('plain');
+      expect((await auto.sendRequest('/', { isSecure: true })).body).to.match(/^TLS_/);
     });
   });

@@ -1,27 +1,27 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('headers of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  lab.add(`
+  const fixture = new IngressFixture();
+  fixture.add(`
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: headers, namespace: shop}
 data: {X-Frame-Options: DENY, X-Price: '$5'}
 `);
-  const open = lab.ingress('open', 'enable-cors: true');
-  const some = lab.ingress(
+  const open = fixture.ingress('open', 'enable-cors: true');
+  const some = fixture.ingress(
     'some',
     '{enable-cors: true, cors-allow-origin: "https://a.test, https://*.b.test:8443, b a d", cors-allow-methods: "GET, PUT", cors-expose-headers: X-Total, cors-max-age: 60}',
   );
-  const custom = lab.ingress('custom', '{custom-headers: shop/headers, proxy-buffer-size: 8k}');
-  const lost = lab.ingress('lost', 'custom-headers: other/headers');
-  const mesh = lab.ingress('mesh', 'upstream-vhost: $service_name.$namespace.svc.cluster.local');
+  const custom = fixture.ingress('custom', '{custom-headers: shop/headers, proxy-buffer-size: 8k}');
+  const lost = fixture.ingress('lost', 'custom-headers: other/headers');
+  const mesh = fixture.ingress('mesh', 'upstream-vhost: $service_name.$namespace.svc.cluster.local');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   const preflight = (origin: string) => ({
     method: 'OPTIONS',
@@ -29,44 +29,44 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
   });
 
   it('allow every origin with `*`, never by echoing it', async () => {
-    const { headers } = await open.ask('/', { headers: { origin: 'https://any.test' } });
+    const { headers } = await open.sendRequest('/', { headers: { origin: 'https://any.test' } });
     expect(headers['access-control-allow-origin']).to.equal('*');
-    const response = await open.ask('/', preflight('https://any.test'));
+    const response = await open.sendRequest('/', preflight('https://any.test'));
     expect([response.status, response.headers['access-control-max-age']]).to.deep.equal([204, '1728000']);
     expect(response.headers['access-control-allow-headers']).to.match(/Range,Authorization$/);
   });
 
   it('let pages of some origins ask, with credentials', async () => {
-    const { headers } = await some.ask('/', { headers: { origin: 'https://x.b.test:8443' } });
+    const { headers } = await some.sendRequest('/', { headers: { origin: 'https://x.b.test:8443' } });
     expect(headers['access-control-allow-origin']).to.equal('https://x.b.test:8443');
     expect(headers['access-control-allow-credentials']).to.equal('true');
     expect(headers['access-control-expose-headers']).to.equal('X-Total');
-    const response = await some.ask('/', preflight('https://a.test'));
+    const response = await some.sendRequest('/', preflight('https://a.test'));
     expect(response.headers['access-control-allow-methods']).to.equal('GET, PUT');
-    const other = await some.ask('/', preflight('https://c.test'));
+    const other = await some.sendRequest('/', preflight('https://c.test'));
     expect(other.headers).not.to.have.property('access-control-allow-origin');
     expect(some.problems()).to.match(/"b a d"/);
   });
 
   it('are added to answers as a ConfigMap has them, or nothing is served', async () => {
-    const { headers } = await custom.ask();
+    const { headers } = await custom.sendRequest();
     expect([headers['x-frame-options'], headers['x-price']]).to.deep.equal(['DENY', '$5']);
-    expect((await lost.ask()).status).to.equal(503);
+    expect((await lost.sendRequest()).status).to.equal(503);
     expect(custom.problems()).to.deep.equal([]);
   });
 
   it('tell backends the host that they want to hear', async () => {
-    await mesh.ask();
-    const [asked] = mesh.service.asked;
-    expect(asked?.headers.host).to.equal('mesh.shop.svc.cluster.local');
-    expect(asked?.headers['x-forwarded-host']).to.equal('mesh.test');
+    await mesh.sendRequest();
+    const [requests] = mesh.service.requests;
+    expect(requests?.headers.host).to.equal('mesh.shop.svc.cluster.local');
+    expect(requests?.headers['x-forwarded-host']).to.equal('mesh.test');
   });
 
   it('tell backends who asks, whatever the client says', async () => {
-    await open.ask('/', {
+    await open.sendRequest('/', {
       headers: { 'x-real-ip': '192.0.2.1', 'x-scheme': 'https', 'x-request-id': 'given' },
     });
-    const headers = open.service.asked.at(-1)?.headers ?? {};
+    const headers = open.service.requests.at(-1)?.headers ?? {};
     expect(headers['x-real-ip']).to.equal('127.0.0.1');
     expect(headers['x-scheme']).to.equal('http');
     expect(headers['x-forwarded-scheme']).to.equal('http');

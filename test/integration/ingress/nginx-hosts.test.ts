@@ -1,23 +1,23 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import { LabService } from '../../support/ingress/lab-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import { FixtureService } from '../../support/ingress/fixture-service.js';
 
 describe('hosts that annotations of ingress-nginx add', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  const shop = lab.ingress('shop', '{server-alias: "Store.test, *.shops.test, taken.test, ~^www.+$"}');
-  lab.ingress('cart', '', { host: 'shop.test', paths: { '/cart': 'Prefix' } });
-  lab.ingress('taken', '');
-  lab.ingress('bare', 'from-to-www-redirect: true');
-  lab.ingress('www', 'from-to-www-redirect: true', { host: 'www.named.test' });
-  lab.ingress('both', 'from-to-www-redirect: true', { host: 'two.test' });
-  lab.ingress('both-www', '', { host: 'www.two.test' });
+  const fixture = new IngressFixture();
+  const shop = fixture.ingress('shop', '{server-alias: "Store.test, *.shops.test, taken.test, ~^www.+$"}');
+  fixture.ingress('cart', '', { host: 'shop.test', paths: { '/cart': 'Prefix' } });
+  fixture.ingress('taken', '');
+  fixture.ingress('bare', 'from-to-www-redirect: true');
+  fixture.ingress('www', 'from-to-www-redirect: true', { host: 'www.named.test' });
+  fixture.ingress('both', 'from-to-www-redirect: true', { host: 'two.test' });
+  fixture.ingress('both-www', '', { host: 'www.two.test' });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
-  const bodyAt = async (host: string, path = '/') => (await lab.ask({ host, path })).body;
+  const bodyAt = async (host: string, path = '/') => (await fixture.sendRequest({ host, path })).body;
 
   it('have everything of the host that they stand for, whichever Ingress brings it', async () => {
     expect(await bodyAt('store.test')).to.equal('shop');
@@ -35,20 +35,20 @@ describe('hosts that annotations of ingress-nginx add', function () {
   });
 
   it('redirect between a name with and without www', async () => {
-    const toBare = await lab.ask({ host: 'www.bare.test', path: '/a/?b=c' });
+    const toBare = await fixture.sendRequest({ host: 'www.bare.test', path: '/a/?b=c' });
     expect([toBare.status, toBare.headers.location]).to.match(/^308,http:\/\/bare\.test:\d+\/a\/\?b=c$/);
-    const toWww = await lab.ask({ host: 'named.test', path: '/' });
+    const toWww = await fixture.sendRequest({ host: 'named.test', path: '/' });
     expect([toWww.status, toWww.headers.location]).to.match(/^308,http:\/\/www\.named\.test:\d+\/$/);
   });
 });
 
 describe('a host of an Ingress', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  const ours = lab.ingress('ours', '{}', { host: 'own.test', paths: { '/a': 'Prefix' } });
-  lab.addService(new LabService('theirs', [], { namespace: 'theirs' }));
+  const fixture = new IngressFixture();
+  const ours = fixture.ingress('ours', '{}', { host: 'own.test', paths: { '/a': 'Prefix' } });
+  fixture.addService(new FixtureService('theirs', [], { namespace: 'theirs' }));
   // Objects of one age are in the order of their namespaces.
-  lab.add(`
+  fixture.add(`
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {name: guest, namespace: theirs}
@@ -60,12 +60,12 @@ spec:
 `);
 
   // Whoever has a Gateway says himself which namespaces may serve there.
-  before(() => lab.start({ isMigrated: false }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
 
   it('belongs to one namespace, also where Gateways have addresses of their own', async () => {
-    expect((await ours.ask('/a')).status).to.equal(200);
-    expect((await lab.ask({ host: 'own.test', path: '/b' })).status).to.equal(404);
-    expect(lab.problemsOf('guest')).to.match(/own\.test belongs to routes in namespace shop/);
+    expect((await ours.sendRequest('/a')).status).to.equal(200);
+    expect((await fixture.sendRequest({ host: 'own.test', path: '/b' })).status).to.equal(404);
+    expect(fixture.problemsOf('guest')).to.match(/own\.test belongs to routes in namespace shop/);
   });
 });

@@ -2,8 +2,8 @@ import type { ServerResponse } from 'node:http';
 
 import { expect } from 'chai';
 
-import { IngressLab, type LabIngress } from '../../support/ingress/ingress-lab.js';
-import type { Response } from '../../support/ingress/lab-service.js';
+import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingress-fixture.js';
+import type { Response } from '../../support/ingress/fixture-service.js';
 import { until } from '../../support/until.js';
 
 /** Responses that wait for {@link letGo}, those of both gateways of the lab. */
@@ -17,29 +17,29 @@ async function letGo(requests: number): Promise<void> {
 
 describe('limits of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  const perSecond = lab.ingress('per-second', '{limit-rps: 1, limit-burst-multiplier: 3}');
-  const perMinute = lab.ingress('per-minute', 'limit-rpm: 1');
-  const excepted = lab.ingress('excepted', '{limit-rpm: 1, limit-whitelist: 127.0.0.0/8}');
-  const connections = lab.ingress('connections', 'limit-connections: 2', {
-    service: lab.service('connections', hold),
+  const fixture = new IngressFixture();
+  const perSecond = fixture.ingress('per-second', '{limit-rps: 1, limit-burst-multiplier: 3}');
+  const perMinute = fixture.ingress('per-minute', 'limit-rpm: 1');
+  const excepted = fixture.ingress('excepted', '{limit-rpm: 1, limit-whitelist: 127.0.0.0/8}');
+  const connections = fixture.ingress('connections', 'limit-connections: 2', {
+    service: fixture.service('connections', hold),
   });
-  const held = lab.ingress('held', '{limit-rate: 2, limit-rate-after: 1}', {
-    service: lab.service('held', (_request, response) => response.end('x'.repeat(4096))),
+  const held = fixture.ingress('held', '{limit-rate: 2, limit-rate-after: 1}', {
+    service: fixture.service('held', (_request, response) => response.end('x'.repeat(4096))),
   });
-  const overall = lab.ingress(
+  const overall = fixture.ingress(
     'overall',
     '{global-rate-limit: 2, global-rate-limit-window: 1m, global-rate-limit-key: "$http_x_tenant"}',
   );
-  const unlimited = lab.ingress('unlimited', '{global-rate-limit: 2, global-rate-limit-key: "$msec"}');
-  const unread = lab.ingress('unread', 'limit-rps: many');
+  const unlimited = fixture.ingress('unlimited', '{global-rate-limit: 2, global-rate-limit-key: "$msec"}');
+  const unread = fixture.ingress('unread', 'limit-rps: many');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
-  const statusesOf = async (ingress: LabIngress, times: number) => {
+  const statusesOf = async (ingress: FixtureIngress, times: number) => {
     const statuses = [];
-    for (let time = 0; time < times; time += 1) statuses.push((await ingress.ask()).status);
+    for (let time = 0; time < times; time += 1) statuses.push((await ingress.sendRequest()).status);
     return statuses;
   };
 
@@ -49,7 +49,7 @@ describe('limits of ingress-nginx', function () {
   });
 
   it('answer 429 beyond a global limit, which counts by its key', async () => {
-    const of = async (tenant: string) => (await overall.ask('/', { headers: { 'x-tenant': tenant } })).status;
+    const of = async (tenant: string) => (await overall.sendRequest('/', { headers: { 'x-tenant': tenant } })).status;
     expect([await of('a'), await of('a'), await of('a'), await of('b')]).to.deep.equal([200, 200, 429, 200]);
   });
 
@@ -58,26 +58,26 @@ describe('limits of ingress-nginx', function () {
   });
 
   it('count the requests of a client that are in progress', async () => {
-    const asked = [connections.ask(), connections.ask()];
+    const received = [connections.sendRequest(), connections.sendRequest()];
     await until(() => waiting.length === 4);
-    expect((await connections.ask()).status).to.equal(503);
+    expect((await connections.sendRequest()).status).to.equal(503);
     await letGo(2);
-    for (const one of asked) expect((await one).status).to.equal(200);
-    const next = connections.ask();
+    for (const one of received) expect((await one).status).to.equal(200);
+    const next = connections.sendRequest();
     await letGo(1);
     expect((await next).status).to.equal(200);
   });
 
   it('hold back what is longer than the first kilobytes', async () => {
     const begun = performance.now();
-    expect((await held.ask()).body).to.have.length(4096);
+    expect((await held.sendRequest()).body).to.have.length(4096);
     expect(performance.now() - begun).to.be.greaterThan(800);
   });
 
   it('close what they guard when they cannot be read', async () => {
-    expect((await unread.ask()).status).to.equal(503);
+    expect((await unread.sendRequest()).status).to.equal(503);
     expect(unread.problems()).to.match(/must be a whole number/);
-    expect((await unlimited.ask()).status).to.equal(503);
+    expect((await unlimited.sendRequest()).status).to.equal(503);
     expect(unlimited.problems()).to.have.length(2);
   });
 });

@@ -1,18 +1,18 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('annotations of ingress-nginx at an Ingress of another class', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
-  lab.add(`
+  const fixture = new IngressFixture();
+  fixture.add(`
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata: {name: trickster}
 spec: {controller: trickstercache.org/gateway-controller}
 `);
   const ingress = (name: string, annotations: string) =>
-    lab.ingress(name, annotations, { spec: 'ingressClassName: trickster' });
+    fixture.ingress(name, annotations, { spec: 'ingressClassName: trickster' });
   const guarded = [
     ingress('password', '{auth-type: basic, auth-secret: users, auth-realm: Staff}'),
     ingress('addresses', 'whitelist-source-range: 10.0.0.0/8'),
@@ -22,21 +22,21 @@ spec: {controller: trickstercache.org/gateway-controller}
   // As cert-manager makes it.
   const solver = ingress('solver', 'whitelist-source-range: "0.0.0.0/0,::/0"');
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('keep everybody out where they were to keep out somebody', async () => {
     for (const one of guarded) {
-      expect((await one.ask()).status, one.name).to.equal(503);
+      expect((await one.sendRequest()).status, one.name).to.equal(503);
       expect(one.problems(), one.name).to.match(/is ignored.*nginx_annotations/);
     }
   });
 
   it('change nothing else, and say so', async () => {
-    expect((await rewritten.ask('/old')).status).to.equal(200);
-    expect(rewritten.service.asked[0]?.url).to.equal('/old');
+    expect((await rewritten.sendRequest('/old')).status).to.equal(200);
+    expect(rewritten.service.requests[0]?.url).to.equal('/old');
     expect(rewritten.problems()).to.match(/rewrite-target"\] is ignored/);
-    expect((await solver.ask()).status).to.equal(200);
+    expect((await solver.sendRequest()).status).to.equal(200);
     expect(solver.problems()).to.deep.equal([]);
   });
 });

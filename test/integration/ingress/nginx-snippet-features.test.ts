@@ -1,5 +1,5 @@
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
-import type { Response } from '../../support/ingress/lab-service.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+import type { Response } from '../../support/ingress/fixture-service.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { connect } from 'node:http2';
 import { text } from 'node:stream/consumers';
@@ -11,15 +11,15 @@ const LARGE = '<p>old</p>'.repeat(300_000);
 
 describeOverProtocols('snippets together with other features', function (protocol) {
   this.timeout(60_000);
-  const lab = new IngressLab(protocol);
-  const auth = lab.service('auth', ({ headers }, response) => {
+  const fixture = new IngressFixture(protocol);
+  const auth = fixture.service('auth', ({ headers }, response) => {
     const isKnown = headers.cookie === 'user=ann';
     response.writeHead(isKnown ? 202 : 401, { 'x-auth-user': 'ann', 'x-auth-token': 'private' }).end();
   });
   const page = (body: string) => (_request: unknown, response: Parameters<Response>[1]) =>
     response.setHeader('content-type', 'text/html').end(body);
   const ingress = (name: string, annotations: object, body = name) =>
-    lab.ingress(name, stringify(annotations), { service: lab.service(name, page(body)) });
+    fixture.ingress(name, stringify(annotations), { service: fixture.service(name, page(body)) });
   const signedIn = ingress('signed-in', {
     'auth-url': 'http://auth.shop.svc/check?rd=$request_uri',
     'auth-snippet': 'if ($request_uri ~ ^/public) { return 200; } proxy_set_header X-Asked $ingress_name;',
@@ -51,8 +51,8 @@ describeOverProtocols('snippets together with other features', function (protoco
   const rerouted = ingress('rerouted', {
     'configuration-snippet': 'rewrite ^/old(.*) /new$1 last; if ($uri = /own) { return 200 own; }',
   });
-  const target = lab.ingress('target', '{}', { host: 'rerouted.test', paths: { '/new': 'Prefix' } });
-  lab.add(`
+  const target = fixture.ingress('target', '{}', { host: 'rerouted.test', paths: { '/new': 'Prefix' } });
+  fixture.add(`
 {apiVersion: v1, kind: Secret, metadata: {name: users, namespace: shop}, stringData: {auth: "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="}}
 ---
 apiVersion: trickstercache.org/v1alpha1
@@ -65,17 +65,17 @@ spec:
   const bucket = ingress('bucket', { 'rewrite-target': '/bucket$uri' });
   const moved = ingress('moved', { 'permanent-redirect': 'https://new.test/docs$request_uri' });
 
-  before(() => lab.start({ isMigrated: false }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
 
   it('pass on what the authentication service returns, and nothing else of it', async () => {
-    const { headers } = await signedIn.ask('/a?b', { headers: { cookie: 'user=ann', 'x-user': 'root' } });
+    const { headers } = await signedIn.sendRequest('/a?b', { headers: { cookie: 'user=ann', 'x-user': 'root' } });
     expect(headers['x-hello']).to.equal('ann');
-    expect(signedIn.service.asked[0]?.headers)
+    expect(signedIn.service.requests[0]?.headers)
       .to.include({ 'x-user': 'ann' })
       .and.not.to.have.property('x-auth-token');
-    expect(auth.asked[0]?.url).to.equal('/check?rd=/a?b');
-    expect(auth.asked[0]?.headers).to.include({
+    expect(auth.requests[0]?.url).to.equal('/check?rd=/a?b');
+    expect(auth.requests[0]?.headers).to.include({
       host: 'auth.shop.svc',
       'x-original-uri': '/a?b',
       'x-sent-from': 'nginx-ingress-controller',
@@ -84,22 +84,22 @@ spec:
   });
 
   it('exempt paths from authentication, without an identity', async () => {
-    expect((await signedIn.ask('/private')).status).to.equal(401);
-    expect((await signedIn.ask('/public', { headers: { 'x-user': 'root' } })).status).to.equal(200);
-    expect(signedIn.service.asked.at(-1)?.headers).not.to.have.property('x-user');
+    expect((await signedIn.sendRequest('/private')).status).to.equal(401);
+    expect((await signedIn.sendRequest('/public', { headers: { 'x-user': 'root' } })).status).to.equal(200);
+    expect(signedIn.service.requests.at(-1)?.headers).not.to.have.property('x-user');
   });
 
   it('do not exempt a path that a decoding backend reads as another one', async () => {
-    expect((await signedIn.ask('/public%2F..%2Fprivate')).status).to.equal(401);
+    expect((await signedIn.sendRequest('/public%2F..%2Fprivate')).status).to.equal(401);
   });
 
   it('accept an address instead of credentials with satisfy any', async () => {
-    expect((await either.ask()).status).to.equal(200);
+    expect((await either.sendRequest()).status).to.equal(200);
   });
 
   it('cache by proxy_cache, and substitute in each response after the cache and before compression', async () => {
     const seen = async (headers: Record<string, string>) => {
-      const response = await cached.ask('/', { headers });
+      const response = await cached.sendRequest('/', { headers });
       const bytes = Buffer.from(response.body, 'latin1');
       const body =
         response.headers['content-encoding'] === 'gzip' ? `gzip ${String(gunzipSync(bytes))}` : response.body;
@@ -114,15 +114,15 @@ spec:
   });
 
   it('cache nothing if the key cannot be translated', async () => {
-    for (let i = 0; i < 2; i++) await uncached.ask();
-    expect(uncached.service.asked).to.have.length(2);
+    for (let i = 0; i < 2; i++) await uncached.sendRequest();
+    expect(uncached.service.requests).to.have.length(2);
     expect(uncached.problems()).to.match(/not \$remote_addr, so nothing is cached/);
   });
 
   it('substitute in a body that is larger than the windows of HTTP/1.1 and HTTP/2', async () => {
     const want = LARGE.replaceAll('old', 'newer');
-    expect((await large.ask()).body === want).to.equal(true);
-    const session = connect(`http://127.0.0.1:${String(lab.ports.http)}`);
+    expect((await large.sendRequest()).body === want).to.equal(true);
+    const session = connect(`http://127.0.0.1:${String(fixture.ports.http)}`);
     const body = await text(session.request({ ':authority': 'large.test', ':path': '/' })).finally(() => {
       session.destroy();
     });
@@ -130,17 +130,17 @@ spec:
   });
 
   it('run after the access controls of other policies, and keep credentials for the rule of a rewrite', async () => {
-    expect((await rerouted.ask('/own')).status).to.equal(401);
-    const { body } = await rerouted.ask('/old/a', {
+    expect((await rerouted.sendRequest('/own')).status).to.equal(401);
+    const { body } = await rerouted.sendRequest('/old/a', {
       headers: { authorization: `Basic ${btoa('ann:secret')}` },
     });
-    expect([body, target.service.asked[0]?.url]).to.deep.equal(['target', '/new/a']);
-    expect(target.service.asked[0]?.headers).not.to.have.property('authorization');
+    expect([body, target.service.requests[0]?.url]).to.deep.equal(['target', '/new/a']);
+    expect(target.service.requests[0]?.headers).not.to.have.property('authorization');
   });
 
   it('expand variables in rewrite-target and in redirects', async () => {
-    await bucket.ask('/a.txt?v=1');
-    expect(bucket.service.asked[0]?.url).to.equal('/bucket/a.txt?v=1');
-    expect((await moved.ask('/a?b')).headers.location).to.equal('https://new.test/docs/a?b');
+    await bucket.sendRequest('/a.txt?v=1');
+    expect(bucket.service.requests[0]?.url).to.equal('/bucket/a.txt?v=1');
+    expect((await moved.sendRequest('/a?b')).headers.location).to.equal('https://new.test/docs/a?b');
   });
 });

@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('snippets of ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const snippet = (name: string, ...lines: readonly string[]) =>
-    lab.ingress(name, `configuration-snippet: |\n${lines.map((line) => `  ${line}`).join('\n')}`);
+    fixture.ingress(name, `configuration-snippet: |\n${lines.map((line) => `  ${line}`).join('\n')}`);
   const headers = snippet(
     'headers',
     '# what browsers may do',
@@ -48,18 +48,18 @@ describe('snippets of ingress-nginx', function () {
   const splitting = snippet('splitting', 'return 302 https://other.test$uri;');
   const escaping = snippet('escaping', 'rewrite ^/files(.*) /public/$1 break;');
   const moving = snippet('moving', 'rewrite ^/old(.*) /private$1 last;');
-  lab.ingress('z-private', 'whitelist-source-range: 10.0.0.0/8', {
+  fixture.ingress('z-private', 'whitelist-source-range: 10.0.0.0/8', {
     host: 'moving.test',
     paths: { '/private': 'Prefix' },
   });
   const script = snippet('script', 'rewrite_by_lua_block { ngx.exit(ngx.HTTP_FORBIDDEN) }');
   const harmless = snippet('harmless', 'charset utf-8;', 'add_header X-Still here;');
-  const server = lab.ingress('server', 'server-snippet: "location /metrics { auth_request /check; }"');
+  const server = fixture.ingress('server', 'server-snippet: "location /metrics { auth_request /check; }"');
 
   const beside = (name: string, owner: string, annotations = '{}') =>
-    lab.ingress(name, annotations, { host: `${owner}.test`, paths: { [`/${name}`]: 'Prefix' } });
+    fixture.ingress(name, annotations, { host: `${owner}.test`, paths: { [`/${name}`]: 'Prefix' } });
   const besideServer = beside('z-server', 'server');
-  const ruled = lab.ingress(
+  const ruled = fixture.ingress(
     'ruled',
     `server-snippet: 'deny 127.0.0.0/8; more_set_headers "X-Server: yes" "X-Both: server";'`,
   );
@@ -69,52 +69,52 @@ describe('snippets of ingress-nginx', function () {
     'ruled',
     `{whitelist-source-range: 127.0.0.1, configuration-snippet: 'more_set_headers "X-Both: location";'}`,
   );
-  const moved = lab.ingress('moved', 'server-snippet: "return 301 https://new.test$request_uri;"');
+  const moved = fixture.ingress('moved', 'server-snippet: "return 301 https://new.test$request_uri;"');
   const besideMoved = beside('z-moved', 'moved');
   const ruleOfWider = (host: string): string =>
     `{host: ${host}, http: {paths: [{path: /z-wider, pathType: Prefix, backend: {service: {name: z-wider, port: {number: 80}}}}]}}`;
-  const wider = lab.ingress('z-wider', '{}', {
+  const wider = fixture.ingress('z-wider', '{}', {
     host: 'ruled.test',
     paths: { '/z-wider': 'Prefix' },
     spec: `rules: [${['ruled.test', 'z-wider.test'].map(ruleOfWider).join()}]`,
   });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('change headers', async () => {
-    const response = await headers.ask('/a?b=c', { headers: { 'accept-encoding': 'gzip' } });
+    const response = await headers.sendRequest('/a?b=c', { headers: { 'accept-encoding': 'gzip' } });
     expect(response.headers['x-frame-options']).to.equal('DENY');
     expect(response.headers).not.to.have.property('server');
-    expect((await harmless.ask()).headers['server']).to.equal('trickster-gateway');
+    expect((await harmless.sendRequest()).headers['server']).to.equal('trickster-gateway');
     expect(response.headers['content-security-policy']).to.equal("default-src 'self'; img-src *");
-    const asked = headers.service.asked[0]?.headers;
-    expect(asked?.['l5d-dst-override']).to.equal('headers.shop.svc.cluster.local:80');
-    expect(asked?.['x-forwarded-proto']).to.equal('https');
-    expect(asked?.['x-client']).to.equal('127.0.0.1 /a?b=c');
-    expect(asked).not.to.have.property('accept-encoding');
+    const requests = headers.service.requests[0]?.headers;
+    expect(requests?.['l5d-dst-override']).to.equal('headers.shop.svc.cluster.local:80');
+    expect(requests?.['x-forwarded-proto']).to.equal('https');
+    expect(requests?.['x-client']).to.equal('127.0.0.1 /a?b=c');
+    expect(requests).not.to.have.property('accept-encoding');
     expect(headers.problems()).to.deep.equal([]);
   });
 
   it('answer without a backend', async () => {
-    const response = await gone.ask();
+    const response = await gone.sendRequest();
     expect([response.status, response.body]).to.deep.equal([410, 'no more']);
-    const { status, body, headers } = await calm.ask();
+    const { status, body, headers } = await calm.sendRequest();
     expect([status, body]).to.deep.equal([200, '<b>all is well</b>']);
     expect(headers).to.include({ 'content-type': 'text/html', 'x-calm': 'yes' });
-    expect((await empty.ask()).status).to.equal(204);
-    expect(calm.service.asked).to.deep.equal([]);
-    expect((await away.ask('/a?b=c')).headers.location).to.equal('https://new.test/a?b=c');
+    expect((await empty.sendRequest()).status).to.equal(204);
+    expect(calm.service.requests).to.deep.equal([]);
+    expect((await away.sendRequest('/a?b=c')).headers.location).to.equal('https://new.test/a?b=c');
   });
 
   it('let in addresses', async () => {
-    expect((await others.ask()).status).to.equal(403);
-    expect((await friends.ask()).status).to.equal(200);
+    expect((await others.sendRequest()).status).to.equal(403);
+    expect((await friends.sendRequest()).status).to.equal(200);
   });
 
   it('fail closed where an access restriction is not supported', async () => {
     for (const closed of [guard, script, broken])
-      expect((await closed.ask()).status, closed.name).to.equal(503);
+      expect((await closed.sendRequest()).status, closed.name).to.equal(503);
     expect(guard.problems()).to.match(/\$geoip2_city is not available. Requests get 503/);
     expect(guard.problems()).not.to.match(/secret/);
     expect(broken.problems()).to.match(/syntax error: line 1/);
@@ -122,64 +122,64 @@ describe('snippets of ingress-nginx', function () {
 
   it('close only the location of an unsupported restriction', async () => {
     for (const path of ['/metrics', '/metrics.json', '//metrics', '/x%2F..%2Fmetrics'])
-      expect((await server.ask(path)).status, path).to.equal(503);
-    expect((await server.ask('/')).status).to.equal(200);
-    expect((await besideServer.ask('/z-server')).status).to.equal(200);
+      expect((await server.sendRequest(path)).status, path).to.equal(503);
+    expect((await server.sendRequest('/')).status).to.equal(200);
+    expect((await besideServer.sendRequest('/z-server')).status).to.equal(200);
     expect(server.problems()).to.match(/Requests that match "location \/metrics" get 503/);
     expect(besideServer.problems()).to.deep.equal([]);
   });
 
   it('remove the headers that an unsupported directive would have overwritten', async () => {
     const forged = { 'x-subject': 'root', 'x-role': 'root', 'x-admin': 'yes', x_user: 'root' };
-    await identity.ask('/', { headers: forged });
-    await identity.ask('/', { headers: { ...forged, 'x-debug': '1' } });
-    expect(identity.service.asked).to.have.length(2);
-    for (const { headers: received } of identity.service.asked) expect(received).not.to.have.any.keys(forged);
+    await identity.sendRequest('/', { headers: forged });
+    await identity.sendRequest('/', { headers: { ...forged, 'x-debug': '1' } });
+    expect(identity.service.requests).to.have.length(2);
+    for (const { headers: received } of identity.service.requests) expect(received).not.to.have.any.keys(forged);
     expect(identity.problems()).to.match(/reach the backend without x-subject/);
   });
 
   it('apply the access controls of the path that a rewrite leads to', async () => {
-    expect((await moving.ask('/old/file')).status).to.equal(403);
+    expect((await moving.sendRequest('/old/file')).status).to.equal(403);
   });
 
   it('keep decoded text from splitting a header or leaving a directory', async () => {
-    expect((await splitting.ask('/a%0d%0aX-Evil:1')).headers.location).to.equal(
+    expect((await splitting.sendRequest('/a%0d%0aX-Evil:1')).headers.location).to.equal(
       'https://other.test/a%0D%0AX-Evil:1',
     );
-    expect((await escaping.ask('/files../secret')).status).to.equal(400);
+    expect((await escaping.sendRequest('/files../secret')).status).to.equal(400);
   });
 
   it('take no client certificate from a header', async () => {
-    expect((await certified.ask('/', { headers: { 'ssl-client-subject-dn': 'CN=root' } })).status).to.equal(
+    expect((await certified.sendRequest('/', { headers: { 'ssl-client-subject-dn': 'CN=root' } })).status).to.equal(
       403,
     );
   });
 
   it('limit the size of a variable and the work of regular expressions', async () => {
-    expect((await costly.ask('/', { headers: { 'x-long': 'a'.repeat(8000) } })).status).to.equal(500);
-    expect((await growing.ask('/a')).status).to.equal(500);
+    expect((await costly.sendRequest('/', { headers: { 'x-long': 'a'.repeat(8000) } })).status).to.equal(500);
+    expect((await growing.sendRequest('/a')).status).to.equal(500);
   });
 
   it('of servers apply to their whole hosts, whichever Ingress serves a path', async () => {
-    expect((await ruled.ask()).status).to.equal(403);
-    expect((await besideRuled.ask('/z-ruled')).status).to.equal(403);
-    expect((await besideMoved.ask('/z-moved?a')).headers.location).to.equal('https://new.test/z-moved?a');
-    expect((await moved.ask('/b')).status).to.equal(301);
+    expect((await ruled.sendRequest()).status).to.equal(403);
+    expect((await besideRuled.sendRequest('/z-ruled')).status).to.equal(403);
+    expect((await besideMoved.sendRequest('/z-moved?a')).headers.location).to.equal('https://new.test/z-moved?a');
+    expect((await moved.sendRequest('/b')).status).to.equal(301);
   });
 
   it('of servers leave lists of addresses and headers to locations that have their own', async () => {
-    const { status, headers } = await listed.ask('/z-listed');
+    const { status, headers } = await listed.sendRequest('/z-listed');
     expect(status).to.equal(200);
     expect(headers).to.include({ 'x-server': 'yes', 'x-both': 'location' });
   });
 
   it('of servers do not reach the other hosts of an Ingress', async () => {
-    expect((await lab.ask({ host: 'z-wider.test', path: '/z-wider' })).status).to.equal(200);
-    expect((await wider.ask('/z-wider')).status).to.equal(403);
+    expect((await fixture.sendRequest({ host: 'z-wider.test', path: '/z-wider' })).status).to.equal(200);
+    expect((await wider.sendRequest('/z-wider')).status).to.equal(403);
   });
 
   it('are served without an unsupported directive that restricts nothing', async () => {
-    expect((await harmless.ask()).headers['x-still']).to.equal('here');
+    expect((await harmless.sendRequest()).headers['x-still']).to.equal('here');
     expect(harmless.problems()).to.match(/has "charset utf-8"/);
   });
 });

@@ -2,14 +2,14 @@ import { expect } from 'chai';
 import { stringify } from 'yaml';
 
 import { selfSigned } from '../../support/certificates.js';
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('hosts of ingress-nginx with a certificate', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const encoded = (text: string): string => Buffer.from(text).toString('base64');
   const { certificate, privateKey } = selfSigned(['shop.test', 'store.test', 'www.shop.test']);
-  lab.add(`
+  fixture.add(`
 apiVersion: v1
 kind: Secret
 metadata: {name: cert, namespace: shop}
@@ -17,29 +17,29 @@ type: kubernetes.io/tls
 data: {tls.crt: ${encoded(certificate)}, tls.key: ${encoded(privateKey)}}
 `);
   const tls = 'tls: [{hosts: [shop.test], secretName: cert}]';
-  const shop = lab.ingress('shop', '{server-alias: store.test, from-to-www-redirect: true}', {
+  const shop = fixture.ingress('shop', '{server-alias: store.test, from-to-www-redirect: true}', {
     spec: tls,
     paths: { '/': 'Prefix', '/.well-known/acme-challenge/abc': 'Exact' },
   });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('tell browsers to come with TLS', async () => {
-    const { headers, body } = await shop.ask('/', { isSecure: true });
+    const { headers, body } = await shop.sendRequest('/', { isSecure: true });
     expect(body).to.equal('shop');
     expect(headers['strict-transport-security']).to.equal('max-age=31536000; includeSubDomains');
   });
 
   it('redirect to TLS, but for challenges of certificates', async () => {
-    expect((await shop.ask('/a/')).headers.location).to.equal('https://shop.test/a/');
-    expect((await shop.ask('/.well-known/acme-challenge/abc')).status).to.equal(200);
+    expect((await shop.sendRequest('/a/')).headers.location).to.equal('https://shop.test/a/');
+    expect((await shop.sendRequest('/.well-known/acme-challenge/abc')).status).to.equal(200);
   });
 
   it('have their other names behind the same certificate', async () => {
-    const alias = await lab.ask({ host: 'store.test', path: '/' }, { isSecure: true });
+    const alias = await fixture.sendRequest({ host: 'store.test', path: '/' }, { isSecure: true });
     expect(alias.body).to.equal('shop');
-    const www = await lab.ask({ host: 'www.shop.test', path: '/a' }, { isSecure: true });
+    const www = await fixture.sendRequest({ host: 'www.shop.test', path: '/a' }, { isSecure: true });
     expect([www.status, www.headers.location]).to.match(/^308,https:\/\/shop\.test:\d+\/a$/);
   });
 });
@@ -53,25 +53,25 @@ describe('hosts of ingress-nginx without a certificate of their own', function (
     metadata: { name: 'usual', namespace: 'infra' },
     stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
   });
-  const labOf = () => {
-    const lab = new IngressLab();
-    lab.add(manifests);
+  const fixtureOf = () => {
+    const fixture = new IngressFixture();
+    fixture.add(manifests);
     return {
-      lab,
-      listed: lab.ingress('listed', '{}', { spec: 'tls: [{hosts: [listed.test]}]' }),
-      unlisted: lab.ingress('unlisted', '{}'),
-      forced: lab.ingress('forced', '{force-ssl-redirect: true}'),
+      fixture,
+      listed: fixture.ingress('listed', '{}', { spec: 'tls: [{hosts: [listed.test]}]' }),
+      unlisted: fixture.ingress('unlisted', '{}'),
+      forced: fixture.ingress('forced', '{force-ssl-redirect: true}'),
     };
   };
 
   describe('have the default certificate', () => {
-    const { lab, listed, unlisted, forced } = labOf();
-    before(() => lab.start({ tls: { default_certificate: 'infra/usual' } }));
-    after(() => lab.stop());
+    const { fixture, listed, unlisted, forced } = fixtureOf();
+    before(() => fixture.start({ tls: { default_certificate: 'infra/usual' } }));
+    after(() => fixture.stop());
 
     it('and are served over TLS', async () => {
       for (const one of [listed, unlisted, forced]) {
-        const { status, headers } = await one.ask('/', { isSecure: true });
+        const { status, headers } = await one.sendRequest('/', { isSecure: true });
         expect(status, one.name).to.equal(200);
         expect(headers, one.name).to.have.property('strict-transport-security');
         expect(one.problems(), one.name).to.deep.equal([]);
@@ -79,19 +79,19 @@ describe('hosts of ingress-nginx without a certificate of their own', function (
     });
 
     it('and send clients there when they are listed, or have to', async () => {
-      expect((await listed.ask('/a')).headers.location).to.equal('https://listed.test/a');
-      expect((await forced.ask('/a')).headers.location).to.equal('https://forced.test/a');
-      expect((await unlisted.ask()).status).to.equal(200);
+      expect((await listed.sendRequest('/a')).headers.location).to.equal('https://listed.test/a');
+      expect((await forced.sendRequest('/a')).headers.location).to.equal('https://forced.test/a');
+      expect((await unlisted.sendRequest()).status).to.equal(200);
     });
   });
 
   describe('are served without TLS where there is no default certificate', () => {
-    const { lab, listed, unlisted } = labOf();
-    before(() => lab.start());
-    after(() => lab.stop());
+    const { fixture, listed, unlisted } = fixtureOf();
+    before(() => fixture.start());
+    after(() => fixture.stop());
 
     it('and whoever has listed them is told', async () => {
-      expect((await listed.ask()).status).to.equal(200);
+      expect((await listed.sendRequest()).status).to.equal(200);
       expect(listed.problems()).to.match(/spec\.tls\[0\] names no Secret/);
       expect(unlisted.problems()).to.deep.equal([]);
     });

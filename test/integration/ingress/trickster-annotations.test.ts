@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('annotations of trickstercache.org', function () {
   this.timeout(60_000);
   const prefix = 'trickstercache.org/';
-  const lab = new IngressLab();
-  const cached = lab.ingress(
+  const fixture = new IngressFixture();
+  const cached = fixture.ingress(
     'cached',
     `
 handler: proxycache
@@ -21,54 +21,54 @@ cors-headers: "Access-Control-Allow-Origin: https://a.test"
 `,
     { prefix },
   );
-  const bad = lab.ingress(
+  const bad = fixture.ingress(
     'bad',
     '{max-ttl: "600", sticky: always, no-such: "1", response-headers: "X-Still: here"}',
     { prefix },
   );
-  const regex = lab.ingress('regex', '{use-regex: true, rewrite-target: "/v2/${1}"}', {
+  const regex = fixture.ingress('regex', '{use-regex: true, rewrite-target: "/v2/${1}"}', {
     prefix,
     paths: { '/api/(.*)': 'ImplementationSpecific' },
   });
-  const moved = lab.ingress('moved', 'rewrite-target: /new', {
+  const moved = fixture.ingress('moved', 'rewrite-target: /new', {
     prefix,
     paths: { '/old': 'Prefix', '/one': 'Exact' },
   });
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('mean what the fields of a policy mean', async () => {
-    const first = await cached.ask('/', { headers: { 'x-secret': 'no' } });
+    const first = await cached.sendRequest('/', { headers: { 'x-secret': 'no' } });
     expect(first.headers['access-control-allow-origin']).to.equal('https://a.test');
-    expect((await cached.ask()).headers['x-trickster-result']).to.match(/status=hit/);
-    expect(cached.service.asked).to.have.length(1);
-    expect(cached.service.asked[0]?.headers)
+    expect((await cached.sendRequest()).headers['x-trickster-result']).to.match(/status=hit/);
+    expect(cached.service.requests).to.have.length(1);
+    expect(cached.service.requests[0]?.headers)
       .to.include({ 'x-sent': '"yes"' })
       .and.not.to.have.property('x-secret');
     expect(cached.problems()).to.deep.equal([]);
   });
 
   it('are refused alone when they are bad', async () => {
-    expect((await bad.ask()).headers['x-still']).to.equal('here');
+    expect((await bad.sendRequest()).headers['x-still']).to.equal('here');
     expect(bad.problems()).to.have.length(3);
   });
 
   it('replace the part of a path that was matched', async () => {
-    await regex.ask('/api/orders?a=b');
-    expect(regex.service.asked[0]?.url).to.equal('/v2/orders?a=b');
-    await moved.ask('/old/page');
-    await moved.ask('/one');
-    expect(moved.service.asked.map(({ url }) => url)).to.deep.equal(['/new/page', '/new']);
+    await regex.sendRequest('/api/orders?a=b');
+    expect(regex.service.requests[0]?.url).to.equal('/v2/orders?a=b');
+    await moved.sendRequest('/old/page');
+    await moved.sendRequest('/one');
+    expect(moved.service.requests.map(({ url }) => url)).to.deep.equal(['/new/page', '/new']);
   });
 });
 
 describe('annotations of trickstercache.org beside what a cluster has', function () {
   this.timeout(60_000);
   const prefix = 'trickstercache.org/';
-  const lab = new IngressLab();
-  const governed = lab.ingress('governed', 'response-headers: "X-Says: annotation"', { prefix });
-  lab.add(`
+  const fixture = new IngressFixture();
+  const affected = fixture.ingress('governed', 'response-headers: "X-Says: annotation"', { prefix });
+  fixture.add(`
 apiVersion: trickstercache.org/v1alpha1
 kind: TricksterCachePolicy
 metadata: {name: governed, namespace: shop}
@@ -76,17 +76,17 @@ spec:
   targetRefs: [{kind: Ingress, name: governed}]
   responseHeaders: {X-Says: policy}
 `);
-  const lost = lab.ingress('lost', '{cache-name: nowhere, response-headers: "X-Still: here"}', { prefix });
+  const lost = fixture.ingress('lost', '{cache-name: nowhere, response-headers: "X-Still: here"}', { prefix });
 
-  before(() => lab.start({ isMigrated: false }));
-  after(() => lab.stop());
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
 
   it('give way to a policy for the Ingress', async () => {
-    expect((await governed.ask()).headers['x-says']).to.equal('policy');
+    expect((await affected.sendRequest()).headers['x-says']).to.equal('policy');
   });
 
   it('are refused alone when the configuration file does not have what they name', async () => {
-    expect((await lost.ask()).headers['x-still']).to.equal('here');
+    expect((await lost.sendRequest()).headers['x-still']).to.equal('here');
     expect(lost.problems()).to.match(/"nowhere" is not in the configuration file/);
   });
 });

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { LabGateway } from '../../support/ingress/lab-gateway.js';
+import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { CONTROLLER_NAME } from '../../support/translation/settings.js';
 
 const CANARY = 'canary';
@@ -88,7 +88,7 @@ describe('configured header values on the management port', function () {
   this.timeout(60_000);
 
   it('are on no page', async () => {
-    const gateway = await LabGateway.start(({ http }) => manifests(http), {});
+    const gateway = await FixtureGateway.start(({ http }) => manifests(http), {});
     try {
       const explained = ['shop.test', 'ingress.test'].map(
         (host) => `explain?url=http://${host}:${gateway.ports.http}/`,

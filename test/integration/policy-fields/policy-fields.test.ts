@@ -8,7 +8,7 @@ import { expect } from 'chai';
 import { TricksterCachePolicySchema } from '../../../src/control-plane/apis/policy/trickster-cache-policy.js';
 import { propertyOf, type SchemaNode } from '../../../src/control-plane/apis/validation/schema-node.js';
 import type { FieldRow, FieldRows } from '../../support/policy-fields/field-row.js';
-import { PolicyLab } from '../../support/policy-fields/policy-lab.js';
+import { PolicyFixture } from '../../support/policy-fields/policy-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { BALANCING_FIELDS } from './rows/balancing.js';
 import { CACHING_FIELDS } from './rows/caching.js';
@@ -31,11 +31,11 @@ const rowsOf = (field: string): readonly FieldRow[] => [ROWS[field] ?? []].flat(
 
 describeOverProtocols('fields of a TricksterCachePolicy', function (protocol) {
   this.timeout(60_000);
-  const lab = new PolicyLab();
+  const fixture = new PolicyFixture();
 
-  before(() => lab.start(Object.keys(ROWS).flatMap(rowsOf), protocol));
+  before(() => fixture.start(Object.keys(ROWS).flatMap(rowsOf), protocol));
 
-  after(() => lab.stop());
+  after(() => fixture.stop());
 
   it('all have a row', () => {
     const schema: TSchema = TricksterCachePolicySchema;
@@ -45,14 +45,14 @@ describeOverProtocols('fields of a TricksterCachePolicy', function (protocol) {
   });
 
   it('are all in force where the table uses them', () => {
-    expect(lab.faults).to.deep.equal([]);
+    expect(fixture.faults).to.deep.equal([]);
   });
 
   for (const field of Object.keys(ROWS)) {
     if (protocol !== 'TCP' && SLOW_FIELDS.includes(field)) continue;
     for (const row of rowsOf(field)) {
       it(`${field}: {${row.policy}} changes what is served`, async () => {
-        const [under, other] = lab.visitors(row);
+        const [under, other] = fixture.visitors(row);
         expect(await row.look(under)).to.deep.equal(row.sees);
         expect(await row.look(other), 'without it').to.deep.equal(row.otherwise);
         expect(row.sees).not.to.deep.equal(row.otherwise);

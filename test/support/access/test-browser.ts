@@ -1,4 +1,4 @@
-import type { AccessLab, LabRequest, LabResponse } from './access-lab.js';
+import type { AccessFixture, FixtureRequest, FixtureResponse } from './access-fixture.js';
 
 const NAVIGATION = { accept: 'text/html', 'sec-fetch-mode': 'navigate' };
 
@@ -6,16 +6,16 @@ const NAVIGATION = { accept: 'text/html', 'sec-fetch-mode': 'navigate' };
 export class TestBrowser {
   /** By `domain name`. */
   readonly cookies = new Map<string, string>();
-  readonly #lab: AccessLab;
+  readonly #fixture: AccessFixture;
   readonly #user: string;
 
-  constructor(lab: AccessLab, user: string) {
-    this.#lab = lab;
+  constructor(fixture: AccessFixture, user: string) {
+    this.#fixture = fixture;
     this.#user = user;
   }
 
   /** The last response of a navigation. */
-  async visit(address: string): Promise<LabResponse> {
+  async visit(address: string): Promise<FixtureResponse> {
     let url = new URL(address);
     for (let hops = 0; hops < 12; hops++) {
       const isForm = url.pathname.startsWith('/interaction/');
@@ -30,11 +30,11 @@ export class TestBrowser {
   }
 
   /** The first response of a navigation. */
-  open(address: string): Promise<LabResponse> {
+  open(address: string): Promise<FixtureResponse> {
     return this.send(address, { headers: NAVIGATION });
   }
 
-  async send(address: string, request: Partial<LabRequest> = {}, lab = this.#lab): Promise<LabResponse> {
+  async send(address: string, request: Partial<FixtureRequest> = {}, fixture = this.#fixture): Promise<FixtureResponse> {
     const { host, pathname, search, protocol } = new URL(address);
     const cookie = this.cookiesFor(host).join('; ');
     const headers = {
@@ -42,7 +42,7 @@ export class TestBrowser {
       'x-forwarded-proto': protocol.slice(0, -1),
       ...request.headers,
     };
-    const response = await lab.send({ ...request, host, path: pathname + search, headers });
+    const response = await fixture.send({ ...request, host, path: pathname + search, headers });
     for (const line of response.headers['set-cookie'] ?? []) this.#keep(host, line);
     return response;
   }

@@ -49,7 +49,7 @@ export interface PendingFetch {
   readonly exchange: FakeExchange;
   readonly tap: ResponseTap;
   /** The request that the origin received. */
-  readonly asked: PlainRequestHead;
+  readonly requests: PlainRequestHead;
 }
 
 export interface HarnessOptions extends Partial<ObjectCacheOptions> {
@@ -76,7 +76,7 @@ export class CacheHarness {
       exchange.closed = true;
       exchange.request = PlainRequestHead.of(head);
       this.fetches++;
-      this.pending.push({ exchange, tap, asked: PlainRequestHead.of(head) });
+      this.pending.push({ exchange, tap, requests: PlainRequestHead.of(head) });
     },
   };
 
@@ -104,7 +104,7 @@ export class CacheHarness {
       const { tap } = exchange;
       if (!tap) throw new Error('the backend is asked without a tap');
       this.fetches++;
-      this.pending.push({ exchange, tap, asked: PlainRequestHead.of(exchange.request) });
+      this.pending.push({ exchange, tap, requests: PlainRequestHead.of(exchange.request) });
     };
     const forward = exchange.forward.bind(exchange);
     exchange.forward = () => {
@@ -124,7 +124,7 @@ export class CacheHarness {
   }
 
   /** Sends a request, and responds to its fetch if it reaches the origin. */
-  ask(request: RequestFixture = {}, response: OriginResponse = {}): FakeExchange {
+  sendRequest(request: RequestFixture = {}, response: OriginResponse = {}): FakeExchange {
     const exchange = this.send(request);
     if (this.pending.length > 0) this.reply(response);
     return exchange;

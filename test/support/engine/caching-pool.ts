@@ -115,12 +115,12 @@ export class CachingPool {
   }
 
   /** On a connection of its own, so that the kernel chooses the worker anew. */
-  ask(
+  sendRequest(
     path: string,
     { method = 'GET', headers = {}, body, onBeginning }: RequestSpec = {},
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
-      const asked = request(
+      const requests = request(
         {
           host: '127.0.0.1',
           port: this.port,
@@ -140,13 +140,13 @@ export class CachingPool {
           });
         },
       );
-      asked.on('error', reject);
-      asked.end(body);
+      requests.on('error', reject);
+      requests.end(body);
     });
   }
 
   /** Many at the same time. */
-  requestAll(count: number, path: string, asking?: RequestSpec): Promise<Response[]> {
-    return Promise.all(Array.from({ length: count }, () => this.ask(path, asking)));
+  requestAll(count: number, path: string, sending?: RequestSpec): Promise<Response[]> {
+    return Promise.all(Array.from({ length: count }, () => this.sendRequest(path, sending)));
   }
 }

@@ -20,7 +20,7 @@ import { contextOf } from './exchange-fixture.js';
 
 /** The client, which records the calls that it receives. */
 export class Client implements DownstreamStream {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
   outcome: WriteOutcome = WRITTEN;
   readonly context;
 
@@ -30,33 +30,33 @@ export class Client implements DownstreamStream {
   }
 
   sendInformational(head: ResponseHead): void {
-    this.heard.push(`interim ${head.status}`);
+    this.received.push(`interim ${head.status}`);
   }
 
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    this.heard.push(`head ${head.status}`);
+    this.received.push(`head ${head.status}`);
     return this.sendData(chunk);
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {
-    this.heard.push(`data ${chunk.view().toString().trim()}${chunk.last ? '.' : ''}`);
+    this.received.push(`data ${chunk.view().toString().trim()}${chunk.last ? '.' : ''}`);
     return this.outcome;
   }
 
   sendTrailers(fields: Fields): void {
-    this.heard.push(`trailers ${fields.toList().toFlat().join(' ')}`);
+    this.received.push(`trailers ${fields.toList().toFlat().join(' ')}`);
   }
 
   abort(): void {
-    this.heard.push('abort');
+    this.received.push('abort');
   }
 
   resumeBody(): void {
-    this.heard.push('resume body');
+    this.received.push('resume body');
   }
 
   pauseBody(): void {
-    this.heard.push('pause body');
+    this.received.push('pause body');
   }
 
   tunnelEnd(): undefined {
@@ -64,13 +64,13 @@ export class Client implements DownstreamStream {
   }
 
   release(): void {
-    this.heard.push('release');
+    this.received.push('release');
   }
 }
 
 /** One attempt. */
 class Attempt implements UpstreamStream {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
   outcome: WriteOutcome = WRITTEN;
 
   constructor(
@@ -81,16 +81,16 @@ class Attempt implements UpstreamStream {
   ) {}
 
   sendData(chunk: BodyChunk): WriteOutcome {
-    this.heard.push(`data ${chunk.view().toString()}${chunk.last ? '.' : ''}`);
+    this.received.push(`data ${chunk.view().toString()}${chunk.last ? '.' : ''}`);
     return this.outcome;
   }
 
   sendTrailers(): void {
-    this.heard.push('trailers');
+    this.received.push('trailers');
   }
 
   resume(): void {
-    this.heard.push('resume');
+    this.received.push('resume');
   }
 
   tunnelEnd(): undefined {
@@ -98,27 +98,27 @@ class Attempt implements UpstreamStream {
   }
 
   abort(): void {
-    this.heard.push('abort');
+    this.received.push('abort');
   }
 }
 
 /** The cache: notes what it hears of a response. */
 export class Tap implements ResponseTap {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
   verdict: typeof RELAY | typeof SWALLOW = RELAY;
   isWanted = false;
   onHead(): typeof RELAY | typeof SWALLOW {
-    this.heard.push('head');
+    this.received.push('head');
     return this.verdict;
   }
   onData(chunk: BodyChunk): void {
-    this.heard.push(`data ${chunk.view().toString()}`);
+    this.received.push(`data ${chunk.view().toString()}`);
   }
   onEnd(): void {
-    this.heard.push('end');
+    this.received.push('end');
   }
   onAbort(): void {
-    this.heard.push('abort');
+    this.received.push('abort');
   }
   onFailure(): boolean {
     return false;

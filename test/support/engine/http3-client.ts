@@ -65,7 +65,7 @@ export class Http3Response {
   }
 }
 
-const landing = Buffer.alloc(65_536);
+const readBuffer = Buffer.alloc(65_536);
 
 export class Http3Call extends Http3Response {
   readonly stream: QuicStream;
@@ -89,8 +89,8 @@ export class Http3Call extends Http3Response {
   receive(isEnough: () => boolean = () => false): Promise<this> {
     return this.#client.until(() => {
       let length = 0;
-      while (this.state === 'open' && (length = this.stream.read(landing)) > 0)
-        this.take(landing.subarray(0, length));
+      while (this.state === 'open' && (length = this.stream.read(readBuffer)) > 0)
+        this.take(readBuffer.subarray(0, length));
       if (length < 0) this.state = length === FINISHED ? 'finished' : 'reset';
       return (this.state !== 'open' || isEnough()) && this;
     });

@@ -80,22 +80,22 @@ function freshOf(key: string, length: number, rest: Partial<StoredResponse>): St
 export function describeLowerTier(name: string, bench: () => TierBench): void {
   describe(`lower tier contract: ${name}`, () => {
     const running: TierProcess[] = [];
-    let place: TierBench;
+    let location: TierBench;
 
     const start = async (): Promise<TierProcess> => {
-      const process = new TierProcess((events) => place.open(events));
+      const process = new TierProcess((events) => location.open(events));
       running.push(process);
       await process.connected();
       return process;
     };
     /** Another replica, or the next process with the same files. */
     const another = async (first: TierProcess): Promise<TierProcess> => {
-      if (!place.isShared) await first.close();
+      if (!location.isShared) await first.close();
       return start();
     };
 
     beforeEach(() => {
-      place = bench();
+      location = bench();
     });
 
     afterEach(async () => {

@@ -14,22 +14,22 @@ export interface ModelRequest {
 export interface ModelServer {
   readonly listener: RequestListener;
   /** Queries that came, as they were written. */
-  readonly asked: string[];
+  readonly requests: string[];
   /** What the next requests get instead, one each. */
   readonly faults: ((reply: string) => string)[];
 }
 
 export function serveModel(database: ModelDatabase, contentType = 'application/json'): ModelServer {
-  const asked: string[] = [];
+  const requests: string[] = [];
   const faults: ModelServer['faults'] = [];
   const listener: RequestListener = (incoming, response) => {
     void readRequest(incoming).then((request) => {
-      asked.push(request.parameters.get('q') ?? request.parameters.toString() + request.body);
+      requests.push(request.parameters.get('q') ?? request.parameters.toString() + request.body);
       const reply = database.responseFor(request, Date.now());
       response.writeHead(200, { 'content-type': contentType }).end(faults.shift()?.(reply) ?? reply);
     });
   };
-  return { listener, asked, faults };
+  return { listener, requests, faults };
 }
 
 async function readRequest(incoming: IncomingMessage): Promise<ModelRequest> {

@@ -39,26 +39,26 @@ function valueAt(query: string, ms: number, nowMs: number): string {
 export interface ModelPrometheus {
   readonly listener: RequestListener;
   /** The number of points in each request. */
-  readonly asked: number[];
+  readonly requests: number[];
   /** What the next requests get instead, one each. */
   readonly faults: ((reply: string) => { readonly status: number; readonly body: string })[];
 }
 
 export function modelPrometheus(): ModelPrometheus {
-  const asked: number[] = [];
+  const requests: number[] = [];
   const faults: ModelPrometheus['faults'] = [];
   const listener: RequestListener = (request, response) => {
     void parametersOf(request).then((parameters) => {
       const [start = 0, end = 0, step = 1] = ['start', 'end', 'step'].map((name) =>
         Number(parameters.get(name)),
       );
-      asked.push(Math.floor((end - start) / step + 1e-6) + 1);
+      requests.push(Math.floor((end - start) / step + 1e-6) + 1);
       const body = modelResponse(parameters, Date.now());
       const given = faults.shift()?.(body) ?? { status: 200, body };
       response.writeHead(given.status, { 'content-type': 'application/json' }).end(given.body);
     });
   };
-  return { listener, asked, faults };
+  return { listener, requests, faults };
 }
 
 async function parametersOf(request: IncomingMessage): Promise<URLSearchParams> {

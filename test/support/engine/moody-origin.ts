@@ -10,7 +10,7 @@ export class MoodyOrigin {
   readonly name: string;
   port = 0;
   /** Requests of clients, without those of health checks. */
-  asked = 0;
+  requests = 0;
   probed = 0;
   #mood: Mood = 'well';
   #server: Server | undefined;
@@ -59,7 +59,7 @@ export class MoodyOrigin {
 
   #sendResponse(request: IncomingMessage, response: ServerResponse): void {
     if (request.url?.startsWith('/health') === true) this.probed++;
-    else this.asked++;
+    else this.requests++;
     if (this.#mood === 'hanging') {
       this.#held.push(response);
       return;

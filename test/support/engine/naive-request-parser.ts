@@ -49,13 +49,13 @@ export function parseNaively(text: string): NaiveRequest | undefined {
 function meaningOf(line: RequestLine, fields: readonly Field[]): NaiveRequest | undefined {
   const length = lengthOf(fields, line.minor);
   const options = optionsOf(fields);
-  const place = placeOf(line, valuesOf(fields, 'host'));
+  const location = placeOf(line, valuesOf(fields, 'host'));
   const expect = expectationOf(fields);
-  if (length === undefined || !options || !place || expect === undefined) return undefined;
+  if (length === undefined || !options || !location || expect === undefined) return undefined;
   const isModern = line.minor === '1';
   return {
     method: line.method,
-    ...place,
+    ...location,
     contentLength: length,
     close: options.has('close') || !(isModern || options.has('keep-alive')),
     upgrade: isModern && length === 0 ? upgradeOf(fields, options) : '',
@@ -118,25 +118,25 @@ function optionsOf(fields: readonly Field[]): ReadonlySet<string> | undefined {
   return options.every((option) => TOKEN.test(option)) ? new Set(options) : undefined;
 }
 
-interface Place {
+interface Location {
   readonly path: string;
   readonly authority: string;
 }
 
-function placeOf({ method, target, minor }: RequestLine, hosts: readonly string[]): Place | undefined {
+function placeOf({ method, target, minor }: RequestLine, hosts: readonly string[]): Location | undefined {
   const isCounted = hosts.length === 1 || (hosts.length === 0 && minor === '0');
   if (!isCounted || !hosts.every(isAuthority)) return undefined;
   const [host = ''] = hosts;
   if (target === '*') return method === 'OPTIONS' ? { path: '*', authority: host } : undefined;
-  return target.startsWith('/') ? placed(target, host) : placeOfAbsolute(target);
+  return target.startsWith('/') ? placed(target, host) : locationOfAbsolute(target);
 }
 
-function placeOfAbsolute(target: string): Place | undefined {
+function locationOfAbsolute(target: string): Location | undefined {
   const [, authority = '', rest = ''] = /^http:\/\/([^/?]*)(.*)$/i.exec(target) ?? [];
   return isAuthority(authority) ? placed(rest.startsWith('/') ? rest : `/${rest}`, authority) : undefined;
 }
 
-function placed(target: string, authority: string): Place | undefined {
+function placed(target: string, authority: string): Location | undefined {
   const path = normalise(target);
   return path === undefined ? undefined : { path, authority };
 }

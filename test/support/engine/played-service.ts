@@ -6,7 +6,7 @@ import type { UpstreamHandler, UpstreamTarget } from '../../../src/engine/exchan
 /** A service that the test plays. */
 export class PlayedService implements UpstreamTarget {
   readonly key = 'u';
-  asked: RequestHead | undefined;
+  requests: RequestHead | undefined;
   body = '';
   aborted = false;
   handler: UpstreamHandler | undefined;
@@ -20,7 +20,7 @@ export class PlayedService implements UpstreamTarget {
       retire: () => undefined,
       close: () => undefined,
       open: ({ head, chunk }, handler) => {
-        this.asked = head;
+        this.requests = head;
         this.body = chunk.view().toString();
         this.handler = handler;
         return {

@@ -49,7 +49,7 @@ export class StreamPeer {
     return this.received.toString();
   }
 
-  async hears(text: string): Promise<void> {
+  async receives(text: string): Promise<void> {
     await until(() => this.text === text);
   }
 }

@@ -1,16 +1,16 @@
-import type { RequestSpec } from './ask.js';
+import type { RequestSpec } from './send-request.js';
 
 /** A request and what comes of it, as a comment above a manifest says it. */
 export interface ManifestCase {
   readonly line: string;
   readonly host: string;
   readonly path: string;
-  readonly asking: RequestSpec;
+  readonly sending: RequestSpec;
   readonly status: number;
   /** For redirects. */
   readonly location?: string;
   /** The Service that responds, and the path that it receives. */
-  readonly answeredBy?: string;
+  readonly servedBy?: string;
   readonly responseHeaders: Headers;
   /** What the Service gets. */
   readonly requestHeaders: Headers;
@@ -39,7 +39,7 @@ export function readCases(manifest: string): readonly ManifestCase[] {
         line: line.slice(2),
         host: hostname,
         path: `${pathname}${search}`,
-        asking: {
+        sending: {
           method,
           isSecure: protocol === 'https:',
           headers: {
@@ -49,7 +49,7 @@ export function readCases(manifest: string): readonly ManifestCase[] {
           ...(size !== undefined && { body: Buffer.alloc(Number(size), 'x') }),
         },
         status: Number(status),
-        ...(target !== undefined && (isRedirect ? { location: target } : { answeredBy: target })),
+        ...(target !== undefined && (isRedirect ? { location: target } : { servedBy: target })),
         responseHeaders: headersIn(groups['got']),
         requestHeaders: headersIn(groups['seen']),
       };

@@ -4,7 +4,7 @@ import type { Ingress, IngressBackend } from '../../../src/control-plane/apis/in
 import type { KubernetesObject } from '../../../src/control-plane/apis/meta.js';
 import { groupBy } from '../../../src/shared/util/collections/collections.js';
 import { selfSigned, TestAuthority } from '../certificates.js';
-import { type Response, LabService } from './lab-service.js';
+import { type Response, FixtureService } from './fixture-service.js';
 
 const ANNOTATION = 'nginx.ingress.kubernetes.io/';
 
@@ -16,7 +16,7 @@ interface ServicePort {
 
 /** The objects that the Ingresses of manifests refer to: running Services and certificates. */
 export function environmentOf(manifests: string): {
-  readonly services: readonly LabService[];
+  readonly services: readonly FixtureService[];
   readonly secrets: readonly object[];
 } {
   const objects = parseAllDocuments(manifests).map((document) => document.toJS() as KubernetesObject);
@@ -26,7 +26,7 @@ export function environmentOf(manifests: string): {
     services: [...services].map(([key, named]) => {
       const [namespace = '', name = ''] = key.split('/');
       const ports = new Map(named.map(({ port }) => [port.port, port]));
-      return new LabService(name, [responseAs(name)], { namespace, ports: [...ports.values()] });
+      return new FixtureService(name, [responseAs(name)], { namespace, ports: [...ports.values()] });
     }),
     secrets: ingresses.flatMap(secretsOf),
   };
@@ -99,7 +99,7 @@ function responseAs(name: string): Response {
       }
       response.writeHead(url.startsWith('/missing') ? 404 : 200, { 'content-type': 'application/json' });
       const lasting = Object.entries(headers).filter(([header]) => !PASSING.includes(header));
-      response.end(JSON.stringify({ answeredBy: `${name} ${url}`, headers: Object.fromEntries(lasting) }));
+      response.end(JSON.stringify({ servedBy: `${name} ${url}`, headers: Object.fromEntries(lasting) }));
     });
   };
 }

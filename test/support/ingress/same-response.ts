@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import type { LabResponse } from './ask.js';
+import type { FixtureResponse } from './send-request.js';
 
 /** Headers that differ between responses. The framing of a body depends on when its parts arrive. */
 const PASSING = new Set([
@@ -16,13 +16,13 @@ const PASSING = new Set([
 /** Fails when a client would see a difference. */
 export function expectSameResponse(
   { host, path }: { readonly host: string; readonly path: string },
-  before: LabResponse,
-  after: LabResponse,
+  before: FixtureResponse,
+  after: FixtureResponse,
 ): void {
   expect(lasting(after), `${host}${path} once migrated`).to.deep.equal(lasting(before));
 }
 
-function lasting({ status, headers, body }: LabResponse): object {
+function lasting({ status, headers, body }: FixtureResponse): object {
   return {
     status,
     headers: Object.fromEntries(

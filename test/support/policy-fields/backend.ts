@@ -15,7 +15,7 @@ interface ReceivedRequest {
 
 /** One endpoint of a Service. */
 export class Backend {
-  readonly asked: ReceivedRequest[] = [];
+  readonly requests: ReceivedRequest[] = [];
   readonly port: number;
   readonly #server: Server;
 
@@ -32,7 +32,7 @@ export class Backend {
     const backend = new Backend(server, address.port);
     server.on('request', (request, response) => {
       const { method = '', url = '', headers } = request;
-      backend.asked.push({ method, url, headers });
+      backend.requests.push({ method, url, headers });
       reply(request, response);
     });
     return backend;

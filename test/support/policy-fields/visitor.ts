@@ -17,7 +17,7 @@ interface RequestSpec {
   readonly onBeginning?: (text: string) => void;
 }
 
-export interface LabPorts {
+export interface FixturePorts {
   readonly http: number;
   readonly mgmt: number;
   /** If present, it sends the requests. */
@@ -29,11 +29,11 @@ export const TOKEN = 'token-of-the-lab';
 
 /** A client of one host that can also inspect the requests that its backends received. */
 export class Visitor {
-  readonly #ports: LabPorts;
+  readonly #ports: FixturePorts;
   readonly #host: string;
   readonly backends: readonly Backend[];
 
-  constructor(ports: LabPorts, host: string, backends: readonly Backend[]) {
+  constructor(ports: FixturePorts, host: string, backends: readonly Backend[]) {
     this.#ports = ports;
     this.#host = host;
     this.backends = backends;
@@ -41,15 +41,15 @@ export class Visitor {
 
   /** Requests that reached a backend. */
   get fetches(): number {
-    return this.backends.reduce((sum, { asked }) => sum + asked.length, 0);
+    return this.backends.reduce((sum, { requests: requested }) => sum + requested.length, 0);
   }
 
-  ask(path = '/', spec: RequestSpec = {}): Promise<Seen> {
+  sendRequest(path = '/', spec: RequestSpec = {}): Promise<Seen> {
     if (this.#ports.http3) return this.#ports.http3.send({ ...spec, host: this.#host, path });
     const { method = 'GET', headers = {}, body, onBeginning } = spec;
     return new Promise((resolve, reject) => {
       const host = { host: this.#host, ...headers };
-      const asked = request(
+      const requested = request(
         { host: '127.0.0.1', port: this.#ports.http, path, method, headers: host, agent: false },
         (response) => {
           let received = '';
@@ -62,8 +62,8 @@ export class Visitor {
           });
         },
       );
-      asked.on('error', reject);
-      asked.end(body);
+      requested.on('error', reject);
+      requested.end(body);
     });
   }
 
@@ -78,7 +78,7 @@ export class Visitor {
     ...requests: readonly (readonly [path: string, headers?: OutgoingHttpHeaders])[]
   ): Promise<string> {
     const words: string[] = [];
-    for (const [path, headers = {}] of requests) words.push(resultOf(await this.ask(path, { headers })));
+    for (const [path, headers = {}] of requests) words.push(resultOf(await this.sendRequest(path, { headers })));
     return words.join(' ');
   }
 
@@ -87,8 +87,8 @@ export class Visitor {
    * is not fresh.
    */
   async secondsLeft(path = '/'): Promise<number | undefined> {
-    await this.ask(path);
-    const { headers } = await this.ask(path);
+    await this.sendRequest(path);
+    const { headers } = await this.sendRequest(path);
     const [, ttl] = /; ttl=(-?\d+)/.exec(String(headers['cache-status'])) ?? [];
     return ttl === undefined ? undefined : Number(ttl);
   }

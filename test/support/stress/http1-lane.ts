@@ -8,7 +8,7 @@ import { patternOf } from './pattern.js';
 import { ResponseReader } from './response-reader.js';
 import type { Task } from './task.js';
 
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 /** Requests over HTTP/1.1 connections, one after the other, some pipelined, some abandoned. */
 export async function http1Lane(context: LaneContext, secure: boolean): Promise<void> {
@@ -125,7 +125,7 @@ function receive(
     };
     const timer = setTimeout(() => {
       finish('late');
-    }, PATIENCE_MS);
+    }, TIMEOUT_MS);
     const ended = (): void => {
       finish('ended');
     };

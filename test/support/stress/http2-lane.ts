@@ -6,7 +6,7 @@ import type { Task } from './task.js';
 
 const STREAMS = 6;
 const TASKS_PER_CONNECTION = 60;
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 /** Requests over HTTP/2 connections, several at a time. */
 export async function http2Lane(context: LaneContext, secure: boolean): Promise<void> {
@@ -130,7 +130,7 @@ function closed(stream: ClientHttp2Stream): Promise<boolean> {
     const timer = setTimeout(() => {
       stream.destroy();
       resolve(false);
-    }, PATIENCE_MS);
+    }, TIMEOUT_MS);
     stream.once('close', () => {
       clearTimeout(timer);
       resolve(true);

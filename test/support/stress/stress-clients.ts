@@ -12,11 +12,11 @@ export interface StressClientsOptions extends TaskMix {
   /** Share of responses that clients abandon, in percent. */
   readonly violence: number;
   /** Whether another request shall be made, after so many. */
-  readonly goesOn: (asked: number) => boolean;
+  readonly goesOn: (requests: number) => boolean;
 }
 
 export interface StressOutcome {
-  readonly asked: number;
+  readonly requests: number;
   /** Responses that were complete and right; the others were cut or abandoned. */
   readonly complete: number;
   readonly bytes: number;
@@ -29,14 +29,14 @@ export async function runStressClients(options: StressClientsOptions): Promise<S
   const { ports, seed, lanes, violence, goesOn } = options;
   const dice = new Dice(seed);
   const faults: string[] = [];
-  let asked = 0;
+  let requests = 0;
   let complete = 0;
   let bytes = 0;
   const context: LaneContext = {
     ports,
     dice,
     violence,
-    next: () => (goesOn(asked) ? nextTask(dice, ++asked, options) : undefined),
+    next: () => (goesOn(requests) ? nextTask(dice, ++requests, options) : undefined),
     done: ({ size, upload }) => {
       complete++;
       bytes += size + upload;
@@ -53,5 +53,5 @@ export async function runStressClients(options: StressClientsOptions): Promise<S
       http2Lane(context, true),
     ]).flat(),
   );
-  return { asked, complete, bytes, faults };
+  return { requests, complete, bytes, faults };
 }

@@ -14,13 +14,13 @@ describe('RateGuard', () => {
   /** A guard, and what becomes of a request from an address, or with a field. */
   function guarded(limit: Partial<RateLimit>, memory = createCountMemory(true)) {
     const guard = new RateGuard(rateLimitOf(limit), memory, () => now);
-    const ask = (remoteAddress = '192.0.2.1', tenant = ''): FakeExchange => {
+    const sendRequest = (remoteAddress = '192.0.2.1', tenant = ''): FakeExchange => {
       const exchange = new FakeExchange({}, { context: { remoteAddress } });
       if (tenant !== '') exchange.request.fields.add('x-tenant', tenant);
       guard.admit(exchange);
       return exchange;
     };
-    return { guard, ask, passes: (...from: [string?, string?]) => ask(...from).refusedWith === undefined };
+    return { guard, sendRequest, passes: (...from: [string?, string?]) => sendRequest(...from).refusedWith === undefined };
   }
 
   const times = (count: number, passes: () => boolean): number =>
@@ -31,9 +31,9 @@ describe('RateGuard', () => {
   });
 
   it('lets in as many as the limit says, and says when there is room again', () => {
-    const { ask, passes } = guarded({ requests: 3, windowMs: 60_000 });
+    const { sendRequest, passes } = guarded({ requests: 3, windowMs: 60_000 });
     expect(times(5, passes)).to.equal(3);
-    const { refusedWith } = ask();
+    const { refusedWith } = sendRequest();
     expect(refusedWith?.status).to.equal(429);
     const [name, seconds] = refusedWith?.fields ?? [];
     expect(name).to.equal('retry-after');
@@ -55,7 +55,7 @@ describe('RateGuard', () => {
 
   it('counts addresses apart, and of IPv6 networks of 64 bits', () => {
     const { passes } = guarded({ requests: 1 });
-    const asked = [
+    const requests = [
       '192.0.2.1',
       '192.0.2.1',
       '192.0.2.2',
@@ -63,20 +63,20 @@ describe('RateGuard', () => {
       '2001:db8:0:0:9::',
       '2001:db8:0:1::1',
     ];
-    expect(asked.map((address) => passes(address))).to.deep.equal([true, false, true, true, false, true]);
+    expect(requests.map((address) => passes(address))).to.deep.equal([true, false, true, true, false, true]);
   });
 
   it('counts by several things at once, or all together', () => {
     const apart = guarded({ requests: 1, keys: ['client_ip', 'header:X-Tenant'] });
-    const asked = [
+    const requests = [
       ['a', 'b'],
       ['a', 'b'],
       ['a', 'c'],
       ['ab', ''],
     ] as const;
-    expect(asked.map((from) => apart.passes(...from))).to.deep.equal([true, false, true, true]);
+    expect(requests.map((from) => apart.passes(...from))).to.deep.equal([true, false, true, true]);
     const together = guarded({ requests: 1, keys: [] }, createCountMemory(false));
-    expect(asked.map((from) => together.passes(...from))).to.deep.equal([true, false, false, false]);
+    expect(requests.map((from) => together.passes(...from))).to.deep.equal([true, false, false, false]);
   });
 
   it('counts for all threads', () => {
@@ -91,22 +91,22 @@ describe('RateGuard', () => {
   });
 
   it('is not for clients of excepted addresses', () => {
-    const { ask, passes } = guarded({
+    const { sendRequest, passes } = guarded({
       requests: 1,
       connections: 1,
       exceptAddresses: ['192.0.2.0/30', '2001:db8::/32'],
     });
     expect(times(3, () => passes('192.0.2.3'))).to.equal(3);
     expect(times(3, () => passes('2001:db8::1'))).to.equal(3);
-    expect(ask('192.0.2.3').rateLimit).to.equal('');
+    expect(sendRequest('192.0.2.3').rateLimit).to.equal('');
     expect(times(3, () => passes('192.0.2.4'))).to.equal(1);
   });
 
   it('tells what is left', () => {
-    const { guard, ask } = guarded({ requests: 5, windowMs: 10_000, name: 'a"b' });
-    ask();
+    const { guard, sendRequest } = guarded({ requests: 5, windowMs: 10_000, name: 'a"b' });
+    sendRequest();
     now += 2_500;
-    const exchange = ask();
+    const exchange = sendRequest();
     const head = new PlainResponseHead(200);
     guard.respond(exchange, head);
     expect(head.fields.get('ratelimit')).to.equal('"a_b";r=3;t=8');
@@ -125,8 +125,8 @@ describe('RateGuard', () => {
 
   describe('connections', () => {
     it('are as many at a time as the limit says', () => {
-      const { ask, passes } = guarded({ connections: 2 });
-      const [first] = [ask(), ask()];
+      const { sendRequest, passes } = guarded({ connections: 2 });
+      const [first] = [sendRequest(), sendRequest()];
       expect([passes(), passes('192.0.2.2')]).to.deep.equal([false, true]);
       first.atEnds.forEach((end) => {
         end();
@@ -136,8 +136,8 @@ describe('RateGuard', () => {
 
     it('of a thread that died are forgotten, and those that go on end only once', () => {
       const memory = createCountMemory(true);
-      const { ask, passes } = guarded({ connections: 1 }, memory);
-      const before = ask();
+      const { sendRequest, passes } = guarded({ connections: 1 }, memory);
+      const before = sendRequest();
       resetActive(memory);
       expect(passes()).to.equal(true);
       before.atEnds.forEach((end) => {

@@ -82,7 +82,7 @@ class Allocation {
   }
 
   takeAny(gateway: GatewayNode): void {
-    let open = this.#openPlaces(gateway) - this.#held(gateway).length;
+    let open = this.#openIndexes(gateway) - this.#held(gateway).length;
     if (open <= 0) return;
     const ranges = this.#poolsOf(gateway).flatMap((one) => (one.pool.spec.autoAssign ? one.ranges : []));
     for (const address of addressesOf(ranges)) {
@@ -116,7 +116,7 @@ class Allocation {
       };
     }
     const withoutValue = requestedAddresses.filter(({ value = '' }) => value === '');
-    const isShort = bind.length < this.#openPlaces(gateway);
+    const isShort = bind.length < this.#openIndexes(gateway);
     // A pool has no host names.
     const impossible = withoutValue.filter(({ type }) => type !== 'IPAddress');
     if (!isShort && impossible.length === 0) return { bind, addresses };
@@ -127,9 +127,9 @@ class Allocation {
    * How many addresses the Gateway should have: one if it requests none, otherwise one per entry that a pool
    * can meet.
    */
-  #openPlaces(gateway: GatewayNode): number {
+  #openIndexes(gateway: GatewayNode): number {
     const met = this.#requestedValues(gateway).filter((one) => this.#holders.get(one) === gateway.id).length;
-    return placesWithoutValue(gateway) + met;
+    return positionsWithoutValue(gateway) + met;
   }
 
   /** Whether the Gateway may keep a current address: it requests exactly this address, or accepts any. */
@@ -139,7 +139,7 @@ class Allocation {
     if (requested.includes(address)) return true;
     if (!pools.some(({ pool }) => pool.spec.autoAssign)) return false;
     const given = this.#held(gateway).filter((one) => !requested.includes(one)).length;
-    return given < placesWithoutValue(gateway);
+    return given < positionsWithoutValue(gateway);
   }
 
   #requestedValues(gateway: GatewayNode): readonly string[] {
@@ -171,7 +171,7 @@ class Allocation {
 }
 
 /** How many arbitrary addresses the Gateway accepts: one if it requests no address at all. */
-function placesWithoutValue({ requestedAddresses }: GatewayNode): number {
+function positionsWithoutValue({ requestedAddresses }: GatewayNode): number {
   if (requestedAddresses.length === 0) return 1;
   return requestedAddresses.filter(({ type, value = '' }) => type === 'IPAddress' && value === '').length;
 }

@@ -5,7 +5,7 @@ import { listenerConditions } from '../conditions/listener.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { Libraries } from '../libraries.js';
-import { placeOf } from './socket.js';
+import { portKeyOf } from './socket.js';
 import type { AddressOutcome, StatusAddress } from './address-outcome.js';
 
 /** The address of mode `shared`: that of the published Service. Undefined: none is configured, nothing is published. */
@@ -74,8 +74,8 @@ export function findUnreachable(
   listener: ListenerNode,
   { reachable }: AddressOutcome,
 ): Condition | undefined {
-  const place = placeOf(listener);
-  return reachable && !reachable.ports.includes(place)
-    ? listenerConditions.portNotPublished(place, reachable.service, reachable.ports)
+  const portKey = portKeyOf(listener);
+  return reachable && !reachable.ports.includes(portKey)
+    ? listenerConditions.portNotPublished(portKey, reachable.service, reachable.ports)
     : undefined;
 }

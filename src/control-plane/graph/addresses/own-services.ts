@@ -10,7 +10,7 @@ import { sharedAddress } from './gateway-address.js';
 import type { AddressOutcome, PublishedPorts } from './address-outcome.js';
 import { serviceAddresses } from './service-addresses.js';
 import { serviceTemplateOf } from './service-template.js';
-import { placeOf } from './socket.js';
+import { portKeyOf } from './socket.js';
 import { trimEnd } from '../../../shared/util/text/trim-end.js';
 import type { OwnService, OwnPort } from './own-service.js';
 
@@ -102,17 +102,17 @@ function portsOf(
   existing: Service | undefined,
   taken: Set<number>,
 ): readonly OwnPort[] {
-  const wanted = new Map(listeners.map((listener) => [placeOf(listener), listener]));
-  const ports = [...wanted.keys()].sort().flatMap((place): OwnPort[] => {
-    const [port = '', protocol = ''] = place.split('/');
-    const known = existing?.spec.ports.find((one) => `${one.port}/${one.protocol}` === place);
+  const wanted = new Map(listeners.map((listener) => [portKeyOf(listener), listener]));
+  const ports = [...wanted.keys()].sort().flatMap((portKey): OwnPort[] => {
+    const [port = '', protocol = ''] = portKey.split('/');
+    const known = existing?.spec.ports.find((one) => `${one.port}/${one.protocol}` === portKey);
     const targetPort = (known && targetOf(known)) ?? takeFree(taken);
     if (targetPort === undefined) return [];
     return [{ protocol: protocol === 'UDP' ? 'UDP' : 'TCP', port: Number(port), targetPort }];
   });
   // HTTP/3 arrives on the same port of the pod as TCP, unless a UDP listener has the port.
   const http3 = new Set(listeners.filter(({ tls }) => tls?.http3?.status === 'True').map(({ port }) => port));
-  const quic = ports.filter(({ port }) => http3.has(port) && !wanted.has(placeOf({ protocol: 'udp', port })));
+  const quic = ports.filter(({ port }) => http3.has(port) && !wanted.has(portKeyOf({ protocol: 'udp', port })));
   return [...ports, ...quic.map((port): OwnPort => ({ ...port, protocol: 'UDP' }))];
 }
 

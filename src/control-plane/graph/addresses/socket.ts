@@ -10,7 +10,7 @@ export interface BoundSocket {
 }
 
 /** What clients connect to, as Services name it: `80/TCP`. */
-export function placeOf({ protocol, port }: Pick<ListenerNode, 'protocol' | 'port'>): string {
+export function portKeyOf({ protocol, port }: Pick<ListenerNode, 'protocol' | 'port'>): string {
   return `${port}/${protocol === 'udp' ? 'UDP' : 'TCP'}`;
 }
 
@@ -19,7 +19,7 @@ export function socketsOf(
   listener: ListenerNode,
   { bind, podPorts }: AddressOutcome,
 ): readonly BoundSocket[] {
-  const port = podPorts ? podPorts[placeOf(listener)] : listener.port;
+  const port = podPorts ? podPorts[portKeyOf(listener)] : listener.port;
   if (port === undefined) return [];
   const transport = listener.protocol === 'udp' ? 'udp' : 'tcp';
   return bind.map((address) => ({

@@ -29,7 +29,7 @@ export interface HostClaim {
   /** Breaks ties between claims of the same age. */
   readonly id: string;
   /** Breaks ties between claims with the same id. */
-  readonly place: number;
+  readonly position: number;
 }
 
 /** Why a claim fails, as the end of a sentence that begins with the hostname. */
@@ -46,7 +46,7 @@ export interface Owner {
 }
 
 export function byPrecedence(a: HostClaim, b: HostClaim): number {
-  return a.createdAt - b.createdAt || compareText(a.id, b.id) || a.place - b.place;
+  return a.createdAt - b.createdAt || compareText(a.id, b.id) || a.position - b.position;
 }
 
 /** The owner of a hostname after a claim is applied. */

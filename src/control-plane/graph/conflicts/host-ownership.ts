@@ -55,7 +55,7 @@ export class HostOwnership {
     for (const route of new Set([...added, ...moved])) this.#replaceClaims(route.key, this.#claimsOf(route));
     const changed = new Set(moved.map(({ key }) => key));
     for (const claim of this.#claims.settle()) {
-      if (claim.route === undefined) this.#noteListener(claim);
+      if (claim.route === undefined) this.#recordListener(claim);
       else changed.add(claim.route);
     }
     return changed;
@@ -101,7 +101,7 @@ export class HostOwnership {
     else this.#ofRoutes.delete(route);
   }
 
-  #noteListener(claim: Claim): void {
+  #recordListener(claim: Claim): void {
     const refusal = this.#claims.refusalOf(claim);
     if (refusal) this.#lost.set(claim.listener, `Hostname ${claim.hostname} ${refusal.message}`);
     else this.#lost.delete(claim.listener);
@@ -113,10 +113,10 @@ export class HostOwnership {
       const member = this.#listeners.get(listener.key);
       // A hostname that a more specific listener of the Gateway covers is never served here, so it is not
       // claimed.
-      const served = hostnames.filter((hostname) => member && this.#isolation.answers(listener, hostname));
+      const served = hostnames.filter((hostname) => member && this.#isolation.serves(listener, hostname));
       return member ? served.map((hostname) => ({ member, hostname })) : [];
     });
-    return wanted.map(({ member, hostname }, place) => claimOfRoute(route, { hostname, place }, member));
+    return wanted.map(({ member, hostname }, position) => claimOfRoute(route, { hostname, position }, member));
   }
 }
 
@@ -157,14 +157,14 @@ function claimOfListener({ listener, address, crossNamespacePaths }: SharedListe
     mayShare: crossNamespacePaths,
     createdAt,
     id: `${isOfIngresses ? FIRST : '0'}/${namespace}/${name}/${listener.name}`, // Gateways before routes
-    place: kind === 'Gateway' ? 0 : 1,
+    position: kind === 'Gateway' ? 0 : 1,
     listener: listener.key,
   };
 }
 
 function claimOfRoute(
   route: RouteNode,
-  { hostname, place }: Pick<Claim, 'hostname' | 'place'>,
+  { hostname, position }: Pick<Claim, 'hostname' | 'position'>,
   { listener, address, crossNamespacePaths }: SharedListener,
 ): Claim {
   const isGuest = route.namespace === listener.owner.namespace && servesChallenges(route);
@@ -179,7 +179,7 @@ function claimOfRoute(
     mayShare: crossNamespacePaths || isGuest,
     createdAt: route.createdAt,
     id: `${isImplied(route) ? FIRST : '1'}/${route.id}/${route.kind}`,
-    place,
+    position,
     listener: listener.key,
     route: route.key,
   };

@@ -1,6 +1,6 @@
 import type { Condition } from '../../apis/meta.js';
 import type { AddressOutcome } from '../addresses/address-outcome.js';
-import { placeOf } from '../addresses/socket.js';
+import { portKeyOf } from '../addresses/socket.js';
 import { http3Conditions } from '../conditions/http3.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerResolution } from './resolve-listeners.js';
@@ -36,10 +36,10 @@ export function resolveHttp3(
 ): Condition | undefined {
   if (tls?.http3?.status !== 'True') return tls?.http3;
   if (conflicts.has(key)) return http3Conditions.portInUse(port);
-  const place = placeOf({ protocol: 'udp', port });
-  if (reachable && !reachable.ports.includes(place))
+  const portKey = portKeyOf({ protocol: 'udp', port });
+  if (reachable && !reachable.ports.includes(portKey))
     return http3Conditions.portNotPublished(port, reachable.service);
-  if (service && podPorts?.[place] !== podPorts?.[placeOf({ protocol: 'tls', port })])
+  if (service && podPorts?.[portKey] !== podPorts?.[portKeyOf({ protocol: 'tls', port })])
     return http3Conditions.portNotPublished(port, `${service.namespace}/${service.name}`);
   return tls.http3;
 }

@@ -8,26 +8,26 @@ export class Isolation {
   readonly #listeners = new Links();
 
   add(listener: ListenerNode): void {
-    this.#listeners.add(placeOf(listener), listener.key);
+    this.#listeners.add(portKeyOf(listener), listener.key);
   }
 
   remove(listener: ListenerNode): void {
-    this.#listeners.remove(placeOf(listener), listener.key);
+    this.#listeners.remove(portKeyOf(listener), listener.key);
   }
 
   /** Whether the listener serves some host of `hostname`, rather than being fully shadowed by another. */
-  answers(listener: ListenerNode, hostname: string): boolean {
+  serves(listener: ListenerNode, hostname: string): boolean {
     return (
-      hostnameChain(hostname).find((one) => this.#listeners.has(placeOf(listener, one))) === listener.hostname
+      hostnameChain(hostname).find((one) => this.#listeners.has(portKeyOf(listener, one))) === listener.hostname
     );
   }
 
   /** The keys of the listeners that it may shadow. */
   above(listener: ListenerNode): readonly string[] {
-    return hostnameChain(listener.hostname).flatMap((one) => [...this.#listeners.of(placeOf(listener, one))]);
+    return hostnameChain(listener.hostname).flatMap((one) => [...this.#listeners.of(portKeyOf(listener, one))]);
   }
 }
 
-function placeOf(listener: ListenerNode, hostname = listener.hostname): string {
+function portKeyOf(listener: ListenerNode, hostname = listener.hostname): string {
   return `${listener.gateway}:${listener.port}:${hostname}`;
 }

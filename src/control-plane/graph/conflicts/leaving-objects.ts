@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Namespace } from '../../apis/core/index.js';
 import type { KubernetesObject } from '../../apis/meta.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 
 /** The kinds whose objects claim hostnames or ports. */
 const CLAIMING_KINDS = [
@@ -63,7 +63,7 @@ export class LeavingObjects {
       const since = this.#leaving.get(object.metadata.namespace ?? '');
       if (since !== undefined) changes.push([key, this.#copyOf(object, since)]);
     }
-    const result = changes.length === 0 ? from : amendMap(from, changes);
+    const result = changes.length === 0 ? from : updateMap(from, changes);
     this.#marked.set(kind, { from, result });
     return result;
   }

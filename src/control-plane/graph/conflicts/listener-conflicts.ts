@@ -42,23 +42,23 @@ export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap
     const other = onPort.find(({ protocol }) => protocol !== first?.protocol);
     for (const listener of onPort) {
       const { protocol, hostname, key, port } = listener;
-      const stranger = protocol === first?.protocol ? other : first;
+      const foreign = protocol === first?.protocol ? other : first;
       const twin = byHostname.get(`${protocol ?? ''} ${hostname}`)?.find((one) => one !== listener);
       // The message names the first of them.
-      const rival = (stranger ?? twin) && onPort.find((one) => one === stranger || one === twin);
-      if (rival)
-        verdicts.set(key, rival === twin ? sameHostname(listener, rival) : otherProtocol(port, rival));
+      const competitor = (foreign ?? twin) && onPort.find((one) => one === foreign || one === twin);
+      if (competitor)
+        verdicts.set(key, competitor === twin ? sameHostname(listener, competitor) : otherProtocol(port, competitor));
     }
   }
   return verdicts;
 }
 
-function otherProtocol(port: number, rival: ListenerNode): Verdict {
-  return protocolConflict(`Port ${port} is also used by ${nameOf(rival)} with a different protocol`);
+function otherProtocol(port: number, competitor: ListenerNode): Verdict {
+  return protocolConflict(`Port ${port} is also used by ${nameOf(competitor)} with a different protocol`);
 }
 
-function sameHostname(listener: ListenerNode, rival: ListenerNode): Verdict {
-  return hostnameConflict(`${describePlace(listener)} is also used by ${nameOf(rival)}`);
+function sameHostname(listener: ListenerNode, competitor: ListenerNode): Verdict {
+  return hostnameConflict(`${describeLocation(listener)} is also used by ${nameOf(competitor)}`);
 }
 
 /** A listener of a protocol that is not served takes part in nothing. */
@@ -80,7 +80,7 @@ export class PortClaims {
 
   /** The conflict with an earlier listener that prevents this one from being admitted. */
   refuse(listener: ListenerNode): Verdict | undefined {
-    const holder = this.#ports.get(placeOf(listener));
+    const holder = this.#ports.get(portKeyOf(listener));
     if (!holder) return undefined;
     // The port is in use whether or not the protocol is supported.
     const conflicts =
@@ -94,16 +94,16 @@ export class PortClaims {
     }
     const same = holder.byHostname.get(listener.hostname);
     return same && !canShare(same, listener)
-      ? hostnameConflict(`${describePlace(listener)} is already used by ${nameOf(same)}`)
+      ? hostnameConflict(`${describeLocation(listener)} is already used by ${nameOf(same)}`)
       : undefined;
   }
 
   /** Claims for a listener that is not refused. */
   admit(listener: ListenerNode): void {
     if (listener.protocol === undefined || listener.notAccepted) return;
-    const holder = this.#ports.get(placeOf(listener));
+    const holder = this.#ports.get(portKeyOf(listener));
     if (!holder) {
-      this.#ports.set(placeOf(listener), {
+      this.#ports.set(portKeyOf(listener), {
         first: listener,
         byHostname: new Map([[listener.hostname, listener]]),
       });
@@ -114,7 +114,7 @@ export class PortClaims {
 }
 
 /** TCP and UDP have their own ports. */
-function placeOf({ protocol, unserved, port }: ListenerNode): string {
+function portKeyOf({ protocol, unserved, port }: ListenerNode): string {
   return `${(protocol ?? unserved) === 'udp' ? 'udp' : 'tcp'}/${port}`;
 }
 
@@ -146,7 +146,7 @@ function sameTlsEnd(a: TerminationSpec, b: TerminationSpec): boolean {
   );
 }
 
-function describePlace({ port, protocol, hostname }: ListenerNode): string {
+function describeLocation({ port, protocol, hostname }: ListenerNode): string {
   const hasHostname = protocol === 'http' || protocol === 'tls';
   return hasHostname ? `Port ${port} with hostname ${printHostname(hostname)}` : `Port ${port}`;
 }

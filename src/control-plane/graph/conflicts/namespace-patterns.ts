@@ -67,7 +67,7 @@ export class NamespacePatterns {
       if (!object) continue;
       const { namespace = '' } = object.metadata;
       const size = current ? this.#sizeOf(patternsOf(current)) : 0;
-      if (this.#note(namespace, { id: patternKeyOf(kind, object), createdAt: createdAtOf(object), size }))
+      if (this.#record(namespace, { id: patternKeyOf(kind, object), createdAt: createdAtOf(object), size }))
         yield namespace;
     }
   }
@@ -77,7 +77,7 @@ export class NamespacePatterns {
   }
 
   /** Returns false if the object has no patterns and had none. */
-  #note(namespace: string, usage: Usage): boolean {
+  #record(namespace: string, usage: Usage): boolean {
     const usages = this.#usages.get(namespace);
     if (usage.size === 0) return usages?.delete(usage.id) ?? false;
     this.#usages.set(namespace, (usages ?? new Map<string, Usage>()).set(usage.id, usage));

@@ -1,6 +1,6 @@
 import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
-import { amendSorted } from '../../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
 import { listDifference, type ListDifference } from '../../../shared/util/collections/differences.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import { resolveRoute, type HostRefusal, type RouteNode, type ResolvedRoute } from '../nodes/route.js';
@@ -58,7 +58,7 @@ export class RouteResolver {
     for (const route of difference.added) changes.set(route.key, route);
     for (const key of this.#compare(difference, resolution))
       if (!changes.has(key)) changes.set(key, this.#resolved.get(key)?.route);
-    this.#sorted = amendSorted(this.#sorted, this.#renew(changes), ({ route }) => route.key);
+    this.#sorted = updateSorted(this.#sorted, this.#renew(changes), ({ route }) => route.key);
     return {
       routes: this.#sorted,
       verdicts: this.#mergeVerdicts(resolution.verdicts),

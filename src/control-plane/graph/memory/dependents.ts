@@ -9,8 +9,8 @@ import type { Recorded, Tables } from './lookup.js';
 export class Dependents<Rows> {
   readonly #tables = new Map<keyof Rows, Links>();
 
-  note(id: string, recorded: Recorded<Rows, unknown> | undefined): void {
-    for (const { table, key } of recorded?.answers ?? []) {
+  record(id: string, recorded: Recorded<Rows, unknown> | undefined): void {
+    for (const { table, key } of recorded?.reads ?? []) {
       const links = this.#tables.get(table) ?? new Links();
       this.#tables.set(table, links);
       links.add(key, id);
@@ -18,7 +18,7 @@ export class Dependents<Rows> {
   }
 
   forget(id: string, recorded: Recorded<Rows, unknown> | undefined): void {
-    for (const { table, key } of recorded?.answers ?? []) this.#tables.get(table)?.remove(key, id);
+    for (const { table, key } of recorded?.reads ?? []) this.#tables.get(table)?.remove(key, id);
   }
 
   /** All dependents that looked up an object that has since changed. */

@@ -1,5 +1,5 @@
 import { changedKeys } from '../../../shared/util/collections/differences.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { Dependents } from './dependents.js';
 import { type Lookup, type Recorded, renew, type Tables } from './lookup.js';
 
@@ -25,7 +25,7 @@ export class DerivedMap<Rows, Source, Result> {
     const changes = [...outdated].map((key) => [key, this.#renew(key, sources.get(key), tables)] as const);
     this.#sources = sources;
     this.#tables = tables;
-    if (changes.length > 0) this.#results = amendMap(this.#results, changes);
+    if (changes.length > 0) this.#results = updateMap(this.#results, changes);
     return this.#results;
   }
 
@@ -36,7 +36,7 @@ export class DerivedMap<Rows, Source, Result> {
         ? undefined
         : renew(before, [source], tables, (lookup) => this.#derive(source, lookup));
     this.#dependents.forget(key, before);
-    this.#dependents.note(key, now);
+    this.#dependents.record(key, now);
     if (now) this.#recorded.set(key, now);
     else this.#recorded.delete(key);
     return now?.result;

@@ -1,4 +1,4 @@
-import { listDifference, noteDifference } from '../../../shared/util/collections/differences.js';
+import { listDifference, recordDifference } from '../../../shared/util/collections/differences.js';
 import { sameItems } from './memo.js';
 import { joinLists, type List } from '../../../shared/util/collections/list.js';
 
@@ -17,7 +17,7 @@ export class JoinedLists<V> {
     // between them look changed.
     if (lists.length === before.length && others.length > 0) {
       const differences = lists.map((list, index) => listDifference(before[index] ?? [], list));
-      noteDifference(joinedBefore, this.#joined, {
+      recordDifference(joinedBefore, this.#joined, {
         removed: differences.flatMap(({ removed }) => removed),
         added: differences.flatMap(({ added }) => added),
       });

@@ -24,11 +24,11 @@ export function viewOf<Rows, K extends keyof Rows>(lookup: Lookup<Rows>, table: 
 export interface Recorded<Rows, T> {
   /** The object itself, and whatever was not looked up. */
   readonly inputs: readonly unknown[];
-  readonly answers: readonly Response<Rows>[];
+  readonly reads: readonly TableRead<Rows>[];
   readonly result: T;
 }
 
-interface Response<Rows> {
+interface TableRead<Rows> {
   readonly table: keyof Rows;
   readonly key: string;
   readonly value: unknown;
@@ -43,9 +43,9 @@ export function renew<Rows, T>(
   tables: Views<Rows>,
   compute: (lookup: Lookup<Rows>) => T,
 ): Recorded<Rows, T> {
-  if (known && sameItems(known.inputs, inputs) && stillTrue(known.answers, tables)) return known;
+  if (known && sameItems(known.inputs, inputs) && stillTrue(known.reads, tables)) return known;
   // The rules of a route mostly make the same lookups, so each is recorded once.
-  const responses = new Map<string, Response<Rows>>();
+  const responses = new Map<string, TableRead<Rows>>();
   const result = compute({
     find: (table, key) => {
       const value = tables[table].get(key);
@@ -53,10 +53,10 @@ export function renew<Rows, T>(
       return value;
     },
   });
-  return { inputs, answers: [...responses.values()], result: shareStructure(known?.result, result) };
+  return { inputs, reads: [...responses.values()], result: shareStructure(known?.result, result) };
 }
 
-function stillTrue<Rows>(responses: readonly Response<Rows>[], tables: Views<Rows>): boolean {
+function stillTrue<Rows>(responses: readonly TableRead<Rows>[], tables: Views<Rows>): boolean {
   for (const { table, key, value } of responses) if (tables[table].get(key) !== value) return false;
   return true;
 }

@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '../../apis/meta.js';
-import { amendSortedArray } from '../../../shared/util/collections/amend-sorted.js';
+import { updateSortedArray } from '../../../shared/util/collections/update-sorted.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 
 /**
  * Indexes objects by something that they refer to. It is updated incrementally, so only changed objects are
@@ -19,7 +19,7 @@ export class ObjectIndex<V extends KubernetesObject> {
   of(source: ReadonlyMap<string, V>): ReadonlyMap<string, readonly V[]> {
     if (source === this.#source) return this.#groups;
     const changes = new Map<string, Map<string, V | undefined>>();
-    const note = (object: V | undefined, isThere: boolean): void => {
+    const record = (object: V | undefined, isThere: boolean): void => {
       if (!object) return;
       for (const key of this.#keysOf(object)) {
         const members = changes.get(key) ?? new Map<string, V | undefined>();
@@ -27,15 +27,15 @@ export class ObjectIndex<V extends KubernetesObject> {
       }
     };
     for (const key of changedKeys(this.#source, source)) {
-      note(this.#source.get(key), false);
-      note(source.get(key), true);
+      record(this.#source.get(key), false);
+      record(source.get(key), true);
     }
     const groups = [...changes].map(([key, members]) => {
-      const group = amendSortedArray(this.#groups.get(key) ?? [], members, nameOf);
+      const group = updateSortedArray(this.#groups.get(key) ?? [], members, nameOf);
       return [key, group.length > 0 ? group : undefined] as const;
     });
     this.#source = source;
-    return (this.#groups = amendMap(this.#groups, groups));
+    return (this.#groups = updateMap(this.#groups, groups));
   }
 }
 

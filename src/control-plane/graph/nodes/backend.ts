@@ -8,7 +8,7 @@ import type { Checked } from '../checks/checked.js';
 import type { PolicyCheck } from '../checks/policy-check.js';
 import { backendConditions } from '../conditions/backend.js';
 import type { Scope } from '../context.js';
-import { examineBackendTlsPolicy } from '../policies/backend-tls-policy.js';
+import { resolveBackendTlsPolicy } from '../policies/backend-tls-policy.js';
 import type { BackendTlsSettings } from '../policies/backend-tls-node.js';
 import type { BackendTarget } from '../references/resolved-backend.js';
 import { resolveCertificates } from '../references/certificate.js';
@@ -19,7 +19,7 @@ import type { XBackendNode } from './backend-node.js';
 const PORT_NAME = 'backend';
 const HTTP2: ReadonlySet<string> = new Set(['HTTP2', 'H2C', 'GRPC']);
 
-export function examineBackend(backend: Checked<Backend, PolicyCheck>, scope: Scope): XBackendNode {
+export function resolveRuleBackend(backend: Checked<Backend, PolicyCheck>, scope: Scope): XBackendNode {
   const { metadata, spec } = backend;
   const { namespace, name } = metadata;
   const id = `${namespace}/${name}`;
@@ -99,7 +99,7 @@ function resolveTls({ metadata, spec }: Backend, scope: Scope): ResolvedTls {
     metadata,
     spec: { targetRefs: [], validation },
   } as const;
-  const { tls, accepted } = examineBackendTlsPolicy(policy, scope);
+  const { tls, accepted } = resolveBackendTlsPolicy(policy, scope);
   if (!tls) return { problem: accepted.message.replaceAll('spec.validation', 'spec.tls.validation') };
   if (!clientCertificateRef) return { tls };
   const from = {

@@ -9,7 +9,7 @@ import type { Checked } from '../checks/checked.js';
 import { checkGatewayClass, type GatewayClassCheck } from '../checks/gateway-class.js';
 import type { ClassNode } from './class-node.js';
 
-export function examineGatewayClass(
+export function toClassNode(
   gatewayClass: Checked<GatewayClass, GatewayClassCheck>,
   scope: Scope,
 ): ClassNode {

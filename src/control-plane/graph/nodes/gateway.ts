@@ -8,7 +8,7 @@ import { usesInsecureFallback } from './client-validation.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import type { Scope } from '../context.js';
 import type { ClassNode } from './class-node.js';
-import { examineListeners } from './listener.js';
+import { toListenerNodes } from './listener.js';
 import type { ListenerOwner } from './listener-node.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
@@ -19,7 +19,7 @@ import { checkGateway, type GatewayCheck } from '../checks/gateway.js';
 import type { GatewayNode, Infrastructure } from './gateway-node.js';
 
 /** Undefined when the Gateway's class is not ours. */
-export function examineGateway(
+export function toGatewayNode(
   gateway: Checked<Gateway, GatewayCheck>,
   scope: Scope,
 ): GatewayNode | undefined {
@@ -49,7 +49,7 @@ export function examineGateway(
     generation: metadata.generation ?? 0,
     className: gatewayClass.name,
     parameters,
-    listeners: examineListeners(check.listeners, owner, inner),
+    listeners: toListenerNodes(check.listeners, owner, inner),
     ...requests,
     allowedListeners: allowedListenersOf(gateway),
     ...(refused && { refused }),

@@ -17,17 +17,17 @@ export interface GrpcRulesNode extends RulesVerdict {
 }
 
 /** Resolves the references in the rules of a GRPCRoute; parents play no part. */
-export function examineGrpcRules(route: Checked<GrpcRoute, RuleFaults>, scope: Scope): GrpcRulesNode {
+export function resolveGrpcRules(route: Checked<GrpcRoute, RuleFaults>, scope: Scope): GrpcRulesNode {
   const faults = route.check ?? checkGrpcRoute(route, scope.libraries);
   const rules = (route.spec.rules ?? []).map((rule, index) => {
-    const node = examineRule(rule, index, route, scope);
+    const node = resolveRule(rule, index, route, scope);
     const fault = findPatternOverflow('GRPCRoute', route, rule, scope) ?? faults[index];
     return fault ? { ...node, fault } : node;
   });
   return { rules, ...evaluateRules(rules) };
 }
 
-function examineRule(rule: GrpcRouteRule, index: number, route: GrpcRoute, scope: Scope): GrpcRuleNode {
+function resolveRule(rule: GrpcRouteRule, index: number, route: GrpcRoute, scope: Scope): GrpcRuleNode {
   const field = `spec.rules[${index}]`;
   const owner = { kind: 'GRPCRoute', namespace: route.metadata.namespace, field } as const;
   const backends = resolveBackends(rule.backendRefs ?? [], owner, scope);

@@ -26,17 +26,17 @@ export interface HttpRulesNode extends RulesVerdict {
 }
 
 /** Resolves the references in the rules of an HTTPRoute; parents play no part. */
-export function examineHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: Scope): HttpRulesNode {
+export function resolveHttpRules(route: Checked<HttpRoute, RuleFaults>, scope: Scope): HttpRulesNode {
   const faults = route.check ?? checkHttpRoute(route, scope.libraries);
   const rules = route.spec.rules.map((rule, index) => {
-    const node = examineRule(rule, index, route, scope);
+    const node = resolveRule(rule, index, route, scope);
     const fault = findPatternOverflow('HTTPRoute', route, rule, scope) ?? faults[index];
     return fault ? { ...node, fault } : node;
   });
   return { rules, ...evaluateRules(rules) };
 }
 
-function examineRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope: Scope): HttpRuleNode {
+function resolveRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope: Scope): HttpRuleNode {
   const field = `spec.rules[${index}]`;
   const owner = { kind: 'HTTPRoute', namespace: route.metadata.namespace, field } as const;
   const backends = resolveBackends(rule.backendRefs ?? [], owner, scope);

@@ -8,7 +8,7 @@ import type { GatewayScope } from './gateway-scope.js';
  * Whether an HTTPS listener can offer HTTP/3, as far as it is up to the listener itself. Undefined where HTTP/3 is off.
  * The annotation of the Gateway overrides the parameter of its class.
  */
-export function examineHttp3(
+export function resolveHttp3(
   port: number,
   tls: TlsParameters | undefined,
   { gateway, parameters, settings }: GatewayScope,

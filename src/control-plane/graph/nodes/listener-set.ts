@@ -5,7 +5,7 @@ import type { Scope } from '../context.js';
 import type { GatewayNode } from './gateway-node.js';
 import type { GatewayScope } from './gateway-scope.js';
 import { selects } from '../references/label-selector.js';
-import { examineListeners } from './listener.js';
+import { toListenerNodes } from './listener.js';
 import type { ListenerOwner } from './listener-node.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
@@ -21,7 +21,7 @@ export function parentOf({ metadata, spec }: ListenerSet): string | undefined {
   return `${namespace ?? metadata.namespace}/${name}`;
 }
 
-export function examineListenerSet(
+export function toListenerSetNode(
   listenerSet: Checked<ListenerSet, readonly ListenerCheck[]>,
   parent: { readonly node: GatewayNode; readonly gateway: Gateway },
   scope: Scope,
@@ -41,7 +41,7 @@ export function examineListenerSet(
     generation: metadata.generation ?? 0,
     gateway: parent.node.id,
     allowed: isAllowed(metadata.namespace, parent, scope),
-    listeners: examineListeners(listenerSet.check ?? checkListeners(listenerSet), owner, inner),
+    listeners: toListenerNodes(listenerSet.check ?? checkListeners(listenerSet), owner, inner),
     ...ignoredFieldsOf(listenerSet),
   };
 }

@@ -11,7 +11,7 @@ import { readTlsParameters } from '../references/tls-options.js';
 import type { GatewayScope } from './gateway-scope.js';
 import { resolveListenerFilters } from './listener-filters.js';
 import type { ListenerCheck } from '../checks/listeners.js';
-import { examineHttp3 } from './http3.js';
+import { resolveHttp3 } from './http3.js';
 import type { ListenerNode, PortProtocol, ListenerOwner, TerminationSpec } from './listener-node.js';
 
 const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
@@ -23,7 +23,7 @@ const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
 };
 
 /** Examines the listeners of a Gateway, or of a ListenerSet attached to it. */
-export function examineListeners(
+export function toListenerNodes(
   checks: readonly ListenerCheck[],
   owner: ListenerOwner,
   scope: GatewayScope,
@@ -31,13 +31,13 @@ export function examineListeners(
   return checks.map((check) => {
     const { filters, refused, unresolved: problem } = resolveListenerFilters(check.listener, owner, scope);
     const unsupported = check.unsupported ?? refused;
-    const node = examineListener({ ...check, unsupported }, owner, scope);
+    const node = toListenerNode({ ...check, unsupported }, owner, scope);
     if (unsupported) return { ...node, isClosed: true };
     return filters.length === 0 ? node : { ...node, filters, ...unresolved(node.unresolved ?? problem) };
   });
 }
 
-function examineListener(check: ListenerCheck, owner: ListenerOwner, scope: GatewayScope): ListenerNode {
+function toListenerNode(check: ListenerCheck, owner: ListenerOwner, scope: GatewayScope): ListenerNode {
   const { listener, kinds } = check;
   const base = describe(listener, owner, scope.gateway);
   const protocol = PORT_PROTOCOLS[listener.protocol];
@@ -57,7 +57,7 @@ function examineListener(check: ListenerCheck, owner: ListenerOwner, scope: Gate
   if (protocol !== 'tls') {
     return { ...named, ...unresolved(kinds.problem), servable: kinds.supported.length > 0 };
   }
-  const tls = examineTls(listener, owner, scope);
+  const tls = resolveTls(listener, owner, scope);
   return {
     ...named,
     tls: tls.tls,
@@ -106,14 +106,14 @@ function isReserved(port: number, { settings, parameters }: GatewayScope): boole
   );
 }
 
-interface ExaminedTls {
+interface ResolvedTls {
   readonly tls: TerminationSpec;
   readonly unresolved?: Condition;
   readonly notAccepted?: Condition;
   readonly servable: boolean;
 }
 
-function examineTls(listener: Listener, owner: ListenerOwner, scope: GatewayScope): ExaminedTls {
+function resolveTls(listener: Listener, owner: ListenerOwner, scope: GatewayScope): ResolvedTls {
   const carries = listener.protocol === 'HTTPS' ? 'http' : 'stream';
   if (listener.tls?.mode === 'Passthrough') {
     return { tls: { mode: 'passthrough', carries, certificates: [] }, servable: true };
@@ -122,7 +122,7 @@ function examineTls(listener: Listener, owner: ListenerOwner, scope: GatewayScop
   const clients = resolveClientValidation(scope.gateway, listener, scope);
   const { certificates } = resolved;
   const { parameters } = readTlsParameters(listener.tls?.options, 'server');
-  const http3 = carries === 'http' && examineHttp3(listener.port, parameters, scope);
+  const http3 = carries === 'http' && resolveHttp3(listener.port, parameters, scope);
   const tls: TerminationSpec = {
     mode: 'terminate',
     carries,

@@ -8,7 +8,7 @@ const MANY = 16;
  * The indexes of listeners by hostname. An object with thousands of listeners has thousands of routes that
  * look them up.
  */
-const places = new WeakMap<readonly ListenerNode[], ReadonlyMap<string, readonly number[]>>();
+const locations = new WeakMap<readonly ListenerNode[], ReadonlyMap<string, readonly number[]>>();
 
 /** The listeners that may overlap with these hostnames, in their original order. */
 export function listenersFor(
@@ -18,18 +18,18 @@ export function listenersFor(
   const wanted = (hostnames ?? []).map(normalizeHostname);
   const isExact = wanted.length > 0 && !wanted.some((one) => one === '' || one.startsWith('*.'));
   if (!isExact || listeners.length < MANY) return listeners;
-  const byHostname = places.get(listeners) ?? indexPlaces(listeners);
-  places.set(listeners, byHostname);
+  const byHostname = locations.get(listeners) ?? indexPositions(listeners);
+  locations.set(listeners, byHostname);
   const near = new Set(wanted.flatMap(hostnameChain).flatMap((hostname) => byHostname.get(hostname) ?? []));
-  return [...near].sort((a, b) => a - b).flatMap((place) => listeners[place] ?? []);
+  return [...near].sort((a, b) => a - b).flatMap((location) => listeners[location] ?? []);
 }
 
-function indexPlaces(listeners: readonly ListenerNode[]): ReadonlyMap<string, readonly number[]> {
+function indexPositions(listeners: readonly ListenerNode[]): ReadonlyMap<string, readonly number[]> {
   const index = new Map<string, number[]>();
-  for (const [place, { hostname }] of listeners.entries()) {
+  for (const [location, { hostname }] of listeners.entries()) {
     const known = index.get(hostname);
-    if (known) known.push(place);
-    else index.set(hostname, [place]);
+    if (known) known.push(location);
+    else index.set(hostname, [location]);
   }
   return index;
 }

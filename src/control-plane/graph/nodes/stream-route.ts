@@ -14,7 +14,7 @@ export interface StreamRulesNode extends RulesVerdict {
   readonly backends: readonly BackendNode[];
 }
 
-export function examineStreamRules(
+export function resolveStreamRules(
   route: Checked<TlsRoute | TcpRoute | UdpRoute, RuleFaults>,
   kind: 'TLSRoute' | 'TCPRoute' | 'UDPRoute',
   scope: Scope,

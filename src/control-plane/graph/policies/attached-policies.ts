@@ -1,6 +1,6 @@
 import type { Condition } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { compareAge } from '../conflicts/precedence.js';
 import type { Aged } from '../conflicts/aged.js';
 import { DerivedMap } from '../memory/derived-map.js';
@@ -42,10 +42,10 @@ export class AttachedPolicies<Node extends TargetingNode> {
   readonly #attached: DerivedMap<TargetRows, Node, AttachedPolicy<Node>>;
   #last: PolicyAttachments<Node> = { policies: new Map(), byTarget: new Map() };
 
-  constructor(place: (node: Node, missing: Missing) => readonly Placement<Node>[] = validPlacements) {
+  constructor(placementsOf: (node: Node, missing: Missing) => readonly Placement<Node>[] = validPlacements) {
     this.#attached = new DerivedMap((node, lookup) => {
       const missing = node.targets.map((target) => findMissing(target, lookup));
-      return { node, missing, placements: place(node, missing) };
+      return { node, missing, placements: placementsOf(node, missing) };
     });
   }
 
@@ -67,7 +67,7 @@ export class AttachedPolicies<Node extends TargetingNode> {
     const lists = [...changed].map(
       ([key, own]) => [key, own.size > 0 ? [...own].sort((a, b) => compareAge(b, a)) : undefined] as const,
     );
-    return (this.#last = { policies, byTarget: amendMap(before.byTarget, lists) });
+    return (this.#last = { policies, byTarget: updateMap(before.byTarget, lists) });
   }
 }
 

@@ -14,7 +14,7 @@ import { checkBackendTlsPolicy } from '../checks/backend-tls-policy.js';
 import type { PolicyCheck } from '../checks/policy-check.js';
 import type { BackendTlsNode, BackendTlsTarget, SubjectAltNameSetting } from './backend-tls-node.js';
 
-export function examineBackendTlsPolicy(
+export function resolveBackendTlsPolicy(
   policy: Checked<BackendTlsPolicy, PolicyCheck>,
   scope: Scope,
 ): BackendTlsNode {

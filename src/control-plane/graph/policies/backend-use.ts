@@ -1,6 +1,6 @@
 import { listDifference } from '../../../shared/util/collections/differences.js';
 import { targetsOfRoute } from './backend-targets.js';
-import { gatewaysOf } from './governed-routes.js';
+import { gatewaysOf } from './affected-routes.js';
 import type { ResolvedRoute } from '../nodes/route.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { addCount } from '../../../shared/util/collections/collections.js';

@@ -25,7 +25,7 @@ export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
   readonly resolvedRefs: Condition;
 }
 
-export function examineCachePolicy(
+export function resolveCachePolicy(
   policy: Checked<TricksterCachePolicy, TricksterCacheCheck>,
   names: ConfiguredNames,
 ): CachePolicyNode {

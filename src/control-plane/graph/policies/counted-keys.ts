@@ -1,4 +1,4 @@
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { addCount } from '../../../shared/util/collections/collections.js';
 
 const NONE: readonly string[] = [];
@@ -14,7 +14,7 @@ export class CountedKeys {
   #keys: KeySet = new Map();
 
   get keys(): KeySet {
-    if (this.#changes.size > 0) this.#keys = amendMap(this.#keys, this.#changes);
+    if (this.#changes.size > 0) this.#keys = updateMap(this.#keys, this.#changes);
     this.#changes.clear();
     return this.#keys;
   }

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { TelemetryPolicy } from '../../apis/gateway/telemetry-policy.js';
 import { BackendUseFinder, type BackendUse } from './backend-use.js';
-import { examineCachePolicy, type CachePolicyNode } from './cache-policy.js';
+import { resolveCachePolicy, type CachePolicyNode } from './cache-policy.js';
 import type { GraphContext } from '../context.js';
 import type { Tables } from '../memory/lookup.js';
 import { reuseMap } from '../memory/reuse-map.js';
@@ -15,16 +15,16 @@ import type { BackendTlsResolution } from './resolve-backend-tls.js';
 import {
   type Telemetry,
   type TelemetryNode,
-  examineTelemetryPolicy,
+  resolveTelemetryPolicy,
   resolveTelemetry,
 } from './telemetry-policy.js';
-import { examineTrafficPolicy, type TrafficPolicyNode } from './traffic-policy.js';
+import { resolveTrafficPolicy, type TrafficPolicyNode } from './traffic-policy.js';
 import {
   TricksterTrafficResolver,
   type TricksterTraffic,
 } from './trickster-traffic/trickster-traffic-resolver.js';
-import { BackendSettingsResolver, type BackendGovernance } from './backends/backend-settings-resolver.js';
-import { GovernedRoutes, type RulesByGateway } from './governed-routes.js';
+import { BackendSettingsResolver, type BackendCoverage } from './backends/backend-settings-resolver.js';
+import { AffectedRoutes, type RulesByGateway } from './affected-routes.js';
 import { AttachedPolicies, type PolicyAttachments } from './attached-policies.js';
 import type { KeySet } from './counted-keys.js';
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
@@ -41,7 +41,7 @@ export interface Policies {
   readonly cacheReach: CachePolicyReach;
   readonly cacheSettings: CacheSettingsByGateway;
   readonly tricksterTraffic: TricksterTraffic;
-  readonly backends: BackendGovernance;
+  readonly backends: BackendCoverage;
   readonly telemetry: Telemetry;
 }
 
@@ -79,7 +79,7 @@ const UNUSED: BackendUse = { gatewaysOf: () => new Set() };
 export class PolicyResolver {
   readonly #cacheNodes: DerivedMap<Rows, TricksterCachePolicy, CachePolicyNode>;
   readonly #cache = new AttachedPolicies<CachePolicyNode>();
-  readonly #governed = new GovernedRoutes<RuleCacheSettings, keyof CachePolicyReach>(
+  readonly #affected = new AffectedRoutes<RuleCacheSettings, keyof CachePolicyReach>(
     'reached',
     'effective',
     'caching',
@@ -94,9 +94,9 @@ export class PolicyResolver {
   #parameters: ReadonlyMap<string, ClassParameters> = new Map();
 
   constructor(context: GraphContext) {
-    this.#cacheNodes = new DerivedMap((policy) => examineCachePolicy(policy, context.settings.names));
+    this.#cacheNodes = new DerivedMap((policy) => resolveCachePolicy(policy, context.settings.names));
     this.#telemetry = new DerivedMap((policy, lookup) =>
-      examineTelemetryPolicy(policy, { ...context, lookup }),
+      resolveTelemetryPolicy(policy, { ...context, lookup }),
     );
     this.#tricksterTraffic = new TricksterTrafficResolver(context);
   }
@@ -106,14 +106,14 @@ export class PolicyResolver {
     const ofGateways = new Map([...tables.gateways].map(([id, { parameters }]) => [id, parameters]));
     const parameters = (this.#parameters = reuseMap(this.#parameters, ofGateways));
     const cache = this.#cache.of(this.#cacheNodes.of(cluster.TricksterCachePolicy, tables), cluster);
-    const isAsked =
+    const isRequested =
       backendTls.policies.length > 0 || cluster.XBackendTrafficPolicy.size + cluster.XBackend.size > 0;
-    const backendUse = isAsked ? this.#use.find(routes) : UNUSED;
+    const backendUse = isRequested ? this.#use.find(routes) : UNUSED;
     const tricksterTraffic = this.#tricksterTraffic.resolve(input);
     return {
       backendTls,
       backendUse,
-      traffic: this.#examineTraffic(input, backendUse),
+      traffic: this.#resolveTraffic(input, backendUse),
       cache,
       ...this.#mergeSettings(routes, cache),
       tricksterTraffic,
@@ -134,11 +134,11 @@ export class PolicyResolver {
     this.#traffic.endGeneration();
   }
 
-  #examineTraffic({ cluster, tables }: PolicyInput, use: BackendUse): readonly TrafficPolicyNode[] {
+  #resolveTraffic({ cluster, tables }: PolicyInput, use: BackendUse): readonly TrafficPolicyNode[] {
     return sorted(cluster.XBackendTrafficPolicy).map(([key, policy]) =>
       this.#traffic.keep(
         key,
-        examineTrafficPolicy(policy, use, {
+        resolveTrafficPolicy(policy, use, {
           services: cluster.Service,
           policiesOf: (service) => tables.trafficPolicies.get(service) ?? [],
         }),
@@ -152,8 +152,8 @@ export class PolicyResolver {
   ): Pick<Policies, 'cacheReach' | 'cacheSettings'> {
     const governable =
       byTarget.size > 0 || [...this.#parameters.values()].some(namesCache) ? routes : NO_ROUTES;
-    const resolutionInputs = { said: byTarget, parameters: this.#parameters };
-    const { rules, reach } = this.#governed.follow(governable, resolutionInputs, (route, gateway) => {
+    const resolutionInputs = { attached: byTarget, parameters: this.#parameters };
+    const { rules, reach } = this.#affected.follow(governable, resolutionInputs, (route, gateway) => {
       if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return undefined;
       const parameters = this.#parameters.get(gateway) ?? {};
       const settings = routeCacheSettings({ route, gateway, parameters }, byTarget);

@@ -2,10 +2,10 @@ import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js'
 import { compareAge } from '../conflicts/precedence.js';
 import type { GraphContext } from '../context.js';
 import { RecordedMemo, type Tables } from '../memory/lookup.js';
-import { Memories } from '../memory/memories.js';
+import { GraphCaches } from '../memory/graph-caches.js';
 import { Memo } from '../memory/memo.js';
 import type { Rows } from '../memory/rows.js';
-import { examineBackendTlsPolicy } from './backend-tls-policy.js';
+import { resolveBackendTlsPolicy } from './backend-tls-policy.js';
 import type { BackendTlsNode, BackendTlsTarget, ServiceTls } from './backend-tls-node.js';
 
 /** Which policy governs each Service and port. */
@@ -19,9 +19,9 @@ export interface BackendTlsResolution {
 /** Examines BackendTLSPolicies and compares them with each other. */
 export class BackendTlsResolver {
   readonly #context: GraphContext;
-  readonly #memories = new Memories();
-  readonly #nodes = this.#memories.keep(new RecordedMemo<Rows, BackendTlsNode>());
-  readonly #winners = this.#memories.keep(new Memo<BackendTlsResolution['winners']>());
+  readonly #caches = new GraphCaches();
+  readonly #nodes = this.#caches.keep(new RecordedMemo<Rows, BackendTlsNode>());
+  readonly #winners = this.#caches.keep(new Memo<BackendTlsResolution['winners']>());
 
   constructor(context: GraphContext) {
     this.#context = context;
@@ -32,14 +32,14 @@ export class BackendTlsResolver {
       const policy = policies.get(key);
       if (!policy) return [];
       return this.#nodes.get(key, [policy], tables, (lookup) =>
-        examineBackendTlsPolicy(policy, { ...this.#context, lookup }),
+        resolveBackendTlsPolicy(policy, { ...this.#context, lookup }),
       );
     });
     return { policies: nodes, winners: this.#winners.get('all', nodes, () => findWinners(nodes)) };
   }
 
   endGeneration(): void {
-    this.#memories.endGeneration();
+    this.#caches.endGeneration();
   }
 }
 

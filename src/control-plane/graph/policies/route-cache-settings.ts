@@ -19,7 +19,7 @@ export interface RuleCacheSettings {
 }
 
 /** A route with what governs it at one Gateway. */
-export interface GovernedRoute {
+export interface AffectedRoute {
   readonly route: Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
   /** `namespace/name`. */
   readonly gateway: string;
@@ -45,7 +45,7 @@ export interface RouteCacheSettings {
  * a GRPCRoute.
  */
 export function routeCacheSettings(
-  { route, gateway, parameters }: GovernedRoute,
+  { route, gateway, parameters }: AffectedRoute,
   policies: PoliciesByTarget,
 ): RouteCacheSettings {
   const reached = new Set<string>();
@@ -61,8 +61,8 @@ export function routeCacheSettings(
     const own = rule.name === undefined ? [] : winners.find([`${route.key}/${rule.name}`]);
     const layers = new Layers({ base, series }, [...above, ...own]);
     const backends = backendLayers(rule, layers, winners);
-    const governsRule = rule.backends.length === 0 || backends.size < rule.backends.length;
-    for (const one of [...backends.values(), ...(governsRule ? [layers] : [])]) {
+    const appliesToRule = rule.backends.length === 0 || backends.size < rule.backends.length;
+    for (const one of [...backends.values(), ...(appliesToRule ? [layers] : [])]) {
       const keys = one.policies.map(({ key }) => key);
       addAll(reached, keys);
       if (handlerOf(one.merged()) === 'proxycache') addAll(caching, keys);
@@ -103,7 +103,7 @@ function backendLayers(
   return result;
 }
 
-function policiesOfService(backend: ResolvedBackend, winners: Winners): readonly Governing[] {
+function policiesOfService(backend: ResolvedBackend, winners: Winners): readonly PolicyInputs[] {
   if (!('target' in backend)) return [];
   const { namespace, service, portName } = backend.target;
   const key = `Service/${namespace}/${service}`;
@@ -111,7 +111,7 @@ function policiesOfService(backend: ResolvedBackend, winners: Winners): readonly
 }
 
 /** A policy and the target through which it governs. */
-interface Governing {
+interface PolicyInputs {
   readonly key: string;
   readonly settings: CacheSettings;
 }
@@ -126,7 +126,7 @@ class Winners {
     this.#isGrpc = isGrpc;
   }
 
-  find(keys: readonly string[]): readonly Governing[] {
+  find(keys: readonly string[]): readonly PolicyInputs[] {
     return keys.flatMap((key) => {
       const node = winnerOf(this.#nodes.get(key));
       if (!node) return [];
@@ -149,9 +149,9 @@ interface ClassSettings {
 /** The layers of settings for one rule or backend, least specific first. */
 class Layers {
   readonly #ofClass: ClassSettings;
-  readonly policies: readonly Governing[];
+  readonly policies: readonly PolicyInputs[];
 
-  constructor(ofClass: ClassSettings, policies: readonly Governing[]) {
+  constructor(ofClass: ClassSettings, policies: readonly PolicyInputs[]) {
     this.#ofClass = ofClass;
     this.policies = policies;
   }
@@ -160,7 +160,7 @@ class Layers {
     return this.policies.length === 0 && Object.keys(this.#ofClass.base).length === 0;
   }
 
-  with(policies: readonly Governing[]): Layers {
+  with(policies: readonly PolicyInputs[]): Layers {
     return new Layers(this.#ofClass, [...this.policies, ...policies]);
   }
 
@@ -171,7 +171,7 @@ class Layers {
   }
 
   /** The policies that have a setting that no more specific layer overrides. */
-  contributors(): readonly Governing[] {
+  contributors(): readonly PolicyInputs[] {
     return this.policies.filter(({ settings }, index) => {
       const later = this.policies.slice(index + 1);
       return Object.keys(settings).some((field) => !later.some((one) => replaces(one.settings, field)));
@@ -184,7 +184,7 @@ function replaces(settings: CacheSettings, field: string): boolean {
   return !FOLDED.some((name) => name === field) && Object.hasOwn(settings, field);
 }
 
-function settingsOfClass({ cacheName, negativeCacheName }: GovernedRoute['parameters']): CacheSettings {
+function settingsOfClass({ cacheName, negativeCacheName }: AffectedRoute['parameters']): CacheSettings {
   return {
     ...(cacheName !== undefined && { cacheName }),
     ...(negativeCacheName !== undefined && { negativeCacheName }),

@@ -1,6 +1,6 @@
 import { listDifference, type ListDifference } from '../../../shared/util/collections/differences.js';
 import { Links } from '../../../shared/util/collections/links.js';
-import { firstPlace, type List } from '../../../shared/util/collections/list.js';
+import { firstIndex, type List } from '../../../shared/util/collections/list.js';
 import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
 import { targetsOfRoute } from './backend-targets.js';
 import { targetKeysOf } from './policy-target.js';
@@ -30,7 +30,7 @@ export class RoutesByTarget {
     return objects
       .flatMap((object) => [object, ...this.#links.of(object)])
       .flatMap((key) => {
-        const found = this.#routes.at(firstPlace(this.#routes, ({ route }) => route.key < key));
+        const found = this.#routes.at(firstIndex(this.#routes, ({ route }) => route.key < key));
         return found?.route.key === key ? found : [];
       });
   }

@@ -39,7 +39,7 @@ export interface Telemetry {
   readonly winners: ReadonlyMap<string, TelemetryNode>;
 }
 
-export function examineTelemetryPolicy(
+export function resolveTelemetryPolicy(
   policy: Checked<TelemetryPolicy, PolicyCheck>,
   scope: Scope,
 ): TelemetryNode {

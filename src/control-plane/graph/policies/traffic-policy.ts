@@ -17,7 +17,7 @@ export interface TrafficPolicyNode extends WithIgnoredFields {
   readonly gateways: readonly string[];
 }
 
-export function examineTrafficPolicy(
+export function resolveTrafficPolicy(
   policy: BackendTrafficPolicy,
   use: BackendUse,
   find: {
@@ -39,7 +39,7 @@ export function examineTrafficPolicy(
 function evaluate(
   policy: BackendTrafficPolicy,
   services: readonly string[],
-  { services: existing, policiesOf }: Parameters<typeof examineTrafficPolicy>[2],
+  { services: existing, policiesOf }: Parameters<typeof resolveTrafficPolicy>[2],
 ): Condition {
   const fault = faultOf(policy);
   if (fault !== undefined) return trafficPolicyConditions.invalid(fault);

@@ -54,7 +54,7 @@ export function resolveBackend(
     const missing = ref.port === undefined ? 'needs a port in the reference' : `has no port ${ref.port}`;
     return refuse(routeConditions.backendNotFound, [from.field, `Service ${key} ${missing}`]);
   }
-  return examinePort(service, port, from, scope);
+  return checkPort(service, port, from, scope);
 }
 
 function resolveExternalName(
@@ -66,7 +66,7 @@ function resolveExternalName(
   const protocol = from.kind === 'UDPRoute' ? 'UDP' : 'TCP';
   const destination = watchExternalName(service, { port: ref.port, protocol }, scope);
   if ('service' in destination) return resolveBackend({ ...ref, ...destination.service }, from, scope);
-  if ('port' in destination) return examinePort(service, destination.port, from, scope);
+  if ('port' in destination) return checkPort(service, destination.port, from, scope);
   return refuse(routeConditions.invalidKind, [
     from.field,
     `Service ${keyOf(service)} ${destination.problem}`,
@@ -74,7 +74,7 @@ function resolveExternalName(
 }
 
 /** TCPRoutes and UDPRoutes forward bytes and datagrams unchanged, so any protocol is allowed. */
-function examinePort(
+function checkPort(
   { metadata: { namespace, name } }: Service,
   port: ServicePort,
   { kind, field }: { readonly kind: RouteKind; readonly field: string },

@@ -1,7 +1,7 @@
 import { CERTIFICATES_GROUP } from '../../apis/groups.js';
 import type { Scope } from '../context.js';
 import { describeAbsent } from './absence.js';
-import { decodeBase64 } from './examine-secret.js';
+import { decodeBase64 } from './certificate-secret.js';
 
 /** CA certificates that a reference leads to, or why it leads to none. */
 export type CaBundle =

@@ -4,7 +4,7 @@ import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
 import { nearestKey } from '../../../shared/util/text/nearest-key.js';
 import type { Tables } from '../memory/lookup.js';
 import type { Rows } from '../memory/rows.js';
-import type { AnyRoute } from '../nodes/kind-examiner.js';
+import type { AnyRoute } from '../nodes/kind-resolver.js';
 import type { List } from '../../../shared/util/collections/list.js';
 
 /** A reference to something that does not exist, while one of our objects is called nearly so. */

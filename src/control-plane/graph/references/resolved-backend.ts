@@ -20,11 +20,11 @@ export interface BackendTarget {
   /** Why nothing may be sent to it, except bytes whose TLS does not end at the gateway. */
   readonly fault?: string;
   /** Present for an XBackend. `service` is then the generated Service that lists its pods. */
-  readonly backend?: BackendTraits;
+  readonly backend?: XBackendSettings;
 }
 
 /** What an XBackend says itself, and no policy of a Service can change. */
-interface BackendTraits {
+interface XBackendSettings {
   readonly name: string;
   /** Of type ExternalHostname. */
   readonly endpoint?: NamedEndpoint;

@@ -43,7 +43,7 @@ export class AnnotationReader {
   readonly #prefix: string;
   readonly #values: ReadonlyMap<string, string>;
   readonly #defaults: AnnotationDefaults;
-  readonly #asked = new Set<string>();
+  readonly #requested = new Set<string>();
   readonly #readSettings = new Set<string>();
   readonly #problems: AnnotationProblem[] = [];
 
@@ -71,7 +71,7 @@ export class AnnotationReader {
 
   /** The value on this Ingress, without the default. */
   own(name: string): string | undefined {
-    this.#asked.add(name);
+    this.#requested.add(name);
     const value = this.#values.get(name)?.trim();
     return value === '' ? undefined : value;
   }
@@ -150,7 +150,7 @@ export class AnnotationReader {
   }
 
   unsupported(name: string, why: string, severity: Severity = {}): void {
-    this.#asked.add(name);
+    this.#requested.add(name);
     if (this.#values.has(name) || this.setting(name) !== undefined)
       this.#report(name, 'unsupported', why, severity);
   }
@@ -181,7 +181,7 @@ export class AnnotationReader {
   /** All problems. Call it after every reader has run. */
   problems(): readonly AnnotationProblem[] {
     for (const name of this.#values.keys())
-      if (!this.#asked.has(name))
+      if (!this.#requested.has(name))
         this.#report(
           name,
           'invalid',
@@ -197,7 +197,7 @@ export class AnnotationReader {
     message: string,
     { isGuard = false }: Severity,
   ): void {
-    this.#asked.add(name);
+    this.#requested.add(name);
     if (!this.#values.has(name)) this.refuseDefault(name, message, { isGuard });
     else this.#problems.push({ annotation: `${this.#prefix}${name}`, type, message, isGuard });
   }

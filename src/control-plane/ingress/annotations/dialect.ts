@@ -4,20 +4,20 @@ import type { NginxDefaults } from '../nginx-defaults.js';
 import type { IngressSettings } from '../settings.js';
 import type { ConfigMaps } from '../tracked-objects.js';
 import type { AnnotationReader } from './annotation-reader.js';
-import type { IngressTraits } from './ingress-traits.js';
+import type { IngressFeatures } from './ingress-features.js';
 
 /** The annotations of one controller. */
 export interface Dialect {
   readonly prefix: string;
   /** Each reads the annotations of one feature. */
-  readonly readers: readonly TraitReader[];
+  readonly readers: readonly FeatureReader[];
 }
 
-type TraitReader = (
+type FeatureReader = (
   annotations: AnnotationReader,
   ingress: Ingress,
   context: ReadingContext,
-) => IngressTraits;
+) => IngressFeatures;
 
 /** What the annotations of one Ingress can refer to. */
 export interface ReadingContext {

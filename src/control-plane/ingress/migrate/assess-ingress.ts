@@ -17,15 +17,15 @@ export function assessIngress(
   services: ClusterSnapshot['Service'],
   allowsExternalNames: boolean,
 ): readonly Finding[] {
-  const { ingress, traits, withoutCertificate = [] } = served;
+  const { ingress, features, withoutCertificate = [] } = served;
   return [
-    ...(traits.problems ?? []).map(({ annotation, message, isGuard, isPartlyClosed = false }): Finding => ({
+    ...(features.problems ?? []).map(({ annotation, message, isGuard, isPartlyClosed = false }): Finding => ({
       what: annotation,
       message: isGuard ? `${message}. Requests get 503 until this is fixed` : message,
       effect: isGuard || isPartlyClosed ? 'closed' : 'different',
     })),
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
-    ...assessCors(traits),
+    ...assessCors(features),
     ...secretCopiesOf(served).map(({ name, original }): Finding => ({
       what: `Secret ${original}`,
       message: `is in another namespace, and a policy can use only its own: copy it to ${ingress.metadata.namespace}/${plain(name)}`,
@@ -38,12 +38,12 @@ export function assessIngress(
   ];
 }
 
-interface PlacedBackend {
+interface LocatedBackend {
   readonly field: string;
   readonly backend: IngressBackend;
 }
 
-function backendsOf({ spec }: Ingress): readonly PlacedBackend[] {
+function backendsOf({ spec }: Ingress): readonly LocatedBackend[] {
   const ofRules = (spec.rules ?? []).flatMap(({ http }, rule) =>
     (http?.paths ?? []).map(({ backend }, path) => ({
       field: `spec.rules[${String(rule)}].http.paths[${String(path)}].backend`,
@@ -55,7 +55,7 @@ function backendsOf({ spec }: Ingress): readonly PlacedBackend[] {
 }
 
 function assessBackend(
-  { field, backend: { service, resource } }: PlacedBackend,
+  { field, backend: { service, resource } }: LocatedBackend,
   { metadata }: Ingress,
   services: ClusterSnapshot['Service'],
   allowsExternalNames: boolean,

@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Gateway } from '../../apis/gateway/index.js';
 import { isImplied, shownName } from '../../apis/ingress/implied-names.js';
 import type { Ingress } from '../../apis/ingress/index.js';
-import { decodeBase64 } from '../../graph/references/examine-secret.js';
+import { decodeBase64 } from '../../graph/references/certificate-secret.js';
 import type { ServedIngress } from '../served-ingress.js';
 import type { Finding } from './finding.js';
 

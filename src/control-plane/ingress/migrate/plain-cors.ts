@@ -1,6 +1,6 @@
 import { type Cors, HTTP_METHODS, type HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HttpRoute } from '../../apis/gateway/index.js';
-import type { IngressTraits } from '../annotations/ingress-traits.js';
+import type { IngressFeatures } from '../annotations/ingress-features.js';
 import type { Finding } from './finding.js';
 
 /** Mobile apps have other origins, such as `capacitor://localhost`, and WebDAV has more methods. */
@@ -25,7 +25,7 @@ function plainFilters(filter: HttpRouteFilter): readonly HttpRouteFilter[] {
   return allowOrigins.length === 0 ? [] : [{ ...filter, cors: { ...cors, allowOrigins, allowMethods } }];
 }
 
-export function assessCors({ filters = [] }: IngressTraits): readonly Finding[] {
+export function assessCors({ filters = [] }: IngressFeatures): readonly Finding[] {
   return filters
     .flatMap(({ cors }) => (cors ? foreignTo(cors) : []))
     .map((what) => ({

@@ -22,10 +22,10 @@ export class PlainNames {
   /** Returns a name that no object of the kind has yet. */
   give({ kind, metadata }: KubernetesObject): string {
     const wanted = plain(metadata.name);
-    const place = `${kind}/${this.namespaceOf(metadata)}`;
+    const location = `${kind}/${this.namespaceOf(metadata)}`;
     let name = wanted;
-    for (let number = 2; this.#taken.has(`${place}/${name}`); number++) name = `${wanted}-${String(number)}`;
-    this.#taken.add(`${place}/${name}`);
+    for (let number = 2; this.#taken.has(`${location}/${name}`); number++) name = `${wanted}-${String(number)}`;
+    this.#taken.add(`${location}/${name}`);
     return name;
   }
 

@@ -1,8 +1,8 @@
 import { parseIpRange } from '../../../shared/formats/network/ip-range.js';
 import type { Directive } from '../../snippets/parse-directives.js';
-import type { IngressTraits } from '../annotations/ingress-traits.js';
+import type { IngressFeatures } from '../annotations/ingress-features.js';
 
-type IpAcl = NonNullable<NonNullable<IngressTraits['traffic']>['ipACL']>;
+type IpAcl = NonNullable<NonNullable<IngressFeatures['traffic']>['ipACL']>;
 
 export function isAddressDirective({ name, block }: Directive): boolean {
   return (name === 'allow' || name === 'deny') && !block;

@@ -14,7 +14,7 @@ import {
 } from '../../snippets/parse-directives.js';
 import { type RegexCheck, assignedBy } from '../../snippets/vocabulary.js';
 import type { AnnotationProblem } from '../annotations/annotation-reader.js';
-import type { IngressTraits, SnippetPart } from '../annotations/ingress-traits.js';
+import type { IngressFeatures, SnippetPart } from '../annotations/ingress-features.js';
 import { joinFilters } from '../annotations/join-filters.js';
 import { variablesIn } from '../annotations/nginx/request-variables.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -22,7 +22,7 @@ import { isAddressDirective, toIpAcl } from './address-directives.js';
 import { isPolicyDirective, withPolicyDirectives } from './policy-directives.js';
 import { toStaticFilters } from './static-filters.js';
 
-type NginxSpec = NonNullable<NonNullable<IngressTraits['traffic']>['nginx']>;
+type NginxSpec = NonNullable<NonNullable<IngressFeatures['traffic']>['nginx']>;
 type Report = (directive: Directive, reason: string) => void;
 
 /**
@@ -33,33 +33,33 @@ export function applySnippets(
   member: ServedIngress,
   servers: readonly ServerSnippet[],
   regexProblem: RegexCheck,
-): IngressTraits {
-  const parts = member.traits.snippets ?? [];
+): IngressFeatures {
+  const parts = member.features.snippets ?? [];
   const problems: SnippetProblem[] = [];
   const report: Report = (directive, reason) => problems.push({ directive, reason, removedHeaders: [] });
   const own = [...directivesOf(parts, 'server'), ...directivesOf(parts, 'location')];
-  const { traits, snippets } = withAddressRules(
-    withPolicyDirectives(member.traits, own, report),
+  const { features, snippets } = withAddressRules(
+    withPolicyDirectives(member.features, own, report),
     toSnippets(member, servers),
   );
   const compiled = compileSnippets(snippets, regexProblem);
   const filters = staticFiltersOf(snippets, compiled);
-  const nginx = { ...traits.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
+  const nginx = { ...features.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
   // The default header is set after the program has run, so it would undo the snippet.
   const setsHsts = /strict-transport-security/i.test(JSON.stringify(nginx));
   return {
-    ...traits,
+    ...features,
     ...(setsHsts && { strictTransport: undefined }),
-    traffic: { ...traits.traffic, ...(Object.keys(nginx).length > 0 && { nginx }) },
-    filters: joinFilters([...(filters ?? []), ...(traits.filters ?? [])]),
+    traffic: { ...features.traffic, ...(Object.keys(nginx).length > 0 && { nginx }) },
+    filters: joinFilters([...(filters ?? []), ...(features.filters ?? [])]),
     problems: [
-      ...(traits.problems ?? []),
+      ...(features.problems ?? []),
       ...[...problems, ...compiled.problems].flatMap((one) => describeProblem(one, parts)),
     ],
   };
 }
 
-function staticFiltersOf({ servers }: Snippets, { program }: CompiledSnippets): IngressTraits['filters'] {
+function staticFiltersOf({ servers }: Snippets, { program }: CompiledSnippets): IngressFeatures['filters'] {
   const route = program.servers[0]?.route;
   return route && servers.length === 0 ? toStaticFilters(route) : undefined;
 }
@@ -72,7 +72,7 @@ export function directivesOf(
 }
 
 function toSnippets(
-  { ingress, traits: { snippets: parts = [] } }: ServedIngress,
+  { ingress, features: { snippets: parts = [] } }: ServedIngress,
   servers: readonly ServerSnippet[],
 ): Snippets {
   const isExport = ({ name }: Directive): boolean => name === 'auth_request_set';
@@ -102,11 +102,11 @@ function usedMaps(maps: readonly Directive[], text: string): readonly Directive[
 
 /** Moves `allow` and `deny` to the IP ACL of the policy where it can express them, because `satisfy any` works there. */
 function withAddressRules(
-  traits: IngressTraits,
+  features: IngressFeatures,
   snippets: Snippets,
-): { readonly traits: IngressTraits; readonly snippets: Snippets } {
+): { readonly features: IngressFeatures; readonly snippets: Snippets } {
   const { location, servers } = snippets;
-  const { ipACL: annotated, authentication } = traits.traffic ?? {};
+  const { ipACL: annotated, authentication } = features.traffic ?? {};
   const own = location.filter(isAddressDirective);
   const inherited =
     authentication?.satisfy === 'any' && servers.length === 1
@@ -117,7 +117,7 @@ function withAddressRules(
   // In nginx, a location with rules of its own inherits none from the server.
   const overrides = (annotated ?? ipACL) && servers.length > 0 ? [toDirective('allow', 'all')] : [];
   return {
-    traits: ipACL ? { ...traits, traffic: { ...traits.traffic, ipACL } } : traits,
+    features: ipACL ? { ...features, traffic: { ...features.traffic, ipACL } } : features,
     snippets: { ...snippets, location: [...rest, ...overrides] },
   };
 }

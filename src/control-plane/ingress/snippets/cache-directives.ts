@@ -1,9 +1,9 @@
 import { parseNginxTime } from '../../snippets/nginx-values.js';
 import type { Directive } from '../../snippets/parse-directives.js';
-import type { IngressTraits } from '../annotations/ingress-traits.js';
+import type { IngressFeatures } from '../annotations/ingress-features.js';
 import { variablesIn } from '../annotations/nginx/request-variables.js';
 
-type Cache = NonNullable<IngressTraits['cache']>;
+type Cache = NonNullable<IngressFeatures['cache']>;
 
 /** nginx keeps an unused entry for 10 minutes by default, so it can serve one stale for that long. */
 const STALE_FOR = '10m';

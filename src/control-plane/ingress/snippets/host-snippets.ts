@@ -33,7 +33,7 @@ export class HostSnippets<T extends ServedIngress> {
   applyTo(members: readonly T[]): readonly T[] {
     const shared = sharedHosts(members);
     return members.map((member) => {
-      const { snippets = [], problems = [], canary } = member.traits;
+      const { snippets = [], problems = [], canary } = member.features;
       if (canary || problems.some(({ isGuard }) => isGuard) || snippets.length + shared.size === 0)
         return member;
       const servers = serversOf(member, shared);
@@ -48,7 +48,7 @@ export class HostSnippets<T extends ServedIngress> {
       const hosts = member.hosts.map((host, index) =>
         roots[index] === true ? { ...host, hasSnippetRoot: true } : host,
       );
-      const applied = { ...member, hosts, traits: applySnippets(member, servers, this.#regexProblem) };
+      const applied = { ...member, hosts, features: applySnippets(member, servers, this.#regexProblem) };
       this.#applied.set(member, { signature, member: applied });
       return applied;
     });
@@ -63,7 +63,7 @@ function hostKey(
 }
 
 function serverDirectives(
-  { traits: { snippets = [] } }: ServedIngress,
+  { features: { snippets = [] } }: ServedIngress,
   isGlobal: boolean,
 ): readonly Directive[] {
   const parts = snippets.filter((part) => (part.isGlobal ?? false) === isGlobal);
@@ -74,11 +74,11 @@ function serverDirectives(
 
 /** The hosts that have a server snippet. */
 function sharedHosts(members: readonly ServedIngress[]): ReadonlyMap<string, SharedHost> {
-  if (!members.some(({ traits }) => traits.snippets?.some(({ context }) => context === 'server')))
+  if (!members.some(({ features }) => features.snippets?.some(({ context }) => context === 'server')))
     return new Map();
-  const places = members.flatMap((member) => member.hosts.map((host) => ({ member, host })));
+  const locations = members.flatMap((member) => member.hosts.map((host) => ({ member, host })));
   return new Map(
-    [...groupBy(places, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
+    [...groupBy(locations, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
       const ordered = all.toSorted((a, b) => compareAge(agedOf(a.member), agedOf(b.member)));
       const owner = ordered[0]?.member.ingress.metadata.namespace;
       const host = shareHost(ordered.filter(({ member }) => member.ingress.metadata.namespace === owner));
@@ -88,18 +88,18 @@ function sharedHosts(members: readonly ServedIngress[]): ReadonlyMap<string, Sha
 }
 
 function shareHost(
-  places: readonly { readonly member: ServedIngress; readonly host: IngressHost }[],
+  locations: readonly { readonly member: ServedIngress; readonly host: IngressHost }[],
 ): SharedHost {
-  const [oldest] = places;
+  const [oldest] = locations;
   const snippets = [
     oldest ? serverDirectives(oldest.member, true) : [],
-    ...places.map(({ member }) => serverDirectives(member, false)),
+    ...locations.map(({ member }) => serverDirectives(member, false)),
   ];
   // Charts often repeat one snippet on every Ingress of a host.
   const directives = [
     ...new Map(snippets.map((snippet) => [printDirectives(snippet), snippet])).values(),
   ].flat();
-  const isRooted = places.some(
+  const isRooted = locations.some(
     ({ member, host }) =>
       member.ingress.spec.defaultBackend !== undefined ||
       host.isRedirected === true ||
@@ -107,10 +107,10 @@ function shareHost(
   );
   const needsRoot = !isRooted && directives.some(({ name }) => /^(location|return|rewrite|if)$/.test(name));
   const hasLocations = needsRoot || directives.some(({ name }) => name === 'location');
-  const isRegex = places.some(({ member, host }) =>
-    host.paths.some(({ path }) => wantsRegex(path, member.traits.paths)),
+  const isRegex = locations.some(({ member, host }) =>
+    host.paths.some(({ path }) => wantsRegex(path, member.features.paths)),
   );
-  const paths = hasLocations ? places.flatMap(({ host }) => host.paths) : [];
+  const paths = hasLocations ? locations.flatMap(({ host }) => host.paths) : [];
   return {
     directives: needsRoot ? [...directives, NOT_FOUND] : directives,
     routedPaths: [

@@ -1,5 +1,5 @@
 import type { Directive } from '../../snippets/parse-directives.js';
-import type { IngressTraits } from '../annotations/ingress-traits.js';
+import type { IngressFeatures } from '../annotations/ingress-features.js';
 import { isCacheDirective, toCachePolicy } from './cache-directives.js';
 
 /** ingress-nginx repeats these in every location, so they have no effect in a server snippet. */
@@ -21,19 +21,19 @@ export function isOverriddenByLocations({ name }: Directive): boolean {
 
 /** Adds the policy fields for `proxy_cache…`, `gzip…` and `satisfy`. Annotations win over them. */
 export function withPolicyDirectives(
-  traits: IngressTraits,
+  features: IngressFeatures,
   directives: readonly Directive[],
   report: (directive: Directive, reason: string) => void,
-): IngressTraits {
+): IngressFeatures {
   const cache = toCachePolicy(directives.filter(isCacheDirective), report);
   const compression = toCompression(directives.filter(isCompression));
-  const authentication = traits.traffic?.authentication;
+  const authentication = features.traffic?.authentication;
   const isAny = directives.findLast(isSatisfy)?.words[0] === 'any';
   return {
-    ...traits,
-    ...(cache && { cache: { ...cache, ...traits.cache } }),
+    ...features,
+    ...(cache && { cache: { ...cache, ...features.cache } }),
     traffic: {
-      ...traits.traffic,
+      ...features.traffic,
       ...(compression && { compression }),
       ...(authentication && isAny && { authentication: { ...authentication, satisfy: 'any' } }),
     },
@@ -42,7 +42,7 @@ export function withPolicyDirectives(
 
 function toCompression(
   directives: readonly Directive[],
-): NonNullable<IngressTraits['traffic']>['compression'] {
+): NonNullable<IngressFeatures['traffic']>['compression'] {
   const wordsOf = (wanted: string) => directives.findLast(({ name }) => name === wanted)?.words ?? [];
   const [mode] = wordsOf('gzip');
   if (mode !== 'on') return mode === 'off' ? { codings: [] } : undefined;

@@ -50,7 +50,7 @@ export class KubeAuthentication {
   access(): Promise<ApiAccess> {
     if (this.#access === undefined || this.#clock.now() >= this.#accessUntil) {
       this.#accessUntil = this.#clock.now() + FRESH_MS;
-      const access = this.#ask();
+      const access = this.#query();
       this.#access = access;
       // The caller sees the rejection. The next call tries again.
       access.catch(() => {
@@ -78,7 +78,7 @@ export class KubeAuthentication {
     this.#pool = undefined;
   }
 
-  async #ask(): Promise<ApiAccess> {
+  async #query(): Promise<ApiAccess> {
     const config = this.#config;
     const cluster = config.getCurrentCluster();
     const server = trimEnd(cluster?.server ?? '', '/');

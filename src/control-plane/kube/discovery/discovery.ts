@@ -100,11 +100,11 @@ export class Discovery {
       ),
       (apiVersion) => apiVersion,
     );
-    await Promise.all([...byVersion.keys()].map((apiVersion) => this.#ask(apiVersion)));
+    await Promise.all([...byVersion.keys()].map((apiVersion) => this.#query(apiVersion)));
     if ([...byVersion.keys()].every((apiVersion) => this.#responses.has(apiVersion))) yield this.#resolve();
   }
 
-  async #ask(apiVersion: string): Promise<void> {
+  async #query(apiVersion: string): Promise<void> {
     const path = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
     try {
       const list = await this.#options.client.get(path);

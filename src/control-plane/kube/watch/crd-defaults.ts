@@ -3,7 +3,7 @@ import { concatMap, defer, of, type OperatorFunction } from 'rxjs';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import { listAt, textAt, valueAt } from '../client/json.js';
@@ -64,13 +64,13 @@ export function withoutCrdDefaults<T extends WithUnknownValues>(
           const changed = [...changedKeys(seen, snapshot)].map((key) => [key, snapshot.get(key)] as const);
           const isUntouched = result === seen;
           seen = snapshot;
-          const amend = (schema: unknown): ReadonlyMap<string, T> =>
-            (result = amendMap(
+          const update = (schema: unknown): ReadonlyMap<string, T> =>
+            (result = updateMap(
               result,
               changed.map(([key, object]) => [key, object && withoutDefaults(object, schema)] as const),
             ));
-          if (changed.some(([, object]) => object?.unknownValues)) return readSchema(options).then(amend);
-          return of(isUntouched ? (result = snapshot) : amend(undefined));
+          if (changed.some(([, object]) => object?.unknownValues)) return readSchema(options).then(update);
+          return of(isUntouched ? (result = snapshot) : update(undefined));
         }),
       );
     });

@@ -9,7 +9,7 @@ import {
 
 import type { KubernetesObject } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { sameSnapshot } from './merge-snapshots.js';
 import type { ResourceSnapshot } from './resource-source.js';
 
@@ -22,7 +22,7 @@ export function filterObjects<T extends KubernetesObject>(
 ): MonoTypeOperatorFunction<ResourceSnapshot<T>> {
   return (source) =>
     source.pipe(
-      scan((last: Filtered<T>, all) => ({ all, kept: amend(last, all, accepts) }), NOTHING),
+      scan((last: Filtered<T>, all) => ({ all, kept: update(last, all, accepts) }), NOTHING),
       map(({ kept }) => kept),
       distinctUntilChanged(),
     );
@@ -37,7 +37,7 @@ const EMPTY: ReadonlyMap<string, never> = new Map<string, never>();
 const NOTHING: Filtered<never> = { all: EMPTY, kept: EMPTY };
 
 /** Updates the filtered snapshot by examining only the objects of `all` that changed. */
-function amend<T extends KubernetesObject>(
+function update<T extends KubernetesObject>(
   last: Filtered<T>,
   all: ResourceSnapshot<T>,
   accepts: (object: T) => boolean,
@@ -52,7 +52,7 @@ function amend<T extends KubernetesObject>(
   if (isAllKept) return changed.size > 0 ? all : last.kept;
   const concerned = [...changed].filter((key) => accepted.has(key) || last.kept.has(key));
   if (concerned.length === 0) return last.kept;
-  return amendMap(
+  return updateMap(
     last.kept,
     concerned.map((key) => [key, accepted.get(key)]),
   );

@@ -1,7 +1,7 @@
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import { doAtOnce, doInBatches, type Steps } from '../../../shared/util/async/steps.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import { textAt } from '../client/json.js';
 import type { ResourceSnapshot } from './resource-source.js';
 import type { RawObserver } from './status-cache.js';
@@ -91,7 +91,7 @@ export class ObjectStore<T extends KubernetesObject> {
   }
 
   snapshot(): ResourceSnapshot<T> {
-    this.#snapshot = amendMap(this.#snapshot, this.#changes);
+    this.#snapshot = updateMap(this.#snapshot, this.#changes);
     this.#changes.clear();
     return this.#snapshot;
   }

@@ -96,17 +96,17 @@ export class ServiceAuthenticator implements Authenticator {
 
   #responseFor(exchange: Exchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
     const { memory, now } = this.#options;
-    if (!memory) return this.#ask(exchange, run);
+    if (!memory) return this.#callService(exchange, run);
     const key = requestKey(memory.key, exchange);
     return (
       this.#known.get(key, now()) ??
       this.#pending.get(key)?.then((outcome) =>
         // Clients that merely share an address or a path must not get each other's session cookie.
         setsCookie(outcome) && !namesCredentials(memory.key) && !exchange.closed
-          ? this.#ask(exchange, run)
+          ? this.#callService(exchange, run)
           : outcome,
       ) ??
-      this.#learn(key, this.#ask(exchange, run), memory.durations)
+      this.#learn(key, this.#callService(exchange, run), memory.durations)
     );
   }
 
@@ -124,7 +124,7 @@ export class ServiceAuthenticator implements Authenticator {
     return learnt;
   }
 
-  #ask(exchange: Exchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
+  #callService(exchange: Exchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
     const { upstream, wheel, timeoutMs } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
     const request = this.#queryAbout(exchange);

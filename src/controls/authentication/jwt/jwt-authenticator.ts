@@ -56,7 +56,7 @@ export class JwtAuthenticator implements Authenticator {
     this.strip = forwardToken
       ? undefined
       : (request) => {
-          for (const place of places) if (tokenAt(place, request) !== undefined) removeToken(place, request);
+          for (const location of places) if (tokenAt(location, request) !== undefined) removeToken(location, request);
         };
     this.#challenge = `Bearer realm=${quoted(realm)}`;
     this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
@@ -67,13 +67,13 @@ export class JwtAuthenticator implements Authenticator {
     const { request } = exchange;
     const { now, places } = this.#options;
     this.#refreshKeys();
-    for (const place of places) {
-      const token = tokenAt(place, request);
+    for (const location of places) {
+      const token = tokenAt(location, request);
       if (token === undefined) continue;
       // The access log records the original path, which must not reveal the token.
-      if (place.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, place.name);
+      if (location.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, location.name);
       const key = keyOf(token);
-      return this.#known.get(key, now()) ?? this.#verify(token, key, place);
+      return this.#known.get(key, now()) ?? this.#verify(token, key, location);
     }
     // RFC 6750 section 3.1: a request without a token gets no error code.
     return denial(401, 'the token is missing', this.#challenge);
@@ -106,11 +106,11 @@ export class JwtAuthenticator implements Authenticator {
     });
   }
 
-  async #verify(token: string, key: string, place: TokenLocation): Promise<Verdict> {
+  async #verify(token: string, key: string, location: TokenLocation): Promise<Verdict> {
     const { leewaySeconds, now } = this.#options;
     try {
       const { payload } = await this.#verified(token);
-      const verdict = this.#evaluate(token, place);
+      const verdict = this.#evaluate(token, location);
       const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
       // If the keys changed meanwhile, either the new keys verified the token or the next request clears the cache.
       this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
@@ -121,7 +121,7 @@ export class JwtAuthenticator implements Authenticator {
     }
   }
 
-  #evaluate(token: string, place: TokenLocation): Verdict {
+  #evaluate(token: string, location: TokenLocation): Verdict {
     const claims = exactClaimsOf(token);
     const { claimHeaders, requiredClaims, scopes, userClaim } = this.#options;
     if (missingScopes(claims, scopes).length > 0) {
@@ -137,7 +137,7 @@ export class JwtAuthenticator implements Authenticator {
       user,
       identity,
       principal: JSON.stringify(['token', claims.iss, user === '' ? hash('sha256', token) : user]),
-      credentialHeader: headerOf(place),
+      credentialHeader: headerOf(location),
       claim: (name) => claimText(claims, name),
     };
   }

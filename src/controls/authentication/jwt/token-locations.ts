@@ -11,15 +11,15 @@ export type TokenLocation =
 export const BEARER: TokenLocation = { type: 'header', name: 'authorization', prefix: 'Bearer ' };
 
 /** The token at a location, or undefined if there is none. */
-export function tokenAt(place: TokenLocation, request: RequestHead): string | undefined {
+export function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {
   const { fields, path, queryStart } = request;
-  switch (place.type) {
+  switch (location.type) {
     case 'header':
-      return withoutPrefix(onlyValue(fields, place.name), place.prefix);
+      return withoutPrefix(onlyValue(fields, location.name), location.prefix);
     case 'cookie':
-      return cookieOf(fields.getAll('cookie'), place.name);
+      return cookieOf(fields.getAll('cookie'), location.name);
     case 'query':
-      return queryParam(path, place.name, queryStart + 1);
+      return queryParam(path, location.name, queryStart + 1);
   }
 }
 

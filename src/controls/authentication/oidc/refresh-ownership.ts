@@ -18,7 +18,7 @@ export interface Ownership {
 /** Responses with competing offers have reached the browser by then, and it has kept one. */
 const SETTLE_MS = 2_000;
 /** An owner that the browser has not reached for this long may be gone. */
-const PATIENCE_MS = 15_000;
+const TIMEOUT_MS = 15_000;
 /** A client that ignores this many offers, for this long, cannot put off the refresh any further. */
 const MAX_DEFERRALS = 50;
 const MAX_DEFERRAL_MS = 60_000;
@@ -42,7 +42,7 @@ export class RefreshOwnership {
     const { replica, atMs } = this.#handoverOf(session, cookie);
     const isOurs = replica === this.#replica;
     if ((isOurs && nowMs - atMs >= SETTLE_MS) || this.#isOverdue(session, nowMs)) return { isOwner: true };
-    if (isOurs || nowMs - atMs < PATIENCE_MS) return { isOwner: false };
+    if (isOurs || nowMs - atMs < TIMEOUT_MS) return { isOwner: false };
     return {
       isOwner: false,
       offer: this.#sealer.seal({ session: session.id, replica: this.#replica, atMs: nowMs }),

@@ -22,7 +22,7 @@ export class MissReasons {
   /** Dropped as a whole, because finding the oldest entry of a Map gets slow after many deletions. */
   #older = new Map<string, CountedReason>();
 
-  note(uri: string, said: string, atMs: number): void {
+  record(uri: string, said: string, atMs: number): void {
     if (uri.length > LONGEST) return;
     const before = this.#recent.get(uri) ?? this.#older.get(uri);
     if (this.#recent.size >= GENERATION) {

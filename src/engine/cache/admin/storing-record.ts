@@ -15,7 +15,7 @@ export const STORING = new Topic<StoringUpdate>('storing');
  * second, fourth, eighth … response that was not stored, and once when one is. After that it costs nothing.
  */
 export class StoringRecord {
-  readonly #place: Omit<StoringState, 'refusal'>;
+  readonly #location: Omit<StoringState, 'refusal'>;
   readonly #notify: (update: StoringUpdate) => void;
   #refusals = new Map<string, number>();
   #refused = 0;
@@ -26,17 +26,17 @@ export class StoringRecord {
     backend: BackendEntry,
     notify: (update: StoringUpdate) => void,
   ) {
-    this.#place = { route, ruleIndex: index, ruleName: name, upstream: backend.upstream?.key ?? '' };
+    this.#location = { route, ruleIndex: index, ruleName: name, upstream: backend.upstream?.key ?? '' };
     this.#notify = notify;
   }
 
-  noteStored(): void {
+  recordStored(): void {
     if (this.#isStored) return;
     this.#isStored = true;
     this.#publish();
   }
 
-  noteRefusal(word: string): void {
+  recordRefusal(word: string): void {
     if (this.#isStored) return;
     this.#refusals.set(word, (this.#refusals.get(word) ?? 0) + 1);
     this.#refused++;
@@ -45,7 +45,7 @@ export class StoringRecord {
   }
 
   #publish(): void {
-    this.#notify({ ...this.#place, isStored: this.#isStored, refusals: this.#refusals });
+    this.#notify({ ...this.#location, isStored: this.#isStored, refusals: this.#refusals });
     this.#refusals = new Map();
   }
 }

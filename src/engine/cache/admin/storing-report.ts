@@ -28,19 +28,19 @@ export class StoringReport {
     return [...this.#tallies.values()].filter(isPublishing).map(({ state }) => state);
   }
 
-  #add({ isStored, refusals: added, ...place }: StoringUpdate): void {
-    const key = JSON.stringify([place.route, place.ruleIndex, place.upstream]);
+  #add({ isStored, refusals: added, ...location }: StoringUpdate): void {
+    const key = JSON.stringify([location.route, location.ruleIndex, location.upstream]);
     const before = this.#tallies.get(key);
     const refusals = new Map(before?.refusals);
     for (const [word, count] of added) refusals.set(word, (refusals.get(word) ?? 0) + count);
     const wasStored = before !== undefined && before.state.refusal === undefined;
     const refusal = isStored || wasStored ? undefined : mostSeen(refusals);
-    const tally = { state: { ...place, refusal }, refusals };
+    const tally = { state: { ...location, refusal }, refusals };
     this.#tallies.delete(key);
     this.#tallies.set(key, tally);
     if (this.#tallies.size > MAX_BACKENDS) this.#evictOldest();
-    const said = before && isPublishing(before) ? before.state.refusal : 'nothing';
-    if ((isPublishing(tally) ? refusal : 'nothing') !== said) this.onChange();
+    const text = before && isPublishing(before) ? before.state.refusal : 'nothing';
+    if ((isPublishing(tally) ? refusal : 'nothing') !== text) this.onChange();
   }
 
   #evictOldest(): void {

@@ -82,7 +82,7 @@ export class ArrivingResponse {
     const stored = this.#writer.commit({ ...this.description, length: this.#written });
     if (!stored) return undefined;
     const { plan, store, uriKey } = this.#request;
-    plan.record.noteStored();
+    plan.record.recordStored();
     putVariantIndex(store, uriKey, stored.response);
     return stored;
   }

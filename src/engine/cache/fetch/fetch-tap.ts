@@ -112,7 +112,7 @@ export class FetchTap implements ResponseTap {
     const arriving = this.#arriving;
     const stored = arriving?.commit();
     this.#arriving = undefined;
-    if (arriving && !stored) this.#noteLoss(arriving, 'not-kept');
+    if (arriving && !stored) this.#recordLoss(arriving, 'not-kept');
     if (stored) this.#takeFlight()?.end(STORED);
     this.#handOver();
     this.#live?.end(stored && this.#bodyOf(stored));
@@ -204,7 +204,7 @@ export class FetchTap implements ResponseTap {
     this.#arriving = undefined;
     this.#watch?.stop();
     arriving?.discard();
-    if (arriving) this.#noteLoss(arriving, refusal);
+    if (arriving) this.#recordLoss(arriving, refusal);
   }
 
   /** Ends a fetch whose body neither a client nor the store will use. Returns whether it did. */
@@ -247,7 +247,7 @@ export class FetchTap implements ResponseTap {
   #decline(status: number, refusal: string): void {
     const { request, stale } = this.#fetch;
     // A policy is not meant to store errors, and the slice server has already looked at partial responses.
-    if (status < 400 && status !== 206) request.plan.record.noteRefusal(refusal);
+    if (status < 400 && status !== 206) request.plan.record.recordRefusal(refusal);
     // The stored response no longer matches the origin's.
     if (stale && status < 400) request.store.remove(stale);
     if (status < 500) this.#takeFlight()?.end(refusal === 'stream' ? ENDLESS : ALONE);
@@ -298,17 +298,17 @@ export class FetchTap implements ResponseTap {
 
   #mark(exchange: Exchange, head: ResponseHead, result: CacheResult): void {
     if (this.#fetch.isBackground) return;
-    const { plan, key, exchange: asked } = this.#fetch.request;
-    const uri = this.#arriving?.description.uri ?? plan.keys.uriOf(asked);
+    const { plan, key, exchange: requested } = this.#fetch.request;
+    const uri = this.#arriving?.description.uri ?? plan.keys.uriOf(requested);
     markMiss(exchange, head.fields, result, { plan, uri, key, nowMs: this.#services.now() });
   }
 
   /** The response head already reported the object as stored, before the failure was known. */
-  #noteLoss({ description: { uri, status } }: ArrivingResponse, refusal: string): void {
+  #recordLoss({ description: { uri, status } }: ArrivingResponse, refusal: string): void {
     const { request, reason } = this.#fetch;
     const { misses, record } = request.plan;
-    misses.note(uri, `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`, this.#services.now());
-    record.noteRefusal(refusal);
+    misses.record(uri, `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`, this.#services.now());
+    record.recordRefusal(refusal);
   }
 
   #releaseStale(): void {

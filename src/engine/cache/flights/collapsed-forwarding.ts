@@ -83,7 +83,7 @@ export class CollapsedForwarding {
     };
     return {
       exchange: request.exchange,
-      ...patienceOf(request, fetchAlone),
+      ...timeoutOf(request, fetchAlone),
       follow: (arriving) => this.#follow(request, sinceMs, arriving),
       serve: (isStale) => this.#serveArrived(request, { sinceMs, isStale }),
       fetchAlone,
@@ -167,7 +167,7 @@ const LOOP_WAIT_MS = 2_000;
 /**
  * A collapsed request waits as long as it would for its own response, unless the policy sets a shorter wait.
  */
-function patienceOf(
+function timeoutOf(
   { exchange, plan }: CacheRequest,
   fetchAlone: () => void,
 ): Pick<WaitingRequest, 'waitMs' | 'giveUp'> {

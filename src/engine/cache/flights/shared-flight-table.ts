@@ -17,7 +17,7 @@ import {
 const HEADER_CELLS = 4;
 /** The number of concurrent fetches that threads can coordinate. Each key can occupy one of several slots. */
 const SLOTS = 4096;
-const PLACES_OF_KEY = 16;
+const ROWS_PER_KEY = 16;
 
 /** The cells of a slot. */
 const OWNER = 0;
@@ -50,7 +50,7 @@ export class SharedFlightTable implements FlightTable {
   claim({ hash }: CacheKey, ended: (outcome: FlightOutcome) => void): FlightClaim | undefined {
     this.#lock.take();
     const taken = this.#find(hash, (at) => this.#get(at + OWNER) > 0 && this.#get(at + HASH) === (hash | 0));
-    const at = taken === NONE ? this.#find(hash, (place) => this.#get(place + OWNER) === 0) : taken;
+    const at = taken === NONE ? this.#find(hash, (position) => this.#get(position + OWNER) === 0) : taken;
     const turn = this.#get(at + TURN);
     if (taken !== NONE) Atomics.store(this.#cells, at + AWAITED, 1);
     else if (at !== NONE) this.#occupy(at, hash);
@@ -68,8 +68,8 @@ export class SharedFlightTable implements FlightTable {
    */
   forget(thread: number): boolean {
     if (!this.#lock.inherit(thread) && !this.#lock.tryTake()) return false;
-    for (let place = 0; place < SLOTS; place++) {
-      const at = HEADER_CELLS + place * CELLS;
+    for (let position = 0; position < SLOTS; position++) {
+      const at = HEADER_CELLS + position * CELLS;
       if (this.#get(at + OWNER) === thread + 1) this.#end(at, FAILED);
     }
     this.#lock.give();
@@ -104,7 +104,7 @@ export class SharedFlightTable implements FlightTable {
   }
 
   #find(hash: number, test: (at: number) => boolean): number {
-    for (let i = 0; i < PLACES_OF_KEY; i++) {
+    for (let i = 0; i < ROWS_PER_KEY; i++) {
       const at = HEADER_CELLS + ((hash + i) % SLOTS) * CELLS;
       if (test(at)) return at;
     }

@@ -20,9 +20,9 @@ export function headTap(
   now: () => number,
 ): BypassTap {
   if (!stored) return new BypassTap(request.plan, 'uri-miss; detail=head');
-  const asked = { requestedAtMs: now(), since: request.store.moment };
+  const timing = { requestedAtMs: now(), since: request.store.moment };
   return new BypassTap(request.plan, 'stale', (head) => {
-    updateByHead(request, stored, { head, ...asked, receivedAtMs: now() });
+    updateByHead(request, stored, { head, ...timing, receivedAtMs: now() });
   });
 }
 

@@ -77,6 +77,6 @@ export function dateOf(fields: Fields, receivedAtMs: number): number {
 /** RFC 9111 §4.2.3: how old a response was when it arrived, in ms. */
 export function initialAge(fields: Fields, requestedAtMs: number, receivedAtMs: number): number {
   const apparent = Math.max(0, receivedAtMs - dateOf(fields, receivedAtMs));
-  const said = parseSeconds(fields.get('age')?.split(',', 1)[0]?.trim() ?? '') ?? 0;
-  return Math.max(apparent, said + (receivedAtMs - requestedAtMs));
+  const declared = parseSeconds(fields.get('age')?.split(',', 1)[0]?.trim() ?? '') ?? 0;
+  return Math.max(apparent, declared + (receivedAtMs - requestedAtMs));
 }

@@ -72,6 +72,6 @@ export function markMiss(
   result: CacheResult,
   missed: MissedRequest,
 ): void {
-  missed.plan.misses.note(missed.uri, result.cacheStatus, missed.nowMs);
+  missed.plan.misses.record(missed.uri, result.cacheStatus, missed.nowMs);
   addResult(exchange, fields, result, missed);
 }

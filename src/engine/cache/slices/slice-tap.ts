@@ -152,7 +152,7 @@ export class SliceTap implements ResponseTap {
     // Slices are stored under the same rules as the whole response.
     const terms = assess({ status: 200, fields, receivedAtMs }, request.authorized, request.plan.rules);
     if ('refusal' in terms) {
-      request.plan.record.noteRefusal(terms.refusal);
+      request.plan.record.recordRefusal(terms.refusal);
       return undefined;
     }
     fields.remove('content-range');
@@ -186,7 +186,7 @@ export class SliceTap implements ResponseTap {
       this.#put(key, slicedDescription(whole), EMPTY);
     }
     putVariantIndex(store, uriKey, whole);
-    this.#fetch.request.plan.record.noteStored();
+    this.#fetch.request.plan.record.recordStored();
   }
 
   #put(key: CacheKey, response: StoredResponse, body: Buffer): void {

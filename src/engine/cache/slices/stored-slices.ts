@@ -5,7 +5,7 @@ import type { CacheStore } from '../stores/cache-store.js';
 import { sliceAt, sliceBytesOf, sliceKeyOf } from './sliced-response.js';
 
 /** A backend may declare any length, so only this many slices are examined at a time. */
-const MAX_EXAMINED = 4096;
+const MAX_SCANNED = 4096;
 /** Slices that are read from the second tier before a response starts. The others are read when the client gets to them. */
 const MAX_LOADED_SLICES = 8;
 
@@ -62,7 +62,7 @@ export class StoredSlices {
     }
   }
 
-  *#keysOf(ranges: readonly ByteRange[], most = MAX_EXAMINED): Generator<CacheKey, void> {
+  *#keysOf(ranges: readonly ByteRange[], most = MAX_SCANNED): Generator<CacheKey, void> {
     const sliceBytes = sliceBytesOf(this.#store);
     let count = 0;
     for (const { first, last } of ranges) {

@@ -22,7 +22,7 @@ export interface CacheShare {
   /** The number of threads that serve requests. */
   readonly threads: number;
   /** The shared memory of each store, by name. */
-  readonly memories: Readonly<Record<string, SharedArrayBuffer>>;
+  readonly buffers: Readonly<Record<string, SharedArrayBuffer>>;
   /** The shared table in which threads coordinate their fetches. */
   readonly flights: SharedArrayBuffer;
 }
@@ -45,7 +45,7 @@ export function openStores(caches: NamedCaches, share: CacheShare | undefined): 
   const links = new Map<string, TierLink>();
   const thread = share?.thread ?? 0;
   for (const [name, { maxSizeBytes, maxObjectSizeBytes, tier }] of Object.entries(caches)) {
-    const memory = share ? share.memories[name] : createStoreMemory(maxSizeBytes, 1);
+    const memory = share ? share.buffers[name] : createStoreMemory(maxSizeBytes, 1);
     if (!memory) continue;
     const settings = { memory, thread, maxObjectBytes: maxObjectSizeBytes };
     const link = share && tier && new TierLink(tier);

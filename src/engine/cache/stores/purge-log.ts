@@ -4,7 +4,7 @@ import type { Purge } from './purge.js';
 
 const MOMENT = 0;
 const LAST_OF_ALL = 1;
-const PLACES_AT = 2;
+const ENTRIES_AT = 2;
 const SLOTS = 2048;
 
 /**
@@ -15,7 +15,7 @@ const URI = 0;
 const LAST = 1;
 const OTHER = 2;
 const CELLS = 3;
-export const PURGE_LOG_CELLS = PLACES_AT + SLOTS * CELLS;
+export const PURGE_LOG_CELLS = ENTRIES_AT + SLOTS * CELLS;
 
 /**
  * Records when each URI was last purged. A fetch that started earlier may return the purged version, so its
@@ -34,9 +34,9 @@ export class PurgeLog {
   }
 
   /** Calls must not run concurrently. */
-  note(purge: Purge): void {
+  record(purge: Purge): void {
     const moment = this.#cells.get(MOMENT) + 1;
-    if (purge.by === 'uri') this.#noteUri(hashOf(purge.value), moment);
+    if (purge.by === 'uri') this.#recordUri(hashOf(purge.value), moment);
     else this.#cells.store(LAST_OF_ALL, moment);
     this.#cells.store(MOMENT, moment);
   }
@@ -46,20 +46,20 @@ export class PurgeLog {
     const cells = this.#cells;
     if (cells.get(MOMENT) === since) return false;
     const hash = hashOf(uri);
-    const at = placeOf(hash);
+    const at = positionOf(hash);
     if (cells.get(LAST_OF_ALL) > since || cells.get(at + OTHER) > since) return true;
     return cells.get(at + URI) === (hash | 0) && cells.get(at + LAST) > since;
   }
 
-  #noteUri(hash: number, moment: number): void {
+  #recordUri(hash: number, moment: number): void {
     const cells = this.#cells;
-    const at = placeOf(hash);
+    const at = positionOf(hash);
     if (cells.get(at + URI) !== (hash | 0)) cells.set(at + OTHER, cells.get(at + LAST));
     cells.set(at + URI, hash | 0);
     cells.set(at + LAST, moment);
   }
 }
 
-function placeOf(hash: number): number {
-  return PLACES_AT + (hash % SLOTS) * CELLS;
+function positionOf(hash: number): number {
+  return ENTRIES_AT + (hash % SLOTS) * CELLS;
 }

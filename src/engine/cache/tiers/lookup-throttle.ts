@@ -16,7 +16,7 @@ export class LookupThrottle {
     return true;
   }
 
-  note(isLate: boolean, nowMs: number): void {
+  record(isLate: boolean, nowMs: number): void {
     this.#late = isLate ? this.#late + 1 : 0;
     if (this.#late === MAX_LATE) this.#pause(nowMs);
   }

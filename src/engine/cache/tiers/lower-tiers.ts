@@ -42,8 +42,8 @@ export class LowerTiers {
     this.#options = options;
     const { caches, shared, logLevel } = options;
     for (const [cache, { tier, maxObjectSizeBytes: maxObjectBytes }] of Object.entries(caches)) {
-      const place = tier && shared.placeBelow(cache);
-      if (place) this.#start({ cache, tier, maxObjectBytes, logLevel, ...place });
+      const location = tier && shared.tierAddressOf(cache);
+      if (location) this.#start({ cache, tier, maxObjectBytes, logLevel, ...location });
     }
   }
 
@@ -61,7 +61,7 @@ export class LowerTiers {
     const { port1, port2 } = new MessageChannel();
     const counts = ConnectionCounts.create();
     try {
-      await this.#threads.get(cache)?.channel.ask(ATTACH, { port: port2, counts }, [port2]);
+      await this.#threads.get(cache)?.channel.call(ATTACH, { port: port2, counts }, [port2]);
       return { port: port1, counts };
     } catch {
       port1.close();
@@ -72,7 +72,7 @@ export class LowerTiers {
   /** Releases the cache files for the successor of this process. */
   async leave(): Promise<void> {
     this.#isClosing = true;
-    await Promise.allSettled([...this.#threads.values()].map(({ channel }) => channel.ask(LEAVE, undefined)));
+    await Promise.allSettled([...this.#threads.values()].map(({ channel }) => channel.call(LEAVE, undefined)));
   }
 
   async close(): Promise<void> {

@@ -65,7 +65,7 @@ export class TierLink implements LowerTier {
     const link = this.#link;
     if (!link || !this.#catchUp(link) || !this.#pace.mayLookUp(performance.now())) return false;
     this.#tierLoads.set(address.key, [done]);
-    this.#ask(link.channel, address);
+    this.#call(link.channel, address);
     return true;
   }
 
@@ -93,7 +93,7 @@ export class TierLink implements LowerTier {
     // The tier sees this before this thread's client gets a response. See `TierHost`.
     link.counts.announcePurge();
     try {
-      await within(PURGE_MS, link.channel.ask(PURGE, purge));
+      await within(PURGE_MS, link.channel.call(PURGE, purge));
     } catch (error) {
       // A running thread retries by itself. If the thread has exited, the purge was lost with it.
       if (this.#link !== link) this.#missed.add(purge);
@@ -114,19 +114,19 @@ export class TierLink implements LowerTier {
     return true;
   }
 
-  #ask(channel: ThreadChannel, address: TierAddress): void {
+  #call(channel: ThreadChannel, address: TierAddress): void {
     let isOver = false;
     const end = (isFound: boolean, isLate: boolean): void => {
       if (isOver) return;
       isOver = true;
       clearTimeout(timeout);
-      this.#pace.note(isLate, performance.now());
+      this.#pace.record(isLate, performance.now());
       const waiting = this.#tierLoads.get(address.key) ?? [];
       this.#tierLoads.delete(address.key);
       for (const done of waiting) done(isFound);
     };
     const timeout = setTimeout(end, this.#readTimeoutMs, false, true);
-    channel.ask(LOAD_FROM_TIER, address).then(
+    channel.call(LOAD_FROM_TIER, address).then(
       (isFound) => {
         end(isFound, false);
       },

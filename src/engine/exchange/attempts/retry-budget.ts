@@ -28,7 +28,7 @@ export class RetryBudget {
     this.#now = now;
   }
 
-  noteRequest(): void {
+  recordRequest(): void {
     const at = this.#begin(Math.floor(this.#now() / this.#policy.intervalMs));
     Atomics.add(this.#cells, at + REQUESTS, 1);
   }

@@ -67,7 +67,7 @@ export class FieldBlock {
   readonly flat: readonly string[];
   /** `name: value\r\n` for each. */
   readonly http1: Buffer;
-  #askedFor: FieldNames | undefined;
+  #requestedFor: FieldNames | undefined;
   #hasAny = false;
 
   constructor(flat: readonly string[]) {
@@ -95,8 +95,8 @@ export class FieldBlock {
 
   /** The last result is cached, because a block is long-lived and gets the same query each time. */
   hasAny(names: FieldNames): boolean {
-    if (names !== this.#askedFor) {
-      this.#askedFor = names;
+    if (names !== this.#requestedFor) {
+      this.#requestedFor = names;
       this.#hasAny = anyIn(this.flat, names);
     }
     return this.#hasAny;

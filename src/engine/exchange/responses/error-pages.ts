@@ -14,7 +14,7 @@ export interface PageCause {
 /** A service that provides error pages. */
 export interface PageService {
   /** Resolves with undefined if the service provides no page. Never rejects, and never completes synchronously. */
-  ask(exchange: ExchangeRecord, cause: PageCause): Promise<GatewayResponse | undefined>;
+  fetchPage(exchange: ExchangeRecord, cause: PageCause): Promise<GatewayResponse | undefined>;
 }
 
 /** An error page. If it names a service to fetch the page from, this response is the fallback. */

@@ -24,7 +24,7 @@ const INCIDENTAL: ReadonlySet<string> = new Set([
 ]);
 
 /** Records that the service accepted the caller. The protocol has no user name, only the headers that the service set. */
-export function noteAuthorized(exchange: Exchange, headers: readonly string[]): void {
+export function recordAuthorized(exchange: Exchange, headers: readonly string[]): void {
   const { fields } = exchange.request;
   const identity = headers
     .filter((name) => !INCIDENTAL.has(name))

@@ -11,17 +11,17 @@ const TOO_LARGE = 'external authorization: the body is larger than forwardBody.m
 export function checkWithBody(
   exchange: Exchange,
   limit: number,
-  ask: (body: Buffer | undefined) => StepOutcome,
+  callService: (body: Buffer | undefined) => StepOutcome,
 ): StepOutcome {
   const { contentLength } = exchange.request;
-  if (limit === 0 || contentLength === 0) return ask(undefined);
+  if (limit === 0 || contentLength === 0) return callService(undefined);
   if (contentLength > limit) {
     exchange.refuse(413, TOO_LARGE);
     return RESPONDED;
   }
   exchange.collectBody(limit, (body) => {
     if (exchange.closed) return;
-    if (body) ask(body);
+    if (body) callService(body);
     else if (exchange.requestBytes > limit) exchange.refuse(413, TOO_LARGE);
     else exchange.refuse(503, 'external authorization: the memory budget is used up');
   });

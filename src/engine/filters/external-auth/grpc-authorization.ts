@@ -9,7 +9,7 @@ import type { TimerWheel } from '../../time/timer-wheel.js';
 import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { ServiceCall } from '../../exchange/attempts/service-call.js';
-import { AUTHORIZATION_TIMEOUT_MS, deny, noteAuthorized, refuse } from './authorization-outcome.js';
+import { AUTHORIZATION_TIMEOUT_MS, deny, recordAuthorized, refuse } from './authorization-outcome.js';
 import {
   decodeCheckResponse,
   encodeCheckRequest,
@@ -51,10 +51,10 @@ export class GrpcAuthorization implements RequestStep {
   }
 
   run(exchange: Exchange): StepOutcome {
-    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#ask(exchange, body));
+    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#callService(exchange, body));
   }
 
-  #ask(exchange: Exchange, body: Buffer | undefined): StepOutcome {
+  #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {
     const connector = this.#upstream.choose(undefined, undefined);
     if (isUnavailable(connector)) {
       exchange.refuse(connector.status, `external authorization: ${connector.reason}`);
@@ -172,7 +172,7 @@ function apply(exchange: Exchange, { requestHeaders, requestHeadersToRemove }: A
   for (const name of forwardableNames([...requestHeadersToRemove, ...overwritten]))
     removeEverySpelling(fields, name);
   change(fields, requestHeaders);
-  noteAuthorized(exchange, forwardableNames(requestHeaders.map(({ name }) => name)));
+  recordAuthorized(exchange, forwardableNames(requestHeaders.map(({ name }) => name)));
 }
 
 function change(fields: Fields, changes: readonly AuthorizedHeader[]): void {

@@ -12,7 +12,7 @@ import {
   type ServiceResponse,
   type ServiceFault,
 } from '../../exchange/attempts/service-call.js';
-import { AUTHORIZATION_TIMEOUT_MS, deny, noteAuthorized, refuse } from './authorization-outcome.js';
+import { AUTHORIZATION_TIMEOUT_MS, deny, recordAuthorized, refuse } from './authorization-outcome.js';
 import { checkWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
@@ -37,10 +37,10 @@ export class HttpAuthorization implements RequestStep {
   }
 
   run(exchange: Exchange): StepOutcome {
-    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#ask(exchange, body));
+    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#callService(exchange, body));
   }
 
-  #ask(exchange: Exchange, body: Buffer | undefined): StepOutcome {
+  #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {
     const connector = this.#upstream.choose(undefined, undefined);
     if (isUnavailable(connector)) {
       exchange.refuse(connector.status, `external authorization: ${connector.reason}`);
@@ -106,7 +106,7 @@ function settle(
     removeEverySpelling(request.fields, name);
     for (const value of fields.getAll(name)) request.fields.add(name, value);
   }
-  noteAuthorized(exchange, names);
+  recordAuthorized(exchange, names);
   exchange.proceed();
 }
 

@@ -52,7 +52,7 @@ function queryOf(request: QueryRequest): RangeQuery {
     isRewritten: true,
     hints,
     contentType: format.contentType,
-    ask: (steps) => subQueryFor(request, parameters, queryFor(query, window, steps)),
+    toSubQuery: (steps) => subQueryFor(request, parameters, queryFor(query, window, steps)),
     parse: (body) => readResponse(body, format, window),
     compare: () => 0,
     write: (frame, series) => {

@@ -117,7 +117,7 @@ export class CollapsedFetch<T> {
     this.#isOver = true;
     clearTimeout(this.#timer);
     const { delays, now } = this.#services;
-    if (!isFailure) delays.note(this.#job.queryKey, now() - startMs);
+    if (!isFailure) delays.record(this.#job.queryKey, now() - startMs);
     // Workers that are waiting for a fetch that still hangs check the store again.
     for (const claim of this.#claims) claim.end(FAILED);
     this.#claims.clear();

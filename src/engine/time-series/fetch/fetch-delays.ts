@@ -23,7 +23,7 @@ export class FetchDelays {
     return Math.min(MAX_DELAY_MS, firstMs * FACTOR ** (fetches - 1));
   }
 
-  note(key: string, durationMs: number): void {
+  record(key: string, durationMs: number): void {
     const beforeMs = this.#usualMs.get(key) ?? 0;
     this.#usualMs.delete(key);
     this.#usualMs.set(key, Math.max(durationMs, DECAY * beforeMs));

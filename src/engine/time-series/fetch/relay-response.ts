@@ -8,11 +8,11 @@ import { sendBody } from '../respond/send-response.js';
 /** Relays to this client the backend's response to another client, or to a partial query. */
 export function relayResponse(
   client: ClientQuery,
-  { status, fields: said, body }: BackendResponse,
+  { status, fields: backendFields, body }: BackendResponse,
   result?: ResultStatus,
 ): void {
   const { exchange, plan } = client;
-  const fields = said.toList();
+  const fields = backendFields.toList();
   applyPolicy(plan, fields);
   exchange.cacheResult = addRelayedResult(plan, fields, status, result);
   if (!sendBody(client, { status, fields }, { bytes: body, coding: undefined }))

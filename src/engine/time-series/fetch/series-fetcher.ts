@@ -94,7 +94,7 @@ export class SeriesFetcher {
     requested: RequestedRangeQuery,
     range: StepRange,
   ): (like: Exchange, done: OutcomeCallback) => void {
-    const query = requested.seriesQuery.ask(range);
+    const query = requested.seriesQuery.toSubQuery(range);
     const head = subRequestHead(requested.exchange, query, lengthOf(range) > FEW_STEPS);
     return (like, done) => {
       this.#options.background.fetch(
@@ -158,7 +158,7 @@ export class SeriesFetcher {
       const final = commonSteps(part, storable);
       if (final) {
         this.#options.stored.keep(identity, seriesQuery, { part: cropPart(part, final, seriesQuery), since });
-        plan.record.noteStored();
+        plan.record.recordStored();
       }
       return { type: 'part', part };
     } catch (error) {
@@ -189,8 +189,8 @@ function partOf(
   if (/\bno-store\b/i.test(fields.get('cache-control') ?? '')) throw new UncacheableResponse('no-store');
   const response = seriesQuery.parse(body, { from, to });
   if (!isOnGrid(response, { from, to }, seriesQuery)) throw new UncacheableResponse('other-times');
-  const said = crossOriginFields(fields);
-  const frame = said.length > 0 ? { ...response.frame, fields: said } : response.frame;
+  const backendFields = crossOriginFields(fields);
+  const frame = backendFields.length > 0 ? { ...response.frame, fields: backendFields } : response.frame;
   return { from, to, fetchedAtMs, series: response.series, frame };
 }
 

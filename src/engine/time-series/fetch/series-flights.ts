@@ -67,7 +67,7 @@ export function broughtBy(
 /** Two queries for the same steps may want different parts of the buckets at their ends. */
 export function windowOf(query: RangeQuery): string {
   if (!query.whole) return '';
-  const { path, body } = query.ask(query.steps);
+  const { path, body } = query.toSubQuery(query.steps);
   return `${path}\n${body?.toString('latin1') ?? ''}`;
 }
 

@@ -12,7 +12,7 @@ const HOUR = 3600;
  */
 export function intervalQueries(
   { targets, from, until, now }: RenderRequest,
-  ask: (parameters: URLSearchParams) => SubQuery,
+  toSubQuery: (parameters: URLSearchParams) => SubQuery,
 ): readonly PreliminaryQuery[] {
   const age = now - from;
   const ages = new Set([
@@ -29,7 +29,7 @@ export function intervalQueries(
     parameters.set('now', String(start + Math.max(seconds, 1)));
     return {
       key: JSON.stringify(['interval', targets, seconds]),
-      query: ask(parameters),
+      query: toSubQuery(parameters),
     };
   });
 }

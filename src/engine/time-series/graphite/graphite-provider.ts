@@ -41,7 +41,7 @@ function queryOf(request: QueryRequest, render: RenderRequest, window: RenderWin
     lookaheadMs: 2 * grid.stepMs + OWN_CACHE_MS,
     pinnedMs: undefined,
     points: GRAPHITE_POINTS,
-    ask: (missing) => {
+    toSubQuery: (missing) => {
       const { from, until, now, maxDataPoints } = render;
       const whole = { from, until, now, ...(maxDataPoints !== undefined && { maxDataPoints }) };
       const parameters = targetsOf(render);

@@ -29,13 +29,13 @@ export function readRenderResponse(body: Buffer, steps: StepRange, grid: StepGri
   const series: Series[] = [];
   if (body.toString('latin1', 0, 3) === '[]') return series;
   let at = 1;
-  for (let place = 0; ; place++) {
+  for (let position = 0; ; position++) {
     const headEnd = body.indexOf(DATA, at);
     const end = body.indexOf(DATA_END, headEnd);
     const head = body.toString('utf8', at, Math.max(at, headEnd));
     if (headEnd < 0 || end < 0 || !isSeriesHead(head)) throw new UncacheableResponse('no-plain-answer');
     const points = body.subarray(headEnd + DATA.length, end);
-    series.push({ metric: `${String(place)}${head}`, points: pointsOf(points, steps, grid) });
+    series.push({ metric: `${String(position)}${head}`, points: pointsOf(points, steps, grid) });
     at = end + DATA_END.length;
     const next = body.toString('latin1', at, at + 2);
     if (next === ']' && body[0] === 0x5b) return series;

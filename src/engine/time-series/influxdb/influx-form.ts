@@ -32,7 +32,7 @@ export class InfluxForm {
   }
 
   /** The same request with another query. */
-  ask(query: string): SubQuery {
+  toSubQuery(query: string): SubQuery {
     const { path } = this.#request;
     const isInForm = this.#form?.has('q') === true;
     const [address, form] = [new URLSearchParams(this.#address), new URLSearchParams(this.#form)];

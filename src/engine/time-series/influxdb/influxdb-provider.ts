@@ -53,7 +53,7 @@ function queryOf(request: QueryRequest): RangeQuery {
     points,
     isRewritten: window.isRealigned || empty.some((cells) => cells !== undefined),
     hints,
-    ask: (steps) => form.ask(statements.map((statement) => subQueryFor(statement, window, steps)).join(';')),
+    toSubQuery: (steps) => form.toSubQuery(statements.map((statement) => subQueryFor(statement, window, steps)).join(';')),
     parse: (body) => {
       const response = readInfluxResponse(body, statements.length);
       for (const { metric, points: rows } of response.series)

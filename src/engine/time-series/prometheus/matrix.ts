@@ -1,7 +1,7 @@
 import { type Series, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { JsonReader, OPEN_ARRAY, OPEN_OBJECT } from '../syntax/json-reader.js';
 import { MAX_TIME_LENGTH } from './points.js';
-import { isNoteList, readNotes } from './query-notes.js';
+import { isAnnotationList, readAnnotations } from './query-annotations.js';
 
 /** A series may have floats and native histograms. Its histograms are stored as a second series, whose name ends with this. */
 export const HISTOGRAMS = 'h';
@@ -22,7 +22,7 @@ interface Around {
 export function readMatrix(body: Buffer): SeriesResponse {
   const reader = new JsonReader(body);
   const series: Series[] = [];
-  let notes = '';
+  let annotations = '';
   const readResult = (): Around => {
     reader.items(() => series.push(...readSeries(reader)));
     return { head: '[', tail: ']' };
@@ -30,11 +30,11 @@ export function readMatrix(body: Buffer): SeriesResponse {
   const readData = (): Around =>
     readAround(reader, ['result', readResult], 'resultType', (name) => member(reader, name, DATA_MEMBERS));
   const { head, tail } = readAround(reader, ['data', readData], 'status', (name) => {
-    if (!isNoteList(name)) return member(reader, name, TOP_MEMBERS);
-    notes += `,"${name}":${reader.raw(() => readNotes(reader)).toString()}`;
+    if (!isAnnotationList(name)) return member(reader, name, TOP_MEMBERS);
+    annotations += `,"${name}":${reader.raw(() => readAnnotations(reader)).toString()}`;
     return undefined;
   });
-  const frame = { head, tail: `${tail.slice(0, -1)}${notes}}${reader.end()}` };
+  const frame = { head, tail: `${tail.slice(0, -1)}${annotations}}${reader.end()}` };
   if (frame.head.length + frame.tail.length > MAX_FRAME_LENGTH)
     throw new UncacheableResponse('more-than-a-matrix');
   return { frame, series };

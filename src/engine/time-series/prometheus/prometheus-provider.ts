@@ -8,7 +8,7 @@ import { readMatrix } from './matrix.js';
 import { objectQuery } from './object-request.js';
 import { PROMETHEUS_POINTS } from './points.js';
 import { PROMQL } from './promql-words.js';
-import { addWarning, joinFrames } from './query-notes.js';
+import { addWarning, joinFrames } from './query-annotations.js';
 import { readRangeRequest, sizeOfRange, type RangeRequest } from './range-request.js';
 import { windowDependence, type WindowDependence } from './window-dependence.js';
 import { writeMatrix } from './write-matrix.js';
@@ -62,7 +62,7 @@ function queryOf(
     pinnedMs,
     isRewritten: isRealigned,
     points: PROMETHEUS_POINTS,
-    ask: (missing) => askFor(request, grid, missing),
+    toSubQuery: (missing) => subQueryFor(request, grid, missing),
     parse: readMatrix,
     compare: compareLabels,
     write: writeMatrix,
@@ -83,7 +83,7 @@ function parametersOf({ search, body }: QueryRequest): URLSearchParams {
 /**
  * Repeats the client's request with another window prepended, because Prometheus uses the first value of a parameter.
  */
-function askFor({ path, search, body }: QueryRequest, grid: StepGrid, steps: StepRange): SubQuery {
+function subQueryFor({ path, search, body }: QueryRequest, grid: StepGrid, steps: StepRange): SubQuery {
   const window = `start=${secondsOf(timeOf(grid, steps.from))}&end=${secondsOf(timeOf(grid, steps.to))}&step=${secondsOf(grid.stepMs)}`;
   if (!body) return { path: `${path}?${window}&${withoutWindow(search)}`, body: undefined };
   const form = Buffer.from(`${window}&${withoutWindow(body.toString())}`);

@@ -54,7 +54,7 @@ function digestOf(text: string): string {
 
 /** Passes an uncacheable query to the backend. Cache-Status gives the reason. */
 export function pass(client: ClientQuery, reason: string): CacheVerdict {
-  client.plan.record.noteRefusal(reason);
+  client.plan.record.recordRefusal(reason);
   return passUnchanged(client, reason);
 }
 

@@ -46,7 +46,7 @@ export class PreliminaryResponses {
   }
 
   /** Sends the queries on behalf of a client. `done` gets undefined if one of them has no response. */
-  ask(
+  request(
     client: ClientQuery,
     queries: readonly RequestedPreliminary[],
     done: (responses: readonly Buffer[] | undefined) => void,

@@ -176,7 +176,7 @@ export class ObjectResponder {
         ...crossOriginFields(fields),
       ],
     });
-    if (writer.commit(description)) plan.record.noteStored();
+    if (writer.commit(description)) plan.record.recordStored();
   }
 }
 

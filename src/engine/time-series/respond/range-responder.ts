@@ -95,21 +95,21 @@ export class RangeResponder {
       storable: storableSteps(query, policy, { requestedAtMs, settledMs }),
       servePartial: policy.servePartial === true && query.warn !== undefined,
     };
-    return client.store.below && !client.isReload ? this.#loadFirst(requested) : this.#ask(requested);
+    return client.store.below && !client.isReload ? this.#loadFirst(requested) : this.#request(requested);
   }
 
   #loadFirst(requested: RequestedRange): CacheVerdict {
     const loadingFromTier = loadMissing(this.#services, requested);
-    if (!loadingFromTier) return this.#ask(requested);
+    if (!loadingFromTier) return this.#request(requested);
     const { exchange, store } = requested;
     void loadingFromTier.then((isFound) => {
       const tier = isFound ? store.below?.name : undefined;
-      if (!exchange.closed && this.#ask({ ...requested, tier }) === FETCH) exchange.forward();
+      if (!exchange.closed && this.#request({ ...requested, tier }) === FETCH) exchange.forward();
     });
     return TAKEN;
   }
 
-  #ask(requested: RequestedRange): CacheVerdict {
+  #request(requested: RequestedRange): CacheVerdict {
     const { exchange, identity, requestedAtMs, known, seriesQuery } = requested;
     const isAgain = known.times > 1 && !requested.isReload;
     const stamp = isAgain ? this.#services.stored.stampOf(identity, seriesQuery.steps) : undefined;
@@ -164,7 +164,7 @@ export class RangeResponder {
   ): boolean {
     const recent = this.#recent.find(known, identity, accepted, requestedAtMs);
     if (!recent) return false;
-    const fields = fieldsOf(client, { seriesQuery: query, identity, said: recent.fields }, HIT);
+    const fields = fieldsOf(client, { seriesQuery: query, identity, backendFields: recent.fields }, HIT);
     if (!sendBody(client, { status: 200, fields }, recent.body)) return false;
     this.#count({ held: lengthOf(query.steps), fetched: [] });
     return true;
@@ -175,15 +175,15 @@ export class RangeResponder {
     const { seriesQuery: query, accepted, known, identity, storable, tier } = requested;
     const written = writeParts(query, parts, report.failed.length > 0);
     if (!written) return false;
-    const said = written.frame.fields ?? [];
+    const backendFields = written.frame.fields ?? [];
     const bestBeforeMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs)) + identity.ttlMs;
     const onBody =
       stamp && statusOf(report) === 'hit'
         ? (body: SentBody): void => {
-            this.#recent.keep(known, stamp, { accepted, body, bestBeforeMs, fields: said });
+            this.#recent.keep(known, stamp, { accepted, body, bestBeforeMs, fields: backendFields });
           }
         : undefined;
-    const fields = fieldsOf(requested, { seriesQuery: query, identity, said, storable }, { ...report, tier });
+    const fields = fieldsOf(requested, { seriesQuery: query, identity, backendFields, storable }, { ...report, tier });
     if (sendChunks(requested, fields, written.chunks, { accepted, onBody })) this.#count(report);
     else forwardUncached(requested, 'memory-budget');
     return true;
@@ -215,17 +215,17 @@ function writeParts(
 interface ServedRange
   extends Pick<RequestedRange, 'seriesQuery' | 'identity'>, Partial<Pick<RequestedRange, 'storable'>> {
   /** The headers that the backend sent with the series. */
-  readonly said: readonly string[];
+  readonly backendFields: readonly string[];
 }
 
 function fieldsOf(
   { exchange, plan }: ClientQuery,
-  { said, ...hasResponse }: ServedRange,
+  { backendFields, ...hasResponse }: ServedRange,
   report: RangeReport,
 ): FieldList {
   exchange.cacheResult = statusOf(report);
   const { contentType = 'application/json' } = hasResponse.seriesQuery;
-  const fields = new FieldList(['content-type', contentType, ...said]);
+  const fields = new FieldList(['content-type', contentType, ...backendFields]);
   plan.responseOperations?.apply(fields);
   addRangeResult(plan, fields, report, hasResponse);
   return fields;

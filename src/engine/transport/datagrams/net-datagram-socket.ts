@@ -32,7 +32,7 @@ export class NetDatagramSocket implements DatagramSocket {
       socket.once('error', refuse);
       socket.once('listening', () => {
         socket.off('error', refuse);
-        this.#hear(socket);
+        this.#listen(socket);
         resolve();
       });
       socket.bind({ address, port, exclusive: true });
@@ -42,7 +42,7 @@ export class NetDatagramSocket implements DatagramSocket {
   connect({ address, port }: DatagramPeer): TransportError | undefined {
     const socket = this.#create(address, false);
     this.#early = [];
-    this.#hear(socket);
+    this.#listen(socket);
     socket.on('connect', () => {
       const early = this.#early ?? [];
       this.#early = undefined;
@@ -93,7 +93,7 @@ export class NetDatagramSocket implements DatagramSocket {
     return this.#socket;
   }
 
-  #hear(socket: Socket): void {
+  #listen(socket: Socket): void {
     socket.on('message', (datagram, from) => {
       if (this.#socket) this.#handler.onDatagram(datagram, from);
     });

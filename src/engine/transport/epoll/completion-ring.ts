@@ -39,10 +39,10 @@ export class CompletionRing {
   /** Moves all available completions to their indexes in `results`, and returns their number. */
   take(results: Int32Array): number {
     const words = this.#words;
-    const places = words[PLACES] ?? 0;
+    const positions = words[PLACES] ?? 0;
     const tail = words[TAIL] ?? 0;
     let count = 0;
-    for (let head = words[HEAD] ?? 0; head !== tail; head = head + 1 === places ? 0 : head + 1, count++) {
+    for (let head = words[HEAD] ?? 0; head !== tail; head = head + 1 === positions ? 0 : head + 1, count++) {
       const at = HEADER_WORDS + head * COMPLETION_WORDS;
       results[words[at] ?? 0] = words[at + RESULT] ?? 0;
     }

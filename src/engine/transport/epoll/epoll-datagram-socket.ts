@@ -13,7 +13,7 @@ import { ADDRESS_BYTES, decodeAddress, encodeAddress } from './socket-addresses.
 import { boundSocket, connectedSocket } from './sockets.js';
 import { SOCK_DGRAM, WOULD_BLOCK } from './system-calls.js';
 
-const landing = Buffer.allocUnsafeSlow(64 * 1024);
+const readBuffer = Buffer.allocUnsafeSlow(64 * 1024);
 const sender = Buffer.alloc(ADDRESS_BYTES);
 const encoded = new WeakMap<DatagramPeer, Buffer | undefined>();
 
@@ -93,13 +93,13 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
     const peer = this.#peer;
     const allowed = this.#allowance.take(this.#reactor.round);
     for (let reads = 0; reads < allowed && this.#fd >= 0; reads++) {
-      const length = peer ? system.receive(this.#fd, landing) : system.receiveFrom(this.#fd, landing, sender);
+      const length = peer ? system.receive(this.#fd, readBuffer) : system.receiveFrom(this.#fd, readBuffer, sender);
       if (length < 0) {
         if (length === WOULD_BLOCK) this.#allowance.emptied(reads);
         else this.#handler.onFault(toSystemError(length));
         return;
       }
-      this.#handler.onDatagram(landing.subarray(0, length), peer ?? decodeAddress(system, sender));
+      this.#handler.onDatagram(readBuffer.subarray(0, length), peer ?? decodeAddress(system, sender));
     }
   }
 

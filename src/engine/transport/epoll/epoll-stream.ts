@@ -101,11 +101,11 @@ export abstract class EpollStream
   }
 
   /** Hands the open, still unwritten socket to a stream that has none, without notifying the handler. */
-  protected handOver(heir: EpollStream): void {
-    this.reactor.handOver(this.fd, heir);
-    heir.fd = this.fd;
-    heir.#state = OPEN;
-    heir.#readable = this.#readable & ~AHEAD;
+  protected handOver(successor: EpollStream): void {
+    this.reactor.handOver(this.fd, successor);
+    successor.fd = this.fd;
+    successor.#state = OPEN;
+    successor.#readable = this.#readable & ~AHEAD;
     this.fd = -1;
     this.#state = GONE;
   }

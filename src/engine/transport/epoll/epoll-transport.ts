@@ -55,7 +55,7 @@ export class EpollTransport implements Transport {
       reactor: this.#reactor,
       openssl,
       queues: new RecordQueues(openssl),
-      landing: Buffer.allocUnsafeSlow(CHUNK_BYTES),
+      readBuffer: Buffer.allocUnsafeSlow(CHUNK_BYTES),
     };
   }
 

@@ -27,22 +27,22 @@ export class JointSends {
   /** The socket must stay open, and the bytes unchanged, until `flush`. */
   add(sender: JointSender, buffer: Buffer, start: number, end: number): void {
     if (this.#count === MAX_TRANSFERS) this.flush();
-    const place = this.#count++;
-    this.#senders[place] = sender;
-    this.#buffers[place] = buffer;
-    this.#starts[place] = start;
-    this.#ends[place] = end;
+    const position = this.#count++;
+    this.#senders[position] = sender;
+    this.#buffers[position] = buffer;
+    this.#starts[position] = start;
+    this.#ends[position] = end;
   }
 
   flush(): void {
     const results = this.#submit();
-    for (let place = 0; place < this.#count; place++) {
-      const buffer = this.#buffers[place];
-      const start = this.#starts[place] ?? 0;
-      const end = this.#ends[place] ?? 0;
-      const result = results?.[place] ?? NOT_DONE;
-      if (buffer && result !== end - start) this.#senders[place]?.sentShort(result, buffer, start, end);
-      this.#senders[place] = this.#buffers[place] = undefined;
+    for (let position = 0; position < this.#count; position++) {
+      const buffer = this.#buffers[position];
+      const start = this.#starts[position] ?? 0;
+      const end = this.#ends[position] ?? 0;
+      const result = results?.[position] ?? NOT_DONE;
+      if (buffer && result !== end - start) this.#senders[position]?.sentShort(result, buffer, start, end);
+      this.#senders[position] = this.#buffers[position] = undefined;
     }
     this.#count = 0;
   }
@@ -50,11 +50,11 @@ export class JointSends {
   #submit(): Int32Array | undefined {
     const transfers = this.#transfers;
     if (this.#count < MIN_SENDS || !transfers.isAvailable) return undefined;
-    for (let place = 0; place < this.#count; place++) {
-      const sender = this.#senders[place];
-      const buffer = this.#buffers[place];
+    for (let position = 0; position < this.#count; position++) {
+      const sender = this.#senders[position];
+      const buffer = this.#buffers[position];
       if (sender && buffer)
-        transfers.add(sender.fd, buffer, this.#starts[place] ?? 0, this.#ends[place] ?? 0);
+        transfers.add(sender.fd, buffer, this.#starts[position] ?? 0, this.#ends[position] ?? 0);
     }
     return transfers.submit(WRITE);
   }

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type Koffi from 'koffi';
 import { loadKoffi } from '../load-koffi.js';
 
-const PATIENCE_MS = 1_000;
+const TIMEOUT_MS = 1_000;
 
 let loaded: LibuvLoop | undefined;
 
@@ -54,8 +54,8 @@ export class LibuvLoop {
 
   /** Whether libuv ever reports idle time. If it does not, polling in its place would keep a core busy. */
   async letsWait(): Promise<boolean> {
-    const alive = setTimeout(() => undefined, PATIENCE_MS);
-    const deadline = performance.now() + PATIENCE_MS;
+    const alive = setTimeout(() => undefined, TIMEOUT_MS);
+    const deadline = performance.now() + TIMEOUT_MS;
     let hasTime = false;
     while (!hasTime && performance.now() < deadline) {
       await nextTurn();

@@ -94,7 +94,7 @@ export class Reactor {
     const transfers = new Transfers(system, descriptors);
     this.sends = batch.joint = new JointSends(transfers);
     this.#ahead = new ReadAhead(transfers);
-    batch.steady = this.#ahead.landing;
+    batch.steady = this.#ahead.readBuffer;
   }
 
   /** Returns a new socket, which must be closed with `close`, or a negative errno. */
@@ -121,7 +121,7 @@ export class Reactor {
    */
   adopt(fd: number, watcher: Watcher): number {
     if (this.#count === EVENT_SLOTS) return this.watch(fd, watcher, STREAM_EVENTS);
-    this.#place(fd, watcher);
+    this.#position(fd, watcher);
     this.#watched++;
     this.#late.add(fd);
     const at = this.#count++ * EVENT_WORDS;
@@ -149,9 +149,9 @@ export class Reactor {
   }
 
   /** Delivers the events of a watched socket to another watcher from now on. */
-  handOver(fd: number, heir: Watcher): void {
-    heir.serial = this.#watchers[fd]?.serial ?? 0;
-    this.#watchers[fd] = heir;
+  handOver(fd: number, successor: Watcher): void {
+    successor.serial = this.#watchers[fd]?.serial ?? 0;
+    this.#watchers[fd] = successor;
   }
 
   /**
@@ -177,13 +177,13 @@ export class Reactor {
   }
 
   #add(fd: number, watcher: Watcher, events: number): number {
-    this.#place(fd, watcher);
+    this.#position(fd, watcher);
     const status = this.system.watch(this.#epoll, fd, events, watcher.serial);
     if (status !== 0) this.#watchers[fd] = undefined;
     return status;
   }
 
-  #place(fd: number, watcher: Watcher): void {
+  #position(fd: number, watcher: Watcher): void {
     watcher.serial = this.#serial = (this.#serial + 1) & SERIALS;
     // An array with a wide gap would become a dictionary.
     while (this.#watchers.length <= fd) this.#watchers.push(undefined);
@@ -242,8 +242,8 @@ export class Reactor {
       end = Math.min(start + MAX_TRANSFERS, this.#count);
       this.#dispatch(start, end);
     }
-    for (let place = count; place < this.#count; place++)
-      this.#late.enterIfDue(this.#events[(place + 1) * EVENT_WORDS - 2] ?? 0);
+    for (let position = count; position < this.#count; position++)
+      this.#late.enterIfDue(this.#events[(position + 1) * EVENT_WORDS - 2] ?? 0);
     this.#count = EVENT_SLOTS;
     if (this.#deferred.length > 0) this.#callDeferred();
     this.batch.uncork();

@@ -17,7 +17,7 @@ export interface PreliminaryReader {
 
 /** Reads all ready sockets at once, before their handlers provide a buffer. */
 export class ReadAhead {
-  readonly landing = Buffer.allocUnsafeSlow(MAX_TRANSFERS * AHEAD_BYTES);
+  readonly readBuffer = Buffer.allocUnsafeSlow(MAX_TRANSFERS * AHEAD_BYTES);
   readonly #transfers: Transfers;
   readonly #readers: (PreliminaryReader | undefined)[] = [];
   #count = 0;
@@ -32,11 +32,11 @@ export class ReadAhead {
 
   read(): void {
     const results = this.#submit();
-    for (let place = 0; place < this.#count; place++) {
-      const result = results?.[place] ?? NOT_DONE;
+    for (let position = 0; position < this.#count; position++) {
+      const result = results?.[position] ?? NOT_DONE;
       if (result !== NOT_DONE && result !== WOULD_BLOCK)
-        this.#readers[place]?.takeAhead(this.landing, place * AHEAD_BYTES, result);
-      this.#readers[place] = undefined;
+        this.#readers[position]?.takeAhead(this.readBuffer, position * AHEAD_BYTES, result);
+      this.#readers[position] = undefined;
     }
     this.#count = 0;
   }
@@ -44,12 +44,12 @@ export class ReadAhead {
   #submit(): Int32Array | undefined {
     const transfers = this.#transfers;
     if (this.#count < MIN_READERS || !transfers.isAvailable) return undefined;
-    for (let place = 0; place < this.#count; place++)
+    for (let position = 0; position < this.#count; position++)
       transfers.add(
-        this.#readers[place]?.fd ?? -1,
-        this.landing,
-        place * AHEAD_BYTES,
-        (place + 1) * AHEAD_BYTES,
+        this.#readers[position]?.fd ?? -1,
+        this.readBuffer,
+        position * AHEAD_BYTES,
+        (position + 1) * AHEAD_BYTES,
       );
     return transfers.submit(READ);
   }

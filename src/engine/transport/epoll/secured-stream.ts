@@ -35,7 +35,7 @@ export interface SecuredServices {
   readonly openssl: OpenSsl;
   readonly queues: RecordQueues;
   /** The buffer that TLS records are read into. */
-  readonly landing: Buffer;
+  readonly readBuffer: Buffer;
 }
 
 /** The TCP socket underneath TLS. */
@@ -73,14 +73,14 @@ export class SecuredStream implements ConnectionHandler, Watcher {
   constructor(
     owner: HandledConnection,
     session: ServerSession,
-    { reactor, queues, landing }: SecuredServices,
+    { reactor, queues, readBuffer }: SecuredServices,
   ) {
     this.#owner = owner;
     this.#session = session;
     this.#reactor = reactor;
     this.#queues = queues;
     this.socket = new RecordStream(reactor, this);
-    this.socket.readInto(landing);
+    this.socket.readInto(readBuffer);
   }
 
   /** Called once the socket is attached. */

@@ -36,10 +36,10 @@ export function decodeAddress(system: SystemCalls, encoded: Buffer): SocketAddre
   return { address: hostOf(system, encoded), port: encoded.readUInt16BE(PORT_AT) };
 }
 
-const asked = Buffer.alloc(ADDRESS_BYTES);
+const requested = Buffer.alloc(ADDRESS_BYTES);
 
 export function localAddressOf(system: SystemCalls, fd: number): SocketAddress | undefined {
-  return system.localAddress(fd, asked) === 0 ? decodeAddress(system, asked) : undefined;
+  return system.localAddress(fd, requested) === 0 ? decodeAddress(system, requested) : undefined;
 }
 
 function hostOf(system: SystemCalls, encoded: Buffer): string {

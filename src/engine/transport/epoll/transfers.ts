@@ -43,7 +43,7 @@ export class Transfers {
     this.#descriptors = descriptors;
     const first = system.pin(this.#blocks).address;
     this.#pointers = system.pin(
-      BigUint64Array.from({ length: MAX_TRANSFERS }, (_, place) => BigInt(first + 4 * BLOCK_WORDS * place)),
+      BigUint64Array.from({ length: MAX_TRANSFERS }, (_, position) => BigInt(first + 4 * BLOCK_WORDS * position)),
     );
     this.#completions = system.pin(new Int32Array(MAX_TRANSFERS * COMPLETION_WORDS));
   }
@@ -65,15 +65,15 @@ export class Transfers {
   /** Returns each transfer's result: a byte count, a negative errno or {@link NOT_DONE}. Valid until the next call. */
   submit(operation: typeof READ | typeof WRITE): Int32Array {
     const count = this.#count;
-    for (let place = 0; place < count; place++) {
-      this.#blocks[place * BLOCK_WORDS + OPERATION] = operation;
-      this.#results[place] = NOT_DONE;
+    for (let position = 0; position < count; position++) {
+      this.#blocks[position * BLOCK_WORDS + OPERATION] = operation;
+      this.#results[position] = NOT_DONE;
     }
     this.#count = 0;
     if (this.#descriptors.ioContext === 0) this.#open();
     const context = this.#descriptors.ioContext;
     if (context !== 0) this.#collect(context, this.#system.submit(context, this.#pointers, count));
-    for (let place = 0; place < count; place++) this.#held[place] = undefined;
+    for (let position = 0; position < count; position++) this.#held[position] = undefined;
     return this.#results;
   }
 

@@ -25,7 +25,7 @@ export class HandleInput implements StreamReader {
   /**
    * The buffer that the stream reads into: the handler's buffer or {@link SCRATCH}. Absent before the first `readInto`.
    */
-  #landing: Buffer | undefined;
+  #readBuffer: Buffer | undefined;
   #inRead = false;
   /** Decrypted bytes that arrived after a pause. OpenSSL cannot be stopped while it processes buffered records. */
   #rest: Buffer | undefined;
@@ -54,8 +54,8 @@ export class HandleInput implements StreamReader {
     if (buffer === this.#buffer || buffer.length === 0 || this.#owner.closed) return;
     this.#buffer = buffer;
     // At the end of a read, or of a copy out of SCRATCH, the stream gets the new buffer at no cost.
-    if (this.#inRead || this.#landing === SCRATCH) return;
-    this.#landing = buffer;
+    if (this.#inRead || this.#readBuffer === SCRATCH) return;
+    this.#readBuffer = buffer;
     this.#stream.useUserBuffer(buffer);
     this.readOrStop();
   }
@@ -81,7 +81,7 @@ export class HandleInput implements StreamReader {
     stream.reader = this;
     stream.onread = onRead;
     stream.useUserBuffer(SCRATCH);
-    this.#landing = SCRATCH;
+    this.#readBuffer = SCRATCH;
   }
 
   /** Reads if there is demand and a connection to read from, and otherwise stops reading. */
@@ -99,21 +99,21 @@ export class HandleInput implements StreamReader {
     const { state, readBytesOrError } = this.#bindings;
     const length = state[readBytesOrError] ?? 0;
     if (length === 0 || this.#owner.closed) return undefined;
-    const landing = this.#landing;
-    if (length < 0 || landing === undefined) {
+    const readBuffer = this.#readBuffer;
+    if (length < 0 || readBuffer === undefined) {
       this.#receivedEnd(length);
       return undefined;
     }
     const buffer = this.#buffer;
     if (!this.#wanted || buffer === undefined || this.#rest !== undefined || length > buffer.length) {
-      this.#keep(landing.subarray(0, length));
+      this.#keep(readBuffer.subarray(0, length));
       return undefined;
     }
-    if (landing !== buffer) landing.copy(buffer, 0, 0, length);
+    if (readBuffer !== buffer) readBuffer.copy(buffer, 0, 0, length);
     this.#inRead = true;
     this.#owner.received(buffer, length);
     this.#inRead = false;
-    return this.#switchLanding(landing);
+    return this.#switchReadBuffer(readBuffer);
   }
 
   /** Discards the buffered input. */
@@ -149,12 +149,12 @@ export class HandleInput implements StreamReader {
     if (this.#wanted && this.#rest === undefined) this.#notifyEnd();
   }
 
-  #switchLanding(landing: Buffer): Buffer | undefined {
+  #switchReadBuffer(readBuffer: Buffer): Buffer | undefined {
     // OpenSSL keeps decrypting buffered records while paused. It must not overwrite a buffer that the handler may be
     // writing from.
     const next = this.#tls !== undefined && !this.#wanted ? SCRATCH : this.#buffer;
-    if (next === landing) return undefined;
-    this.#landing = next;
+    if (next === readBuffer) return undefined;
+    this.#readBuffer = next;
     return next;
   }
 

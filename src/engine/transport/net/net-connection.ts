@@ -24,7 +24,7 @@ import { interceptWriteErrors } from './write-errors.js';
  * Receives every plaintext upstream read of this thread before it is copied to the handler's buffer. A handler may
  * withdraw its buffer at any time, so that buffer is never passed to Node.
  */
-const LANDING = Buffer.allocUnsafeSlow(64 * 1024);
+const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
 
 interface ConnectContext {
   readonly handler: ConnectionHandler;
@@ -84,9 +84,9 @@ export class NetConnection extends HandledConnection implements Connection, NetI
   ): NetConnection {
     const { tls, timeoutMs } = options;
     const raw = open({
-      buffer: LANDING,
+      buffer: READ_BUFFER,
       callback: (length) => {
-        connection.#input.onData(Buffer.from(LANDING.subarray(0, length)));
+        connection.#input.onData(Buffer.from(READ_BUFFER.subarray(0, length)));
         return true;
       },
     });

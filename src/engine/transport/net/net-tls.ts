@@ -139,13 +139,13 @@ function peerCertificateOf(socket: TLSSocket): PeerCertificate | undefined {
 function clientRefusal(socket: TLSSocket, peer: PeerCertificate | undefined): TransportError | undefined {
   if (peer === undefined) return NO_CLIENT_CERTIFICATE;
   const ssl: unknown = Reflect.get(socket, 'ssl');
-  const ask: unknown = typeof ssl === 'object' && ssl !== null ? Reflect.get(ssl, 'verifyError') : undefined;
-  if (typeof ask !== 'function') {
+  const method: unknown = typeof ssl === 'object' && ssl !== null ? Reflect.get(ssl, 'verifyError') : undefined;
+  if (typeof method !== 'function') {
     return {
       code: 'ERR_WIRE_UNAVAILABLE',
       message: 'this Node does not tell whether a client certificate verifies',
     };
   }
-  const verdict: unknown = Reflect.apply(ask, ssl, []);
+  const verdict: unknown = Reflect.apply(method, ssl, []);
   return verdict === null || verdict === undefined ? undefined : toTransportError(verdict);
 }

@@ -54,7 +54,7 @@ export function parseHtpasswd(text: string, rules: PasswordRules): PasswordList 
   const entries = text.split(/\r?\n/).flatMap((line, index): PasswordEntry[] => {
     if (line.trim() === '' || line.startsWith('#')) return [];
     const [user = '', stored] = line.split(':');
-    return [{ user, stored: stored?.trim(), place: `line ${String(index + 1)}` }];
+    return [{ user, stored: stored?.trim(), location: `line ${String(index + 1)}` }];
   });
   return listOf(entries, rules);
 }
@@ -64,7 +64,7 @@ export function passwordsOf(users: Readonly<Record<string, string>>, rules: Pass
   const entries = Object.entries(users).map(([user, stored]) => ({
     user,
     stored: stored.trim(),
-    place: `user ${JSON.stringify(user)}`,
+    location: `user ${JSON.stringify(user)}`,
   }));
   return listOf(entries, rules);
 }
@@ -72,15 +72,15 @@ export function passwordsOf(users: Readonly<Record<string, string>>, rules: Pass
 interface PasswordEntry {
   readonly user: string;
   readonly stored: string | undefined;
-  readonly place: string;
+  readonly location: string;
 }
 
 function listOf(entries: readonly PasswordEntry[], rules: PasswordRules): PasswordList {
   const users = new Map<string, string>();
   const problems: string[] = [];
-  for (const { user, stored, place } of entries) {
+  for (const { user, stored, location } of entries) {
     const problem = entryProblem(user, stored, rules);
-    if (problem !== undefined) problems.push(`${place}: ${problem}`);
+    if (problem !== undefined) problems.push(`${location}: ${problem}`);
     // As in the tools that write such files, the first entry of a user wins.
     else if (stored !== undefined && !users.has(user)) users.set(user, stored);
   }

@@ -2,19 +2,19 @@
 export type RewriteInstruction = readonly string[];
 
 /** The values allowed at a position of an instruction. */
-interface Place {
+interface Location {
   readonly is: string;
   readonly allows: RegExp;
   readonly isOptional?: boolean;
 }
 
-const NAME: Place = { is: 'a name', allows: /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/ };
-const TEXT: Place = { is: 'a string without control characters', allows: /^[^\u0000-\u001f\u007f]*$/ };
-const SOUGHT: Place = { is: 'a non-empty string', allows: /^[^\u0000-\u001f\u007f]+$/ };
-const SCHEME: Place = { is: 'http or https', allows: /^https?$/ };
-const POSITION: Place = { is: 'a position in the path, such as 0', allows: /^\d{1,3}$/, isOptional: true };
+const NAME: Location = { is: 'a name', allows: /^[A-Za-z0-9!#$%&'*+\-.^_`|~]+$/ };
+const TEXT: Location = { is: 'a string without control characters', allows: /^[^\u0000-\u001f\u007f]*$/ };
+const SOUGHT: Location = { is: 'a non-empty string', allows: /^[^\u0000-\u001f\u007f]+$/ };
+const SCHEME: Location = { is: 'http or https', allows: /^https?$/ };
+const POSITION: Location = { is: 'a position in the path, such as 0', allows: /^\d{1,3}$/, isOptional: true };
 
-const FORMS: ReadonlyMap<string, readonly Place[]> = new Map([
+const FORMS: ReadonlyMap<string, readonly Location[]> = new Map([
   ['header set', [NAME, TEXT]],
   ['header replace', [NAME, SOUGHT, TEXT]],
   ['header delete', [NAME]],
@@ -44,10 +44,10 @@ const FORMS: ReadonlyMap<string, readonly Place[]> = new Map([
 /** Returns the problem with an instruction, or undefined if it is valid. */
 export function instructionProblem([what = '', how = '', ...words]: RewriteInstruction): string | undefined {
   const kind = `${what} ${how}`;
-  const places = FORMS.get(kind);
-  if (!places) return `unknown instruction "${kind}"; use one of: ${[...FORMS.keys()].join(', ')}`;
-  if (words.length > places.length) return `"${kind}" takes at most ${String(places.length)} arguments`;
-  for (const [index, { is, allows, isOptional }] of places.entries()) {
+  const locations = FORMS.get(kind);
+  if (!locations) return `unknown instruction "${kind}"; use one of: ${[...FORMS.keys()].join(', ')}`;
+  if (words.length > locations.length) return `"${kind}" takes at most ${String(locations.length)} arguments`;
+  for (const [index, { is, allows, isOptional }] of locations.entries()) {
     const word = words[index];
     if (word === undefined ? isOptional !== true : !allows.test(word))
       return `"${kind}": word ${String(index + 3)} must be ${is}`;

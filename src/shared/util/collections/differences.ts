@@ -31,7 +31,7 @@ const NO_DIFFERENCE: ListDifference<never> = { removed: [], added: [] };
  * Records the known difference between a list and the one it was derived from, so that they need not be
  * compared.
  */
-export function noteDifference<V>(before: List<V>, after: List<V>, difference: ListDifference<V>): void {
+export function recordDifference<V>(before: List<V>, after: List<V>, difference: ListDifference<V>): void {
   const version = versionOf(before);
   derivations.set(after, { version: versionOf(after), before: { version, difference } });
 }
@@ -53,7 +53,7 @@ export function listDifference<V>(before: List<V>, after: List<V>): ListDifferen
   if (known && known.version === derivations.get(before)?.version)
     return known.difference as ListDifference<V>;
   const difference = findDifference(unshared(before, after), unshared(after, before));
-  noteDifference(before, after, difference);
+  recordDifference(before, after, difference);
   return difference;
 }
 
@@ -89,21 +89,21 @@ export function changedKeys<V>(
   const changed = new Set<string>();
   const keys = [...before.keys()];
   const values = [...before.values()];
-  let place = 0;
+  let position = 0;
   const compare = (key: string, value: V): void => {
     // Skips the keys that were removed.
-    for (; place < keys.length && keys[place] !== key && !after.has(keys[place] ?? ''); place++) {
-      changed.add(keys[place] ?? '');
+    for (; position < keys.length && keys[position] !== key && !after.has(keys[position] ?? ''); position++) {
+      changed.add(keys[position] ?? '');
     }
-    const isInPlace = keys[place] === key;
-    const isSame = isInPlace ? values[place] === value : before.has(key) && before.get(key) === value;
+    const isInPlace = keys[position] === key;
+    const isSame = isInPlace ? values[position] === value : before.has(key) && before.get(key) === value;
     if (!isSame) changed.add(key);
-    if (isInPlace) place++;
+    if (isInPlace) position++;
   };
   after.forEach((value, key) => {
     compare(key, value);
   });
-  for (const key of keys.slice(place)) if (!after.has(key)) changed.add(key);
+  for (const key of keys.slice(position)) if (!after.has(key)) changed.add(key);
   return changed;
 }
 

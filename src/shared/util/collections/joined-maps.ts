@@ -1,5 +1,5 @@
 import { changedKeys } from './differences.js';
-import { amendMap } from './versioned-map.js';
+import { updateMap } from './versioned-map.js';
 
 /** Joins successive versions of two maps with disjoint keys. The cost of an update is proportional to the change. */
 export class JoinedMaps<V> {
@@ -11,7 +11,7 @@ export class JoinedMaps<V> {
     const keys = [...changedKeys(this.#one, one), ...changedKeys(this.#other, other)];
     [this.#one, this.#other] = [one, other];
     if (keys.length > 0)
-      this.#joined = amendMap(
+      this.#joined = updateMap(
         this.#joined,
         keys.map((key) => [key, one.get(key) ?? other.get(key)]),
       );

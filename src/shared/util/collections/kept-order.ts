@@ -1,5 +1,5 @@
-import { listDifference, type ListDifference, noteDifference } from './differences.js';
-import { areFewSplices, firstPlace, spliceList, toArray, toList, type List } from './list.js';
+import { listDifference, type ListDifference, recordDifference } from './differences.js';
+import { areFewSplices, firstIndex, spliceList, toArray, toList, type List } from './list.js';
 
 /**
  * Sorts successive versions of a list. Sorting thousands of unchanged elements again would cost more than all
@@ -23,33 +23,33 @@ export class KeptOrder<V extends object> {
     const count = difference.removed.length + difference.added.length;
     this.#elements = elements;
     if (count === 0) return this.#sorted;
-    const amended = areFewSplices(count, elements) ? this.#amend(difference) : undefined;
-    if (amended) noteDifference(this.#sorted, amended, difference);
-    return (this.#sorted = amended ?? toList(toArray(elements).toSorted(this.#compare)));
+    const updated = areFewSplices(count, elements) ? this.#update(difference) : undefined;
+    if (updated) recordDifference(this.#sorted, updated, difference);
+    return (this.#sorted = updated ?? toList(toArray(elements).toSorted(this.#compare)));
   }
 
   /** Returns undefined if an element is not at the position that the comparison predicts. */
-  #amend({ removed, added }: ListDifference<V>): List<V> | undefined {
+  #update({ removed, added }: ListDifference<V>): List<V> | undefined {
     const leaving = new Set(removed);
-    let amended = this.#sorted;
+    let updated = this.#sorted;
     for (const element of added) {
-      const place = this.#placeOf(element, amended);
-      const before = amended.at(place);
+      const position = this.#positionOf(element, updated);
+      const before = updated.at(position);
       // Usually a new element replaces another at the same position.
       const isSuccessor = before !== undefined && leaving.has(before) && this.#compare(before, element) === 0;
       if (isSuccessor) leaving.delete(before);
-      amended = spliceList(amended, place, isSuccessor ? 1 : 0, element);
+      updated = spliceList(updated, position, isSuccessor ? 1 : 0, element);
     }
     for (const element of leaving) {
-      const place = this.#placeOf(element, amended);
-      if (amended.at(place) !== element) return undefined;
-      amended = spliceList(amended, place, 1);
+      const position = this.#positionOf(element, updated);
+      if (updated.at(position) !== element) return undefined;
+      updated = spliceList(updated, position, 1);
     }
-    return amended;
+    return updated;
   }
 
   /** The first index whose element does not sort before the given one. */
-  #placeOf(element: V, sorted: List<V>): number {
-    return firstPlace(sorted, (other) => this.#compare(other, element) < 0);
+  #positionOf(element: V, sorted: List<V>): number {
+    return firstIndex(sorted, (other) => this.#compare(other, element) < 0);
   }
 }

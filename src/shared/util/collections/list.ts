@@ -7,7 +7,7 @@ import { chunksOf } from './collections.js';
 /** What arrays and chunked lists have in common. */
 export interface List<V> extends Iterable<V> {
   readonly length: number;
-  at(place: number): V | undefined;
+  at(position: number): V | undefined;
   map<R>(change: (element: V) => R): R[];
   flatMap<R>(change: (element: V) => R | readonly R[]): R[];
   filter<S extends V>(test: (element: V) => element is S): S[];
@@ -37,15 +37,15 @@ class ChunkedList<V> implements List<V> {
     this.length = ends.at(-1) ?? 0;
   }
 
-  at(place: number): V | undefined {
-    const wanted = place < 0 ? place + this.length : place;
+  at(position: number): V | undefined {
+    const wanted = position < 0 ? position + this.length : position;
     const index = this.#chunkAt(wanted);
     return this.chunks[index]?.[wanted - this.#startOf(index)];
   }
 
-  spliced(place: number, removed: 0 | 1, added: readonly V[]): List<V> {
-    const index = this.#chunkAt(place);
-    const chunk = (this.chunks[index] ?? []).toSpliced(place - this.#startOf(index), removed, ...added);
+  spliced(position: number, removed: 0 | 1, added: readonly V[]): List<V> {
+    const index = this.#chunkAt(position);
+    const chunk = (this.chunks[index] ?? []).toSpliced(position - this.#startOf(index), removed, ...added);
     const [part, growth] = [toList(chunk), added.length - removed];
     const own = endsIn(part).map((end) => this.#startOf(index) + end);
     const ends = this.ends.map((end, at) => (at > index ? end + growth : end));
@@ -82,11 +82,11 @@ class ChunkedList<V> implements List<V> {
   }
 
   /** The index after the end of the list belongs to the last chunk. */
-  #chunkAt(place: number): number {
+  #chunkAt(position: number): number {
     let [low, high] = [0, this.ends.length - 1];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.ends[middle] ?? 0) <= place) low = middle + 1;
+      if ((this.ends[middle] ?? 0) <= position) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -141,14 +141,14 @@ export function joinLists<V>(lists: readonly List<V>[]): List<V> {
 }
 
 /** Works like `toSpliced` of an array. */
-export function spliceList<V>(list: List<V>, place: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
+export function spliceList<V>(list: List<V>, position: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
   return isChunked(list)
-    ? list.spliced(place, removed, added)
-    : toList(toArray(list).toSpliced(place, removed, ...added));
+    ? list.spliced(position, removed, added)
+    : toList(toArray(list).toSpliced(position, removed, ...added));
 }
 
 /** Binary search: the first index whose element does not sort before the target. */
-export function firstPlace<V>(sorted: List<V>, isBefore: (element: V) => boolean): number {
+export function firstIndex<V>(sorted: List<V>, isBefore: (element: V) => boolean): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >> 1;

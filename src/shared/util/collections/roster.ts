@@ -1,6 +1,6 @@
 export interface RosterMember {
   /** The member's index, maintained by the roster. -1 while it is not in the roster. */
-  rosterPlace: number;
+  rosterIndex: number;
 }
 
 /**
@@ -16,16 +16,16 @@ export class Roster<M extends RosterMember> {
   }
 
   add(member: M): void {
-    member.rosterPlace = this.#members.push(member) - 1;
+    member.rosterIndex = this.#members.push(member) - 1;
   }
 
   delete(member: M): void {
-    const place = member.rosterPlace;
-    if (place < 0) return;
+    const position = member.rosterIndex;
+    if (position < 0) return;
     const last = this.#members.pop() ?? member;
-    if (last !== member) this.#members[place] = last;
-    last.rosterPlace = place;
-    member.rosterPlace = -1;
+    if (last !== member) this.#members[position] = last;
+    last.rosterIndex = position;
+    member.rosterIndex = -1;
   }
 
   /** Returns a copy, because members may be removed during iteration. */

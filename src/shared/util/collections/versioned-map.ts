@@ -33,14 +33,14 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
     const copied = new Set<Map<string, V>>();
     let { size } = this;
     for (const [key, value] of changes) {
-      const place = placeOf(key, buckets.length);
-      const bucket = buckets[place] ?? NOTHING;
+      const position = positionOf(key, buckets.length);
+      const bucket = buckets[position] ?? NOTHING;
       const before = bucket.get(key);
       if (before === value) continue;
       // A bucket that this call has copied is not shared yet.
       let own = bucket as Map<string, V>;
       if (!copied.has(own)) copied.add((own = new Map(bucket)));
-      buckets[place] = own;
+      buckets[position] = own;
       if (value === undefined) own.delete(key);
       else own.set(key, value);
       size += Number(value !== undefined) - Number(before !== undefined);
@@ -53,9 +53,9 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
   changedKeys(after: VersionedMap<V>): ReadonlySet<string> {
     const changed = new Set<string>();
     const [were, are] = [this.#buckets, after.#buckets];
-    const places = Math.max(were.length, are.length);
-    for (let place = nextUnshared(were, are, 0); place < places; place = nextUnshared(were, are, place + 1)) {
-      const [was = NOTHING, is = NOTHING] = [were[place], are[place]];
+    const positions = Math.max(were.length, are.length);
+    for (let position = nextUnshared(were, are, 0); position < positions; position = nextUnshared(were, are, position + 1)) {
+      const [was = NOTHING, is = NOTHING] = [were[position], are[position]];
       // A key that is missing from the bucket at the same index may have moved to a new bucket.
       for (const [key, value] of is) if ((was.get(key) ?? this.get(key)) !== value) changed.add(key);
       for (const key of was.keys()) if (!is.has(key) && !after.has(key)) changed.add(key);
@@ -64,11 +64,11 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
   }
 
   get(key: string): V | undefined {
-    return this.#buckets[placeOf(key, this.#buckets.length)]?.get(key);
+    return this.#buckets[positionOf(key, this.#buckets.length)]?.get(key);
   }
 
   has(key: string): boolean {
-    return this.#buckets[placeOf(key, this.#buckets.length)]?.has(key) === true;
+    return this.#buckets[positionOf(key, this.#buckets.length)]?.has(key) === true;
   }
 
   forEach(visit: (value: V, key: string, map: ReadonlyMap<string, V>) => void): void {
@@ -100,28 +100,28 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
 /**
  * Applies changes to a map. The first change converts a plain map into one whose versions share their unchanged parts.
  */
-export function amendMap<V>(map: ReadonlyMap<string, V>, changes: MapChanges<V>): ReadonlyMap<string, V> {
+export function updateMap<V>(map: ReadonlyMap<string, V>, changes: MapChanges<V>): ReadonlyMap<string, V> {
   return (map instanceof VersionedMap ? (map as VersionedMap<V>) : VersionedMap.of(map)).with(changes);
 }
 
 /** Converts a large map that will be amended. Otherwise its first change would take as long as building it. */
 export function toAmendable<V>(map: ReadonlyMap<string, V>): ReadonlyMap<string, V> {
-  return map.size > LARGE ? amendMap(map, []) : map;
+  return map.size > LARGE ? updateMap(map, []) : map;
 }
 
 function nextUnshared(a: readonly object[], b: readonly object[], from: number): number {
-  let place = from;
-  while (place < a.length && a[place] === b[place]) place++;
-  return place;
+  let position = from;
+  while (position < a.length && a[position] === b[position]) position++;
+  return position;
 }
 
 function distribute<V>(entries: ReadonlyMap<string, V>): readonly Bucket<V>[] {
   const count = Math.max(1, Math.ceil(entries.size / BUCKET_SIZE));
   const buckets = Array.from({ length: count }, (): Bucket<V> => NOTHING);
   entries.forEach((value, key) => {
-    const place = placeOf(key, count);
-    const bucket = buckets[place] ?? NOTHING;
-    if (bucket === NOTHING) buckets[place] = new Map([[key, value]]);
+    const position = positionOf(key, count);
+    const bucket = buckets[position] ?? NOTHING;
+    if (bucket === NOTHING) buckets[position] = new Map([[key, value]]);
     else (bucket as Map<string, V>).set(key, value);
   });
   return buckets;
@@ -133,19 +133,19 @@ function addBucket<V>(buckets: Bucket<V>[]): void {
   const divided = added - highestBit(added);
   const [staying, moving] = [new Map<string, V>(), new Map<string, V>()];
   for (const [key, value] of buckets[divided] ?? NOTHING)
-    (placeOf(key, added + 1) === added ? moving : staying).set(key, value);
+    (positionOf(key, added + 1) === added ? moving : staying).set(key, value);
   buckets[divided] = staying;
   buckets.push(moving);
 }
 
 /** Selects the bucket by the lowest bits of the key's hash, or by one bit fewer if that bucket does not exist yet. */
-function placeOf(key: string, buckets: number): number {
+function positionOf(key: string, buckets: number): number {
   if (buckets === 1) return 0;
   let hash = 0;
   for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0;
   const half = highestBit(buckets);
-  const place = (hash ^ (hash >>> 15)) & (2 * half - 1);
-  return place < buckets ? place : place - half;
+  const position = (hash ^ (hash >>> 15)) & (2 * half - 1);
+  return position < buckets ? position : position - half;
 }
 
 function highestBit(number: number): number {

@@ -57,9 +57,9 @@ describe('external authorization over gRPC', () => {
     server.addService(SERVICE, {
       check(call: grpc.ServerUnaryCall<Buffer, Buffer>, done: grpc.sendUnaryData<Buffer>): void {
         seen = decodeCheck(call.request);
-        const said = reply(seen, call);
-        if (typeof said === 'number') done({ code: said, details: 'as asked' });
-        else if (said) done(null, said);
+        const output = reply(seen, call);
+        if (typeof output === 'number') done({ code: output, details: 'as asked' });
+        else if (output) done(null, output);
       },
     });
     const port = await new Promise<number>((resolve, reject) => {
@@ -201,9 +201,9 @@ describe('external authorization over gRPC', () => {
     ],
     ['an answer that is too long', () => encodeVerdict({ status: { message: 'x'.repeat(300_000) } })],
   ];
-  for (const [title, said] of failures) {
+  for (const [title, output] of failures) {
     it(`denies at ${title}`, async () => {
-      reply = said;
+      reply = output;
       const exchange = new FakeExchange();
       await run(exchange);
       expect([exchange.proceeded, exchange.refusedWith?.status]).to.deep.equal([0, 503]);

@@ -46,15 +46,15 @@ describe('WebSocket over HTTP/2 (RFC 8441)', () => {
     });
     const tunnel = connect();
     tunnel.write('early');
-    let heard = '';
+    let received = '';
     tunnel.on('data', (chunk: Buffer) => {
-      heard += chunk.toString();
-      if (heard === '<early>') tunnel.end('late');
+      received += chunk.toString();
+      if (received === '<early>') tunnel.end('late');
     });
     const [head] = (await once(tunnel, 'response')) as [http2.IncomingHttpHeaders];
     expect(head[':status']).to.equal(200);
     await once(tunnel, 'end');
-    expect(heard).to.equal('<early><late>bye');
+    expect(received).to.equal('<early><late>bye');
   });
 
   it('relays a response that refuses the tunnel as an ordinary response', async () => {
@@ -65,9 +65,9 @@ describe('WebSocket over HTTP/2 (RFC 8441)', () => {
     const tunnel = connect();
     const [head] = (await once(tunnel, 'response')) as [http2.IncomingHttpHeaders];
     expect(head[':status']).to.equal(403);
-    let heard = '';
-    tunnel.on('data', (chunk: Buffer) => (heard += chunk.toString()));
+    let received = '';
+    tunnel.on('data', (chunk: Buffer) => (received += chunk.toString()));
     await once(tunnel, 'end');
-    expect(heard).to.equal('no');
+    expect(received).to.equal('no');
   });
 });

@@ -48,7 +48,7 @@ describe('HTTP/2 backend connection', () => {
   });
 
   /** The peer of connection `index`, once stream `id` has been asked for. */
-  async function asked(id: number, index = 0): Promise<RawPeer> {
+  async function requests(id: number, index = 0): Promise<RawPeer> {
     await until(() => (peers[index]?.of(frame.HEADERS, id).length ?? 0) > 0, 1);
     return peers[index]!;
   }
@@ -59,7 +59,7 @@ describe('HTTP/2 backend connection', () => {
       { ...POST, path: '/x', acceptsTrailers: true },
       Buffer.from('ask'),
     );
-    const peer = await asked(1);
+    const peer = await requests(1);
     expect((await peer.body(1)).toString()).to.equal('ask');
     const sent = await peer.head(1);
     expect(sent).to.deep.equal([
@@ -93,7 +93,7 @@ describe('HTTP/2 backend connection', () => {
   for (const [what, fields, ends] of malformed) {
     it(`gives up a response with ${what}`, async () => {
       const call = new UpstreamRecorder(connector);
-      const peer = await asked(1);
+      const peer = await requests(1);
       peer.send(peer.headers(1, fields, ends));
       await call.over();
       expect(call.failure?.kind).to.equal('protocol');
@@ -107,7 +107,7 @@ describe('HTTP/2 backend connection', () => {
       [3, 'ab'],
     ] as const) {
       const call = new UpstreamRecorder(connector);
-      const peer = await asked(id);
+      const peer = await requests(id);
       peer.send(peer.headers(id, [':status', '200', 'content-length', '3'], false), peer.data(id, body));
       await call.over();
       expect(call.failure?.kind).to.equal('protocol');
@@ -117,7 +117,7 @@ describe('HTTP/2 backend connection', () => {
   it('takes the length of a body that HEAD and 304 only speak of', async () => {
     const head = new UpstreamRecorder(connector, { method: 'HEAD' });
     const cached = new UpstreamRecorder(connector);
-    const peer = await asked(3);
+    const peer = await requests(3);
     peer.send(peer.headers(1, [':status', '200', 'content-length', '5']));
     peer.send(peer.headers(3, [':status', '304', 'content-length', '5'], false), peer.data(3, ''));
     await Promise.all([head.over(), cached.over()]);
@@ -127,11 +127,11 @@ describe('HTTP/2 backend connection', () => {
   it('begins a refused request again, whatever its method and with its body', async () => {
     const call = new UpstreamRecorder(connector, POST);
     call.send('one ');
-    const peer = await asked(1);
+    const peer = await requests(1);
     call.send('two', true);
     await peer.body(1);
     peer.send(frameOf(frame.RST_STREAM, 0, 1, uint32(frame.REFUSED_STREAM)));
-    await asked(3);
+    await requests(3);
     expect((await peer.body(3)).toString()).to.equal('one two');
     peer.send(peer.headers(3, [':status', '200']));
     await call.over();
@@ -141,7 +141,7 @@ describe('HTTP/2 backend connection', () => {
   it('gives up a request that is refused again and again', async () => {
     const call = new UpstreamRecorder(connector);
     for (const id of [1, 3, 5]) {
-      const peer = await asked(id);
+      const peer = await requests(id);
       peer.send(frameOf(frame.RST_STREAM, 0, id, uint32(frame.REFUSED_STREAM)));
     }
     await call.over();
@@ -152,9 +152,9 @@ describe('HTTP/2 backend connection', () => {
   it('begins on a new connection what the backend has not acted on before GOAWAY, and ends the rest here', async () => {
     const first = new UpstreamRecorder(connector);
     const second = new UpstreamRecorder(connector, POST, Buffer.from('body'));
-    const peer = await asked(3);
+    const peer = await requests(3);
     peer.send(frameOf(frame.GOAWAY, 0, 0, Buffer.concat([uint32(1), uint32(0)])));
-    const other = await asked(1, 1);
+    const other = await requests(1, 1);
     expect((await other.body(1)).toString()).to.equal('body');
     other.send(other.headers(1, [':status', '201']));
     peer.send(peer.headers(1, [':status', '200']));
@@ -165,16 +165,16 @@ describe('HTTP/2 backend connection', () => {
 
   it('says how a connection ended: early, truncated, not made', async () => {
     const early = new UpstreamRecorder(connector);
-    (await asked(1)).socket.destroy();
+    (await requests(1)).socket.destroy();
     expect((await early.over()).failure?.kind).to.equal('early');
     expect(early.stream.reused).to.equal(false);
     const cut = new UpstreamRecorder(connector);
-    const peer = await asked(1, 1);
+    const peer = await requests(1, 1);
     peer.send(peer.headers(1, [':status', '200'], false), peer.data(1, 'par', false));
     await until(() => cut.status === 200);
     const reused = new UpstreamRecorder(connector);
     expect(reused.stream.reused).to.equal(true);
-    await asked(3, 1);
+    await requests(3, 1);
     peer.socket.destroy();
     expect((await cut.over()).failure?.kind).to.equal('truncated');
     expect((await reused.over()).failure?.kind).to.equal('early');
@@ -189,7 +189,7 @@ describe('HTTP/2 backend connection', () => {
     greeting = settingsOf([frame.SETTINGS_MAX_CONCURRENT_STREAMS, 1]);
     const single = bench.connector(portOf(server), { maxConnections: 1 });
     const first = new UpstreamRecorder(single);
-    const peer = await asked(1);
+    const peer = await requests(1);
     await peer.until((seen) => seen.of(frame.SETTINGS).length > 1);
     const second = new UpstreamRecorder(single, POST, Buffer.from('later'));
     const third = new UpstreamRecorder(single);
@@ -198,7 +198,7 @@ describe('HTTP/2 backend connection', () => {
     await peer.until((seen) => seen.of(frame.PING).length > 0);
     expect(peer.of(frame.HEADERS)).to.have.length(1);
     peer.send(peer.headers(1, [':status', '200']));
-    await asked(3);
+    await requests(3);
     expect((await peer.body(3)).toString()).to.equal('later');
     peer.send(peer.headers(3, [':status', '201']));
     await Promise.all([first.over(), second.over()]);
@@ -238,7 +238,7 @@ describe('HTTP/2 backend connection', () => {
 
   it('tells the backend that nobody wants the response', async () => {
     const call = new UpstreamRecorder(connector);
-    const peer = await asked(1);
+    const peer = await requests(1);
     call.stream.abort();
     expect(await peer.reset(1)).to.equal(frame.CANCEL);
     expect(call.send('x', true)).to.not.equal(PENDING);
@@ -247,7 +247,7 @@ describe('HTTP/2 backend connection', () => {
   it('drops the rest of a request whose response is complete', async () => {
     const call = new UpstreamRecorder(connector, POST);
     call.send('part');
-    const peer = await asked(1);
+    const peer = await requests(1);
     peer.send(peer.headers(1, [':status', '403']));
     await call.over();
     expect(await peer.reset(1)).to.equal(frame.CANCEL);
@@ -256,7 +256,7 @@ describe('HTTP/2 backend connection', () => {
   it('grants no more than is taken, and delivers the rest on resume', async () => {
     const call = new UpstreamRecorder(connector);
     call.isSlow = true;
-    const peer = await asked(1);
+    const peer = await requests(1);
     const chunk = Buffer.alloc(16_383, 'z');
     peer.send(peer.headers(1, [':status', '200'], false));
     for (let i = 0; i < 4; i++) peer.send(peer.data(1, chunk, false));
@@ -275,7 +275,7 @@ describe('HTTP/2 backend connection', () => {
   it('ends a connection that exceeds the window', async () => {
     const call = new UpstreamRecorder(connector);
     call.isSlow = true;
-    const peer = await asked(1);
+    const peer = await requests(1);
     peer.send(peer.headers(1, [':status', '200'], false));
     for (let i = 0; i < 5; i++) peer.send(peer.data(1, Buffer.alloc(16_384), false));
     expect(await peer.reset(1)).to.equal(frame.FLOW_CONTROL_ERROR);
@@ -284,11 +284,11 @@ describe('HTTP/2 backend connection', () => {
   it('takes PENDING for its word and asks for more when the backend opens its window', async () => {
     greeting = settingsOf([frame.SETTINGS_INITIAL_WINDOW_SIZE, 5]);
     new UpstreamRecorder(connector).stream.abort();
-    const peer = await asked(1);
+    const peer = await requests(1);
     await peer.until((seen) => seen.of(frame.SETTINGS).length > 1);
     const call = new UpstreamRecorder(connector, POST);
     expect(call.send('123456789', true)).to.equal(PENDING);
-    await asked(3);
+    await requests(3);
     peer.send(frameOf(frame.WINDOW_UPDATE, 0, 3, uint32(100)));
     expect((await peer.body(3)).toString()).to.equal('123456789');
     await until(() => call.drains === 1);
@@ -296,7 +296,7 @@ describe('HTTP/2 backend connection', () => {
 
   it('refuses to be pushed to', async () => {
     const call = new UpstreamRecorder(connector);
-    const peer = await asked(1);
+    const peer = await requests(1);
     peer.send(frameOf(frame.PUSH_PROMISE, frame.FLAG_END_HEADERS, 1, uint32(2)));
     expect(await peer.goneAway()).to.equal(frame.PROTOCOL_ERROR);
     expect((await call.over()).failure?.kind).to.equal('early');
@@ -314,19 +314,19 @@ describe('HTTP/2 backend connection', () => {
 
   it('notices by PING that a backend is gone', async () => {
     const call = new UpstreamRecorder(connector);
-    const peer = await asked(1);
+    const peer = await requests(1);
     await peer.until((seen) => seen.of(frame.PING).length > 0);
     expect((await call.over()).failure?.kind).to.equal('early');
   });
 
   it('closes a connection that is idle, and every one when it is retired', async () => {
     const call = new UpstreamRecorder(connector);
-    const peer = await asked(1);
+    const peer = await requests(1);
     peer.send(peer.headers(1, [':status', '200']));
     await call.over();
     await peer.until((seen) => seen.closed);
     const open = new UpstreamRecorder(connector);
-    const second = await asked(1, 1);
+    const second = await requests(1, 1);
     connector.retire();
     second.send(second.headers(1, [':status', '200']));
     await open.over();
@@ -335,12 +335,12 @@ describe('HTTP/2 backend connection', () => {
 
   it('sends what a dead connection has lost over one other, not one for each request', async () => {
     const calls = Array.from({ length: 20 }, () => new UpstreamRecorder(connector));
-    const peer = await asked(39);
+    const peer = await requests(39);
     peer.socket.destroy();
     for (const call of calls) expect((await call.over()).failure?.kind).to.equal('early');
     const again = calls.map(() => new UpstreamRecorder(connector, {}, undefined, FRESH));
     expect(again[0]?.stream.reused).to.equal(false);
-    await asked(39, 1);
+    await requests(39, 1);
     expect(peers).to.have.length(2);
   });
 
@@ -351,7 +351,7 @@ describe('HTTP/2 backend connection', () => {
       path: '/chat',
       fields: new FieldList(['sec-websocket-key', 'dGhlIHNhbXBsZSBub25jZQ==']),
     });
-    const peer = await asked(1);
+    const peer = await requests(1);
     expect(await peer.head(1)).to.deep.equal([
       ':method', 'CONNECT', ':scheme', 'http', ':authority', 'a.test', ':path', '/chat', ':protocol', 'websocket',
     ]); // prettier-ignore
@@ -372,7 +372,7 @@ describe('HTTP/2 backend connection', () => {
     greeting = undefined;
     const tunnel = new UpstreamRecorder(connector, upgrade);
     const plain = new UpstreamRecorder(connector, { path: '/plain' });
-    const peer = await asked(1);
+    const peer = await requests(1);
     expect(await peer.head(1)).to.include.members([':path', '/plain']);
     expect(peer.of(frame.HEADERS)).to.have.length(1);
     peer.greet([frame.SETTINGS_ENABLE_CONNECT_PROTOCOL, 1]);

@@ -5,8 +5,8 @@ import type { Visitor } from '../../../support/policy-fields/visitor.js';
 
 /** How many endpoints get the requests of these users. */
 async function endpointsFor(visitor: Visitor, users: readonly string[]): Promise<number> {
-  for (const user of users) await visitor.ask('/', { headers: { 'x-user': user } });
-  return visitor.backends.filter(({ asked }) => asked.length > 0).length;
+  for (const user of users) await visitor.sendRequest('/', { headers: { 'x-user': user } });
+  return visitor.backends.filter(({ requests }) => requests.length > 0).length;
 }
 
 const TWENTY = Array.from({ length: 20 }, (_, index) => `user-${String(index)}`);
@@ -14,7 +14,7 @@ const TWENTY = Array.from({ length: 20 }, (_, index) => `user-${String(index)}`)
 const byUser = 'handler: proxy, loadBalancing: hrw, loadBalancingKey: "header:X-User"';
 
 async function sessionCookie(visitor: Visitor): Promise<string> {
-  const { headers } = await visitor.ask();
+  const { headers } = await visitor.sendRequest();
   return (headers['set-cookie'] ?? []).join();
 }
 
@@ -22,7 +22,7 @@ async function sessionCookie(visitor: Visitor): Promise<string> {
 async function isKeptAfterASecond(visitor: Visitor): Promise<boolean> {
   const [cookie = ''] = (await sessionCookie(visitor)).split(';', 1);
   await wait(1_100);
-  const { headers } = await visitor.ask('/', { headers: { cookie } });
+  const { headers } = await visitor.sendRequest('/', { headers: { cookie } });
   return headers['set-cookie'] === undefined;
 }
 
@@ -47,7 +47,7 @@ export const BALANCING_FIELDS: FieldRows = {
   healthMode: {
     policy: 'healthMode: probe',
     look: async (visitor) => {
-      await visitor.ask();
+      await visitor.sendRequest();
       return visitor.fetches > 1;
     },
     sees: true,

@@ -1,9 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-import { passwordOf } from '../../../support/access/access-lab.js';
+import { passwordOf } from '../../../support/access/access-fixture.js';
 import type { FieldRows } from '../../../support/policy-fields/field-row.js';
 import type { Visitor } from '../../../support/policy-fields/visitor.js';
-import { respondWith, askTwice, FRESH } from './responses.js';
+import { respondWith, sendTwice, FRESH } from './responses.js';
 
 const LATE_MS = 300;
 
@@ -18,9 +18,9 @@ function beginEarly(_request: IncomingMessage, response: ServerResponse): void {
 async function firstBytesOfSecond(visitor: Visitor): Promise<string> {
   return new Promise((resolve, reject) => {
     const second = (): void => {
-      visitor.ask('/', { onBeginning: resolve }).catch(reject);
+      visitor.sendRequest('/', { onBeginning: resolve }).catch(reject);
     };
-    visitor.ask('/', { onBeginning: second }).catch(reject);
+    visitor.sendRequest('/', { onBeginning: second }).catch(reject);
   });
 }
 
@@ -36,7 +36,7 @@ function firstForNobody(request: IncomingMessage, response: ServerResponse): voi
 
 /** Requests that the backend gets when two clients want the same. */
 async function fetchesForTwo(visitor: Visitor): Promise<number> {
-  await Promise.all([visitor.ask(), visitor.ask()]);
+  await Promise.all([visitor.sendRequest(), visitor.sendRequest()]);
   return visitor.fetches;
 }
 
@@ -52,14 +52,14 @@ export const CACHING_FIELDS: FieldRows = {
     // Its objects are smaller than the response.
     policy: 'cacheName: small',
     backend: respondWith(FRESH),
-    look: askTwice,
+    look: sendTwice,
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
   negativeCacheName: {
     policy: 'negativeCacheName: short',
     backend: respondWith({}, 404),
-    look: askTwice,
+    look: sendTwice,
     sees: 'kmiss nchit',
     otherwise: 'kmiss kmiss',
   },
@@ -180,9 +180,9 @@ export const CACHING_FIELDS: FieldRows = {
     backend: respondWith({ ...FRESH, 'set-cookie': 'visitor=1' }),
     look: async (visitor) => {
       const responses = [
-        await visitor.ask(),
-        await visitor.ask(),
-        await visitor.ask('/', { method: 'POST' }),
+        await visitor.sendRequest(),
+        await visitor.sendRequest(),
+        await visitor.sendRequest('/', { method: 'POST' }),
       ];
       return responses.map(({ headers }) => headers['set-cookie']?.join() ?? 'none').join(' ');
     },
@@ -218,7 +218,7 @@ export const CACHING_FIELDS: FieldRows = {
     policy: 'collapse: {hitForMissTTL: 0s}',
     backend: firstForNobody,
     look: async (visitor) => {
-      await visitor.ask('/', { headers: { 'x-first': '1' } });
+      await visitor.sendRequest('/', { headers: { 'x-first': '1' } });
       return fetchesForTwo(visitor);
     },
     sees: 2,
@@ -228,7 +228,7 @@ export const CACHING_FIELDS: FieldRows = {
   'limits.maxObjectSize': {
     policy: 'limits: {maxObjectSize: "16"}',
     backend: respondWith(FRESH),
-    look: askTwice,
+    look: sendTwice,
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
@@ -236,7 +236,7 @@ export const CACHING_FIELDS: FieldRows = {
     policy: 'invalidation: {tagHeaders: [X-Tags]}',
     backend: respondWith({ ...FRESH, 'x-tags': 'spring' }),
     look: async (visitor) => {
-      await visitor.ask();
+      await visitor.sendRequest();
       await visitor.purgeTag('spring');
       return visitor.results(['/']);
     },
@@ -246,7 +246,7 @@ export const CACHING_FIELDS: FieldRows = {
   explain: {
     policy: 'explain: true',
     look: async (visitor) => {
-      const { headers } = await visitor.ask();
+      const { headers } = await visitor.sendRequest();
       return String(headers['x-trickster-result']).replace(/key=[\w-]{8}$/, 'key=…');
     },
     sees: 'engine=ObjectProxyCache; status=kmiss; reason=uri-miss; cache=default; key=…',

@@ -9,7 +9,7 @@ const crossOrigin = respondWith({
 });
 
 async function allowed(visitor: Visitor): Promise<readonly unknown[]> {
-  const { headers } = await visitor.ask();
+  const { headers } = await visitor.sendRequest();
   return [headers['access-control-allow-origin'], headers['access-control-max-age']];
 }
 
@@ -26,15 +26,15 @@ export const FORWARDING_FIELDS: FieldRows = {
     backend: (_request, response) => {
       setTimeout(() => response.end('late'), 400);
     },
-    look: async (visitor) => (await visitor.ask()).status,
+    look: async (visitor) => (await visitor.sendRequest()).status,
     sees: 504,
     otherwise: 200,
   },
   requestHeaders: {
     policy: 'requestHeaders: {X-Tenant: shop, +X-Seen: gateway, -X-Debug: ""}',
     look: async (visitor) => {
-      await visitor.ask('/', { headers: { 'x-seen': 'cdn', 'x-debug': '1' } });
-      const headers = visitor.backends[0]?.asked[0]?.headers;
+      await visitor.sendRequest('/', { headers: { 'x-seen': 'cdn', 'x-debug': '1' } });
+      const headers = visitor.backends[0]?.requests[0]?.headers;
       return [headers?.['x-tenant'], headers?.['x-seen'], headers?.['x-debug']];
     },
     sees: ['shop', 'cdn, gateway', undefined],
@@ -48,8 +48,8 @@ export const FORWARDING_FIELDS: FieldRows = {
       response.end();
     },
     look: async (visitor) => {
-      await visitor.ask();
-      const again = await visitor.ask();
+      await visitor.sendRequest();
+      const again = await visitor.sendRequest();
       return [resultOf(again), again.headers['x-frame-options'], again.headers['set-cookie']];
     },
     sees: ['hit', 'DENY', undefined],
@@ -90,7 +90,7 @@ export const FORWARDING_FIELDS: FieldRows = {
   },
   resultHeader: {
     policy: 'resultHeader: Hide',
-    look: async (visitor) => (await visitor.ask()).headers['x-trickster-result'],
+    look: async (visitor) => (await visitor.sendRequest()).headers['x-trickster-result'],
     sees: undefined,
     otherwise: 'engine=ObjectProxyCache; status=kmiss',
   },

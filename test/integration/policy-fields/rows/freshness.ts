@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { FieldRows } from '../../../support/policy-fields/field-row.js';
 import type { Visitor } from '../../../support/policy-fields/visitor.js';
-import { respondWith, askTwice, DAY_MS } from './responses.js';
+import { respondWith, sendTwice, DAY_MS } from './responses.js';
 
 /** Whether what is stored is fresh for this many seconds at least. */
 const isFreshFor = (seconds: number) => async (visitor: Visitor) =>
@@ -29,8 +29,8 @@ function expiredThenGone({ headers, socket }: IncomingMessage, response: ServerR
 }
 
 const statusesOfTwo = async (visitor: Visitor): Promise<readonly number[]> => [
-  (await visitor.ask()).status,
-  (await visitor.ask()).status,
+  (await visitor.sendRequest()).status,
+  (await visitor.sendRequest()).status,
 ];
 
 /** For how long responses are used. */
@@ -52,7 +52,7 @@ export const FRESHNESS_FIELDS: FieldRows = {
     {
       policy: 'freshness: {defaultTTL: 1m}',
       backend: respondWith({}),
-      look: askTwice,
+      look: sendTwice,
       sees: 'kmiss hit',
       otherwise: 'kmiss kmiss',
     },
@@ -60,7 +60,7 @@ export const FRESHNESS_FIELDS: FieldRows = {
     {
       policy: 'freshness: {defaultTTL: 1m}',
       backend: unchangedSince(DAY_MS),
-      look: askTwice,
+      look: sendTwice,
       sees: 'kmiss hit',
       otherwise: 'kmiss kmiss',
     },
@@ -74,7 +74,7 @@ export const FRESHNESS_FIELDS: FieldRows = {
   'freshness.statusTTLs': {
     policy: 'freshness: {statusTTLs: {"404": 1m}}',
     backend: respondWith({}, 404),
-    look: askTwice,
+    look: sendTwice,
     sees: 'kmiss nchit',
     otherwise: 'kmiss kmiss',
   },
@@ -89,7 +89,7 @@ export const FRESHNESS_FIELDS: FieldRows = {
     {
       policy: 'freshness: {heuristicPercent: 10}',
       backend: unchangedSince(DAY_MS),
-      look: askTwice,
+      look: sendTwice,
       sees: 'kmiss hit',
       otherwise: 'kmiss kmiss',
     },
@@ -105,7 +105,7 @@ export const FRESHNESS_FIELDS: FieldRows = {
   'stale.whileRevalidate': {
     policy: 'stale: {whileRevalidate: 1m}',
     backend: expiredThen(304),
-    look: askTwice,
+    look: sendTwice,
     sees: 'kmiss hit',
     otherwise: 'kmiss rhit',
   },

@@ -16,4 +16,4 @@ export function respondWith(headers: Readonly<Record<string, string>>, status = 
 }
 
 /** What the cache says of the same request twice. */
-export const askTwice = (visitor: Visitor): Promise<string> => visitor.results(['/'], ['/']);
+export const sendTwice = (visitor: Visitor): Promise<string> => visitor.results(['/'], ['/']);

@@ -26,7 +26,7 @@ function range(start: number, end: number): string {
 }
 
 /** The same query twice: what the second one says of itself. */
-const askTwice = async (visitor: Visitor, start: number, end: number): Promise<string> =>
+const sendTwice = async (visitor: Visitor, start: number, end: number): Promise<string> =>
   visitor.results([range(start, end)], [range(start, end)]);
 
 /** `provider` and what belongs to it. */
@@ -34,7 +34,7 @@ export const TIME_SERIES_FIELDS: FieldRows = {
   provider: {
     policy: 'provider: prometheus',
     backend: prometheus,
-    look: (visitor) => askTwice(visitor, START, START + 600),
+    look: (visitor) => sendTwice(visitor, START, START + 600),
     sees: 'kmiss hit',
     otherwise: 'kmiss kmiss',
   },
@@ -44,7 +44,7 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     backend: prometheus,
     look: (visitor) => {
       const end = Math.floor(Date.now() / 60_000) * 60 - 120;
-      return askTwice(visitor, end - 600, end);
+      return sendTwice(visitor, end - 600, end);
     },
     sees: 'kmiss hit',
     otherwise: 'kmiss kmiss',
@@ -53,7 +53,7 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     policy: 'provider: prometheus, timeSeries: {ttl: 0s}',
     instead: 'provider: prometheus',
     backend: prometheus,
-    look: (visitor) => askTwice(visitor, START, START + 600),
+    look: (visitor) => sendTwice(visitor, START, START + 600),
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
@@ -61,7 +61,7 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     policy: 'provider: prometheus, timeSeries: {retention: 1d}',
     instead: 'provider: prometheus',
     backend: prometheus,
-    look: (visitor) => askTwice(visitor, START, START + 600),
+    look: (visitor) => sendTwice(visitor, START, START + 600),
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
@@ -73,8 +73,8 @@ export const TIME_SERIES_FIELDS: FieldRows = {
       else prometheus(request, response);
     },
     look: async (visitor) => {
-      await visitor.ask(range(START, START + 600));
-      const { status, body } = await visitor.ask(range(START, START + 1200));
+      await visitor.sendRequest(range(START, START + 600));
+      const { status, body } = await visitor.sendRequest(range(START, START + 1200));
       return [status, body.includes('"warnings":["')];
     },
     sees: [200, true],
@@ -84,7 +84,7 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     policy: 'provider: prometheus, timeSeries: {maxQueryRange: 5m}',
     instead: 'provider: prometheus',
     backend: prometheus,
-    look: async (visitor) => (await visitor.ask(range(START, START + 600))).status,
+    look: async (visitor) => (await visitor.sendRequest(range(START, START + 600))).status,
     sees: 400,
     otherwise: 200,
   },
@@ -92,7 +92,7 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     policy: 'provider: prometheus, timeSeries: {maxPoints: 5}',
     instead: 'provider: prometheus',
     backend: prometheus,
-    look: async (visitor) => (await visitor.ask(range(START, START + 600))).status,
+    look: async (visitor) => (await visitor.sendRequest(range(START, START + 600))).status,
     sees: 400,
     otherwise: 200,
   },
@@ -101,7 +101,7 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     instead: 'provider: prometheus',
     backend: prometheus,
     look: async (visitor) =>
-      /"values":\[\[(\d+)/.exec((await visitor.ask(range(START, START + 600))).body)?.[1],
+      /"values":\[\[(\d+)/.exec((await visitor.sendRequest(range(START, START + 600))).body)?.[1],
     sees: String(Math.floor(START / 60) * 60),
     otherwise: String(START),
   },

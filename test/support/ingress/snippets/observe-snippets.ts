@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { stringify } from 'yaml';
-import { ask } from '../ask.js';
-import { IngressLab } from '../ingress-lab.js';
+import { sendRequest } from '../send-request.js';
+import { IngressFixture } from '../ingress-fixture.js';
 import { SNIPPET_CASES } from './snippet-cases.js';
 
 /** What a client sees of each response, by case and request. */
@@ -48,7 +48,7 @@ async function observe(port: number, host: string, request: string): Promise<unk
   const sent = Object.fromEntries(
     lines.map((header) => header.split(': ')).map(([name = '', value]) => [name, value]),
   );
-  const { status, headers, body } = await ask(
+  const { status, headers, body } = await sendRequest(
     { http: port, https: 0 },
     { host, path },
     { method, headers: sent },
@@ -68,18 +68,18 @@ function relativeDate(text: string): string {
 }
 
 /** A lab with an Ingress for each case. `httpSnippet` of the cases goes to the ConfigMap. */
-export async function startSnippetLab(): Promise<IngressLab> {
-  const lab = new IngressLab();
-  const service = lab.service('backend', snippetBackend);
+export async function startSnippetFixture(): Promise<IngressFixture> {
+  const fixture = new IngressFixture();
+  const service = fixture.service('backend', snippetBackend);
   const cases = Object.entries(SNIPPET_CASES);
   const data = { 'http-snippet': cases.map(([, { http = '' }]) => http).join('') };
-  lab.add(
+  fixture.add(
     stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'nginx', namespace: 'shop' }, data }),
   );
   for (const [name, { server = '', location = '', path = '/' }] of cases) {
     const annotations = stringify({ 'server-snippet': server, 'configuration-snippet': location });
-    lab.ingress(name, annotations, { service, paths: { [path]: 'Prefix' } });
+    fixture.ingress(name, annotations, { service, paths: { [path]: 'Prefix' } });
   }
-  await lab.start({ ingress: { nginx_configmap: 'shop/nginx' } });
-  return lab;
+  await fixture.start({ ingress: { nginx_configmap: 'shop/nginx' } });
+  return fixture;
 }

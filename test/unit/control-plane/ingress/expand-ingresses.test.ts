@@ -55,6 +55,6 @@ describe('IngressExpander', () => {
     ]);
     const expander = new IngressExpander({ ...ingress, className: 'nginx' }, OPTIONS);
     const [served] = expander.expand(cluster).ingresses;
-    expect(served?.traits.traffic?.ipACL).to.deep.equal({ match: 'ordered', allow: ['10.0.0.0/8'] });
+    expect(served?.features.traffic?.ipACL).to.deep.equal({ match: 'ordered', allow: ['10.0.0.0/8'] });
   });
 });

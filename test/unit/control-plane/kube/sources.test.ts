@@ -50,18 +50,18 @@ describe('kube/filter-objects', () => {
   it(
     'says nothing when what is kept did not change, and asks once about each version of an object',
     marbles(({ hot, expectObservable, flush }) => {
-      const asked: string[] = [];
+      const requests: string[] = [];
       const source = hot('a-b-c-|', { a: things(a, b), b: things(a), c: things(a, thing('d')) });
       const reds$ = source.pipe(
         filterObjects(({ colour, metadata }) => {
-          asked.push(metadata.name);
+          requests.push(metadata.name);
           return colour === 'red';
         }),
         print,
       );
       expectObservable(reds$).toBe('a---b-|', { a: 'ns/a=red', b: 'ns/a=red ns/d=red' });
       flush();
-      expect(asked).to.deep.equal(['a', 'b', 'd']);
+      expect(requests).to.deep.equal(['a', 'b', 'd']);
     }),
   );
 

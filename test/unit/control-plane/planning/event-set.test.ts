@@ -10,12 +10,12 @@ function eventOf(nth: number, uid = 'first'): PlannedEvent {
 
 describe('planning/event-set', () => {
   it('has what its sources say now, in order and once, and so has a set that follows it', () => {
-    const said = fc.array(
+    const output = fc.array(
       fc.nat(600).map((nth) => eventOf(nth)),
       { maxLength: 400, size: 'max' },
     );
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c'), said)), (steps) => {
+      fc.property(fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c'), output)), (steps) => {
         const [set, follower] = [new EventSet(), new EventSet()];
         const sources = new Map<string, readonly PlannedEvent[]>();
         for (const [source, events] of steps) {

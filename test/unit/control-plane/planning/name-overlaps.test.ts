@@ -27,7 +27,7 @@ describe('NameOverlaps', () => {
       fc.property(fc.array(hostname, { maxLength: 8 }), (hostnames) => {
         const overlaps = new NameOverlaps(hostnames.map((one) => [one]));
         hostnames.forEach((own, index) => {
-          const others = hostnames.filter((other, place) => place !== index && meet(own, other));
+          const others = hostnames.filter((other, location) => location !== index && meet(own, other));
           expect([...overlaps.metBy(own)].sort()).to.deep.equal([...new Set(others)].sort());
         });
       }),

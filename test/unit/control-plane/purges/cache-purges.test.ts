@@ -58,10 +58,10 @@ describe('CachePurges', () => {
   it('have their results in this process, where objects are files', async () => {
     const { publish, purges } = setup();
     await publish(purgeOf('one', { tags: ['a'] }), purgeOf('two', { hosts: ['blog.test'] }));
-    const said = purges.statuses().map(({ object, status }) => [object.name, JSON.stringify(status)]);
-    expect(said[0]?.[0]).to.equal('one');
-    expect(said[0]?.[1]).to.contain('3 stored responses removed in 1 replica.');
-    expect(said[1]?.[1]).to.contain('Refused');
+    const output = purges.statuses().map(({ object, status }) => [object.name, JSON.stringify(status)]);
+    expect(output[0]?.[0]).to.equal('one');
+    expect(output[0]?.[1]).to.contain('3 stored responses removed in 1 replica.');
+    expect(output[1]?.[1]).to.contain('Refused');
     await publish();
     expect(purges.statuses()).to.deep.equal([]);
   });

@@ -60,10 +60,10 @@ describe('overlayStoring', () => {
 
   it('says it of an Ingress as well', () => {
     const state = { ...STATE, route: 'HTTPRoute/ns/ingress:web@Gateway/ingress:/trickster' };
-    const said = ['web', 'we'].map((name) =>
+    const output = ['web', 'we'].map((name) =>
       reasonOf(overlayStoring([planned(target('Ingress', name))], [state])),
     );
-    expect(said).to.deep.equal(['NothingStored', 'Planned']);
+    expect(output).to.deep.equal(['NothingStored', 'Planned']);
   });
 
   it('says why, and what to do', () => {

@@ -196,8 +196,8 @@ describe('status/status-writer', () => {
     await publish(planned(gatewayStatus(), 1, { name: 'edge', uid: 'uid-edge' }), ...routes);
     await clock.advance(10_000);
     await writer.idle();
-    const place = writes().findIndex((call) => call.includes('/gateways/'));
-    expect(place).to.be.within(1, 19);
+    const location = writes().findIndex((call) => call.includes('/gateways/'));
+    expect(location).to.be.within(1, 19);
     expect(writes()).to.have.length(41);
   });
 

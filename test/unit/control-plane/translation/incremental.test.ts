@@ -11,7 +11,7 @@ import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configurati
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
 import type { Translation } from '../../../../src/control-plane/translation/translation.js';
 import { sortedBy } from '../../../../src/shared/util/collections/collections.js';
-import { amendMap } from '../../../../src/shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../../src/shared/util/collections/versioned-map.js';
 import { clusterFrom } from '../../../support/translation/cluster.js';
 import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
 import { arbitraryChange, healthyCluster, type Change } from '../../../support/translation/random-cluster.js';
@@ -53,7 +53,7 @@ describe('incremental translation', function () {
         for (const pass of sequence) {
           for (const change of pass) {
             apply(change, objects);
-            cluster = amendCluster(cluster, change);
+            cluster = updateCluster(cluster, change);
           }
           const incremental = translator({ ...input, cluster });
           const cold = translate(settings, libraries, testInput(clusterFrom(withStatus(objects, held))));
@@ -102,12 +102,12 @@ describe('incremental translation', function () {
 });
 
 /** As from the sources: a map has its changes only, and those of the other kinds stay the same. */
-function amendCluster(cluster: ClusterSnapshot, change: Change): ClusterSnapshot {
+function updateCluster(cluster: ClusterSnapshot, change: Change): ClusterSnapshot {
   const kind = kindOf(change);
   const [[key, object] = [change.key.slice(kind.length + 1).replace(/^\//, ''), undefined]] = change.object
     ? [...clusterFrom([change.object])[kind]]
     : [];
-  return { ...cluster, [kind]: amendMap<unknown>(cluster[kind], [[key, object]]) };
+  return { ...cluster, [kind]: updateMap<unknown>(cluster[kind], [[key, object]]) };
 }
 
 function kindOf({ key }: Change): Kind {

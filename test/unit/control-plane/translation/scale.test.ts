@@ -23,7 +23,7 @@ describe('the size of a change', () => {
   it('a Secret and an EndpointSlice that nobody names change nothing', () => {
     const objects = healthyCluster();
     const before = translated(objects.values());
-    const strangers = Array.from({ length: 100 }, (_, index) => [
+    const outsiders = Array.from({ length: 100 }, (_, index) => [
       objectFrom({
         kind: 'Secret',
         metadata: { name: `s${String(index)}`, namespace: 'x' },
@@ -32,7 +32,7 @@ describe('the size of a change', () => {
       }),
       slice(`e${String(index)}`, '10.9.9.9'),
     ]).flat();
-    const after = translated([...objects.values(), ...strangers]);
+    const after = translated([...objects.values(), ...outsiders]);
     expect(replaced(before, after)).to.deep.equal([]);
   });
 

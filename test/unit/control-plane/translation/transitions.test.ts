@@ -49,16 +49,16 @@ class Steps {
 /** `Type Status Reason` of every condition of an object's status. */
 function conditionsOf({ statuses }: Translation, kind: string, name: string): readonly string[] {
   const found = statuses.find(({ object }) => object.kind === kind && object.name === name);
-  const said: string[] = [];
+  const output: string[] = [];
   JSON.stringify(found?.status, (_key, part: unknown) => {
     if (typeof part === 'object' && part !== null && 'reason' in part && 'type' in part && 'status' in part)
-      said.push(`${String(part.type)} ${String(part.status)} ${String(part.reason)}`);
+      output.push(`${String(part.type)} ${String(part.status)} ${String(part.reason)}`);
     return part;
   });
-  return said;
+  return output;
 }
 
-function ask(translation: Translation, url: string, headers: readonly string[] = []) {
+function sendRequest(translation: Translation, url: string, headers: readonly string[] = []) {
   const explained = explainRequest(translation.configuration, { method: 'GET', url: new URL(url), headers });
   if (!('answers' in explained)) return { problem: explained.problem };
   const [response] = explained.answers;
@@ -97,12 +97,12 @@ describe('what follows from a change', () => {
     const steps = new Steps(BASE);
     steps.put(routeTo('[{name: edge}]'));
     const before = steps.look();
-    expect(ask(before, 'http://a.test/').outcome).to.equal('found');
-    expect(ask(before, 'http://a.test:8080/').outcome).to.equal('no-host');
+    expect(sendRequest(before, 'http://a.test/').outcome).to.equal('found');
+    expect(sendRequest(before, 'http://a.test:8080/').outcome).to.equal('no-host');
     steps.put(routeTo('[{name: edge2}]'));
     const after = steps.look();
-    expect(ask(after, 'http://a.test/').outcome).to.equal('no-host');
-    expect(ask(after, 'http://a.test:8080/').outcome).to.equal('found');
+    expect(sendRequest(after, 'http://a.test/').outcome).to.equal('no-host');
+    expect(sendRequest(after, 'http://a.test:8080/').outcome).to.equal('found');
     const status = after.statuses.find(({ object }) => object.name === 'r')?.status;
     expect(status?.shape === 'route' && status.parents.map(({ parentRef }) => parentRef.name)).to.deep.equal([
       'edge2',
@@ -246,8 +246,8 @@ spec:
     expect(conditionsOf(waiting, 'ListenerSet', 'tls-only')).to.include(
       'ResolvedRefs False InvalidCertificateRef',
     );
-    expect(ask(waiting, `http://a.test${challenge}`).route).to.match(/^HTTPRoute\/ns\/solver@/);
-    expect(ask(waiting, 'https://a.test/')).to.have.property('problem');
+    expect(sendRequest(waiting, `http://a.test${challenge}`).route).to.match(/^HTTPRoute\/ns\/solver@/);
+    expect(sendRequest(waiting, 'https://a.test/')).to.have.property('problem');
     steps.put(`
 kind: Secret
 metadata: {name: a-test, namespace: ns}
@@ -257,8 +257,8 @@ stringData: {tls.crt: CERT names=a.test pair=1, tls.key: KEY pair=1}
     steps.remove('HTTPRoute/solver');
     const healed = steps.look();
     expect(conditionsOf(healed, 'ListenerSet', 'tls-only')).to.include('Programmed True Programmed');
-    expect(ask(healed, 'https://a.test/').route).to.match(/^HTTPRoute\/ns\/app@/);
-    expect(ask(healed, `http://a.test${challenge}`).route).to.match(/^HTTPRoute\/ns\/redirect@/);
+    expect(sendRequest(healed, 'https://a.test/').route).to.match(/^HTTPRoute\/ns\/app@/);
+    expect(sendRequest(healed, `http://a.test${challenge}`).route).to.match(/^HTTPRoute\/ns\/redirect@/);
   });
 
   it('invariant 5: one bad object never stops another from being served', () => {
@@ -300,7 +300,7 @@ spec:
         const all = clusterFrom([...objects.values(), ...own]);
         const translation = translate(settings, libraries, testInput(all));
         expect(ofCanary(translation)).to.deep.equal(alone);
-        expect(ask(translation, 'http://canary.test:9090/').outcome).to.equal('found');
+        expect(sendRequest(translation, 'http://canary.test:9090/').outcome).to.equal('found');
       }),
       { numRuns: 30 },
     );
@@ -340,8 +340,8 @@ spec:
     - backendRefs: [{name: v1, port: 80}]
 `);
       const translation = steps.look();
-      const asked = ask(translation, 'http://a.test/admin/x', ['a: b']);
-      expect(asked).to.include({ outcome: 'found', rule: 0 });
+      const requests = sendRequest(translation, 'http://a.test/admin/x', ['a: b']);
+      expect(requests).to.include({ outcome: 'found', rule: 0 });
       const rule = translation.configuration.routes.at(0)?.rules[0];
       expect(rule?.refusal?.status).to.equal(500);
       expect(rule?.backends).to.deep.equal([]);

@@ -80,7 +80,7 @@ describe('endless responses', () => {
 
   it('end a revalidation in the background', () => {
     const harness = new CacheHarness();
-    harness.ask({}, { headers: { 'cache-control': 'max-age=1, stale-while-revalidate=60' }, body: 'x' });
+    harness.sendRequest({}, { headers: { 'cache-control': 'max-age=1, stale-while-revalidate=60' }, body: 'x' });
     harness.pass(2_000);
     harness.send();
     expect(open(harness, 'text/event-stream').exchange.aborted).to.not.equal('');
@@ -99,7 +99,7 @@ describe('slow responses of unknown length', () => {
 
   it('stay one fetch if an earlier response has ended, or if the policy allows the time', () => {
     const refreshing = new CacheHarness();
-    refreshing.ask({}, { headers: FRESH, body: 'x' });
+    refreshing.sendRequest({}, { headers: FRESH, body: 'x' });
     refreshing.pass(601_000);
     for (const harness of [refreshing, new CacheHarness({ policy: { collapseWaitMs: 20_000 } })]) {
       harness.send();

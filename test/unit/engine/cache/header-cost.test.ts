@@ -23,17 +23,17 @@ describe('the cache with very long headers', function () {
 
   it('responds to any request header in linear time', () => {
     const harness = new CacheHarness();
-    harness.ask({}, { headers, body: 'x' });
+    harness.sendRequest({}, { headers, body: 'x' });
     for (const name of REQUEST)
       for (const value of SHAPES)
-        expect(harness.ask({ headers: { [name]: value } }, { headers, body: 'x' }).body).to.equal('x');
+        expect(harness.sendRequest({ headers: { [name]: value } }, { headers, body: 'x' }).body).to.equal('x');
   });
 
   it('reads any response header in linear time', () => {
     for (const name of RESPONSE)
       for (const value of SHAPES)
         expect(
-          new CacheHarness().ask({}, { headers: { ...headers, [name]: value }, body: 'x' }).body,
+          new CacheHarness().sendRequest({}, { headers: { ...headers, [name]: value }, body: 'x' }).body,
         ).to.equal('x');
   });
 });

@@ -25,11 +25,11 @@ function traceOf(hasScans: boolean): string[] {
 }
 
 /** Requests of people that were hits. */
-function hitsOf(trace: readonly string[], ask: (key: string) => boolean): number {
-  return trace.filter((key) => ask(key) && key.startsWith('k')).length;
+function hitsOf(trace: readonly string[], sendRequest: (key: string) => boolean): number {
+  return trace.filter((key) => sendRequest(key) && key.startsWith('k')).length;
 }
 
-function askStore(target: CacheStore, key: string): boolean {
+function queryStore(target: CacheStore, key: string): boolean {
   const isHit = bodyOf(target, target.lookup(cacheKeyOf(key))[0]) !== undefined;
   if (!isHit) store(target, key, { response: storedOf(key, BODY.length), body: BODY });
   return isHit;
@@ -40,7 +40,7 @@ class LeastRecentlyUsed {
 
   constructor(readonly capacity: number) {}
 
-  ask(key: string): boolean {
+  sendRequest(key: string): boolean {
     const isHit = this.#keys.delete(key);
     this.#keys.add(key);
     const [oldest] = this.#keys;
@@ -54,9 +54,9 @@ describe('hit ratio of the store', () => {
     it(`is better than that of LRU ${hasScans ? 'with' : 'without'} a crawler`, () => {
       const trace = traceOf(hasScans);
       const target = privateStore(BUDGET);
-      const hits = hitsOf(trace, (key) => askStore(target, key));
+      const hits = hitsOf(trace, (key) => queryStore(target, key));
       const lru = new LeastRecentlyUsed(target.statistics.objects);
-      const lruHits = hitsOf(trace, (key) => lru.ask(key));
+      const lruHits = hitsOf(trace, (key) => lru.sendRequest(key));
       expect(hits).to.be.greaterThan(lruHits);
     });
   }

@@ -33,7 +33,7 @@ describe('ObjectCache: collapsed forwarding', () => {
     it('does not ask again for what another thread has stored between the look and the claim', () => {
       const other = new CacheHarness();
       const claim = (): FlightClaim => {
-        other.ask({}, { headers: { ...FRESH, vary: 'accept' }, body: 'hello' });
+        other.sendRequest({}, { headers: { ...FRESH, vary: 'accept' }, body: 'hello' });
         return OWN_CLAIM;
       };
       harness = new CacheHarness({ stores: new Map([['default', other.store]]), sharedTable: { claim } });
@@ -48,11 +48,11 @@ describe('ObjectCache: collapsed forwarding', () => {
         const lookup = other.store.lookup.bind(other.store);
         let looks = 0;
         other.store.lookup = (key) => {
-          if (++looks === before) other.ask({}, response);
+          if (++looks === before) other.sendRequest({}, response);
           return lookup(key);
         };
         harness = new CacheHarness({ stores: new Map([['default', other.store]]) });
-        expect(harness.ask({}, response)).to.include({ status: 200, body: 'hello' });
+        expect(harness.sendRequest({}, response)).to.include({ status: 200, body: 'hello' });
         expect(other.fetches).to.equal(1);
       });
     }
@@ -107,7 +107,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       sendMany();
       harness.reply({ headers: { 'cache-control': 'no-cache', etag: '"a"' }, body: 'x' });
       expect(harness.pending.length).to.equal(MANY - 1);
-      expect(harness.pending.every(({ asked }) => asked.fields.get('if-none-match') === '"a"')).to.equal(
+      expect(harness.pending.every(({ requests }) => requests.fields.get('if-none-match') === '"a"')).to.equal(
         true,
       );
       const { exchange } = harness.reply({ status: 304 });
@@ -163,7 +163,7 @@ describe('ObjectCache: collapsed forwarding', () => {
     });
 
     it('asks once for all who reload', () => {
-      harness.ask({}, { headers: FRESH, body: 'old' });
+      harness.sendRequest({}, { headers: FRESH, body: 'old' });
       harness.pass(1_000);
       const exchanges = ['no-cache', 'max-age=0', 'no-cache'].map((directive) =>
         harness.send({ headers: { 'cache-control': directive } }),
@@ -187,7 +187,7 @@ describe('ObjectCache: collapsed forwarding', () => {
     });
 
     it('gives all who wait the stale answer that stands in for an error', () => {
-      harness.ask(
+      harness.sendRequest(
         {},
         { headers: { ...ETAG, 'cache-control': 'max-age=60, stale-if-error=600' }, body: 'old' },
       );
@@ -222,7 +222,7 @@ describe('ObjectCache: collapsed forwarding', () => {
     });
 
     it('collapses validation, too', () => {
-      harness.ask({}, { headers: ETAG, body: 'hello' });
+      harness.sendRequest({}, { headers: ETAG, body: 'hello' });
       harness.pass(61_000);
       const exchanges = sendMany();
       expect(harness.pending.length).to.equal(1);

@@ -6,7 +6,7 @@ import type { FakeExchange } from '../../../support/engine/fake-exchange.js';
 const PATHS = ['/a', '/a?x', '/b'];
 const LANGUAGES = ['en', 'de'];
 
-interface AskStep {
+interface RequestStepSpec {
   readonly do: 'ask';
   readonly path: string;
   readonly language: string;
@@ -14,7 +14,7 @@ interface AskStep {
 }
 
 type Step =
-  | AskStep
+  | RequestStepSpec
   | { readonly do: 'pass'; readonly ms: number }
   | { readonly do: 'change'; readonly path: string }
   | { readonly do: 'write'; readonly path: string };
@@ -71,11 +71,11 @@ class Origin {
 
   sendResponse(harness: CacheHarness): void {
     while (harness.pending.length > 0) {
-      const { asked } = harness.pending[0]!;
-      const body = `${asked.path} ${asked.fields.get('accept-language') ?? ''} ${String(this.of(asked.path).at(-1)!.number)}`;
+      const { requests } = harness.pending[0]!;
+      const body = `${requests.path} ${requests.fields.get('accept-language') ?? ''} ${String(this.of(requests.path).at(-1)!.number)}`;
       const etag = `"${body}"`;
       const headers = { 'cache-control': this.cacheControl, etag, vary: 'Accept-Language' };
-      const isCurrent = asked.fields.get('if-none-match') === etag;
+      const isCurrent = requests.fields.get('if-none-match') === etag;
       harness.reply(isCurrent ? { status: 304, headers } : { headers, body });
     }
   }
@@ -104,10 +104,10 @@ describe('ObjectCache against a model', () => {
               written.set(each.path, origin.of(each.path).at(-1)!.number);
               harness.send({ method: 'POST', target: each.path });
               harness.reply({ status: 204 });
-            } else ask(each);
+            } else sendRequest(each);
           }
 
-          function ask({ path, language, condition }: AskStep): void {
+          function sendRequest({ path, language, condition }: RequestStepSpec): void {
             const known = `"${path} ${language} ${String(origin.of(path).at(-1)!.number)}"`;
             const headers = { 'accept-language': language, ...(condition && { 'if-none-match': known }) };
             const exchange = harness.send({ target: path, headers });

@@ -34,7 +34,7 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
     fetch.tap.onEnd(undefined);
     expect(waiting.map(({ body }) => body)).to.deep.equal(Array<string>(4).fill('0123456789'));
     expect(harness.fetches).to.equal(1);
-    expect(harness.ask().body).to.equal('0123456789');
+    expect(harness.sendRequest().body).to.equal('0123456789');
   });
 
   it('gives nobody what was purged before they asked', () => {

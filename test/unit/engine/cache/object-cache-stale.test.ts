@@ -14,13 +14,13 @@ describe('ObjectCache: stale answers and other methods', () => {
     const SWR = { 'cache-control': 'max-age=1, stale-while-revalidate=60', etag: '"a"' };
 
     it('serves stale while it revalidates behind, once', () => {
-      harness.ask({}, { headers: SWR, body: 'old' });
+      harness.sendRequest({}, { headers: SWR, body: 'old' });
       harness.pass(2_000);
       const [first, second] = [harness.send(), harness.send()];
       expect([first.body, second.body]).to.deep.equal(['old', 'old']);
       expect(first.sent['cache-status']).to.match(/hit; detail=stale-while-revalidate; ttl=-1/);
       expect(harness.pending.length).to.equal(1);
-      expect(fieldsOf(harness.pending[0]!.asked.fields)).to.deep.equal({ 'if-none-match': '"a"' });
+      expect(fieldsOf(harness.pending[0]!.requests.fields)).to.deep.equal({ 'if-none-match': '"a"' });
       harness.reply({ headers: SWR, body: 'new' });
       expect(harness.send().body).to.equal('new');
       harness.pass(2_000);
@@ -32,7 +32,7 @@ describe('ObjectCache: stale answers and other methods', () => {
     });
 
     it('survives a background fetch that fails', () => {
-      harness.ask({}, { headers: SWR, body: 'old' });
+      harness.sendRequest({}, { headers: SWR, body: 'old' });
       harness.pass(2_000);
       harness.send();
       harness.reply({ breaks: 'before' });
@@ -44,7 +44,7 @@ describe('ObjectCache: stale answers and other methods', () => {
 
     it('validates first when it cannot fetch behind', () => {
       harness = new CacheHarness({ hasBackground: false });
-      harness.ask({}, { headers: SWR, body: 'old' });
+      harness.sendRequest({}, { headers: SWR, body: 'old' });
       harness.pass(2_000);
       const exchange = harness.send();
       expect(exchange.head).to.equal(undefined);
@@ -55,7 +55,7 @@ describe('ObjectCache: stale answers and other methods', () => {
 
     it('serves stale instead of errors that stale-if-error names', () => {
       const headers = { 'cache-control': 'max-age=1, stale-if-error=60', etag: '"a"' };
-      harness.ask({}, { headers, body: 'old' });
+      harness.sendRequest({}, { headers, body: 'old' });
       harness.pass(2_000);
       for (const response of [
         { breaks: 'before' as const },
@@ -64,53 +64,53 @@ describe('ObjectCache: stale answers and other methods', () => {
         { status: 503 },
         { status: 504 },
       ]) {
-        const exchange = harness.ask({}, { ...response, body: 'error' });
+        const exchange = harness.sendRequest({}, { ...response, body: 'error' });
         expect(exchange.status).to.equal(200);
         expect(exchange.body).to.equal('old');
         expect(trickResultOf(exchange)).to.equal('hit');
       }
-      expect(harness.ask({}, { status: 404 }).status).to.equal(404);
+      expect(harness.sendRequest({}, { status: 404 }).status).to.equal(404);
     });
 
     it('works without a validator, and not beyond its time', () => {
-      harness.ask({}, { headers: { 'cache-control': 'max-age=1, stale-if-error=60' }, body: 'old' });
+      harness.sendRequest({}, { headers: { 'cache-control': 'max-age=1, stale-if-error=60' }, body: 'old' });
       harness.pass(2_000);
-      expect(harness.ask({}, { status: 503 }).body).to.equal('old');
+      expect(harness.sendRequest({}, { status: 503 }).body).to.equal('old');
       harness.pass(60_000);
-      expect(harness.ask({}, { status: 503 }).status).to.equal(503);
-      expect(harness.ask({}, { breaks: 'before' }).refusedWith?.status).to.equal(502);
+      expect(harness.sendRequest({}, { status: 503 }).status).to.equal(503);
+      expect(harness.sendRequest({}, { breaks: 'before' }).refusedWith?.status).to.equal(502);
     });
 
     it('answers 504 for what must be revalidated and cannot be', () => {
-      harness.ask({}, { headers: { 'cache-control': 'max-age=1, must-revalidate', etag: '"a"' } });
+      harness.sendRequest({}, { headers: { 'cache-control': 'max-age=1, must-revalidate', etag: '"a"' } });
       harness.pass(2_000);
-      expect(harness.ask({}, { breaks: 'before' }).refusedWith?.status).to.equal(504);
-      expect(harness.ask({}, { status: 503 }).status).to.equal(503);
+      expect(harness.sendRequest({}, { breaks: 'before' }).refusedWith?.status).to.equal(504);
+      expect(harness.sendRequest({}, { status: 503 }).status).to.equal(503);
     });
   });
 
   describe('other methods', () => {
     it('pass, and invalidate every variant of their URI when they succeed', () => {
       const get = (accept: string): FakeExchange =>
-        harness.ask({ headers: { accept } }, { headers: { ...FRESH, vary: 'accept' }, body: accept });
+        harness.sendRequest({ headers: { accept } }, { headers: { ...FRESH, vary: 'accept' }, body: accept });
       get('a');
       get('b');
-      const failed = harness.ask({ method: 'POST' }, { status: 500 });
+      const failed = harness.sendRequest({ method: 'POST' }, { status: 500 });
       expect(failed.sent['x-trickster-result']).to.equal('engine=HTTPProxy; status=proxy-only');
       expect(trickResultOf(get('a'))).to.equal('hit');
-      harness.ask({ method: 'OPTIONS' }, { status: 200 });
+      harness.sendRequest({ method: 'OPTIONS' }, { status: 200 });
       expect(trickResultOf(get('a'))).to.equal('hit');
-      harness.ask({ method: 'PURGE' }, { status: 204 });
+      harness.sendRequest({ method: 'PURGE' }, { status: 204 });
       expect([trickResultOf(get('a')), trickResultOf(get('b'))]).to.deep.equal(['kmiss', 'kmiss']);
     });
 
     it('invalidate Location and Content-Location of the same origin only', () => {
-      for (const target of ['/a', '/b', '/c']) harness.ask({ target }, { headers: FRESH });
+      for (const target of ['/a', '/b', '/c']) harness.sendRequest({ target }, { headers: FRESH });
       const headers = { location: '/a', 'content-location': 'http://evil.test/c' };
-      harness.ask({ method: 'POST', target: '/x' }, { status: 201, headers });
-      harness.ask({ method: 'POST', target: '/x' }, { status: 201, headers: { 'content-location': 'b' } });
+      harness.sendRequest({ method: 'POST', target: '/x' }, { status: 201, headers });
+      harness.sendRequest({ method: 'POST', target: '/x' }, { status: 201, headers: { 'content-location': 'b' } });
       const results = ['/a', '/b', '/c'].map((target) =>
-        trickResultOf(harness.ask({ target }, { headers: FRESH })),
+        trickResultOf(harness.sendRequest({ target }, { headers: FRESH })),
       );
       expect(results).to.deep.equal(['kmiss', 'kmiss', 'hit']);
     });
@@ -119,7 +119,7 @@ describe('ObjectCache: stale answers and other methods', () => {
       harness = new CacheHarness({
         policy: { responseHeaders: [{ operation: 'set', name: 'X-P', value: '1' }] },
       });
-      expect(harness.ask({ method: 'POST' }, {}).sent).to.include({ 'x-p': '1' });
+      expect(harness.sendRequest({ method: 'POST' }, {}).sent).to.include({ 'x-p': '1' });
     });
   });
 });

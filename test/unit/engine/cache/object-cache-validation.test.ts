@@ -19,7 +19,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
   describe('validation', () => {
     it('asks with the stored validators and renews what was stored', () => {
       const lastModified = new Date(START - 100_000).toUTCString();
-      harness.ask(
+      harness.sendRequest(
         {},
         {
           headers: { ...ETAG, 'last-modified': lastModified, 'x-foo': '1', 'content-type': 't' },
@@ -28,8 +28,8 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       );
       harness.pass(61_000);
       const exchange = harness.send();
-      const { asked } = harness.pending[0]!;
-      expect(fieldsOf(asked.fields)).to.deep.equal({
+      const { requests } = harness.pending[0]!;
+      expect(fieldsOf(requests.fields)).to.deep.equal({
         'if-none-match': '"a"',
         'if-modified-since': lastModified,
       });
@@ -65,16 +65,16 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     });
 
     it('stores no-cache, and validates it every time', () => {
-      harness.ask({}, { headers: { 'cache-control': 'no-cache', etag: '"a"' }, body: 'x' });
-      expect(trickResultOf(harness.ask({}, { status: 304 }))).to.equal('rhit');
-      expect(trickResultOf(harness.ask({}, { status: 304 }))).to.equal('rhit');
+      harness.sendRequest({}, { headers: { 'cache-control': 'no-cache', etag: '"a"' }, body: 'x' });
+      expect(trickResultOf(harness.sendRequest({}, { status: 304 }))).to.equal('rhit');
+      expect(trickResultOf(harness.sendRequest({}, { status: 304 }))).to.equal('rhit');
       expect(harness.fetches).to.equal(3);
     });
 
     it('replaces what is no longer current', () => {
-      harness.ask({}, { headers: ETAG, body: 'old' });
+      harness.sendRequest({}, { headers: ETAG, body: 'old' });
       harness.pass(61_000);
-      const exchange = harness.ask({}, { headers: { ...FRESH, etag: '"b"' }, body: 'new' });
+      const exchange = harness.sendRequest({}, { headers: { ...FRESH, etag: '"b"' }, body: 'new' });
       expect(exchange.body).to.equal('new');
       expect(exchange.sent['cache-status']).to.equal('trickster-gateway; fwd=stale; fwd-status=200; stored');
       expect(harness.send().body).to.equal('new');
@@ -82,18 +82,18 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     });
 
     it('drops what the origin withdraws', () => {
-      harness.ask({}, { headers: ETAG, body: 'old' });
+      harness.sendRequest({}, { headers: ETAG, body: 'old' });
       harness.pass(61_000);
-      expect(harness.ask({}, { status: 304, headers: { 'cache-control': 'no-store' } }).body).to.equal('old');
+      expect(harness.sendRequest({}, { status: 304, headers: { 'cache-control': 'no-store' } }).body).to.equal('old');
       expect(harness.store.statistics.objects).to.equal(0);
-      harness.ask({}, { headers: ETAG, body: 'old' });
+      harness.sendRequest({}, { headers: ETAG, body: 'old' });
       harness.pass(61_000);
-      harness.ask({}, { headers: { 'cache-control': 'no-store' }, body: 'secret' });
+      harness.sendRequest({}, { headers: { 'cache-control': 'no-store' }, body: 'secret' });
       expect(harness.store.statistics.objects).to.equal(0);
     });
 
     it('serves what was validated even when it was evicted meanwhile', () => {
-      harness.ask({}, { headers: ETAG, body: 'hello' });
+      harness.sendRequest({}, { headers: ETAG, body: 'hello' });
       harness.pass(61_000);
       const exchange = harness.send();
       void harness.store.purge({ by: 'everything', isSoft: false, atMs: harness.nowMs });
@@ -104,7 +104,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     it('answers client conditions from the store and on the way', () => {
       const headers = { 'if-none-match': '"a"' };
       const first = harness.send({ headers });
-      expect(fieldsOf(harness.pending[0]!.asked.fields), 'the store needs the whole').to.deep.equal({});
+      expect(fieldsOf(harness.pending[0]!.requests.fields), 'the store needs the whole').to.deep.equal({});
       harness.reply({ headers: { ...ETAG, 'content-type': 'text/plain' }, body: 'hello' });
       expect(first.status).to.equal(304);
       expect(first.body).to.equal('');
@@ -115,15 +115,15 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(hit.sent).to.not.have.any.keys('content-type', 'content-length');
       expect(harness.send({ headers: { 'if-none-match': '"z"' } }).status).to.equal(200);
       harness.pass(61_000);
-      const renewed = harness.ask({ headers }, { status: 304, headers: FRESH });
+      const renewed = harness.sendRequest({ headers }, { status: 304, headers: FRESH });
       expect(renewed.status).to.equal(304);
-      expect(harness.ask({}).body).to.equal('hello');
+      expect(harness.sendRequest({}).body).to.equal('hello');
     });
 
     it('leaves other conditions to the origin', () => {
-      harness.ask({}, { headers: ETAG });
+      harness.sendRequest({}, { headers: ETAG });
       const exchange = harness.send({ headers: { 'if-match': '"a"' } });
-      expect(fieldsOf(harness.pending[0]!.asked.fields)).to.deep.equal({ 'if-match': '"a"' });
+      expect(fieldsOf(harness.pending[0]!.requests.fields)).to.deep.equal({ 'if-match': '"a"' });
       harness.reply({ status: 412 });
       expect(trickResultOf(exchange)).to.equal('proxy-only');
     });
@@ -133,22 +133,22 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     const cc = (value: string): object => ({ headers: { 'cache-control': value } });
 
     it('no-store is neither answered from the store nor stored', () => {
-      harness.ask({}, { headers: FRESH, body: 'a' });
-      const exchange = harness.ask(cc('no-store'), { headers: FRESH, body: 'b' });
+      harness.sendRequest({}, { headers: FRESH, body: 'a' });
+      const exchange = harness.sendRequest(cc('no-store'), { headers: FRESH, body: 'b' });
       expect(exchange.body).to.equal('b');
       expect(exchange.sent['cache-status']).to.match(/fwd=request/);
       expect(harness.send().body).to.equal('a');
     });
 
     it('no-cache and max-age=0 ask the origin first', () => {
-      harness.ask({}, { headers: ETAG, body: 'a' });
+      harness.sendRequest({}, { headers: ETAG, body: 'a' });
       harness.pass(1_000);
       for (const value of ['no-cache', 'max-age=0']) {
-        const exchange = harness.ask(cc(value), { status: 304, headers: FRESH });
+        const exchange = harness.sendRequest(cc(value), { status: 304, headers: FRESH });
         expect(trickResultOf(exchange)).to.equal('rhit');
         harness.pass(1_000);
       }
-      expect(trickResultOf(harness.ask({ headers: { pragma: 'no-cache' } }, { headers: FRESH }))).to.equal(
+      expect(trickResultOf(harness.sendRequest({ headers: { pragma: 'no-cache' } }, { headers: FRESH }))).to.equal(
         'kmiss',
       );
       expect(trickResultOf(harness.send(cc('max-age=5')))).to.equal('hit');
@@ -157,14 +157,14 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     it('only-if-cached', () => {
       const miss = harness.send(cc('only-if-cached'));
       expect(miss.refusedWith?.status).to.equal(504);
-      harness.ask({}, { headers: FRESH });
+      harness.sendRequest({}, { headers: FRESH });
       expect(trickResultOf(harness.send(cc('only-if-cached')))).to.equal('hit');
     });
   });
 
   describe('HEAD', () => {
     it('is answered from a stored GET, with its length and without a body', () => {
-      harness.ask({}, { headers: FRESH, body: 'hello' });
+      harness.sendRequest({}, { headers: FRESH, body: 'hello' });
       const exchange = harness.send({ method: 'HEAD' });
       expect(trickResultOf(exchange)).to.equal('hit');
       expect(exchange.body).to.equal('');
@@ -172,19 +172,19 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     });
 
     it('never becomes the response to a GET', () => {
-      harness.ask({ method: 'HEAD' }, { headers: { ...FRESH, 'content-length': '5' } });
-      const exchange = harness.ask({}, { headers: FRESH, body: 'hello' });
+      harness.sendRequest({ method: 'HEAD' }, { headers: { ...FRESH, 'content-length': '5' } });
+      const exchange = harness.sendRequest({}, { headers: FRESH, body: 'hello' });
       expect(exchange.body).to.equal('hello');
       expect(harness.fetches).to.equal(2);
     });
 
     it('shows that a stored GET is outdated, or renews it', () => {
-      harness.ask({}, { headers: ETAG, body: 'hello' });
+      harness.sendRequest({}, { headers: ETAG, body: 'hello' });
       harness.pass(61_000);
-      harness.ask({ method: 'HEAD' }, { headers: { ...ETAG, 'content-length': '5' } });
+      harness.sendRequest({ method: 'HEAD' }, { headers: { ...ETAG, 'content-length': '5' } });
       expect(trickResultOf(harness.send())).to.equal('hit');
       harness.pass(61_000);
-      harness.ask({ method: 'HEAD' }, { headers: { ...FRESH, etag: '"b"' } });
+      harness.sendRequest({ method: 'HEAD' }, { headers: { ...FRESH, etag: '"b"' } });
       expect(harness.store.statistics.objects).to.equal(0);
     });
   });
@@ -194,7 +194,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       headers: { range: value, ...rest },
     });
     beforeEach(() => {
-      harness.ask({}, { headers: { ...ETAG, 'content-type': 'text/plain' }, body: '0123456789' });
+      harness.sendRequest({}, { headers: { ...ETAG, 'content-type': 'text/plain' }, body: '0123456789' });
     });
 
     it('answers one range', () => {
@@ -234,7 +234,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     it('asks for all of what may be small, and stores it', () => {
       const target = '/other';
       const part = harness.send({ target, ...range('bytes=1-2') });
-      expect(fieldsOf(harness.pending[0]!.asked.fields)).to.deep.equal({ range: 'bytes=0-65535' });
+      expect(fieldsOf(harness.pending[0]!.requests.fields)).to.deep.equal({ range: 'bytes=0-65535' });
       harness.reply({ status: 206, headers: { ...FRESH, 'content-range': 'bytes 0-3/4' }, body: 'abcd' });
       expect([part.status, part.body, part.sent['content-range']]).to.deep.equal([206, 'bc', 'bytes 1-2/4']);
       expect(harness.send({ target }).body).to.equal('abcd');
@@ -259,11 +259,11 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
 
     it('leaves ranges to the backend when very many are being fetched', () => {
       for (let i = 0; i < 129; i++) harness.send({ target: `/${i}`, ...range('bytes=1-2') });
-      const asked = harness.pending.map(({ asked: { fields } }) => fields.get('range'));
-      expect(asked.slice(127)).to.deep.equal(['bytes=0-65535', 'bytes=1-2']);
+      const requests = harness.pending.map(({ requests: { fields } }) => fields.get('range'));
+      expect(requests.slice(127)).to.deep.equal(['bytes=0-65535', 'bytes=1-2']);
       harness.reply({ status: 206, headers: { ...FRESH, 'content-range': 'bytes 0-3/4' }, body: 'abcd' });
       harness.send({ target: '/new', ...range('bytes=1-2') });
-      expect(harness.pending.at(-1)?.asked.fields.get('range')).to.equal('bytes=0-65535');
+      expect(harness.pending.at(-1)?.requests.fields.get('range')).to.equal('bytes=0-65535');
     });
 
     it('breaks off where the backend does, and stores nothing', () => {
@@ -286,11 +286,11 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
         const target = '/other';
         const part = harness.send({ target, ...range('bytes=0-1') });
         harness.reply({ status: 206, ...response });
-        expect(fieldsOf(harness.pending[0]!.asked.fields)).to.deep.equal({ range: 'bytes=0-1' });
+        expect(fieldsOf(harness.pending[0]!.requests.fields)).to.deep.equal({ range: 'bytes=0-1' });
         harness.reply({ status: 206, headers: { ...FRESH, 'content-range': 'bytes 0-1/4' }, body: 'ab' });
         expect([part.status, part.body]).to.deep.equal([206, 'ab']);
         harness.send({ target, ...range('bytes=0-1') });
-        expect(fieldsOf(harness.pending[0]!.asked.fields), 'remembered').to.deep.equal({
+        expect(fieldsOf(harness.pending[0]!.requests.fields), 'remembered').to.deep.equal({
           range: 'bytes=0-1',
         });
       });

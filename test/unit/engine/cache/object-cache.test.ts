@@ -12,7 +12,7 @@ describe('ObjectCache', () => {
   });
 
   it('misses, then hits with Age, Cache-Status and X-Trickster-Result', () => {
-    const miss = harness.ask({}, { headers: { ...FRESH, 'x-y': '1' }, body: 'hello' });
+    const miss = harness.sendRequest({}, { headers: { ...FRESH, 'x-y': '1' }, body: 'hello' });
     expect(miss.body).to.equal('hello');
     expect(miss.sent).to.include({
       'x-trickster-result': 'engine=ObjectProxyCache; status=kmiss',
@@ -42,7 +42,7 @@ describe('ObjectCache', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 900 }), { maxLength: 30 }), (pauses) => {
         harness = new CacheHarness();
-        harness.ask({}, { headers: { 'cache-control': 'max-age=8', age: '2' }, body: 'hello' });
+        harness.sendRequest({}, { headers: { 'cache-control': 'max-age=8', age: '2' }, body: 'hello' });
         let passed = 0;
         for (const ms of pauses) {
           harness.pass(ms);
@@ -60,7 +60,7 @@ describe('ObjectCache', () => {
   });
 
   it('answers each as it asks, among many who ask for the same', () => {
-    harness.ask({}, { headers: { ...FRESH, etag: '"1"' }, body: 'hello' });
+    harness.sendRequest({}, { headers: { ...FRESH, etag: '"1"' }, body: 'hello' });
     for (let round = 0; round < 3; round++) {
       expect(harness.send().body).to.equal('hello');
       const head = harness.send({ method: 'HEAD' });
@@ -73,7 +73,7 @@ describe('ObjectCache', () => {
 
   it('hides the result header when the policy says so', () => {
     harness = new CacheHarness({ policy: { resultHeader: 'hide' } });
-    expect(harness.ask({}, { headers: FRESH }).sent).to.not.have.property('x-trickster-result');
+    expect(harness.sendRequest({}, { headers: FRESH }).sent).to.not.have.property('x-trickster-result');
     const hit = harness.send();
     expect(hit.sent).to.not.have.property('x-trickster-result');
     expect(hit.cacheResult).to.equal('hit');
@@ -81,14 +81,14 @@ describe('ObjectCache', () => {
 
   it('drops a result header that the origin sent', () => {
     const headers = { ...FRESH, 'x-trickster-result': 'engine=Evil' };
-    expect(harness.ask({}, { headers }).sent['x-trickster-result']).to.match(/kmiss/);
+    expect(harness.sendRequest({}, { headers }).sent['x-trickster-result']).to.match(/kmiss/);
     expect(harness.send().sent['x-trickster-result']).to.equal('engine=ObjectProxyCache; status=hit');
   });
 
   describe('the key', () => {
     const isShared = (a: object, b: object, policy = {}): boolean => {
       harness = new CacheHarness({ policy });
-      harness.ask(a, { headers: FRESH });
+      harness.sendRequest(a, { headers: FRESH });
       harness.send(b);
       return harness.fetches === 1;
     };
@@ -147,7 +147,7 @@ describe('ObjectCache', () => {
         ],
       },
     });
-    const miss = harness.ask({}, { headers: { 'set-cookie': 'a', 'cache-control': 'no-store' } });
+    const miss = harness.sendRequest({}, { headers: { 'set-cookie': 'a', 'cache-control': 'no-store' } });
     expect(miss.sent).to.include({ 'cache-control': 'max-age=9' }).and.not.have.property('set-cookie');
     expect(trickResultOf(harness.send())).to.equal('hit');
   });
@@ -156,31 +156,31 @@ describe('ObjectCache', () => {
     const browsers = Array.from({ length: 100 }, (_, index) => ({ 'accept-language': `x-${index}` }));
     const response = { ...FRESH, vary: 'Accept-Language, X-A' };
     for (const headers of browsers)
-      harness.ask({ headers }, { headers: response, body: headers['accept-language'] });
+      harness.sendRequest({ headers }, { headers: response, body: headers['accept-language'] });
     expect(harness.fetches).to.equal(100);
     const bodies = browsers.map((headers) => harness.send({ headers }).body);
     expect(bodies).to.deep.equal(browsers.map((headers) => headers['accept-language']));
     expect(harness.fetches, 'all of them are hits').to.equal(100);
-    harness.ask({ method: 'PUT' });
-    harness.ask({ headers: { 'accept-language': 'x-0' } }, { headers: response });
+    harness.sendRequest({ method: 'PUT' });
+    harness.sendRequest({ headers: { 'accept-language': 'x-0' } }, { headers: response });
     expect(harness.fetches, 'an unsafe method drops every variant').to.equal(102);
   });
 
   it('follows a Vary that changes', () => {
-    const ask = (a: string, vary: string): string =>
-      harness.ask({ headers: { a, b: '1' } }, { headers: { ...FRESH, vary }, body: a }).body;
-    ask('1', 'a');
-    ask('2', 'b');
-    expect(ask('3', ''), 'the newest answer says what tells variants apart').to.equal('2');
+    const sendRequest = (a: string, vary: string): string =>
+      harness.sendRequest({ headers: { a, b: '1' } }, { headers: { ...FRESH, vary }, body: a }).body;
+    sendRequest('1', 'a');
+    sendRequest('2', 'b');
+    expect(sendRequest('3', ''), 'the newest answer says what tells variants apart').to.equal('2');
   });
 
   it('does not share what is for one client', () => {
-    harness.ask({ headers: { authorization: 'one' } }, { headers: FRESH });
-    harness.ask({}, { headers: { ...FRESH, 'set-cookie': 'sid=1' } });
-    harness.ask({}, { headers: { 'cache-control': 'private, max-age=60' } });
+    harness.sendRequest({ headers: { authorization: 'one' } }, { headers: FRESH });
+    harness.sendRequest({}, { headers: { ...FRESH, 'set-cookie': 'sid=1' } });
+    harness.sendRequest({}, { headers: { 'cache-control': 'private, max-age=60' } });
     expect(harness.fetches).to.equal(3);
     expect(harness.store.statistics.objects).to.equal(0);
-    harness.ask(
+    harness.sendRequest(
       { headers: { authorization: 'one' } },
       { headers: { 'cache-control': 'public, max-age=60' } },
     );
@@ -190,29 +190,29 @@ describe('ObjectCache', () => {
 
   it('stores the rest when a field is withheld, and sends it once', () => {
     const headers = { 'cache-control': 'max-age=60, private="set-cookie"', 'set-cookie': 'sid=1' };
-    expect(harness.ask({}, { headers }).sent).to.include({ 'set-cookie': 'sid=1' });
+    expect(harness.sendRequest({}, { headers }).sent).to.include({ 'set-cookie': 'sid=1' });
     const hit = harness.send();
     expect(trickResultOf(hit)).to.equal('hit');
     expect(hit.sent).to.not.have.property('set-cookie');
   });
 
   it('keeps all variants of a response that varies', () => {
-    const ask = (accept: string | undefined, body: string): FakeExchange =>
-      harness.ask(accept === undefined ? {} : { headers: { accept } }, {
+    const sendRequest = (accept: string | undefined, body: string): FakeExchange =>
+      harness.sendRequest(accept === undefined ? {} : { headers: { accept } }, {
         headers: { ...FRESH, vary: 'Accept' },
         body,
       });
-    expect(ask('a', 'A').body).to.equal('A');
-    const second = ask('b', 'B');
+    expect(sendRequest('a', 'A').body).to.equal('A');
+    const second = sendRequest('b', 'B');
     expect(second.sent['cache-status']).to.match(/fwd=vary-miss/);
-    expect(ask(undefined, 'none').body).to.equal('none');
-    expect([ask('a', '-').body, ask('b', '-').body, ask(undefined, '-').body]).to.deep.equal([
+    expect(sendRequest(undefined, 'none').body).to.equal('none');
+    expect([sendRequest('a', '-').body, sendRequest('b', '-').body, sendRequest(undefined, '-').body]).to.deep.equal([
       'A',
       'B',
       'none',
     ]);
-    expect(ask('a,b', 'AB').body).to.equal('AB');
-    expect(ask('a , b', '-').body, 'white space between members means nothing').to.equal('AB');
+    expect(sendRequest('a,b', 'AB').body).to.equal('AB');
+    expect(sendRequest('a , b', '-').body, 'white space between members means nothing').to.equal('AB');
     expect(harness.fetches).to.equal(4);
   });
 
@@ -229,28 +229,28 @@ describe('ObjectCache', () => {
         ],
       ]),
     });
-    harness.ask({}, { breaks: 'before' });
+    harness.sendRequest({}, { breaks: 'before' });
     expect(harness.store.statistics.objects).to.equal(0);
-    harness.ask({}, { status: 404, body: 'gone' });
+    harness.sendRequest({}, { status: 404, body: 'gone' });
     const hit = harness.send();
     expect(hit.status).to.equal(404);
     expect(trickResultOf(hit)).to.equal('nchit');
     harness.pass(3_000);
-    harness.ask({}, { status: 200, headers: FRESH });
+    harness.sendRequest({}, { status: 200, headers: FRESH });
     expect(trickResultOf(harness.send())).to.equal('hit');
   });
 
   it('stores no truncated body and none that is too large', () => {
     harness = new CacheHarness({ maxObjectBytes: 100 });
-    harness.ask({}, { headers: FRESH, body: 'hello', breaks: 'within' });
-    harness.ask({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'hello', breaks: 'within' });
-    const large = harness.ask({}, { headers: FRESH, body: 'x'.repeat(101) });
+    harness.sendRequest({}, { headers: FRESH, body: 'hello', breaks: 'within' });
+    harness.sendRequest({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'hello', breaks: 'within' });
+    const large = harness.sendRequest({}, { headers: FRESH, body: 'x'.repeat(101) });
     expect(large.body.length).to.equal(101);
     expect(large.sent['cache-status']).to.match(/detail=size/);
-    const chunked = harness.ask({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'x'.repeat(101) });
+    const chunked = harness.sendRequest({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'x'.repeat(101) });
     expect(chunked.body.length).to.equal(101);
     expect(harness.store.statistics.objects).to.equal(0);
-    harness.ask({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'x'.repeat(100) });
+    harness.sendRequest({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'x'.repeat(100) });
     const hit = harness.send();
     expect(hit.body.length).to.equal(100);
     expect(hit.sent['content-length']).to.equal('100');
@@ -258,7 +258,7 @@ describe('ObjectCache', () => {
 
   it('adds a missing Date and reads Age of the caches before it', () => {
     const headers = { ...FRESH, age: '30', 'cache-status': 'other; hit' };
-    const miss = harness.ask({}, { headers });
+    const miss = harness.sendRequest({}, { headers });
     expect(miss.sent['cache-status']).to.equal(
       'other; hit | trickster-gateway; fwd=uri-miss; fwd-status=200; stored',
     );

@@ -20,10 +20,10 @@ async function statusAfter({ host = 'a.test', target = '/', tag }: Stored, purge
   const harness = new CacheHarness();
   const request = { authority: host, target };
   const response = { headers: { ...FRESH, ...(tag !== undefined && { 'cache-tag': tag }) }, body: 'x' };
-  harness.ask(request, response);
+  harness.sendRequest(request, response);
   const caches = { stores: [harness.store], misses: new MissReasons(), policies: () => [] };
   await new CacheAdministration(caches).purge({ ...NOTHING, ...purge, atMs: harness.nowMs });
-  return trickResultOf(harness.ask(request, response));
+  return trickResultOf(harness.sendRequest(request, response));
 }
 
 describe('purges', () => {
@@ -68,11 +68,11 @@ describe('purges', () => {
     const harness = new CacheHarness();
     const statuses = () =>
       ['/a%c3%a9', '/b%c3%a9'].map((target) =>
-        trickResultOf(harness.ask({ authority: 'a.test', target }, { headers: FRESH, body: 'x' })),
+        trickResultOf(harness.sendRequest({ authority: 'a.test', target }, { headers: FRESH, body: 'x' })),
       );
     statuses();
     const location = 'http://a.test./b%C3%A9';
-    harness.ask({ method: 'PUT', authority: 'a.test.:80', target: '/a%C3%A9' }, { headers: { location } });
+    harness.sendRequest({ method: 'PUT', authority: 'a.test.:80', target: '/a%C3%A9' }, { headers: { location } });
     expect(statuses()).to.deep.equal(['kmiss', 'kmiss']);
   });
 });

@@ -37,13 +37,13 @@ class Cinema {
   }
 
   #reply(): void {
-    const asked = this.harness.pending[0]!.asked.fields;
+    const requests = this.harness.pending[0]!.requests.fields;
     const headers = { 'cache-control': 'max-age=60', etag: `"${this.version}"` };
-    if (asked.get('if-none-match') === headers.etag) {
+    if (requests.get('if-none-match') === headers.etag) {
       this.harness.reply({ status: 304, headers });
       return;
     }
-    const [, from, to] = /^bytes=(\d+)-(\d*)$/.exec(asked.get('range') ?? '') ?? [];
+    const [, from, to] = /^bytes=(\d+)-(\d*)$/.exec(requests.get('range') ?? '') ?? [];
     const first = Number(from ?? 0);
     const last = to === undefined || to === '' ? LENGTH - 1 : Math.min(Number(to), LENGTH - 1);
     const body = bytesOf(this.version, first, last);
@@ -70,7 +70,7 @@ describe('slices', () => {
         for (const each of steps) {
           if (each === 'expire') cinema.harness.pass(61_000);
           else if (each === 'change') cinema.version++;
-          else if (each === 'replace') cinema.harness.ask({ method: 'PUT', target: cinema.target });
+          else if (each === 'replace') cinema.harness.sendRequest({ method: 'PUT', target: cinema.target });
           else checkResponse(cinema.watch(each === 'all' ? undefined : each), each);
         }
       }),

@@ -12,7 +12,7 @@ describe('a stored body', () => {
   for (const headers of [{}, { range: 'bytes=0-0,2-' }])
     it(`leaves as small views, each after the one before has drained: ${JSON.stringify(headers)}`, () => {
       const harness = new CacheHarness({ maxObjectBytes: 1e6 });
-      const { route, backend } = harness.ask({}, RESPONSE);
+      const { route, backend } = harness.sendRequest({}, RESPONSE);
       const slow = Object.assign(new FakeExchange({ headers }), { route, backend, outcome: PENDING });
       harness.cache.admit(slow);
       let received = 0;
@@ -36,15 +36,15 @@ describe('a range request', () => {
     const harness = new CacheHarness();
     memoryBudget.setLimit(1);
     harness.send({ headers: { range: 'bytes=5-9' } });
-    expect(harness.pending.map(({ asked }) => asked.fields.get('range'))).to.deep.equal(['bytes=5-9']);
+    expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal(['bytes=5-9']);
   });
 
   it('costs little whatever length the backend declares', () => {
     const harness = new CacheHarness({ maxObjectBytes: 16 });
     const headers = { ...RESPONSE.headers, 'content-range': `bytes 0-15/${10 ** 14}` };
-    harness.ask({ headers: { range: 'bytes=0-3' } }, { status: 206, headers, body: BODY.slice(0, 16) });
+    harness.sendRequest({ headers: { range: 'bytes=0-3' } }, { status: 206, headers, body: BODY.slice(0, 16) });
     harness.send({ headers: { range: 'bytes=32-' } });
-    expect(harness.pending.map(({ asked }) => asked.fields.get('range'))).to.deep.equal(['bytes=32-47']);
+    expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal(['bytes=32-47']);
     harness.reply({ breaks: 'before' });
   });
 });

@@ -62,11 +62,11 @@ describe('ListenerRuntimes', () => {
     expect(contexts.seen).to.have.length(20);
   });
 
-  for (const { mode, asks, knows } of [
-    { mode: undefined, asks: 'none', knows: undefined },
-    { mode: 'require', asks: 'require', knows: caBundle },
+  for (const { mode, sends, knows } of [
+    { mode: undefined, sends: 'none', knows: undefined },
+    { mode: 'require', sends: 'require', knows: caBundle },
     // Who accepts every certificate verifies none: a signature that fails would end the connection.
-    { mode: 'insecure-fallback', asks: 'request', knows: undefined },
+    { mode: 'insecure-fallback', sends: 'request', knows: undefined },
   ] as const) {
     it(`asks for client certificates as ${mode ?? 'nobody'} wants it`, () => {
       const contexts = new RecordingContexts();
@@ -80,7 +80,7 @@ describe('ListenerRuntimes', () => {
       expect(faults).to.deep.equal([]);
       expect(contexts.seen.map(({ clientCa }) => clientCa)).to.deep.equal([knows]);
       expect(compiled.get(one.key)?.tlsServers.find('a.test')?.tls?.find('').clientCertificate).to.equal(
-        asks,
+        sends,
       );
     });
   }

@@ -33,14 +33,14 @@ describe('HttpExchange', () => {
     exchange.onUpstreamInformational(response(103));
     exchange.onResponseDrain();
     exchange.onUpstreamData(part('b', true));
-    expect(client.heard).to.deep.equal(['interim 103', 'head 200', 'data a', 'data b.', 'release']);
+    expect(client.received).to.deep.equal(['interim 103', 'head 200', 'data a', 'data b.', 'release']);
     expect(ended).to.deep.equal(['complete 200']);
   });
 
   it('hears nothing after its end', () => {
     const { client, ended, exchange, tick } = setUp();
     exchange.onUpstreamHead(response(200), part('a', true));
-    const { length } = client.heard;
+    const { length } = client.received;
     expect(exchange.onRequestData(part('x'))).to.equal(WRITTEN);
     expect(exchange.onUpstreamHead(response(200), part('', true))).to.equal(FAILED);
     expect(exchange.onUpstreamData(part('x'))).to.equal(FAILED);
@@ -59,7 +59,7 @@ describe('HttpExchange', () => {
     exchange.forward();
     exchange.proceed();
     tick();
-    expect(client.heard).to.have.length(length);
+    expect(client.received).to.have.length(length);
     expect(ended).to.deep.equal(['complete 200']);
   });
 
@@ -74,7 +74,7 @@ describe('HttpExchange', () => {
     expect(events.ended).to.deep.equal([]);
     for (let i = 0; i < 4; i++) for (const { tick } of [events, call]) tick();
     expect(events.ended).to.deep.equal(['timeout 200']);
-    expect(events.client.heard.slice(-2)).to.deep.equal(['abort', 'release']);
+    expect(events.client.received.slice(-2)).to.deep.equal(['abort', 'release']);
     expect(call.ended).to.deep.equal([]);
   });
 
@@ -100,7 +100,7 @@ describe('HttpExchange', () => {
         call.tick();
         // DEADLINE_EXCEEDED, in a response of its own form.
         expect(call.ended).to.deep.equal(['gateway 200']);
-        expect(call.attempts[0]?.heard).to.deep.equal(['abort']);
+        expect(call.attempts[0]?.received).to.deep.equal(['abort']);
       }
     });
   });
@@ -114,16 +114,16 @@ describe('HttpExchange', () => {
       expect(exchange.onRequestData(part('b'))).to.equal(PENDING);
       exchange.onUpstreamDrain();
       exchange.onUpstreamDrain();
-      expect(client.heard).to.deep.equal(['resume body']);
+      expect(client.received).to.deep.equal(['resume body']);
       exchange.onRequestTrailers(new FieldList(['x-sum', '1']));
-      expect(attempt?.heard).to.deep.equal(['data b', 'trailers']);
+      expect(attempt?.received).to.deep.equal(['data b', 'trailers']);
     });
 
     it('is refused when it grows beyond the limit', () => {
       const { attempts, client, ended, exchange } = setUp({ method: 'POST', last: false, limit: 2 });
       expect(exchange.onRequestData(part('abc'))).to.equal(WRITTEN);
-      expect(client.heard).to.include('head 413');
-      expect(attempts[0]?.heard).to.deep.equal(['abort']);
+      expect(client.received).to.include('head 413');
+      expect(attempts[0]?.received).to.deep.equal(['abort']);
       expect(ended).to.deep.equal(['gateway 413']);
     });
 
@@ -131,7 +131,7 @@ describe('HttpExchange', () => {
       const { client, ended, exchange } = setUp({ method: 'POST', last: false, limit: 2 });
       exchange.onUpstreamHead(response(200), part('x'));
       exchange.onRequestData(part('abc'));
-      expect(client.heard).to.include('abort');
+      expect(client.received).to.include('abort');
       expect(ended).to.deep.equal(['gateway 200']);
     });
 
@@ -143,12 +143,12 @@ describe('HttpExchange', () => {
         retry: policy(),
       });
       exchange.onUpstreamHead(response(503), part('no', true));
-      expect(client.heard).to.deep.equal(['pause body']);
+      expect(client.received).to.deep.equal(['pause body']);
       expect(exchange.onRequestData(part('b'))).to.equal(WRITTEN);
       exchange.onRequestTrailers(new FieldList(['x-sum', '1']));
       tick();
       expect(attempts[1]?.body).to.equal('ab');
-      expect(attempts[1]?.heard).to.deep.equal(['trailers']);
+      expect(attempts[1]?.received).to.deep.equal(['trailers']);
     });
   });
 
@@ -156,10 +156,10 @@ describe('HttpExchange', () => {
     it('follows a response that the policy does not take', () => {
       const { attempts, client, exchange, tick } = setUp({ retry: policy() });
       expect(exchange.onUpstreamHead(response(503), part('no'))).to.equal(FAILED);
-      expect(attempts[0]?.heard).to.deep.equal(['abort']);
+      expect(attempts[0]?.received).to.deep.equal(['abort']);
       tick();
       exchange.onUpstreamHead(response(503), part('still', true));
-      expect(client.heard).to.deep.equal(['head 503', 'data still.', 'release']);
+      expect(client.received).to.deep.equal(['head 503', 'data still.', 'release']);
       expect(attempts).to.have.length(2);
     });
 
@@ -233,7 +233,7 @@ describe('HttpExchange', () => {
       const { attempts, ended, exchange } = setUp({ reused: true });
       expect(exchange.onUpstreamHead(response(408), part('bye'))).to.equal(FAILED);
       expect(attempts).to.have.length(2);
-      expect(attempts[0]?.heard).to.deep.equal(['abort']);
+      expect(attempts[0]?.received).to.deep.equal(['abort']);
       // The same response to the request itself is one.
       exchange.onUpstreamHead(response(408), part('', true));
       expect(ended).to.deep.equal(['complete 408']);
@@ -251,7 +251,7 @@ describe('HttpExchange', () => {
     const nothing = setUp({ upstream: undefined });
     expect(nothing.ended).to.deep.equal(['gateway 500']);
     const grpc = setUp({ choices: [unavailable(503)], isGrpc: true });
-    expect(grpc.client.heard).to.deep.equal(['head 200', 'data .', 'release']);
+    expect(grpc.client.received).to.deep.equal(['head 200', 'data .', 'release']);
     expect(grpc.ended).to.deep.equal(['gateway 200']);
   });
 
@@ -259,7 +259,7 @@ describe('HttpExchange', () => {
     const { client, ended, exchange } = setUp();
     exchange.onUpstreamHead(response(200), part('a'));
     exchange.onUpstreamFailure(failure('truncated'));
-    expect(client.heard.slice(2)).to.deep.equal(['abort', 'release']);
+    expect(client.received.slice(2)).to.deep.equal(['abort', 'release']);
     expect(ended).to.deep.equal(['upstream 200']);
   });
 
@@ -275,7 +275,7 @@ describe('HttpExchange', () => {
         const { attempts, client, ended, exchange } = setUp();
         client.outcome = FAILED;
         expect(send(exchange)).to.equal(FAILED);
-        expect(attempts[0]?.heard).to.deep.equal(['abort']);
+        expect(attempts[0]?.received).to.deep.equal(['abort']);
         expect(ended).to.deep.equal(['client 200']);
       }
     });
@@ -285,7 +285,7 @@ describe('HttpExchange', () => {
       exchange.onUpstreamHead(response(200), part('a'));
       client.outcome = FAILED;
       expect(exchange.onUpstreamData(part('b'))).to.equal(FAILED);
-      expect(attempts[0]?.heard).to.deep.equal(['abort']);
+      expect(attempts[0]?.received).to.deep.equal(['abort']);
       expect(ended).to.deep.equal(['client 200']);
     });
 
@@ -295,13 +295,13 @@ describe('HttpExchange', () => {
       const { attempts, client, ended, exchange } = setUp({ tap });
       exchange.onUpstreamHead(response(200), part('a'));
       exchange.onRequestAbort('gone');
-      expect(client.heard.at(-1)).to.equal('release');
-      expect(attempts[0]?.heard).to.deep.equal(['resume']);
+      expect(client.received.at(-1)).to.equal('release');
+      expect(attempts[0]?.received).to.deep.equal(['resume']);
       expect(exchange.onUpstreamData(part('b'))).to.equal(WRITTEN);
       exchange.onUpstreamTrailers(new FieldList(['x-sum', '1']));
-      expect(tap.heard).to.deep.equal(['head', 'data a', 'data b', 'end']);
+      expect(tap.received).to.deep.equal(['head', 'data a', 'data b', 'end']);
       expect(ended).to.deep.equal(['client 200']);
-      expect(client.heard.filter((line) => line === 'release')).to.have.length(1);
+      expect(client.received.filter((line) => line === 'release')).to.have.length(1);
     });
 
     it('ends a stored response on its way', () => {
@@ -342,7 +342,7 @@ describe('HttpExchange', () => {
       end(exchange);
       expect(calls).to.deep.equal([call]);
       expect(ended).to.deep.equal([`${termination} 200`]);
-      expect(client.heard.at(-1)).to.equal('release');
+      expect(client.received.at(-1)).to.equal('release');
     }
   });
 
@@ -353,8 +353,8 @@ describe('HttpExchange', () => {
       const { client, exchange } = setUp({ tap });
       expect(exchange.onUpstreamHead(response(304), part('a'))).to.equal(WRITTEN);
       expect(exchange.onUpstreamData(part('b', true))).to.equal(WRITTEN);
-      expect(tap.heard).to.deep.equal(['head', 'data a', 'data b', 'end']);
-      expect(client.heard).to.deep.equal([]);
+      expect(tap.received).to.deep.equal(['head', 'data a', 'data b', 'end']);
+      expect(client.received).to.deep.equal([]);
     });
 
     it('is a refusal when it breaks', () => {
@@ -363,8 +363,8 @@ describe('HttpExchange', () => {
       const { client, ended, exchange } = setUp({ tap });
       exchange.onUpstreamHead(response(200), part('a'));
       exchange.onUpstreamFailure(failure('truncated'));
-      expect(tap.heard.at(-1)).to.equal('abort');
-      expect(client.heard).to.include('head 502');
+      expect(tap.received.at(-1)).to.equal('abort');
+      expect(client.received).to.include('head 502');
       expect(ended).to.deep.equal(['gateway 502']);
     });
   });
@@ -378,21 +378,21 @@ describe('HttpExchange', () => {
 
     it('ends when both sides have ended', () => {
       const { attempts, client, ended, exchange } = opened();
-      expect(client.heard).to.deep.equal(['head 101', 'data hi', 'resume body']);
+      expect(client.received).to.deep.equal(['head 101', 'data hi', 'resume body']);
       const [attempt] = attempts;
       if (attempt) attempt.outcome = PENDING;
       expect(exchange.onRequestData(part('a', true))).to.equal(PENDING);
       exchange.onUpstreamDrain();
-      expect(client.heard.at(-1)).to.equal('resume body');
+      expect(client.received.at(-1)).to.equal('resume body');
       exchange.onUpstreamData(part('b', true));
-      expect(attempt?.heard).to.deep.equal(['data a.']);
+      expect(attempt?.received).to.deep.equal(['data a.']);
       expect(ended).to.deep.equal(['complete 101']);
     });
 
     it('ends with the client', () => {
       const { attempts, ended, exchange } = opened();
       exchange.onRequestAbort('gone');
-      expect(attempts[0]?.heard).to.deep.equal(['abort']);
+      expect(attempts[0]?.received).to.deep.equal(['abort']);
       expect(ended).to.deep.equal(['client 101']);
     });
   });
@@ -407,13 +407,13 @@ describe('HttpExchange', () => {
     handler?.onUpstreamInformational(response(103));
     handler?.onUpstreamHead(response(200), part('a'));
     handler?.onUpstreamData(part('b', true));
-    expect(tap.heard).to.deep.equal(['head', 'data a', 'data b', 'end']);
+    expect(tap.received).to.deep.equal(['head', 'data a', 'data b', 'end']);
     runner.fetch(exchange, PlainRequestHead.of(exchange.request), tap);
     const broken = attempts[2]?.handler;
     broken?.onUpstreamHead(response(200), part('a'));
     broken?.onUpstreamFailure(failure('truncated'));
-    expect(tap.heard.slice(4)).to.deep.equal(['head', 'data a', 'abort']);
-    expect(client.heard).to.deep.equal([]);
+    expect(tap.received.slice(4)).to.deep.equal(['head', 'data a', 'abort']);
+    expect(client.received).to.deep.equal([]);
     expect(ended).to.deep.equal([]);
   });
 });

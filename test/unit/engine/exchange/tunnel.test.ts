@@ -4,22 +4,22 @@ import { FAILED, PENDING } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
 
 /** An end whose codec notes what it hears. */
-function tunnelEnd(): TunnelEnd & { readonly connection: FakeConnection; readonly heard: string[] } {
-  const heard: string[] = [];
+function tunnelEnd(): TunnelEnd & { readonly connection: FakeConnection; readonly received: string[] } {
+  const received: string[] = [];
   const connection = new FakeConnection();
   connection.readInto(Buffer.alloc(64));
-  const note = (what: string) => () => void heard.push(what);
+  const record = (what: string) => () => void received.push(what);
   const codec = {
-    onConnect: note('connect'),
-    onSecure: note('secure'),
-    onRead: note('read'),
-    onEnd: note('end'),
-    onDrain: note('drain'),
-    onClose: note('close'),
-    holdReading: note('hold reading'),
-    awaitDrain: note('await drain'),
+    onConnect: record('connect'),
+    onSecure: record('secure'),
+    onRead: record('read'),
+    onEnd: record('end'),
+    onDrain: record('drain'),
+    onClose: record('close'),
+    holdReading: record('hold reading'),
+    awaitDrain: record('await drain'),
   };
-  return { connection, codec, heard };
+  return { connection, codec, received };
 }
 
 describe('joinEnds', () => {
@@ -33,7 +33,7 @@ describe('joinEnds', () => {
     expect(backend.connection.writes).to.deep.equal(['question']);
     expect(client.connection.writes).to.deep.equal(['answer', 's']);
     expect([...bytes]).to.deep.equal([8, 7]);
-    expect([...client.heard, ...backend.heard]).to.deep.equal([]);
+    expect([...client.received, ...backend.received]).to.deep.equal([]);
   });
 
   it('tells both codecs when bytes are not taken', () => {
@@ -42,8 +42,8 @@ describe('joinEnds', () => {
     joinEnds(client, backend);
     backend.connection.outcome = PENDING;
     client.connection.receive('?');
-    expect(client.heard).to.deep.equal(['hold reading']);
-    expect(backend.heard).to.deep.equal(['await drain']);
+    expect(client.received).to.deep.equal(['hold reading']);
+    expect(backend.received).to.deep.equal(['await drain']);
   });
 
   it('leaves everything else to the codecs', () => {
@@ -55,7 +55,7 @@ describe('joinEnds', () => {
     backend.connection.handler.onDrain();
     backend.connection.handler.onEnd();
     backend.connection.handler.onClose(undefined);
-    expect(backend.heard).to.deep.equal(['drain', 'end', 'close']);
-    expect(client.heard).to.deep.equal([]);
+    expect(backend.received).to.deep.equal(['drain', 'end', 'close']);
+    expect(client.received).to.deep.equal([]);
   });
 });

@@ -203,15 +203,15 @@ describe('compileFilters', () => {
     });
 
     it('asks the resolved service', () => {
-      const asked: string[] = [];
+      const received: string[] = [];
       const services = servicesOf({
         authorize: (_filter, { key }) => {
-          asked.push(key);
+          received.push(key);
           return { requestStep: { run: () => CONTINUE } };
         },
       });
       compileFilters([filter], services);
-      expect(asked).to.deep.equal(['u']);
+      expect(received).to.deep.equal(['u']);
     });
   });
 });

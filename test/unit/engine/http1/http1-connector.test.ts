@@ -55,7 +55,7 @@ function setUp(fields = '') {
     }
   };
   /** Which connection serves a request, from 0. */
-  const ask = (reuse: Reuse): number => {
+  const sendRequest = (reuse: Reuse): number => {
     const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
     const known = transports.length;
     const before = transports.map(({ writes }) => writes.length);
@@ -66,13 +66,13 @@ function setUp(fields = '') {
     transports[index]?.receive(`HTTP/1.1 200 OK\r\ncontent-length: 0\r\n${fields}\r\n`);
     return index;
   };
-  return { transports, wait, ask };
+  return { transports, wait, sendRequest };
 }
 
 describe('Http1Connector', () => {
   it('asks once for how long a connection is kept', () => {
-    const { transports, ask } = setUp();
-    expect([ask(ANY), ask(ANY)]).to.deep.equal([0, 0]);
+    const { transports, sendRequest } = setUp();
+    expect([sendRequest(ANY), sendRequest(ANY)]).to.deep.equal([0, 0]);
     expect(transports[0]?.writes.map((text) => text.includes('connection: keep-alive\r\n'))).to.deep.equal([
       true,
       false,
@@ -80,45 +80,45 @@ describe('Http1Connector', () => {
   });
 
   it('sends what must not be sent twice only where the connection surely stays', () => {
-    const { wait, ask } = setUp();
-    expect([ask(CERTAIN), ask(CERTAIN)]).to.deep.equal([0, 0]);
+    const { wait, sendRequest } = setUp();
+    expect([sendRequest(CERTAIN), sendRequest(CERTAIN)]).to.deep.equal([0, 0]);
     wait(400);
-    expect(ask(CERTAIN)).to.equal(0);
+    expect(sendRequest(CERTAIN)).to.equal(0);
     wait(1_000);
-    expect(ask(CERTAIN)).to.equal(1);
+    expect(sendRequest(CERTAIN)).to.equal(1);
     // Anything else may try.
     wait(1_000);
-    expect(ask(ANY)).to.equal(1);
+    expect(sendRequest(ANY)).to.equal(1);
   });
 
   it('learns how long the backend keeps its connections', () => {
-    const { transports, wait, ask } = setUp();
-    ask(ANY);
+    const { transports, wait, sendRequest } = setUp();
+    sendRequest(ANY);
     wait(3_000);
     // It has outlived two seconds, so others do.
-    expect(ask(CERTAIN)).to.equal(1);
+    expect(sendRequest(CERTAIN)).to.equal(1);
     wait(1_400);
-    expect(ask(CERTAIN)).to.equal(1);
+    expect(sendRequest(CERTAIN)).to.equal(1);
     wait(1_000);
     transports[1]?.handler.onEnd();
-    expect(ask(CERTAIN)).to.equal(2);
+    expect(sendRequest(CERTAIN)).to.equal(2);
     wait(600);
     // One that was closed after a second says that others may be.
-    expect(ask(CERTAIN)).to.equal(3);
+    expect(sendRequest(CERTAIN)).to.equal(3);
   });
 
   it('believes what the backend says', () => {
-    const { transports, wait, ask } = setUp('keep-alive: timeout=5\r\n');
-    ask(ANY);
+    const { transports, wait, sendRequest } = setUp('keep-alive: timeout=5\r\n');
+    sendRequest(ANY);
     wait(3_500);
-    expect(ask(CERTAIN)).to.equal(0);
+    expect(sendRequest(CERTAIN)).to.equal(0);
     wait(4_500);
     expect(transports[0]?.calls).to.include('destroy');
-    expect(ask(CERTAIN)).to.equal(1);
+    expect(sendRequest(CERTAIN)).to.equal(1);
   });
 
   it('opens another one when a kept connection was dead', () => {
-    const { ask } = setUp();
-    expect([ask(ANY), ask(FRESH), ask(ANY)]).to.deep.equal([0, 1, 1]);
+    const { sendRequest } = setUp();
+    expect([sendRequest(ANY), sendRequest(FRESH), sendRequest(ANY)]).to.deep.equal([0, 1, 1]);
   });
 });

@@ -136,9 +136,9 @@ describe('ResponseReader', () => {
 
   it('begins a tunnel only when it was asked for', () => {
     const switching = 'HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: echo\r\n\r\nhi';
-    const asked = setUp({ upgrade: 'echo' });
-    expect(asked.read(switching)).to.deep.equal([HEAD, 'hi']);
-    expect(asked.reader.phase).to.equal(TUNNEL);
+    const requests = setUp({ upgrade: 'echo' });
+    expect(requests.read(switching)).to.deep.equal([HEAD, 'hi']);
+    expect(requests.reader.phase).to.equal(TUNNEL);
     const unasked = setUp();
     expect(unasked.read(switching)[0]).to.equal(MALFORMED);
     expect(unasked.reader.problem).to.equal('the backend sent an unrequested upgrade');

@@ -13,8 +13,8 @@ describe('field lines, four bytes at a time', () => {
     it(`${skip.name} stops at the first other byte, for every pair of bytes at every place`, () => {
       const bytes = Buffer.alloc(8);
       for (let pair = 0; pair < 0x10000; pair++)
-        for (let place = 0; place < 4; place++) {
-          bytes.fill(0x61).writeUInt16BE(pair, place);
+        for (let location = 0; location < 4; location++) {
+          bytes.fill(0x61).writeUInt16BE(pair, location);
           const other = bytes.findIndex((byte) => !isPlain(byte));
           if (skip(viewOf(bytes), 0, 8) !== (other < 0 ? 8 : other)) expect.fail(bytes.toString('hex'));
         }

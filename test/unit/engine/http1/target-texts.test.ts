@@ -4,23 +4,23 @@ import { TargetTexts } from '../../../../src/engine/http1/target-texts.js';
 
 describe('TargetTexts', () => {
   it('makes the same texts as Node, in one buffer after another, whatever came before and stands behind', () => {
-    const landings = [Buffer.alloc(512), Buffer.alloc(512)];
+    const readBuffers = [Buffer.alloc(512), Buffer.alloc(512)];
     const text = fc.oneof(
       fc.constantFrom('', '/', '/a', '/b', '/aB', '/abc', '/abcd', `/${'x'.repeat(300)}`),
       fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes).toString('latin1')),
     );
-    const ask = fc.record({
+    const sendRequest = fc.record({
       text,
       offset: fc.nat(5),
-      landing: fc.nat(1),
+      readBuffer: fc.nat(1),
       behind: fc.nat(255),
       times: fc.nat(3),
     });
     const texts = new TargetTexts();
     fc.assert(
-      fc.property(fc.array(ask, { maxLength: 20 }), (asks) => {
-        for (const { text: each, offset, landing, behind, times } of asks) {
-          const buffer = landings[landing] ?? Buffer.alloc(0);
+      fc.property(fc.array(sendRequest, { maxLength: 20 }), (sends) => {
+        for (const { text: each, offset, readBuffer, behind, times } of sends) {
+          const buffer = readBuffers[readBuffer] ?? Buffer.alloc(0);
           buffer.fill(behind);
           buffer.write(each, offset, 'latin1');
           for (let i = 0; i <= times; i++)

@@ -12,39 +12,39 @@ import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js
 
 /** Notes what it hears and answers as told. */
 class Recorder implements UpstreamHandler {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
   outcome: WriteOutcome = WRITTEN;
   pooled: PooledBuffer | undefined;
   /** Runs within the call that brings the head. */
   atHead: () => void = () => undefined;
 
   onUpstreamInformational(head: { status: number }): void {
-    this.heard.push(`interim ${head.status}`);
+    this.received.push(`interim ${head.status}`);
     this.atHead();
   }
 
   onUpstreamHead(head: { status: number }, chunk: BodyChunk): WriteOutcome {
-    this.heard.push(`head ${head.status}`);
+    this.received.push(`head ${head.status}`);
     this.atHead();
     return this.onUpstreamData(chunk);
   }
 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
-    this.heard.push(`data ${chunk.view().toString('latin1')}${chunk.last ? '.' : ''}`);
+    this.received.push(`data ${chunk.view().toString('latin1')}${chunk.last ? '.' : ''}`);
     this.pooled = chunk.pooled;
     return this.outcome;
   }
 
   onUpstreamTrailers(): void {
-    this.heard.push('trailers');
+    this.received.push('trailers');
   }
 
   onUpstreamDrain(): void {
-    this.heard.push('drain');
+    this.received.push('drain');
   }
 
   onUpstreamFailure({ kind, detail }: { kind: string; detail: string }): void {
-    this.heard.push(`failure ${kind}: ${detail}`);
+    this.received.push(`failure ${kind}: ${detail}`);
   }
 }
 
@@ -104,19 +104,19 @@ describe('Http1UpstreamConnection', () => {
   it('serves one request after the other', () => {
     const { socket, pool, connection, handler, begin } = setUp();
     socket.receive(`${OK}content-length: 2\r\n\r\nab`);
-    expect(handler.heard).to.deep.equal(['head 200', 'data ab.']);
+    expect(handler.received).to.deep.equal(['head 200', 'data ab.']);
     expect(pool).to.deep.equal(['idle']);
     const second = begin();
     expect(connection.reused).to.equal(true);
     socket.receive(`${OK}content-length: 0\r\nconnection: close\r\n\r\n`);
-    expect(second.heard).to.deep.equal(['head 200', 'data .']);
+    expect(second.received).to.deep.equal(['head 200', 'data .']);
     expect(pool.slice(1)).to.deep.equal(['gone']);
   });
 
   it('puts a head together that comes in parts', () => {
     const { socket, handler } = setUp();
     for (const text of ['HTT', 'P/1.1 200 OK\r\ncontent-', 'length: 1\r\n', '\r\na']) socket.receive(text);
-    expect(handler.heard).to.deep.equal(['head 200', 'data a.']);
+    expect(handler.received).to.deep.equal(['head 200', 'data a.']);
   });
 
   describe('interim responses', () => {
@@ -126,14 +126,14 @@ describe('Http1UpstreamConnection', () => {
       socket.receive('HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 1');
       socket.receive('03 Early Hints\r\n\r\n');
       socket.receive(`${OK}content-length: 0\r\n\r\n`);
-      expect(handler.heard).to.deep.equal(['interim 103', 'interim 103', 'head 200', 'data .']);
+      expect(handler.received).to.deep.equal(['interim 103', 'interim 103', 'head 200', 'data .']);
     });
 
     it('are not borne without end', () => {
       const { socket, handler } = setUp();
       socket.receive('HTTP/1.1 103 Early Hints\r\n\r\n'.repeat(40));
-      expect(handler.heard.filter((line) => line === 'interim 103')).to.have.length(32);
-      expect(handler.heard.at(-1)).to.equal('failure protocol: too many interim responses');
+      expect(handler.received.filter((line) => line === 'interim 103')).to.have.length(32);
+      expect(handler.received.at(-1)).to.equal('failure protocol: too many interim responses');
     });
 
     it('may make the handler give up', () => {
@@ -142,7 +142,7 @@ describe('Http1UpstreamConnection', () => {
         connection.abort();
       };
       socket.receive(`HTTP/1.1 103 Early Hints\r\n\r\n${OK}content-length: 0\r\n\r\n`);
-      expect(handler.heard).to.deep.equal(['interim 103']);
+      expect(handler.received).to.deep.equal(['interim 103']);
       expect(pool).to.deep.equal(['gone']);
     });
   });
@@ -166,7 +166,7 @@ describe('Http1UpstreamConnection', () => {
       it(`by ${what}`, () => {
         const { socket, handler, pool } = setUp();
         for (const text of texts) if (!pool.includes('gone')) socket.receive(text);
-        expect(handler.heard.at(-1)).to.match(failure);
+        expect(handler.received.at(-1)).to.match(failure);
         expect(pool).to.deep.equal(['gone']);
       });
     }
@@ -176,8 +176,8 @@ describe('Http1UpstreamConnection', () => {
       socket.receive(`${OK}x-a: ${'x'.repeat(60_000)}`);
       socket.receive('x'.repeat(5_000));
       socket.receive('x'.repeat(5_000));
-      expect(handler.heard).to.have.length(1);
-      expect(handler.heard[0]).to.match(/^failure protocol: .*(large|long)/);
+      expect(handler.received).to.have.length(1);
+      expect(handler.received[0]).to.match(/^failure protocol: .*(large|long)/);
     });
 
     for (const [before, ended, closed] of [
@@ -202,15 +202,15 @@ describe('Http1UpstreamConnection', () => {
         const orderly = setUp();
         if (before !== '') orderly.socket.receive(before);
         orderly.connection.onEnd();
-        expect(orderly.handler.heard.at(-1)).to.equal(`failure ${ended}`);
-        const { length } = orderly.handler.heard;
+        expect(orderly.handler.received.at(-1)).to.equal(`failure ${ended}`);
+        const { length } = orderly.handler.received;
         orderly.connection.onClose(undefined);
-        expect(orderly.handler.heard).to.have.length(length);
+        expect(orderly.handler.received).to.have.length(length);
 
         const broken = setUp();
         if (before !== '') broken.socket.receive(before);
         broken.connection.onClose({ code: 'ECONNRESET', message: 'reset' });
-        expect(broken.handler.heard.at(-1)).to.equal(`failure ${closed}`);
+        expect(broken.handler.received.at(-1)).to.equal(`failure ${closed}`);
       });
     }
 
@@ -222,14 +222,14 @@ describe('Http1UpstreamConnection', () => {
       ] as const) {
         const { connection, handler } = setUp({}, false);
         connection.onClose(error);
-        expect(handler.heard).to.deep.equal([failure]);
+        expect(handler.received).to.deep.equal([failure]);
       }
     });
 
     it('when the gateway closes its connections', () => {
       const busy = setUp();
       busy.connection.close();
-      expect(busy.handler.heard).to.deep.equal(['failure truncated: the gateway is closing its connections']);
+      expect(busy.handler.received).to.deep.equal(['failure truncated: the gateway is closing its connections']);
       const idle = setUp();
       idle.socket.receive(`${OK}content-length: 0\r\n\r\n`);
       idle.connection.close();
@@ -245,7 +245,7 @@ describe('Http1UpstreamConnection', () => {
     socket.receive(`${OK}\r\nab`);
     socket.receive('cd');
     connection.onEnd();
-    expect(handler.heard).to.deep.equal(['head 200', 'data ab', 'data cd', 'data .']);
+    expect(handler.received).to.deep.equal(['head 200', 'data ab', 'data cd', 'data .']);
     expect(pool).to.deep.equal(['gone']);
   });
 
@@ -257,7 +257,7 @@ describe('Http1UpstreamConnection', () => {
     ] as const) {
       const { socket, handler, pool } = setUp({ method });
       socket.receive(`HTTP/1.1 ${status}\r\ncontent-length: 5\r\n\r\n`);
-      expect(handler.heard.at(-1)).to.equal('data .');
+      expect(handler.received.at(-1)).to.equal('data .');
       expect(pool).to.deep.equal(['idle']);
     }
   });
@@ -265,7 +265,7 @@ describe('Http1UpstreamConnection', () => {
   it('is not used again after a byte too many', () => {
     const { socket, handler, pool } = setUp();
     socket.receive(`${OK}content-length: 2\r\n\r\nabc`);
-    expect(handler.heard).to.deep.equal(['head 200', 'data ab.']);
+    expect(handler.received).to.deep.equal(['head 200', 'data ab.']);
     expect(pool).to.deep.equal(['gone']);
   });
 
@@ -291,7 +291,7 @@ describe('Http1UpstreamConnection', () => {
     const second = begin();
     connection.expire();
     socket.receive(`${OK}content-length: 1\r\n\r\na`);
-    expect(second.heard).to.deep.equal(['head 200', 'data a.']);
+    expect(second.received).to.deep.equal(['head 200', 'data a.']);
     connection.park(1_000);
     connection.expire();
     expect(pool.at(-1)).to.equal('gone');
@@ -306,13 +306,13 @@ describe('Http1UpstreamConnection', () => {
     busy.socket.receive(`${OK}content-length: 2\r\n\r\n`);
     busy.connection.retire();
     busy.socket.receive('ab');
-    expect(busy.handler.heard.at(-1)).to.equal('data ab.');
+    expect(busy.handler.received.at(-1)).to.equal('data ab.');
     expect(busy.pool).to.deep.equal(['gone']);
-    const asking = setUp();
-    asking.connection.retire();
-    asking.socket.receive(`${OK}content-length: 0\r\n\r\n`);
-    expect(asking.handler.heard.at(-1)).to.equal('data .');
-    expect(asking.pool).to.deep.equal(['gone']);
+    const sending = setUp();
+    sending.connection.retire();
+    sending.socket.receive(`${OK}content-length: 0\r\n\r\n`);
+    expect(sending.handler.received.at(-1)).to.equal('data .');
+    expect(sending.pool).to.deep.equal(['gone']);
   });
 
   it('pauses until what was pending is taken', () => {
@@ -324,7 +324,7 @@ describe('Http1UpstreamConnection', () => {
     connection.resume();
     expect(socket.calls).to.deep.equal(['resume', 'pause', 'resume']);
     socket.receive('cd');
-    expect(handler.heard.at(-1)).to.equal('data cd.');
+    expect(handler.received.at(-1)).to.equal('data cd.');
   });
 
   it('leaves its buffer to who has not sent the last chunk yet', () => {
@@ -339,7 +339,7 @@ describe('Http1UpstreamConnection', () => {
 
     const next = begin();
     socket.receive(`${OK}content-length: 2\r\n\r\nab`);
-    expect(next.heard.at(-1)).to.equal('data ab.');
+    expect(next.received.at(-1)).to.equal('data ab.');
     expect(next.pooled, 'reads elsewhere').not.to.equal(pinned);
     expect(worker.buffers.acquire()).to.equal(pinned);
   });
@@ -365,7 +365,7 @@ describe('Http1UpstreamConnection', () => {
     expect(connection.sendData(new BodyChunk().set(rest, 0, 1, false))).to.equal(PENDING);
     connection.onDrain();
     connection.onDrain();
-    expect(handler.heard).to.deep.equal(['drain']);
+    expect(handler.received).to.deep.equal(['drain']);
     socket.outcome = WRITTEN;
     expect(connection.sendData(new BodyChunk().set(rest, 0, 1, true))).to.equal(WRITTEN);
     expect(socket.text).to.match(/\r\n\r\nabb$/);
@@ -374,7 +374,7 @@ describe('Http1UpstreamConnection', () => {
   it('is closed when the response was complete before the request', () => {
     const { socket, handler, pool } = setUp({ method: 'POST', body: 'a', last: false, contentLength: 3 });
     socket.receive(`${OK}content-length: 0\r\n\r\n`);
-    expect(handler.heard).to.deep.equal(['head 200', 'data .']);
+    expect(handler.received).to.deep.equal(['head 200', 'data .']);
     expect(pool).to.deep.equal(['gone']);
   });
 
@@ -382,7 +382,7 @@ describe('Http1UpstreamConnection', () => {
     const text = `${OK}transfer-encoding: chunked\r\n\r\n1\r\na\r\n0\r\nx-sum: 1\r\n\r\n`;
     const { socket, handler, pool } = setUp();
     socket.receive(text);
-    expect(handler.heard).to.deep.equal(['head 200', 'data a', 'trailers']);
+    expect(handler.received).to.deep.equal(['head 200', 'data a', 'trailers']);
     expect(pool).to.deep.equal(['idle']);
     const other = setUp();
     other.handler.atHead = () => {
@@ -390,7 +390,7 @@ describe('Http1UpstreamConnection', () => {
     };
     other.handler.outcome = FAILED;
     other.socket.receive(text);
-    expect(other.handler.heard).to.deep.equal(['head 200', 'data a']);
+    expect(other.handler.received).to.deep.equal(['head 200', 'data a']);
     expect(other.pool).to.deep.equal(['gone']);
   });
 
@@ -407,9 +407,9 @@ describe('Http1UpstreamConnection', () => {
     it('ends when both sides have ended, the backend first', () => {
       const { socket, connection, handler, pool } = opened();
       socket.receive('there');
-      expect(handler.heard).to.deep.equal(['head 101', 'data hi', 'data there']);
+      expect(handler.received).to.deep.equal(['head 101', 'data hi', 'data there']);
       connection.onEnd();
-      expect(handler.heard.at(-1)).to.equal('data .');
+      expect(handler.received.at(-1)).to.equal('data .');
       expect(pool).to.deep.equal([]);
       connection.sendData(lastChunk());
       expect(socket.calls).to.deep.equal(['resume', 'end', 'close']);
@@ -422,7 +422,7 @@ describe('Http1UpstreamConnection', () => {
       connection.onDrain();
       expect(pool).to.deep.equal([]);
       connection.onEnd();
-      expect(handler.heard.at(-1)).to.equal('data .');
+      expect(handler.received.at(-1)).to.equal('data .');
       expect(pool).to.deep.equal(['gone']);
     });
 
@@ -441,7 +441,7 @@ describe('Http1UpstreamConnection', () => {
     it('is truncated by a reset', () => {
       const { connection, handler } = opened();
       connection.onClose({ code: 'ECONNRESET', message: 'reset' });
-      expect(handler.heard.at(-1)).to.equal('failure truncated: ECONNRESET');
+      expect(handler.received.at(-1)).to.equal('failure truncated: ECONNRESET');
     });
   });
 });

@@ -31,19 +31,19 @@ class Stream {
 }
 
 describe('DataReceiver', () => {
-  let heard: string[];
+  let observed: string[];
   let receiver: DataReceiver<Stream>;
 
   beforeEach(() => {
-    heard = [];
+    observed = [];
     receiver = new DataReceiver<Stream>({
       takeGathered(stream, last) {
         const text = inboundGather.finish(last).view().toString('latin1');
-        heard.push(`${stream.id}: ${text.length > 9 ? text.length : text}${last ? '.' : ''}`);
+        observed.push(`${stream.id}: ${text.length > 9 ? text.length : text}${last ? '.' : ''}`);
         return false;
       },
       onStreamError(id, _code, detail) {
-        heard.push(`${id}: ${detail}`);
+        observed.push(`${id}: ${detail}`);
       },
     });
   });
@@ -59,11 +59,11 @@ describe('DataReceiver', () => {
       receiver.begin(stream, 0);
       receive(text);
     }
-    expect(heard).to.deep.equal([]);
+    expect(observed).to.deep.equal([]);
     expect(receiver.isGatheringFor(stream)).to.equal(true);
     receiver.flush();
     receiver.flush();
-    expect(heard).to.deep.equal(['1: ab']);
+    expect(observed).to.deep.equal(['1: ab']);
   });
 
   it('hands on what it has when another stream follows, and when a message ends', () => {
@@ -71,14 +71,14 @@ describe('DataReceiver', () => {
     receive('a');
     receiver.begin(new Stream(3), 0);
     receive('b', true);
-    expect(heard).to.deep.equal(['1: a', '3: b.']);
+    expect(observed).to.deep.equal(['1: a', '3: b.']);
   });
 
   it('hands on what it has when the buffer is full', () => {
     receiver.begin(new Stream(1), 0);
     receive('a'.repeat(100_000));
     receiver.flush();
-    const lengths = heard.map((text) => Number(text.slice(3)));
+    const lengths = observed.map((text) => Number(text.slice(3)));
     expect(lengths.length).to.be.greaterThan(1);
     expect(lengths.reduce((sum, length) => sum + length)).to.equal(100_000);
   });
@@ -87,7 +87,7 @@ describe('DataReceiver', () => {
     const stream = new Stream(1);
     receiver.gatherFor(stream);
     receiver.flush();
-    expect(heard).to.deep.equal(['1: ']);
+    expect(observed).to.deep.equal(['1: ']);
   });
 
   it('takes padding for consumed, once', () => {
@@ -104,7 +104,7 @@ describe('DataReceiver', () => {
     receive('abc');
     receiver.begin(new Stream(3, Infinity, false), 0);
     receive('', true);
-    expect(heard).to.deep.equal([
+    expect(observed).to.deep.equal([
       '1: body longer than its content-length',
       '3: body shorter than its content-length',
     ]);
@@ -126,7 +126,7 @@ describe('DataReceiver', () => {
       receiver[how]();
       receiver.begin(new Stream(3), 0);
       receive('b', true);
-      expect(heard).to.deep.equal(['3: b.']);
+      expect(observed).to.deep.equal(['3: b.']);
     });
   }
 

@@ -6,46 +6,46 @@ import { frameOf, settingsOf, uint32 } from '../../../support/engine/raw-http2.j
 
 /** Notes what it is told. */
 class Listener implements FrameListener<unknown> {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
   stopped = false;
 
   onDataBegin(id: number, length: number, overhead: number): boolean {
-    this.heard.push(`data of ${id}: ${length}, padding ${overhead}`);
+    this.received.push(`data of ${id}: ${length}, padding ${overhead}`);
     return true;
   }
   onData(buffer: Buffer, start: number, end: number, last: boolean): void {
-    this.heard.push(`${buffer.toString('latin1', start, end)}${last ? '.' : ''}`);
+    this.received.push(`${buffer.toString('latin1', start, end)}${last ? '.' : ''}`);
   }
   onHeaderBlock: FrameListener<unknown>['onHeaderBlock'] = (id, { fields }, form) => {
-    const said = `${form.endsStream ? '.' : ''}${form.selfDependent ? ' on itself' : ''}`;
-    this.heard.push(`headers of ${id}: ${fields.join('=')}${said}`);
+    const output = `${form.endsStream ? '.' : ''}${form.selfDependent ? ' on itself' : ''}`;
+    this.received.push(`headers of ${id}: ${fields.join('=')}${output}`);
   };
   onResetFrame(id: number, code: number): void {
-    this.heard.push(`reset ${id}: ${code}`);
+    this.received.push(`reset ${id}: ${code}`);
   }
   onWindowUpdate(id: number, increment: number): void {
-    this.heard.push(`window of ${id}: ${increment}`);
+    this.received.push(`window of ${id}: ${increment}`);
   }
   onSettingsFrame: FrameListener<unknown>['onSettingsFrame'] = ({ start, end }) => {
-    this.heard.push(`settings ${(end - start) / 6}`);
+    this.received.push(`settings ${(end - start) / 6}`);
   };
   onPing: FrameListener<unknown>['onPing'] = ({ buffer, start, end }) => {
-    this.heard.push(`ping ${buffer.toString('latin1', start, end)}`);
+    this.received.push(`ping ${buffer.toString('latin1', start, end)}`);
   };
   onPingAck(): void {
-    this.heard.push('pong');
+    this.received.push('pong');
   }
   onGoAway(lastStreamId: number): void {
-    this.heard.push(`goaway ${lastStreamId}`);
+    this.received.push(`goaway ${lastStreamId}`);
   }
   onIdleFrame(): void {
-    this.heard.push('idle');
+    this.received.push('idle');
   }
   onStreamError(id: number, code: number): void {
-    this.heard.push(`error ${code} of ${id}`);
+    this.received.push(`error ${code} of ${id}`);
   }
   onConnectionError(code: number): void {
-    this.heard.push(`error ${code}`);
+    this.received.push(`error ${code}`);
     this.stopped = true;
   }
 }
@@ -59,19 +59,19 @@ function blockOf(name: string, value: string): Buffer {
   return Buffer.from(encoder.bytes.subarray(0, encoder.length));
 }
 
-function hear(...frames: Buffer[]): { heard: string[]; awaitsHead: boolean } {
+function receive(...frames: Buffer[]): { received: string[]; awaitsHead: boolean } {
   const listener = new Listener();
   const dispatcher = new FrameDispatcher(listener);
   const bytes = Buffer.concat(frames);
   dispatcher.read(bytes, 0, bytes.length);
-  return { heard: listener.heard, awaitsHead: dispatcher.awaitsHead };
+  return { received: listener.received, awaitsHead: dispatcher.awaitsHead };
 }
 
 describe('FrameDispatcher', () => {
   const block = blockOf('x-a', 'b');
   const opening = frameOf(frame.HEADERS, frame.FLAG_END_STREAM, 1, block.subarray(0, 2));
 
-  for (const [what, bytes, heard] of [
+  for (const [what, bytes, received] of [
     [
       'DATA',
       frameOf(frame.DATA, frame.FLAG_END_STREAM, 1, Buffer.from('ab')),
@@ -88,15 +88,15 @@ describe('FrameDispatcher', () => {
     ['an unknown type', frameOf(0x42, 0, 1), ['idle']],
   ] as const) {
     it(`tells what ${what} says`, () => {
-      expect(hear(SETTINGS, bytes).heard).to.deep.equal(['settings 1', ...heard]);
+      expect(receive(SETTINGS, bytes).received).to.deep.equal(['settings 1', ...received]);
     });
   }
 
   it('tells a header block once it is whole', () => {
-    expect(hear(SETTINGS, opening)).to.deep.equal({ heard: ['settings 1'], awaitsHead: true });
+    expect(receive(SETTINGS, opening)).to.deep.equal({ received: ['settings 1'], awaitsHead: true });
     const rest = frameOf(frame.CONTINUATION, frame.FLAG_END_HEADERS, 1, block.subarray(2));
-    expect(hear(SETTINGS, opening, rest)).to.deep.equal({
-      heard: ['settings 1', 'headers of 1: x-a=b.'],
+    expect(receive(SETTINGS, opening, rest)).to.deep.equal({
+      received: ['settings 1', 'headers of 1: x-a=b.'],
       awaitsHead: false,
     });
   });
@@ -104,19 +104,19 @@ describe('FrameDispatcher', () => {
   it('tells of a stream that depends on itself', () => {
     const flags = frame.FLAG_END_HEADERS | frame.FLAG_PRIORITY;
     const bytes = frameOf(frame.HEADERS, flags, 3, Buffer.concat([uint32(3), Buffer.from([16]), block]));
-    expect(hear(SETTINGS, bytes).heard).to.include('headers of 3: x-a=b on itself');
+    expect(receive(SETTINGS, bytes).received).to.include('headers of 3: x-a=b on itself');
     const priority = frameOf(frame.PRIORITY, 0, 3, Buffer.concat([uint32(3), Buffer.from([16])]));
-    expect(hear(SETTINGS, priority).heard).to.include(`error ${frame.PROTOCOL_ERROR} of 3`);
+    expect(receive(SETTINGS, priority).received).to.include(`error ${frame.PROTOCOL_ERROR} of 3`);
   });
 
   it('awaits a head until settings have come', () => {
-    expect(hear().awaitsHead).to.equal(true);
-    expect(hear(SETTINGS).awaitsHead).to.equal(false);
+    expect(receive().awaitsHead).to.equal(true);
+    expect(receive(SETTINGS).awaitsHead).to.equal(false);
   });
 
   it('takes PRIORITY of a wrong size for an error of its stream', () => {
     const bytes = frameOf(frame.PRIORITY, 0, 3, uint32(1));
-    expect(hear(SETTINGS, bytes).heard).to.include(`error ${frame.FRAME_SIZE_ERROR} of 3`);
+    expect(receive(SETTINGS, bytes).received).to.include(`error ${frame.FRAME_SIZE_ERROR} of 3`);
   });
 
   for (const [what, code, frames] of [
@@ -162,8 +162,8 @@ describe('FrameDispatcher', () => {
     ],
   ] as const) {
     it(`takes ${what} for an error of the connection, and hears nothing more`, () => {
-      const { heard } = hear(...frames, frameOf(frame.RST_STREAM, 0, 1, uint32(8)));
-      expect(heard.filter((text) => !text.startsWith('settings'))).to.deep.equal([`error ${code}`]);
+      const { received } = receive(...frames, frameOf(frame.RST_STREAM, 0, 1, uint32(8)));
+      expect(received.filter((text) => !text.startsWith('settings'))).to.deep.equal([`error ${code}`]);
     });
   }
 });

@@ -2,31 +2,31 @@ import { expect } from 'chai';
 import { FrameReader, type FrameSink, type Payload } from '../../../../src/engine/http2/frame-reader.js';
 
 class Notes implements FrameSink {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
   stopped = false;
   stopsAt = '';
   wants = true;
 
   onBadFrame(code: 'size' | 'padding'): void {
     this.stopped = true;
-    this.heard.push(`bad ${code}`);
+    this.received.push(`bad ${code}`);
   }
 
   onDataBegin(id: number, length: number, overhead: number): boolean {
-    this.#note(`begin ${id} ${length} ${overhead}`);
+    this.#record(`begin ${id} ${length} ${overhead}`);
     return this.wants;
   }
 
   onData(buffer: Buffer, start: number, end: number, last: boolean): void {
-    this.#note(`data ${buffer.toString('latin1', start, end)}${last ? ' last' : ''}`);
+    this.#record(`data ${buffer.toString('latin1', start, end)}${last ? ' last' : ''}`);
   }
 
   onFrame(type: number, flags: number, id: number, { buffer, start, end }: Payload): void {
-    this.#note(`frame ${type} ${flags} ${id} ${buffer.toString('latin1', start, end)}`);
+    this.#record(`frame ${type} ${flags} ${id} ${buffer.toString('latin1', start, end)}`);
   }
 
-  #note(text: string): void {
-    this.heard.push(text);
+  #record(text: string): void {
+    this.received.push(text);
     if (text.startsWith(this.stopsAt) && this.stopsAt !== '') this.stopped = true;
   }
 }
@@ -45,7 +45,7 @@ function frame(type: number, flags: number, id: number, payload: string | number
 function read(notes: Notes, ...chunks: Buffer[]): string[] {
   const reader = new FrameReader(notes);
   for (const chunk of chunks) reader.read(chunk, 0, chunk.length);
-  return notes.heard;
+  return notes.received;
 }
 
 const bytewise = (bytes: Buffer): Buffer[] => Array.from(bytes, (byte) => Buffer.of(byte));
@@ -91,7 +91,7 @@ describe('frames of HTTP/2', () => {
       const notes = new Notes();
       notes.stopsAt = stopsAt;
       read(notes, Buffer.concat([frame(4, 0, 0, ''), frame(0, 9, 1, '\x01ab\0'), frame(6, 0, 0, '')]));
-      expect(notes.heard.at(-1)).to.satisfy((text: string) => text.startsWith(stopsAt));
+      expect(notes.received.at(-1)).to.satisfy((text: string) => text.startsWith(stopsAt));
     });
   }
 

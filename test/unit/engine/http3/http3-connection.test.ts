@@ -51,7 +51,7 @@ interface Seen {
   outcome: WriteOutcome;
 }
 
-class Lab {
+class Fixture {
   readonly quic = new FakeQuicConnection();
   readonly seen: Seen[] = [];
   readonly rejected: number[] = [];
@@ -105,19 +105,19 @@ const bodyOf = (text: string): BodyChunk => new BodyChunk().set(Buffer.from(text
 const control = (...frames: Buffer[]): Buffer => Buffer.concat([CONTROL_PREFACE, ...frames]);
 
 function cut(bytes: Buffer, places: readonly number[]): Buffer[] {
-  const ends = [...places.map((place) => place % (bytes.length + 1)), bytes.length].sort((a, b) => a - b);
+  const ends = [...places.map((location) => location % (bytes.length + 1)), bytes.length].sort((a, b) => a - b);
   return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
 }
 
 describe('Http3Connection', () => {
-  let lab: Lab;
+  let fixture: Fixture;
 
   beforeEach(() => {
-    lab = new Lab();
+    fixture = new Fixture();
   });
 
   afterEach(() => {
-    lab.connection.onClose();
+    fixture.connection.onClose();
     expect(memoryBudget.usedBytes('http3')).to.equal(0);
   });
 
@@ -133,8 +133,8 @@ describe('Http3Connection', () => {
     ['a reference to the dynamic table', [frame(HEADERS, Buffer.of(0, 0, 0x80))], ERROR.decompression],
   ] as const) {
     it(`closes the connection for ${title} on a request stream`, () => {
-      lab.open(parts);
-      expect(lab.quic.closeCode).to.equal(code);
+      fixture.open(parts);
+      expect(fixture.quic.closeCode).to.equal(code);
     });
   }
 
@@ -156,21 +156,21 @@ describe('Http3Connection', () => {
     ],
   ] as const) {
     it(`closes the connection for ${title}`, () => {
-      for (const bytes of streams) lab.open([bytes], false, true);
-      expect(lab.quic.closeCode).to.equal(code);
+      for (const bytes of streams) fixture.open([bytes], false, true);
+      expect(fixture.quic.closeCode).to.equal(code);
     });
   }
 
   it('ignores reserved frames, settings and streams, but not the end of the control stream', () => {
-    const stream = lab.open(
+    const stream = fixture.open(
       [varints(0, SETTINGS, 2, 0x21, 7), frame(0x21, Buffer.of(1)), frame(GOAWAY, varints(0))],
       false,
       true,
     );
-    expect(lab.open([varints(0x21 + 0x1f * 1000, 5)], true, true).isReleased).to.equal(true);
-    expect(lab.quic.closeCode).to.equal(undefined);
-    lab.feed(stream, [NOTHING], true);
-    expect(lab.quic.closeCode).to.equal(ERROR.closedCriticalStream);
+    expect(fixture.open([varints(0x21 + 0x1f * 1000, 5)], true, true).isReleased).to.equal(true);
+    expect(fixture.quic.closeCode).to.equal(undefined);
+    fixture.feed(stream, [NOTHING], true);
+    expect(fixture.quic.closeCode).to.equal(ERROR.closedCriticalStream);
   });
 
   for (const [title, parts] of [
@@ -188,73 +188,73 @@ describe('Http3Connection', () => {
     ['a pseudo-header in trailers', [requestFrame('/', POST), headersFrame({ ':path': '/' })]],
   ] as const) {
     it(`resets only the stream for ${title}`, () => {
-      expect([lab.open(parts).resetCode, lab.quic.closeCode]).to.eql([ERROR.message, undefined]);
-      expect(lab.seen.flatMap(({ events }) => events)).not.to.include('end');
+      expect([fixture.open(parts).resetCode, fixture.quic.closeCode]).to.eql([ERROR.message, undefined]);
+      expect(fixture.seen.flatMap(({ events }) => events)).not.to.include('end');
     });
   }
 
   it('responds with 431 to a section that is too large, before or after decoding', () => {
     const expanding = frame(HEADERS, Buffer.concat([Buffer.of(0, 0), Buffer.alloc(3000, 0xc0 | 58)]));
     for (const bytes of [varints(HEADERS, 2 ** 30), expanding])
-      expect(new Http3Response().take(lab.open([bytes], false).written).status).to.equal(431);
-    expect(lab.rejected).to.eql([431, 431]);
+      expect(new Http3Response().take(fixture.open([bytes], false).written).status).to.equal(431);
+    expect(fixture.rejected).to.eql([431, 431]);
   });
 
   it('rejects a large section while the memory budget is used up', () => {
     const { limitBytes } = memoryBudget;
     memoryBudget.setLimit(0);
-    const stream = lab.open([requestFrame('/', { cookie: 'x'.repeat(5000) })]);
+    const stream = fixture.open([requestFrame('/', { cookie: 'x'.repeat(5000) })]);
     memoryBudget.setLimit(limitBytes);
     expect(stream.resetCode).to.equal(ERROR.requestRejected);
   });
 
   it('takes a GET whose end arrives after its head for a request without a body', () => {
-    lab.open([requestFrame('/'), NOTHING]);
-    expect([lab.first.head.contentLength, lab.first.events]).to.eql([0, ['end']]);
+    fixture.open([requestFrame('/'), NOTHING]);
+    expect([fixture.first.head.contentLength, fixture.first.events]).to.eql([0, ['end']]);
   });
 
   it('reads nothing while the exchange holds a chunk, and leaves that chunk intact', () => {
-    const stream = lab.open([requestFrame('/', POST)], false);
-    lab.first.outcome = PENDING;
-    lab.feed(stream, [dataFrame('one'), dataFrame('two')], true);
-    lab.open([requestFrame('/other')]);
-    expect(String(Buffer.concat(lab.first.chunks))).to.equal('one');
-    lab.first.stream.resumeBody();
-    lab.connection.onActivity();
-    expect([String(Buffer.concat(lab.first.chunks)), lab.first.events]).to.eql(['onetwo', ['end']]);
+    const stream = fixture.open([requestFrame('/', POST)], false);
+    fixture.first.outcome = PENDING;
+    fixture.feed(stream, [dataFrame('one'), dataFrame('two')], true);
+    fixture.open([requestFrame('/other')]);
+    expect(String(Buffer.concat(fixture.first.chunks))).to.equal('one');
+    fixture.first.stream.resumeBody();
+    fixture.connection.onActivity();
+    expect([String(Buffer.concat(fixture.first.chunks)), fixture.first.events]).to.eql(['onetwo', ['end']]);
   });
 
   it('holds a response that the stream does not take, and keeps the stream until it is acknowledged', () => {
-    const stream = Object.assign(lab.open([requestFrame('/')]), { room: 3, unacknowledged: 1 });
+    const stream = Object.assign(fixture.open([requestFrame('/')]), { room: 3, unacknowledged: 1 });
     const fields = new FieldList(['x-long', 'v'.repeat(20_000)]);
     expect(
-      lab.first.stream.sendHead(new PlainResponseHead(200, fields), bodyOf('b'.repeat(40_000))),
+      fixture.first.stream.sendHead(new PlainResponseHead(200, fields), bodyOf('b'.repeat(40_000))),
     ).to.equal(PENDING);
     stream.room = Infinity;
-    lab.connection.onActivity();
+    fixture.connection.onActivity();
     const { headers, body } = new Http3Response().take(stream.written);
-    expect([headers['x-long']?.length, body.length, stream.isEnded, lab.first.events]).to.eql([
+    expect([headers['x-long']?.length, body.length, stream.isEnded, fixture.first.events]).to.eql([
       20_000,
       40_000,
       true,
       ['end', 'drain'],
     ]);
-    lab.connection.onActivity();
+    fixture.connection.onActivity();
     expect(stream.isReleased).to.equal(false);
     stream.unacknowledged = 0;
-    lab.connection.onActivity();
+    fixture.connection.onActivity();
     expect(stream.isReleased).to.equal(true);
   });
 
   it('times out a slow head and an unread response, but not a request that waits for its backend', () => {
     const streams = [
-      lab.open([requestFrame('/')]),
-      lab.open([requestFrame('/')]),
-      lab.open([Buffer.of(HEADERS)], false),
+      fixture.open([requestFrame('/')]),
+      fixture.open([requestFrame('/')]),
+      fixture.open([Buffer.of(HEADERS)], false),
     ];
-    lab.first.stream.sendHead(new PlainResponseHead(200), bodyOf('x'));
+    fixture.first.stream.sendHead(new PlainResponseHead(200), bodyOf('x'));
     Object.assign(streams[0] ?? {}, { unacknowledged: 1 });
-    for (const now of [0, 61_000]) lab.connection.onClock(now);
+    for (const now of [0, 61_000]) fixture.connection.onClock(now);
     expect(streams.map(({ resetCode }) => resetCode)).to.eql([
       ERROR.requestCancelled,
       undefined,
@@ -263,31 +263,31 @@ describe('Http3Connection', () => {
   });
 
   it('sends GOAWAY after the keep-alive timeout, then closes', () => {
-    for (const now of [0, 75_000, 75_500]) lab.connection.onClock(now);
-    expect([lab.quic.control.written.subarray(-3), lab.quic.closeCode]).to.eql([
+    for (const now of [0, 75_000, 75_500]) fixture.connection.onClock(now);
+    expect([fixture.quic.control.written.subarray(-3), fixture.quic.closeCode]).to.eql([
       frame(GOAWAY, varints(0)),
       undefined,
     ]);
-    lab.connection.onClock(76_000);
-    expect(lab.quic.closeCode).to.equal(ERROR.none);
+    fixture.connection.onClock(76_000);
+    expect(fixture.quic.closeCode).to.equal(ERROR.none);
   });
 
   it('has at most 100 requests open', () => {
-    for (let count = 0; count < 110; count++) lab.open([requestFrame('/')]);
-    expect(lab.seen).to.have.length(100);
+    for (let count = 0; count < 110; count++) fixture.open([requestFrame('/')]);
+    expect(fixture.seen).to.have.length(100);
   });
 
   it('closes a connection that only cancels its requests', () => {
     for (let count = 0; count <= MAX_WASTED_REQUESTS + 1; count++)
-      lab.open([requestFrame('/')]).isStopped = true;
-    expect(lab.quic.closeCode).to.equal(ERROR.excessiveLoad);
+      fixture.open([requestFrame('/')]).isStopped = true;
+    expect(fixture.quic.closeCode).to.equal(ERROR.excessiveLoad);
   });
 
   it('delivers the same body however frames and bytes are cut', () => {
     const parts = fc.array(fc.tuple(fc.boolean(), fc.uint8Array({ maxLength: 200, size: 'max' })));
     fc.assert(
       fc.property(parts, fc.array(fc.nat()), (payloads, places) => {
-        const own = new Lab();
+        const own = new Fixture();
         const frames = payloads.map(([isData, bytes]) =>
           frame(isData ? 0 : 0x21 + 0x1f * 2 ** 32, Buffer.from(bytes)),
         );
@@ -309,11 +309,11 @@ describe('Http3Connection', () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 });
     fc.assert(
       fc.property(fc.boolean(), damage, fc.array(fc.nat()), (isControl, changes, places) => {
-        const own = new Lab();
+        const own = new Fixture();
         const bytes = Buffer.from(
           isControl ? control(frame(GOAWAY, varints(8)), frame(0x21, request)) : request,
         );
-        for (const [place, byte] of changes) bytes[place % bytes.length] = byte;
+        for (const [location, byte] of changes) bytes[location % bytes.length] = byte;
         own.open(cut(bytes, places), true, isControl);
         own.connection.onClose();
         for (const { events } of own.seen)

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { DatagramListener } from '../../../../src/engine/l4/datagram-listener.js';
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';
 import { freePort } from '../../../support/free-port.js';
-import { streamListener, streamUpstream } from '../../../support/engine/stream-lab.js';
+import { streamListener, streamUpstream } from '../../../support/engine/stream-fixture.js';
 import { StreamServices } from '../../../support/engine/stream-services.js';
 import { UdpPeer } from '../../../support/engine/udp-peer.js';
 import { until } from '../../../support/until.js';
@@ -53,7 +53,7 @@ describe('DatagramListener', () => {
     return peer;
   }
 
-  async function ask(peer: UdpPeer): Promise<void> {
+  async function sendRequest(peer: UdpPeer): Promise<void> {
     const { length } = peer.datagrams;
     peer.send('?', port);
     await until(() => peer.datagrams.length > length, 1);
@@ -64,42 +64,42 @@ describe('DatagramListener', () => {
 
   it('ends a session that was quiet for a minute', async () => {
     const one = await client();
-    await ask(one);
+    await sendRequest(one);
     services.pass(40_000);
-    await ask(one);
+    await sendRequest(one);
     services.pass(40_000);
     expect(services.closed).to.equal(0);
     services.pass(21_000);
     expect(services.closed).to.equal(1);
-    await ask(one);
+    await sendRequest(one);
     expect(services.opened).to.equal(2);
   });
 
   it('ends a quiet session when there are too many', async () => {
     const [a, b, c, d] = [await client(), await client(), await client(), await client()];
-    for (const peer of [a, b, c, a, d]) await ask(peer);
+    for (const peer of [a, b, c, a, d]) await sendRequest(peer);
     expect([services.opened, services.closed]).to.deep.equal([4, 1]);
-    await ask(a);
+    await sendRequest(a);
     expect(sessions()).to.equal(4);
-    await ask(b);
+    await sendRequest(b);
     expect([services.opened, services.closed]).to.deep.equal([5, 2]);
   });
 
   it('ends a session when there are too many and none is quiet', async () => {
     settings = { ...settings, udpSessionsLimit: 80 };
     const busy = await Promise.all(Array.from({ length: 80 }, client));
-    for (const peer of [...busy, ...busy]) await ask(peer);
+    for (const peer of [...busy, ...busy]) await sendRequest(peer);
     expect([services.opened, services.closed]).to.deep.equal([80, 0]);
-    await ask(await client());
+    await sendRequest(await client());
     expect([services.opened, services.closed]).to.deep.equal([81, 1]);
   });
 
   it('goes by settings that have changed: more sessions, and shorter ones', async () => {
     settings = { udpSessionsLimit: 4, udpIdleTimeoutMs: 5_000 };
-    for (let index = 0; index < 4; index++) await ask(await client());
+    for (let index = 0; index < 4; index++) await sendRequest(await client());
     expect([services.opened, services.closed]).to.deep.equal([4, 0]);
     settings = { ...settings, udpSessionsLimit: 2 };
-    await ask(await client());
+    await sendRequest(await client());
     expect([services.opened, services.closed]).to.deep.equal([5, 3]);
     services.pass(6_000);
     expect(services.closed).to.equal(5);
@@ -113,7 +113,7 @@ describe('DatagramListener', () => {
     one.send('?', port);
     await until(() => services.closed === 1);
     services.upstreams.apply([streamUpstream(KEY, [origin.port])], new Map());
-    await ask(one);
+    await sendRequest(one);
   });
 
   it('rejects with the code of the system when the port is taken', async () => {
@@ -132,12 +132,12 @@ describe('DatagramListener', () => {
 
   it('cuts neither end off when an endpoint goes: the next datagram finds another', async () => {
     const one = await client();
-    await ask(one);
+    await sendRequest(one);
     const other = await UdpPeer.responding(() => Buffer.from('other'));
     peers.push(other);
     services.upstreams.apply([streamUpstream(KEY, [other.port])], new Map());
     expect(services.closed).to.equal(1);
-    await ask(one);
+    await sendRequest(one);
     expect(one.datagrams.at(-1)!.bytes.toString()).to.equal('other');
   });
 });

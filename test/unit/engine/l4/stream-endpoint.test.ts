@@ -3,20 +3,20 @@ import { expect } from 'chai';
 import { StreamEndpoints, type EndpointUser } from '../../../../src/engine/l4/stream-endpoint.js';
 import { SecureContexts } from '../../../../src/engine/transport/tls/secure-contexts.js';
 import type { ClientTlsOptions } from '../../../../src/engine/transport/transport.js';
-import { streamUpstream } from '../../../support/engine/stream-lab.js';
+import { streamUpstream } from '../../../support/engine/stream-fixture.js';
 
 const UPSTREAM = streamUpstream('Service/ns/a/80/relay', []);
 const ENDPOINT = { address: '127.0.0.1', port: 1 };
 
 class User implements EndpointUser {
-  readonly heard: string[] = [];
+  readonly received: string[] = [];
 
   onEndpointGone(): void {
-    this.heard.push('gone');
+    this.received.push('gone');
   }
 
   onEndpointBack(): void {
-    this.heard.push('back');
+    this.received.push('back');
   }
 }
 
@@ -32,9 +32,9 @@ describe('StreamEndpoints', () => {
       endpoint,
     );
     expect(endpoint.connectTimeoutMs).to.equal(5);
-    expect(user.heard).to.deep.equal(['gone', 'back']);
+    expect(user.received).to.deep.equal(['gone', 'back']);
     endpoint.retire();
-    expect(user.heard).to.deep.equal(['gone', 'back', 'gone']);
+    expect(user.received).to.deep.equal(['gone', 'back', 'gone']);
   });
 
   it('forgets an endpoint that nobody uses', () => {
@@ -63,7 +63,7 @@ describe('StreamEndpoints', () => {
     endpoint.add(user);
     endpoint.retire();
     expect(endpoints.create(UPSTREAM, ENDPOINT, tls())).not.to.equal(endpoint);
-    expect(user.heard).to.deep.equal(['gone']);
+    expect(user.received).to.deep.equal(['gone']);
   });
 
   it('leaves its users alone when everything is closed', () => {
@@ -71,6 +71,6 @@ describe('StreamEndpoints', () => {
     const user = new User();
     endpoint.add(user);
     endpoint.close();
-    expect(user.heard).to.deep.equal([]);
+    expect(user.received).to.deep.equal([]);
   });
 });

@@ -4,7 +4,7 @@ import { StreamDestination } from '../../../../src/engine/l4/stream-destination.
 import { StreamRelays } from '../../../../src/engine/l4/stream-relays.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../../src/shared/ir/listener.js';
 import type { Acceptor } from '../../../../src/engine/transport/transport.js';
-import { streamUpstream } from '../../../support/engine/stream-lab.js';
+import { streamUpstream } from '../../../support/engine/stream-fixture.js';
 import { echo, StreamOrigin, StreamPeer } from '../../../support/engine/stream-peer.js';
 import { StreamServices } from '../../../support/engine/stream-services.js';
 import { until } from '../../../support/until.js';
@@ -45,7 +45,7 @@ describe('StreamRelays', () => {
       },
     });
     client = StreamPeer.connect(acceptor.port);
-    await client.hears('hi');
+    await client.receives('hi');
   });
 
   afterEach(async () => {
@@ -59,13 +59,13 @@ describe('StreamRelays', () => {
   async function responses(peer = client): Promise<void> {
     const { text } = peer;
     peer.socket.write('?');
-    await peer.hears(`${text}?`);
+    await peer.receives(`${text}?`);
   }
 
   it('ends a relay that carries nothing for too long, and no other', async () => {
     settings = { ...DEFAULT_LISTENER_SETTINGS, streamIdleTimeoutMs: 200_000 };
     const limited = StreamPeer.connect(acceptor.port);
-    await limited.hears('hi');
+    await limited.receives('hi');
     for (let i = 0; i < 4; i++) {
       services.pass(190_000);
       await responses(limited);

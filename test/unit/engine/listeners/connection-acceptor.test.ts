@@ -92,8 +92,8 @@ class FakeConnection implements Connection {
 }
 
 /** Notes what becomes of connections. */
-class Lab {
-  readonly heard: string[] = [];
+class Fixture {
+  readonly received: string[] = [];
   active = 0;
   nowMs = 0;
   context: DownstreamContext | undefined;
@@ -102,20 +102,20 @@ class Lab {
 
   constructor(runtime: ListenerRuntime | undefined) {
     const count = (what: string) => (): void => {
-      this.heard.push(what);
+      this.received.push(what);
     };
     const serve =
       (what: string) =>
       (_connection: Connection, context: DownstreamContext, received: Buffer): void => {
         this.context = context;
-        this.heard.push(`${what} ${received.toString('latin1')}`.trim());
+        this.received.push(`${what} ${received.toString('latin1')}`.trim());
       };
     this.acceptor = new ConnectionAcceptor({
       runtime: () => runtime,
       servers: { http1: serve('http1'), http2: serve('http2') },
       streams: {
         relay: (_connection, { key }, destination, { ends, received }) => {
-          this.heard.push(`relay ${key} ${destination?.next(ends.source.address) ?? '-'} ${received.length}`);
+          this.received.push(`relay ${key} ${destination?.next(ends.source.address) ?? '-'} ${received.length}`);
         },
       },
       counts: {
@@ -198,43 +198,43 @@ const hello = clientHello('a.test');
 
 describe('accepted connections', () => {
   it('of a listener that is gone are closed', () => {
-    const lab = new Lab(undefined);
-    expect(lab.accept().destroyed).to.equal(true);
-    expect(lab.heard).to.deep.equal([]);
+    const fixture = new Fixture(undefined);
+    expect(fixture.accept().destroyed).to.equal(true);
+    expect(fixture.received).to.deep.equal([]);
   });
 
   it('are refused above the limit only', () => {
-    const lab = new Lab(runtimeOf({ settings: { connectionsLimit: 2 } }));
-    lab.active = 1; // of another worker
-    expect(lab.accept().destroyed).to.equal(false);
-    expect(lab.accept().destroyed).to.equal(true);
-    expect(lab.heard).to.deep.equal(['http1', 'refused']);
-    expect(lab.active, 'those that go on').to.equal(2);
+    const fixture = new Fixture(runtimeOf({ settings: { connectionsLimit: 2 } }));
+    fixture.active = 1; // of another worker
+    expect(fixture.accept().destroyed).to.equal(false);
+    expect(fixture.accept().destroyed).to.equal(true);
+    expect(fixture.received).to.deep.equal(['http1', 'refused']);
+    expect(fixture.active, 'those that go on').to.equal(2);
   });
 
   it('count while they greet', () => {
-    const lab = new Lab(runtimeOf({ protocol: 'tls', settings: { connectionsLimit: 1 } }));
-    lab.accept();
-    expect(lab.accept().destroyed).to.equal(true);
-    expect(lab.heard).to.deep.equal(['refused']);
+    const fixture = new Fixture(runtimeOf({ protocol: 'tls', settings: { connectionsLimit: 1 } }));
+    fixture.accept();
+    expect(fixture.accept().destroyed).to.equal(true);
+    expect(fixture.received).to.deep.equal(['refused']);
   });
 
   it('say the port that the client connected to, which may not be the bound one', () => {
     const runtime = runtimeOf({});
     const ports = [runtime, { ...runtime, listener: { ...runtime.listener, publicPort: 80 } }].map(
       (given) => {
-        const lab = new Lab(given);
-        lab.accept();
-        return lab.context?.publicPort;
+        const fixture = new Fixture(given);
+        fixture.accept();
+        return fixture.context?.publicPort;
       },
     );
     expect(ports).to.deep.equal([443, 80]);
   });
 
   it('of a tcp listener are relayed', () => {
-    const lab = new Lab(runtimeOf({ protocol: 'tcp', stream: destination }));
-    lab.accept();
-    expect(lab.heard).to.deep.equal([`relay ${KEY} db 0`]);
+    const fixture = new Fixture(runtimeOf({ protocol: 'tcp', stream: destination }));
+    fixture.accept();
+    expect(fixture.received).to.deep.equal([`relay ${KEY} db 0`]);
   });
 
   describe('with a PROXY header', () => {
@@ -245,29 +245,29 @@ describe('accepted connections', () => {
       ['that names nobody', 'PROXY UNKNOWN\r\n', '192.0.2.1:1111'],
     ] as const) {
       it(title, () => {
-        const lab = new Lab(runtimeOf({ settings }));
-        lab.accept().gives(Buffer.from(`${text}GET`));
-        expect(lab.heard).to.deep.equal(['http1 GET']);
-        expect(`${lab.context?.remoteAddress}:${lab.context?.remotePort}`).to.equal(remote);
+        const fixture = new Fixture(runtimeOf({ settings }));
+        fixture.accept().gives(Buffer.from(`${text}GET`));
+        expect(fixture.received).to.deep.equal(['http1 GET']);
+        expect(`${fixture.context?.remoteAddress}:${fixture.context?.remotePort}`).to.equal(remote);
         // Whether a proxy is trusted is a matter of who sent the bytes.
-        expect(lab.context?.trusted).to.equal(true);
+        expect(fixture.context?.trusted).to.equal(true);
       });
     }
 
     it('that is none: refused', () => {
-      const lab = new Lab(runtimeOf({ settings }));
-      const connection = lab.accept();
+      const fixture = new Fixture(runtimeOf({ settings }));
+      const connection = fixture.accept();
       connection.gives(Buffer.from('GET / HTTP/1.1\r\n'));
       expect(connection.destroyed).to.equal(true);
-      expect(lab.heard).to.deep.equal(['refused']);
-      expect(lab.active).to.equal(0);
+      expect(fixture.received).to.deep.equal(['refused']);
+      expect(fixture.active).to.equal(0);
     });
 
     it('before a ClientHello', () => {
-      const lab = new Lab(
+      const fixture = new Fixture(
         runtimeOf({ protocol: 'tls', settings, tls: [tlsServer('a.test', { tls, ends: true })] }),
       );
-      const connection = lab.accept();
+      const connection = fixture.accept();
       connection.gives(Buffer.concat([Buffer.from('PROXY UNKNOWN\r\n'), hello]));
       expect(connection.secured?.received).to.equal(hello.toString('latin1'));
     });
@@ -286,8 +286,8 @@ describe('accepted connections', () => {
       ['', 'http1'],
     ] as const) {
       it(`are served by ${want} after the handshake`, () => {
-        const lab = new Lab(runtimeOf({ protocol: 'tls', tls: both }));
-        const connection = lab.accept();
+        const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
+        const connection = fixture.accept();
         connection.gives(hello.subarray(0, 20));
         expect(connection.secured).to.equal(undefined);
         connection.gives(hello.subarray(20));
@@ -295,51 +295,51 @@ describe('accepted connections', () => {
         connection.gives(Buffer.from('late bytes are not ours'));
         connection.alpn = alpn;
         connection.handler.onSecure();
-        expect(lab.heard).to.deep.equal([want]);
-        expect(lab.context).to.include({ secure: true, sniServer: 'a.test' });
+        expect(fixture.received).to.deep.equal([want]);
+        expect(fixture.context).to.include({ secure: true, sniServer: 'a.test' });
       });
     }
 
     it('are closed when the handshake takes too long', () => {
-      const lab = new Lab(runtimeOf({ protocol: 'tls', tls: both }));
-      const connection = lab.accept();
+      const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
+      const connection = fixture.accept();
       connection.gives(hello);
-      lab.nowMs = 9_900;
-      lab.wheel.advance();
+      fixture.nowMs = 9_900;
+      fixture.wheel.advance();
       expect(connection.destroyed).to.equal(false);
-      lab.nowMs = 10_100;
-      lab.wheel.advance();
+      fixture.nowMs = 10_100;
+      fixture.wheel.advance();
       expect(connection.destroyed).to.equal(true);
-      expect(lab.heard).to.deep.equal(['handshake failed']);
+      expect(fixture.received).to.deep.equal(['handshake failed']);
     });
 
     it('have time after the handshake', () => {
-      const lab = new Lab(runtimeOf({ protocol: 'tls', tls: both }));
-      const connection = lab.accept();
+      const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
+      const connection = fixture.accept();
       connection.gives(hello);
       connection.handler.onSecure();
-      lab.nowMs = 20_000;
-      lab.wheel.advance();
+      fixture.nowMs = 20_000;
+      fixture.wheel.advance();
       expect(connection.destroyed).to.equal(false);
     });
 
     it('are relayed after the handshake', () => {
-      const lab = new Lab(runtimeOf({ protocol: 'tls', tls: both }));
-      const connection = lab.accept();
+      const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
+      const connection = fixture.accept();
       connection.gives(clientHello('db.test'));
       connection.handler.onSecure();
-      expect(lab.heard).to.deep.equal([`relay ${KEY} db 0`]);
+      expect(fixture.received).to.deep.equal([`relay ${KEY} db 0`]);
     });
 
     it('are passed through with their ClientHello', () => {
-      const lab = new Lab(runtimeOf({ protocol: 'tls', tls: both }));
-      const connection = lab.accept();
+      const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
+      const connection = fixture.accept();
       const greeting = clientHello('pass.test');
       connection.gives(greeting);
-      expect(lab.heard).to.deep.equal([`relay ${KEY} db ${greeting.length}`]);
+      expect(fixture.received).to.deep.equal([`relay ${KEY} db ${greeting.length}`]);
       // The relay has its own handler in earnest; a close that still comes here is no failed handshake.
       connection.handler.onClose(undefined);
-      expect(lab.heard).to.have.length(1);
+      expect(fixture.received).to.have.length(1);
     });
 
     for (const [title, act] of [
@@ -381,25 +381,25 @@ describe('accepted connections', () => {
       ],
     ] as const) {
       it(`${title} are closed and counted once`, () => {
-        const lab = new Lab(runtimeOf({ protocol: 'tls', tls: both }));
-        const connection = lab.accept();
+        const fixture = new Fixture(runtimeOf({ protocol: 'tls', tls: both }));
+        const connection = fixture.accept();
         act(connection);
         expect(connection.destroyed).to.equal(true);
-        expect(lab.heard).to.deep.equal(['handshake failed']);
-        expect(lab.active).to.equal(0);
+        expect(fixture.received).to.deep.equal(['handshake failed']);
+        expect(fixture.active).to.equal(0);
       });
     }
 
     it('that do not greet in time are closed', () => {
-      const lab = new Lab(runtimeOf({ protocol: 'tls', settings: { readHeaderTimeoutMs: 50 }, tls: both }));
-      const connection = lab.accept();
-      lab.nowMs = 40;
-      lab.wheel.advance();
+      const fixture = new Fixture(runtimeOf({ protocol: 'tls', settings: { readHeaderTimeoutMs: 50 }, tls: both }));
+      const connection = fixture.accept();
+      fixture.nowMs = 40;
+      fixture.wheel.advance();
       expect(connection.destroyed).to.equal(false);
-      lab.nowMs = 80;
-      lab.wheel.advance();
+      fixture.nowMs = 80;
+      fixture.wheel.advance();
       expect(connection.destroyed).to.equal(true);
-      expect(lab.heard).to.deep.equal(['handshake failed']);
+      expect(fixture.received).to.deep.equal(['handshake failed']);
     });
   });
 });

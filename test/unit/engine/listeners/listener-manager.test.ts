@@ -22,8 +22,8 @@ function listener(transport: 'tcp' | 'udp', port: number): Listener {
 }
 
 /** Notes what is opened and closed; opening fails with what is in `failure`. */
-class Lab {
-  readonly heard: string[] = [];
+class Fixture {
+  readonly received: string[] = [];
   failure: unknown;
   isDeferred: boolean | undefined;
   /** Addresses that there are none of: as of `::` on a kernel without IPv6. */
@@ -33,7 +33,7 @@ class Lab {
 
   constructor() {
     const open = (what: string, address: string): Promise<Acceptor> => {
-      this.heard.push(`open ${what}`);
+      this.received.push(`open ${what}`);
       if (this.missing.has(address))
         return Promise.reject(new ListenError('EAFNOSUPPORT', 'address family not supported'));
       // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- what is no Error is a case
@@ -43,7 +43,7 @@ class Lab {
         port: 0,
         deferAccept: (isDeferred) => (this.isDeferred = isDeferred),
         close: () => {
-          this.heard.push(`close ${what}`);
+          this.received.push(`close ${what}`);
           return Promise.resolve();
         },
       });
@@ -58,7 +58,7 @@ class Lab {
       // A manager does nothing with its transport but listen.
       transport: baseTransport as Transport,
       reusePort: false,
-      accept: (key) => this.heard.push(`accept ${key}`),
+      accept: (key) => this.received.push(`accept ${key}`),
       openDatagrams: ({ address, port }) => open(`udp ${port}`, address),
     });
   }
@@ -68,7 +68,7 @@ describe('sockets of listeners', () => {
   const serving = { state: 'serving' };
 
   it('accept with the first bytes only while clients speak first and nothing counts on silent ones', async () => {
-    const lab = new Lab();
+    const fixture = new Fixture();
     for (const [protocol, settings, isDeferred] of [
       ['http', {}, true],
       ['tcp', {}, false],
@@ -77,47 +77,47 @@ describe('sockets of listeners', () => {
       ['http', { readHeaderTimeoutMs: 0 }, true],
       ['http', { readHeaderTimeoutMs: 2_000 }, false],
     ] as const) {
-      await lab.manager.update([
+      await fixture.manager.update([
         { ...listener('tcp', 80), protocol, settings: { ...DEFAULT_LISTENER_SETTINGS, ...settings } },
       ]);
-      expect(lab.isDeferred, JSON.stringify([protocol, settings])).to.equal(isDeferred);
+      expect(fixture.isDeferred, JSON.stringify([protocol, settings])).to.equal(isDeferred);
     }
-    expect(lab.heard).to.deep.equal(['open tcp 80']);
+    expect(fixture.received).to.deep.equal(['open tcp 80']);
   });
 
   it('are opened once, by their transport, and closed when they are gone', async () => {
-    const lab = new Lab();
+    const fixture = new Fixture();
     const both = [listener('tcp', 80), listener('udp', 53)];
-    expect(await lab.manager.update(both)).to.deep.equal([
+    expect(await fixture.manager.update(both)).to.deep.equal([
       ['tcp/[::]:80', serving],
       ['udp/[::]:53', serving],
     ]);
-    await lab.manager.update(both);
-    expect(lab.heard).to.deep.equal(['open tcp 80', 'open udp 53']);
+    await fixture.manager.update(both);
+    expect(fixture.received).to.deep.equal(['open tcp 80', 'open udp 53']);
     // What is gone is closed before anything is opened.
-    await lab.manager.update([listener('tcp', 81), listener('udp', 53)]);
-    expect(lab.heard.slice(2)).to.deep.equal(['close tcp 80', 'open tcp 81']);
-    await lab.manager.close();
-    expect(lab.heard.slice(4)).to.have.members(['close tcp 81', 'close udp 53']);
+    await fixture.manager.update([listener('tcp', 81), listener('udp', 53)]);
+    expect(fixture.received.slice(2)).to.deep.equal(['close tcp 80', 'open tcp 81']);
+    await fixture.manager.close();
+    expect(fixture.received.slice(4)).to.have.members(['close tcp 81', 'close udp 53']);
   });
 
   it('are opened for IPv4 where the kernel has no IPv6', async () => {
-    const lab = new Lab();
-    lab.missing.add('::');
-    expect(await lab.manager.update([listener('tcp', 80), listener('udp', 53)])).to.deep.equal([
+    const fixture = new Fixture();
+    fixture.missing.add('::');
+    expect(await fixture.manager.update([listener('tcp', 80), listener('udp', 53)])).to.deep.equal([
       ['tcp/[::]:80', serving],
       ['udp/[::]:53', serving],
     ]);
-    lab.missing.add('0.0.0.0');
-    const [[, outcome] = []] = await lab.manager.update([listener('tcp', 81)]);
+    fixture.missing.add('0.0.0.0');
+    const [[, outcome] = []] = await fixture.manager.update([listener('tcp', 81)]);
     expect(outcome).to.include({ state: 'failed', code: 'EAFNOSUPPORT' });
   });
 
   it('give their connections with the key of the listener', async () => {
-    const lab = new Lab();
-    await lab.manager.update([listener('tcp', 80)]);
-    lab.accept?.({} as Connection);
-    expect(lab.heard).to.deep.equal(['open tcp 80', 'accept tcp/[::]:80']);
+    const fixture = new Fixture();
+    await fixture.manager.update([listener('tcp', 80)]);
+    fixture.accept?.({} as Connection);
+    expect(fixture.received).to.deep.equal(['open tcp 80', 'accept tcp/[::]:80']);
   });
 
   for (const [title, failure, code, message] of [
@@ -127,14 +127,14 @@ describe('sockets of listeners', () => {
     ['something else', 'just text', 'UNKNOWN', 'just text'],
   ] as const) {
     it(`that cannot be opened are told, and tried again: ${title}`, async () => {
-      const lab = new Lab();
-      lab.failure = failure;
+      const fixture = new Fixture();
+      fixture.failure = failure;
       const wanted = [listener('tcp', 80)];
-      expect(await lab.manager.update(wanted)).to.deep.equal([
+      expect(await fixture.manager.update(wanted)).to.deep.equal([
         ['tcp/[::]:80', { state: 'failed', code, message }],
       ]);
-      lab.failure = undefined;
-      expect(await lab.manager.update(wanted)).to.deep.equal([['tcp/[::]:80', serving]]);
+      fixture.failure = undefined;
+      expect(await fixture.manager.update(wanted)).to.deep.equal([['tcp/[::]:80', serving]]);
     });
   }
 });

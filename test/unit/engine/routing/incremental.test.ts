@@ -60,20 +60,20 @@ const listener = fc
   }));
 const removal = fc
   .tuple(fc.constantFrom('routes', 'virtualHosts', 'listeners'), fc.nat())
-  .map(([section, place]): Edit => ({ section, place }));
+  .map(([section, location]): Edit => ({ section, location }));
 
 type Edit =
   | { readonly section: 'routes'; readonly element: HttpRoute }
   | { readonly section: 'virtualHosts'; readonly element: VirtualHost }
   | { readonly section: 'listeners'; readonly element: Listener }
-  | { readonly section: keyof RoutingConfiguration; readonly place: number };
+  | { readonly section: keyof RoutingConfiguration; readonly location: number };
 
 function edited(configuration: RoutingConfiguration, edit: Edit): RoutingConfiguration {
   const before: readonly { readonly key: string }[] = [...configuration[edit.section]];
-  if ('place' in edit)
-    return { ...configuration, [edit.section]: before.filter((_, at) => at !== edit.place % 3) };
-  const place = before.findIndex(({ key }) => key === edit.element.key);
-  const after = place < 0 ? [...before, edit.element] : before.with(place, edit.element);
+  if ('location' in edit)
+    return { ...configuration, [edit.section]: before.filter((_, at) => at !== edit.location % 3) };
+  const location = before.findIndex(({ key }) => key === edit.element.key);
+  const after = location < 0 ? [...before, edit.element] : before.with(location, edit.element);
   return { ...configuration, [edit.section]: after };
 }
 

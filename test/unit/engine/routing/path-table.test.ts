@@ -135,12 +135,12 @@ describe('PathTable', () => {
         ],
       ]),
     ]);
-    const ask = (value: string, target: string): string | undefined =>
+    const sendRequest = (value: string, target: string): string | undefined =>
       found(table, requestOf({ headers: { 'x-v': value }, target }));
-    expect(ask('v1', '/?q=abc')).to.equal('r/0/0');
-    expect(ask('v12', '/?q=abc')).to.equal(undefined);
-    expect(ask('v1', '/?q=1')).to.equal(undefined);
-    expect(ask('v1', '/')).to.equal(undefined);
+    expect(sendRequest('v1', '/?q=abc')).to.equal('r/0/0');
+    expect(sendRequest('v12', '/?q=abc')).to.equal(undefined);
+    expect(sendRequest('v1', '/?q=1')).to.equal(undefined);
+    expect(sendRequest('v1', '/')).to.equal(undefined);
   });
 
   it('routes a preflight as the request that it asks about, when the rule can answer it', () => {

@@ -66,15 +66,15 @@ describe('matchRequest', () => {
         routes: [any, deep],
       }),
     );
-    const ask = (authority: string, target = '/'): string | number =>
+    const sendRequest = (authority: string, target = '/'): string | number =>
       outcomeOf(matchRequest(table, undefined, requestOf({ authority, target })));
-    expect(ask('z.test')).to.equal('any');
-    expect(ask('z.a.test')).to.equal('any');
-    expect(ask('c.a.test', '/x/y')).to.equal('deep');
-    expect(ask('c.a.test', '/y'), 'no fall-through between host tiers').to.equal(404);
-    expect(ask('b.test'), 'no fall-through between servers').to.equal(404);
-    expect(ask('B.test:80')).to.equal(404);
-    expect(ask('Z.test.:80')).to.equal('any');
+    expect(sendRequest('z.test')).to.equal('any');
+    expect(sendRequest('z.a.test')).to.equal('any');
+    expect(sendRequest('c.a.test', '/x/y')).to.equal('deep');
+    expect(sendRequest('c.a.test', '/y'), 'no fall-through between host tiers').to.equal(404);
+    expect(sendRequest('b.test'), 'no fall-through between servers').to.equal(404);
+    expect(sendRequest('B.test:80')).to.equal(404);
+    expect(sendRequest('Z.test.:80')).to.equal('any');
   });
 
   describe('421 by SNI (the table of the conformance suite)', () => {

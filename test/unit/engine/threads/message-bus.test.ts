@@ -12,15 +12,15 @@ class Threads {
   readonly main = new BusNode();
   readonly #ports: (readonly [FakePort, FakePort])[] = [];
 
-  start(): { readonly bus: BusNode; readonly heard: unknown[]; readonly channel: ThreadChannel } {
+  start(): { readonly bus: BusNode; readonly received: unknown[]; readonly channel: ThreadChannel } {
     const ports = [new FakePort(), new FakePort()] as const;
     this.#ports.push(ports);
     const [channel, other] = [new ThreadChannel(ports[0]), new ThreadChannel(ports[1])];
     const bus = new BusNode();
     bus.join(other);
-    const heard = listen(bus);
+    const received = listen(bus);
     this.main.join(channel);
-    return { bus, heard, channel };
+    return { bus, received, channel };
   }
 
   async settle(): Promise<void> {
@@ -31,10 +31,10 @@ class Threads {
 }
 
 function listen(bus: BusNode): unknown[] {
-  const heard: unknown[] = [];
-  bus.subscribe(NEWS, (value) => heard.push(value));
-  bus.subscribe(LEVEL, (value) => heard.push(value));
-  return heard;
+  const received: unknown[] = [];
+  bus.subscribe(NEWS, (value) => received.push(value));
+  bus.subscribe(LEVEL, (value) => received.push(value));
+  return received;
 }
 
 describe('BusNode', () => {
@@ -44,7 +44,7 @@ describe('BusNode', () => {
     const [one, two, three] = [threads.start(), threads.start(), threads.start()];
     two.bus.publish(NEWS, 'from two');
     await threads.settle();
-    expect([main, one.heard, two.heard, three.heard]).to.deep.equal([
+    expect([main, one.received, two.received, three.received]).to.deep.equal([
       ['from two'],
       ['from two'],
       [],
@@ -58,7 +58,7 @@ describe('BusNode', () => {
     threads.main.publish(NEWS, 'a');
     threads.main.publish(NEWS, 'b');
     await threads.settle();
-    expect(workers.map(({ heard }) => heard)).to.deep.equal([
+    expect(workers.map(({ received }) => received)).to.deep.equal([
       ['a', 'b'],
       ['a', 'b'],
     ]);
@@ -73,7 +73,7 @@ describe('BusNode', () => {
     await threads.settle();
     const later = threads.start();
     await threads.settle();
-    expect(later.heard).to.deep.equal([2]);
+    expect(later.received).to.deep.equal([2]);
   });
 
   it('forgets a worker that left', async () => {
@@ -82,6 +82,6 @@ describe('BusNode', () => {
     threads.main.leave(gone.channel);
     threads.main.publish(NEWS, 'news');
     await threads.settle();
-    expect([gone.heard, alive.heard]).to.deep.equal([[], ['news']]);
+    expect([gone.received, alive.received]).to.deep.equal([[], ['news']]);
   });
 });

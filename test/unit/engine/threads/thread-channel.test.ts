@@ -12,20 +12,20 @@ const outcomeOf = (response: Promise<unknown>): Promise<unknown> =>
 describe('ThreadChannel', () => {
   let mine: FakePort;
   let theirs: FakePort;
-  let asking: ThreadChannel;
+  let sending: ThreadChannel;
   let responding: ThreadChannel;
 
   beforeEach(() => {
     [mine, theirs] = [new FakePort(), new FakePort()];
-    [asking, responding] = [new ThreadChannel(mine), new ThreadChannel(theirs)];
+    [sending, responding] = [new ThreadChannel(mine), new ThreadChannel(theirs)];
   });
 
   it('gives each of several open queries its own response, in whatever order they come', async () => {
     const waiting = new Map<string, (value: string) => void>();
     responding.respond(WAIT, (name) => new Promise((resolve) => waiting.set(name, resolve)));
     responding.respond(DOUBLE, (value) => value * 2);
-    const [first, second] = [asking.ask(WAIT, 'first'), asking.ask(WAIT, 'second')];
-    const doubled = asking.ask(DOUBLE, 21);
+    const [first, second] = [sending.call(WAIT, 'first'), sending.call(WAIT, 'second')];
+    const doubled = sending.call(DOUBLE, 21);
     await deliver(mine, theirs);
     expect(await doubled).to.equal(42);
     waiting.get('second')?.('answer to second');
@@ -39,36 +39,36 @@ describe('ThreadChannel', () => {
     responding.respond(DOUBLE, () => {
       throw new Error('too large');
     });
-    const response = outcomeOf(asking.ask(DOUBLE, 1));
+    const response = outcomeOf(sending.call(DOUBLE, 1));
     await deliver(mine, theirs);
     expect(await response).to.equal('too large');
   });
 
   it('fails a query that the other thread does not know', async () => {
-    const response = outcomeOf(asking.ask(DOUBLE, 1));
+    const response = outcomeOf(sending.call(DOUBLE, 1));
     await deliver(mine, theirs);
     expect(await response).to.equal('no responder for double');
   });
 
   it('fails a query whose response cannot be sent', async () => {
     responding.respond(new ThreadMethod<undefined, unknown>('odd'), () => () => 'functions are not cloned');
-    const response = outcomeOf(asking.ask(new ThreadMethod<undefined, unknown>('odd'), undefined));
+    const response = outcomeOf(sending.call(new ThreadMethod<undefined, unknown>('odd'), undefined));
     await deliver(mine, theirs);
     expect(await response).to.contain('could not be cloned');
   });
 
   it('leaves nobody waiting for a thread that is gone, nor whoever asks it later', async () => {
-    const responses = [outcomeOf(asking.ask(WAIT, 'a')), outcomeOf(asking.ask(DOUBLE, 1))];
-    asking.close(new Error('gone'));
-    responses.push(outcomeOf(asking.ask(DOUBLE, 2)));
+    const responses = [outcomeOf(sending.call(WAIT, 'a')), outcomeOf(sending.call(DOUBLE, 1))];
+    sending.close(new Error('gone'));
+    responses.push(outcomeOf(sending.call(DOUBLE, 2)));
     expect(await Promise.all(responses)).to.deep.equal(['gone', 'gone', 'gone']);
   });
 
   it('drops what is late: a response that came already, and all that a closed end receives', async () => {
     responding.respond(DOUBLE, (value) => value * 2);
-    const heard: unknown[] = [];
-    asking.onBusMessage(({ value }) => heard.push(value));
-    const first = asking.ask(DOUBLE, 1);
+    const received: unknown[] = [];
+    sending.onBusMessage(({ value }) => received.push(value));
+    const first = sending.call(DOUBLE, 1);
     mine.posted.splice(0).forEach((message) => {
       theirs.receive(message);
       theirs.receive(message);
@@ -76,16 +76,16 @@ describe('ThreadChannel', () => {
     await new Promise((resolve) => setImmediate(resolve));
     const [response, late] = theirs.posted.splice(0);
     mine.receive(response);
-    const second = asking.ask(DOUBLE, 5);
+    const second = sending.call(DOUBLE, 5);
     mine.receive(late);
     await deliver(mine, theirs);
     expect(await Promise.all([first, second])).to.deep.equal([2, 10]);
 
     responding.notify({ topic: 'news', value: 'before', keepsLast: false });
     await deliver(mine, theirs);
-    asking.close(new Error('gone'));
+    sending.close(new Error('gone'));
     responding.notify({ topic: 'news', value: 'after', keepsLast: false });
     await deliver(mine, theirs);
-    expect(heard).to.deep.equal(['before']);
+    expect(received).to.deep.equal(['before']);
   });
 });

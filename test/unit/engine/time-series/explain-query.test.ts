@@ -24,7 +24,7 @@ function explain(path: string, policy: Partial<CachePolicy> = {}): string | unde
 }
 
 describe('an explained query', () => {
-  const rows: readonly (readonly [path: string, said: string | undefined, policy?: Partial<CachePolicy>])[] =
+  const rows: readonly (readonly [path: string, output: string | undefined, policy?: Partial<CachePolicy>])[] =
     [
       [`/api/v1/query_range?query=up&${WINDOW}`, 'cached incrementally: only missing points are fetched'],
       [`/api/v1/query_range?query=up+%40+end()&${WINDOW}`, 'not cached: at-modifier'],
@@ -38,9 +38,9 @@ describe('an explained query', () => {
         { maxQueryPoints: 100 },
       ],
     ];
-  for (const [path, said, policy] of rows) {
-    it(`${path} is ${said ?? 'no query'}`, () => {
-      expect(explain(path, policy)).to.equal(said);
+  for (const [path, output, policy] of rows) {
+    it(`${path} is ${output ?? 'no query'}`, () => {
+      expect(explain(path, policy)).to.equal(output);
     });
   }
 });

@@ -13,10 +13,10 @@ describe('BufferPool', () => {
     const pool = new BufferPool({ debug: false });
     const first = pool.acquire();
     const second = pool.acquire();
-    expect(first.landing).to.have.length(READ_BYTES);
+    expect(first.readBuffer).to.have.length(READ_BYTES);
     expect(first.full).to.have.length(HEADROOM + WIDE_READ_BYTES + TAILROOM);
     first.full[HEADROOM] = 7;
-    expect(first.landing[0]).to.equal(7);
+    expect(first.readBuffer[0]).to.equal(7);
     pool.release(first);
     pool.release(second);
     expect(pool.acquire()).to.equal(second);

@@ -70,10 +70,10 @@ for (const name of TRANSPORT_NAMES) {
       const connected = socketOf(client);
       connected.connect({ address: '127.0.0.1', port });
       await until(() => !connected.send(Buffer.from('?')) || client.faults.length > 0);
-      const heard = client.faults.length;
+      const received = client.faults.length;
       await connected.close();
       connected.send(Buffer.from('?'));
-      expect(client.faults.length).to.equal(heard);
+      expect(client.faults.length).to.equal(received);
     });
 
     it('says that a port is taken, and shares it when that is asked for', async () => {

@@ -19,7 +19,7 @@ import { pattern, type Probe, TransportBench } from '../../../support/transport-
   });
 
   /** Its first bytes are there when it is accepted. */
-  async function ask(response: (server: Probe) => void): Promise<{ client: Probe; server: Probe }> {
+  async function sendRequest(response: (server: Probe) => void): Promise<{ client: Probe; server: Probe }> {
     const { acceptor, next } = await bench.serve((probe, connection) => {
       probe.attach(connection, Buffer.alloc(1024));
       probe.on.read = () => {
@@ -41,7 +41,7 @@ import { pattern, type Probe, TransportBench } from '../../../support/transport-
       serials.push(serial);
       return watch(epoll, fd, events, serial);
     };
-    const { client, server } = await ask(({ connection }) => {
+    const { client, server } = await sendRequest(({ connection }) => {
       connection.write(Buffer.from('here'));
       connection.close();
     });
@@ -52,7 +52,7 @@ import { pattern, type Probe, TransportBench } from '../../../support/transport-
   });
 
   it('hears what comes all the same, and that it leaves', async () => {
-    const { client, server } = await ask(() => undefined);
+    const { client, server } = await sendRequest(() => undefined);
     client.connection.write(Buffer.from(' and more'));
     client.connection.end();
     await server.until(() => server.ended, 'the end');
@@ -61,13 +61,13 @@ import { pattern, type Probe, TransportBench } from '../../../support/transport-
 
   it('sends it a response for which the kernel has no room at once', async () => {
     const long = pattern(20_000_000);
-    const { client } = await ask(({ connection }) => connection.write(long));
+    const { client } = await sendRequest(({ connection }) => connection.write(long));
     await until(() => client.bytesReceived === long.length);
     expect(client.received.equals(long)).to.equal(true);
   });
 
   it('fails one that cannot be watched later', async () => {
-    const { server } = await ask(() => {
+    const { server } = await sendRequest(() => {
       loadSystemCalls().watch = () => -constants.errno.ENOSPC;
     });
     expect(await server.untilClosed()).to.include({ code: 'ENOSPC' });

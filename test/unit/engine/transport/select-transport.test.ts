@@ -83,11 +83,11 @@ describe('selectTransport', () => {
     const thread = new Worker(new URL('../../../support/share-transport-thread.ts', import.meta.url), {
       workerData: choice,
     });
-    const said = Promise.race([once(thread, 'message'), once(thread, 'exit')]);
+    const output = Promise.race([once(thread, 'message'), once(thread, 'exit')]);
     await until(() => Atomics.notify(choice, 0) > 0);
     Atomics.store(choice, 0, 3);
     Atomics.notify(choice, 0);
-    expect(await said).to.deep.equal(['net']);
+    expect(await output).to.deep.equal(['net']);
   });
 
   it('passes the net transport, too', async () => {

@@ -15,7 +15,7 @@ import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js
 import { WatchedConnector } from '../../../../src/engine/upstream/watched-connector.js';
 import type { Transport, TransportError } from '../../../../src/engine/transport/transport.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
-import { streamUpstream } from '../../../support/engine/stream-lab.js';
+import { streamUpstream } from '../../../support/engine/stream-fixture.js';
 import { StreamServices } from '../../../support/engine/stream-services.js';
 import { UpstreamRecorder } from '../../../support/engine/upstream-recorder.js';
 

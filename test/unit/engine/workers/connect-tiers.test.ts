@@ -25,7 +25,7 @@ describe('connectTiers', () => {
         return Promise.resolve();
       },
       logger: pino({}, { write }),
-      patienceMs: 5,
+      timeoutMs: 5,
     });
     expect(attached).to.deep.equal(['fast']);
     expect(warnings).to.deep.equal([['hanging']]);

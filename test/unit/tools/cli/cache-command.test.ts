@@ -109,11 +109,11 @@ size  hits   age  hottest
   });
 
   it('says why nothing is stored', () => {
-    const asked = {
+    const requests = {
       stored: [],
       last: { said: 'fwd=uri-miss; fwd-status=200; detail=private', atMs: NOW - 5000 },
     };
-    expect(describeAddress(asked, cached, NOW)).to.equal(`Not cached.
+    expect(describeAddress(requests, cached, NOW)).to.equal(`Not cached.
 Last miss, 5s ago: fwd=uri-miss; fwd-status=200; detail=private
   private: the response has "Cache-Control: private"; remove it in the backend if the response may be shared
 `);

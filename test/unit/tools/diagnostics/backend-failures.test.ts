@@ -31,30 +31,30 @@ describe('backend failures without health checks', () => {
   });
 
   it('are logged once, and end with a success in any worker', () => {
-    for (const watch of [first!, second!, first!]) watch.noteFailure(at(1), REFUSED);
+    for (const watch of [first!, second!, first!]) watch.recordFailure(at(1), REFUSED);
     expect(failing()).to.deep.equal(['192.0.2.1:1 ECONNREFUSED']);
-    second!.note(response(1, 200));
+    second!.record(response(1, 200));
     expect(failing()).to.deep.equal([]);
     expect(log).to.deep.equal(['backend endpoint is unreachable', 'backend endpoint has recovered']);
   });
 
   it('do not end with a success of another endpoint', () => {
-    first!.noteFailure(at(1), REFUSED);
-    first!.note(response(2, 200));
+    first!.recordFailure(at(1), REFUSED);
+    first!.record(response(2, 200));
     expect(failing()).to.have.length(1);
   });
 
   it('include five 5xx responses in a row, but not occasional ones', () => {
-    for (const status of [500, 500, 500, 500, 404, 500, 500, 500, 500]) first!.note(response(1, status));
+    for (const status of [500, 500, 500, 500, 404, 500, 500, 500, 500]) first!.record(response(1, status));
     expect(failing()).to.deep.equal([]);
-    first!.note(response(1, 503));
+    first!.record(response(1, 503));
     expect(failing()).to.deep.equal(['192.0.2.1:1 repeated 503 responses']);
   });
 
   it('expire ten minutes after the last failed request', () => {
-    first!.noteFailure(at(1), REFUSED);
+    first!.recordFailure(at(1), REFUSED);
     now += 9 * 60_000;
-    first!.noteFailure(at(1), REFUSED);
+    first!.recordFailure(at(1), REFUSED);
     now += 9 * 60_000;
     expect(failing()).to.have.length(1);
     now += 60_000;
@@ -65,8 +65,8 @@ describe('backend failures without health checks', () => {
     let events = 0;
     main.subscribe(BACKEND_EVENTS, () => (events += 1));
     for (let i = 0; i < 1000; i++) {
-      first!.noteFailure(at(1), REFUSED);
-      first!.note(response(1, 200));
+      first!.recordFailure(at(1), REFUSED);
+      first!.record(response(1, 200));
     }
     expect(events).to.equal(100);
   });

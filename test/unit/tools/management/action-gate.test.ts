@@ -47,17 +47,17 @@ describe('TokenGate', () => {
 
   it('asks the cluster about other tokens, and takes silence for no', async () => {
     write('first');
-    const asked: unknown[] = [];
+    const requests: unknown[] = [];
     const reviewer: TokenReviewer = {
       review: (...query) => {
-        asked.push(query);
+        requests.push(query);
         return Promise.resolve({ caller: 'ann' });
       },
     };
     const gate = new TokenGate({ tokenFile, reviewer });
     expect(await gate.admit('Bearer first', 'shop')).to.deep.equal({ caller: 'token file' });
     expect(await gate.admit('Bearer other', 'shop')).to.deep.equal({ caller: 'ann' });
-    expect(asked).to.deep.equal([['other', 'shop']]);
+    expect(requests).to.deep.equal([['other', 'shop']]);
     expect(await statusOf(new TokenGate({ tokenFile, reviewer: NOBODY }), 'Bearer other')).to.equal(403);
     const silent = { review: () => Promise.reject(new Error('POST: token s3cret')) };
     const admission = await new TokenGate({ tokenFile, reviewer: silent }).admit('Bearer s3cret', undefined);
@@ -66,14 +66,14 @@ describe('TokenGate', () => {
   });
 
   it('asks the cluster about a few tokens at a time only', async () => {
-    let asked = 0;
+    let requests = 0;
     const review = (): Promise<never> => {
-      asked++;
+      requests++;
       return new Promise(() => undefined);
     };
     const gate = new TokenGate({ tokenFile: undefined, reviewer: { review } });
     for (let i = 0; i < 8; i++) void gate.admit('Bearer x', undefined);
     expect(await statusOf(gate, 'Bearer x')).to.equal(503);
-    expect(asked).to.equal(8);
+    expect(requests).to.equal(8);
   });
 });

@@ -1,11 +1,11 @@
 import { changedKeys } from '../../../../shared/util/collections/differences.js';
 import { shareStructure } from '../../../../shared/util/collections/share-structure.js';
-import { amendMap } from '../../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../../shared/util/collections/versioned-map.js';
 import type { ClassParameters } from '../../nodes/class-parameters.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import type { ResolvedBackend } from '../../references/resolved-backend.js';
-import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
+import { type Affected, AffectedRoutes, type RulesByGateway } from '../affected-routes.js';
 import { targetKeysOf } from '../policy-target.js';
 import { type CachePolicyNode, winnerOf } from '../cache-policy.js';
 import type { KeySet } from '../counted-keys.js';
@@ -23,7 +23,7 @@ export interface RuleBackendSettings {
 }
 
 /** How the endpoints of backends are chosen and watched. */
-export interface BackendGovernance {
+export interface BackendCoverage {
   readonly rules: RulesByGateway<RuleBackendSettings>;
   /** The keys of the targets whose policies have backend settings, across all served routes. */
   readonly reached: KeySet;
@@ -35,7 +35,7 @@ interface TargetPolicies {
   readonly traffic: ReadonlyMap<string, readonly TricksterTrafficNode[]>;
 }
 
-export interface BackendGovernanceInput extends TargetPolicies {
+export interface BackendCoverageInput extends TargetPolicies {
   /** By Gateway. */
   readonly parameters: ReadonlyMap<string, ClassParameters>;
   readonly routes: List<ResolvedRoute>;
@@ -46,20 +46,20 @@ export interface BackendGovernanceInput extends TargetPolicies {
  * target, a traffic policy wins.
  */
 export class BackendSettingsResolver {
-  readonly #governed = new GovernedRoutes<RuleBackendSettings, 'reached'>('reached');
+  readonly #affected = new AffectedRoutes<RuleBackendSettings, 'reached'>('reached');
   #policies: TargetPolicies = { cache: new Map(), traffic: new Map() };
-  #speaking: SettingsByTarget = new Map();
+  #configured: SettingsByTarget = new Map();
 
-  resolve({ parameters, routes, cache, traffic }: BackendGovernanceInput): BackendGovernance {
-    const speaking = this.#follow({ cache, traffic });
+  resolve({ parameters, routes, cache, traffic }: BackendCoverageInput): BackendCoverage {
+    const configured = this.#follow({ cache, traffic });
     const isSpecified =
-      speaking.size > 0 || [...parameters.values()].some((own) => !isEmpty(settingsOfClass(own)));
-    const { rules, reach } = this.#governed.follow(
+      configured.size > 0 || [...parameters.values()].some((own) => !isEmpty(settingsOfClass(own)));
+    const { rules, reach } = this.#affected.follow(
       isSpecified ? routes : [],
-      { said: speaking, parameters },
+      { attached: configured, parameters },
       (route, gateway) => {
         const own = parameters.get(gateway);
-        return governRoute(route, { gateway, base: own ? settingsOfClass(own) : {}, speaking });
+        return applyToRoute(route, { gateway, base: own ? settingsOfClass(own) : {}, configured });
       },
     );
     return { rules, reached: reach.reached };
@@ -69,9 +69,9 @@ export class BackendSettingsResolver {
     const { cache, traffic } = this.#policies;
     this.#policies = now;
     const changes = [...changedKeys(cache, now.cache), ...changedKeys(traffic, now.traffic)].map(
-      (key) => [key, shareStructure(this.#speaking.get(key), settingsAt(key, now))] as const,
+      (key) => [key, shareStructure(this.#configured.get(key), settingsAt(key, now))] as const,
     );
-    return (this.#speaking = amendMap(this.#speaking, changes));
+    return (this.#configured = updateMap(this.#configured, changes));
   }
 }
 
@@ -80,27 +80,27 @@ type SettingsByTarget = ReadonlyMap<string, BackendSettings>;
 
 function settingsAt(target: string, { cache, traffic }: TargetPolicies): BackendSettings | undefined {
   const supported = (traffic.get(target) ?? []).filter(({ refused }) => !refused);
-  const said = [
+  const attached = [
     winnerOf(cache.get(target))?.backends ?? {},
     ...supported.map(({ settings }) => settings.backends ?? {}),
   ].filter((settings) => !isEmpty(settings));
-  return said.length > 0 ? said.reduce((under, over) => mergeBackendSettings(under, over), {}) : undefined;
+  return attached.length > 0 ? attached.reduce((under, over) => mergeBackendSettings(under, over), {}) : undefined;
 }
 
-interface Governing {
+interface PolicyInputs {
   readonly gateway: string;
   readonly base: BackendSettings;
-  readonly speaking: SettingsByTarget;
+  readonly configured: SettingsByTarget;
 }
 
-function governRoute(
+function applyToRoute(
   route: RouteNode,
-  { gateway, base, speaking }: Governing,
-): Governed<RuleBackendSettings, 'reached'> | undefined {
+  { gateway, base, configured }: PolicyInputs,
+): Affected<RuleBackendSettings, 'reached'> | undefined {
   const reached = new Set<string>();
   const merge = (under: BackendSettings, keys: readonly string[]): BackendSettings =>
     keys.reduce((merged, key) => {
-      const own = speaking.get(key);
+      const own = configured.get(key);
       if (!own) return merged;
       reached.add(key);
       return mergeBackendSettings(merged, own);
@@ -117,13 +117,13 @@ function governRoute(
   return rules.length + reached.size === 0 ? undefined : { rules, reached: [...reached] };
 }
 
-interface GovernedRule {
+interface AffectedRule {
   readonly index: number;
   readonly name?: string;
   readonly backends: readonly BackendNode[];
 }
 
-function rulesOf({ rules }: RouteNode): readonly GovernedRule[] {
+function rulesOf({ rules }: RouteNode): readonly AffectedRule[] {
   return 'backends' in rules ? [{ index: 0, backends: rules.backends }] : rules.rules;
 }
 

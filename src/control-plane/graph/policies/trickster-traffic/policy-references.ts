@@ -12,7 +12,7 @@ import type { Scope } from '../../context.js';
 import { describeAbsent } from '../../references/absence.js';
 import { resolveBackend } from '../../references/backend-ref.js';
 import { readCaBundle } from '../../references/ca-bundle.js';
-import { decodeBase64 } from '../../references/examine-secret.js';
+import { decodeBase64 } from '../../references/certificate-secret.js';
 import type { BackendTarget } from '../../references/resolved-backend.js';
 import { resolveUrl } from './url-destination.js';
 

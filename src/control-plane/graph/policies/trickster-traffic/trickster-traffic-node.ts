@@ -35,7 +35,7 @@ export interface TricksterTrafficNode extends Aged {
   readonly restricts: boolean;
 }
 
-export function examineTricksterTraffic(
+export function resolveTricksterTraffic(
   policy: Checked<TricksterTrafficPolicy, TricksterTrafficCheck>,
   scope: Scope,
 ): TricksterTrafficNode {

@@ -7,7 +7,7 @@ import type { Rows } from '../../memory/rows.js';
 import type { BackendNode } from '../../nodes/http-rule.js';
 import type { ListenerNode } from '../../nodes/listener-node.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
-import { type Governed, GovernedRoutes, type RulesByGateway } from '../governed-routes.js';
+import { type Affected, AffectedRoutes, type RulesByGateway } from '../affected-routes.js';
 import { targetKeysOf, listenerKeysOf, sectionOf, wholeKeyOf } from '../policy-target.js';
 import {
   AttachedPolicies,
@@ -16,7 +16,7 @@ import {
   type Placement,
 } from '../attached-policies.js';
 import type { KeySet } from '../counted-keys.js';
-import { examineTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
+import { resolveTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 
@@ -51,18 +51,18 @@ type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>
 export class TricksterTrafficResolver {
   readonly #nodes: DerivedMap<Rows, TricksterTrafficPolicy, TricksterTrafficNode>;
   readonly #attached = new AttachedPolicies(placementsOf);
-  readonly #governed = new GovernedRoutes<RuleTraffic, 'reached'>('reached');
+  readonly #affected = new AffectedRoutes<RuleTraffic, 'reached'>('reached');
 
   constructor(context: GraphContext) {
-    this.#nodes = new DerivedMap((policy, lookup) => examineTricksterTraffic(policy, { ...context, lookup }));
+    this.#nodes = new DerivedMap((policy, lookup) => resolveTricksterTraffic(policy, { ...context, lookup }));
   }
 
   resolve({ cluster, tables, routes }: TrafficInput): TricksterTraffic {
     const attached = this.#attached.of(this.#nodes.of(cluster.TricksterTrafficPolicy, tables), cluster);
-    const said = attached.byTarget;
-    const { rules, reach } = this.#governed.follow(said.size > 0 ? routes : [], { said }, (route, gateway) =>
+    const policiesByTarget = attached.byTarget;
+    const { rules, reach } = this.#affected.follow(policiesByTarget.size > 0 ? routes : [], { attached: policiesByTarget }, (route, gateway) =>
       route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute'
-        ? governRoute(route, gateway, said)
+        ? applyToRoute(route, gateway, policiesByTarget)
         : undefined,
     );
     return { ...attached, rules, reached: reach.reached };
@@ -88,20 +88,20 @@ function placementsOf(
   });
 }
 
-function governRoute(
+function applyToRoute(
   route: HttpCarryingRoute,
   gateway: string,
-  governing: TricksterTraffic['byTarget'],
-): Governed<RuleTraffic, 'reached'> | undefined {
+  applicable: TricksterTraffic['byTarget'],
+): Affected<RuleTraffic, 'reached'> | undefined {
   const reached = new Set<string>();
   const policiesAt = (key: string): readonly TricksterTrafficNode[] => {
     // A Service has no access controls. A policy that sets any fails closed for the rules that send to the
     // Service.
-    const found = (governing.get(key) ?? []).filter(({ closes }) => closes || !key.startsWith('Service/'));
+    const found = (applicable.get(key) ?? []).filter(({ closes }) => closes || !key.startsWith('Service/'));
     if (found.length > 0) reached.add(key);
     return found;
   };
-  const govern = (listener?: ListenerNode): readonly RuleTraffic[] =>
+  const applyTo = (listener?: ListenerNode): readonly RuleTraffic[] =>
     route.rules.rules.flatMap(({ index, name, backends }) => {
       const keys = [
         `Gateway/${gateway}`,
@@ -118,13 +118,13 @@ function governRoute(
   const listeners = new Set(
     route.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener)),
   );
-  const targeted = [...listeners].filter((one) => one.gateway === gateway && hasOwnPolicies(one, governing));
-  const rules = [...govern(), ...targeted.flatMap(govern)];
+  const targeted = [...listeners].filter((one) => one.gateway === gateway && hasOwnPolicies(one, applicable));
+  const rules = [...applyTo(), ...targeted.flatMap(applyTo)];
   return reached.size === 0 ? undefined : { rules, reached: [...reached] };
 }
 
-export function hasOwnPolicies(listener: ListenerNode, governing: TricksterTraffic['byTarget']): boolean {
-  return governing.size > 0 && listenerKeysOf(listener).some((key) => governing.has(key));
+export function hasOwnPolicies(listener: ListenerNode, applicable: TricksterTraffic['byTarget']): boolean {
+  return applicable.size > 0 && listenerKeysOf(listener).some((key) => applicable.has(key));
 }
 
 function serviceKeysOf({ backend }: BackendNode): readonly string[] {

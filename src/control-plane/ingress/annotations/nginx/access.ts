@@ -1,7 +1,7 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import { readAddresses } from './addresses.js';
 import type { ReadingContext } from '../dialect.js';
 import { readExternalAuth } from './external-auth.js';
@@ -15,7 +15,7 @@ export function readAccess(
   annotations: AnnotationReader,
   ingress: Ingress,
   context: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   const satisfy = annotations.oneOf('satisfy', ['all', 'any'], { isGuard: true }) ?? 'all';
   const passwords = readPasswords(annotations, context);
   const external = readExternalAuth(annotations, ingress, context);
@@ -24,7 +24,7 @@ export function readAccess(
   const exceptPaths = exemptPaths(annotations, 'no-auth-locations', ingress);
   return {
     traffic: {
-      ...(ipACL && isAskedWith(satisfy, ipACL) && { ipACL }),
+      ...(ipACL && isRequestedWith(satisfy, ipACL) && { ipACL }),
       authentication: {
         satisfy,
         ...(exceptPaths.length > 0 && { exceptPaths }),
@@ -32,11 +32,11 @@ export function readAccess(
         ...(external && { service: external.service }),
       },
     },
-    ...external?.traits,
+    ...external?.features,
   };
 }
 
 /** With `satisfy: any`, only an allow list can stand in for credentials. Not being denied is not enough. */
-function isAskedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ipACL']>): boolean {
+function isRequestedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ipACL']>): boolean {
   return satisfy === 'all' || allow !== undefined;
 }

@@ -1,6 +1,6 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 type SessionCookie = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['sessionCookie']>;
 
@@ -8,7 +8,7 @@ const TOKEN = /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/;
 const SAME_SITES = ['None', 'Lax', 'Strict'] as const;
 
 /** `affinity: cookie` and the attributes of its cookie. */
-export function readAffinity(annotations: AnnotationReader): IngressTraits {
+export function readAffinity(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
   // A client stays on its endpoint until that endpoint is gone.
   annotations.ignore('affinity-mode', 'session-cookie-change-on-failure');

@@ -1,7 +1,7 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import { HTTPS_ONLY } from '../../../graph/policies/backend-tls-options.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { BackendTlsTraits, IngressTraits } from '../ingress-traits.js';
+import type { BackendTlsFeatures, IngressFeatures } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
 import { readFastCgi } from './fast-cgi.js';
 import { readTlsOptions } from './handshakes.js';
@@ -12,7 +12,7 @@ export function readBackendProtocol(
   annotations: AnnotationReader,
   _ingress: Ingress,
   context: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   const protocol = annotations.text('backend-protocol')?.toUpperCase() ?? 'HTTP';
   const backendTls = readBackendTls(annotations, context);
   annotations.ignore('fastcgi-index', 'fastcgi-params-configmap');
@@ -42,7 +42,7 @@ export function readBackendProtocol(
   }
 }
 
-function readBackendTls(annotations: AnnotationReader, context: ReadingContext): BackendTlsTraits {
+function readBackendTls(annotations: AnnotationReader, context: ReadingContext): BackendTlsFeatures {
   // SNI is always sent.
   annotations.ignore('proxy-ssl-server-name');
   annotations.unsupported('proxy-ssl-verify-depth', 'has no effect: chains of any length are verified');

@@ -1,12 +1,12 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import { requestKeyOf, variablesIn } from './request-variables.js';
 
 type Balancing = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['balancing']>;
 
 /** `upstream-hash-by`, else `load-balance`; and `service-upstream`. */
-export function readBalancing(annotations: AnnotationReader): IngressTraits {
+export function readBalancing(annotations: AnnotationReader): IngressFeatures {
   const algorithm = annotations.oneOf('load-balance', ['round_robin', 'ewma']);
   const balancing = readHash(annotations) ?? (algorithm === 'ewma' ? { algorithm: 'lt' } : undefined);
   const isService = annotations.flag('service-upstream') ?? false;

@@ -1,10 +1,10 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 const HEADERS = { 'block-user-agents': 'User-Agent', 'block-referers': 'Referer' };
 
 /** `block-user-agents` and `block-referers` of the ConfigMap. */
-export function readBlockedHeaders(annotations: AnnotationReader): IngressTraits {
+export function readBlockedHeaders(annotations: AnnotationReader): IngressFeatures {
   const denyHeaders = Object.entries(HEADERS).flatMap(([setting, name]) => {
     const keys = (annotations.setting(setting) ?? '').split(',').filter((key) => key.trim() !== '');
     return keys.length === 0 ? [] : [{ name, patterns: keys.map(toPattern) }];

@@ -1,7 +1,7 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** The default of ingress-nginx. */
 const DEFAULT_BYTES = 1024 * 1024;
@@ -12,7 +12,7 @@ export function readBodySize(
   annotations: AnnotationReader,
   _ingress: Ingress,
   { settings }: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   const text = annotations.text('proxy-body-size');
   if (text === undefined) return settings.nginxStrict === true ? limitTo(DEFAULT_BYTES) : {};
   const bytes = parseNginxSize(text);
@@ -23,7 +23,7 @@ export function readBodySize(
   return bytes === 0 ? {} : limitTo(bytes);
 }
 
-function limitTo(bytes: number): IngressTraits {
+function limitTo(bytes: number): IngressFeatures {
   return { traffic: { requestBody: { maxSize: String(bytes) } } };
 }
 

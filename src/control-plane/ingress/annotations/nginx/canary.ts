@@ -1,10 +1,10 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { CanaryTraits, IngressTraits } from '../ingress-traits.js';
+import type { CanaryFeatures, IngressFeatures } from '../ingress-features.js';
 
 const LEAST_TOTAL = 100;
 
 /** `canary`, and how its requests are selected: by header, then by cookie, then by weight. */
-export function readCanary(annotations: AnnotationReader): IngressTraits {
+export function readCanary(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.flag('canary') ?? false;
   const weight = annotations.integer('canary-weight') ?? 0;
   const total = Math.max(LEAST_TOTAL, annotations.integer('canary-weight-total') ?? LEAST_TOTAL);
@@ -26,7 +26,7 @@ export function readCanary(annotations: AnnotationReader): IngressTraits {
   };
 }
 
-function readHeader(annotations: AnnotationReader): CanaryTraits['header'] {
+function readHeader(annotations: AnnotationReader): CanaryFeatures['header'] {
   const name = readToken(annotations, 'canary-by-header');
   const value = annotations.text('canary-by-header-value');
   const pattern = annotations.text('canary-by-header-pattern');

@@ -1,10 +1,10 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
-import type { ClientCertificateTraits, IngressTraits } from '../ingress-traits.js';
+import type { ClientCertificateFeatures, IngressFeatures } from '../ingress-features.js';
 import { readSecretName } from './references.js';
 
-type ClientCertificateRequirement = NonNullable<ClientCertificateTraits['authentication']>;
+type ClientCertificateRequirement = NonNullable<ClientCertificateFeatures['authentication']>;
 
 /** The headers that describe the certificate to backends. */
 const HEADERS = {
@@ -14,7 +14,7 @@ const HEADERS = {
 };
 
 /** No certificate is requested, but clients still must not supply the headers that backends trust. */
-const UNASKED: IngressTraits = {
+const UNASKED: IngressFeatures = {
   filters: [
     {
       type: 'RequestHeaderModifier',
@@ -31,7 +31,7 @@ export function readClientCertificates(
   annotations: AnnotationReader,
   _ingress: Ingress,
   context: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   const isWanted = annotations.text('auth-tls-secret') !== undefined;
   const modes = ['on', 'off', 'optional', 'optional_no_ca'] as const;
   const mode = annotations.oneOf('auth-tls-verify-client', modes, { isGuard: isWanted }) ?? 'on';

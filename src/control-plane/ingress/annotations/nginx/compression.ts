@@ -1,8 +1,8 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** `use-gzip` and `enable-brotli` of the ConfigMap. If both are on, the types and minimum length of gzip apply. */
-export function readCompression(annotations: AnnotationReader): IngressTraits {
+export function readCompression(annotations: AnnotationReader): IngressFeatures {
   const isGzip = annotations.flag('use-gzip') === true;
   const isBrotli = annotations.flag('enable-brotli') === true;
   if (!isGzip && !isBrotli) return {};

@@ -1,6 +1,6 @@
 import type { Cors, HttpMethod } from '../../../apis/gateway/http-filter.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 const METHODS = 'GET, PUT, POST, DELETE, PATCH, OPTIONS';
 const HEADERS =
@@ -11,7 +11,7 @@ const ORIGIN = /^([a-z]+:\/\/(\*\.)?[A-Za-z0-9.-]+(:\d+)?|\*)$/;
 const NAME = /^[A-Za-z0-9_-]+$|^\*$/;
 
 /** `enable-cors` and `cors-…`. */
-export function readCors(annotations: AnnotationReader): IngressTraits {
+export function readCors(annotations: AnnotationReader): IngressFeatures {
   const isOn = annotations.flag('enable-cors') ?? false;
   const origins = listOf(annotations, 'cors-allow-origin', ORIGIN, '*');
   const isForAll = origins.length === 0 || origins.includes('*');

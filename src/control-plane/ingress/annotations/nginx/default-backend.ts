@@ -1,6 +1,6 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
 
 /** `default-backend`, which stands in for Services without endpoints, and `custom-http-errors`. */
@@ -8,7 +8,7 @@ export function readDefaultBackend(
   annotations: AnnotationReader,
   _ingress: Ingress,
   { namespace, settings: { defaultBackendService } }: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   const name = annotations.matching('default-backend', {
     form: /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/,
     what: 'Service name',

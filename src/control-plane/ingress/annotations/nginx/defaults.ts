@@ -1,7 +1,7 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { toDirective, type Directive } from '../../../snippets/parse-directives.js';
 import { readFlag, type AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits, SnippetPart } from '../ingress-traits.js';
+import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
 import { readSnippet } from './snippets.js';
 
@@ -19,7 +19,7 @@ export function readDefaults(
   annotations: AnnotationReader,
   _ingress: Ingress,
   { nginx, settings }: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   if (nginx && !nginx.values)
     annotations.refuseDefault(
       '',
@@ -53,7 +53,7 @@ export function readDefaults(
 }
 
 /** HSTS is on by default, as in ingress-nginx. */
-function transportSecurity(annotations: AnnotationReader): IngressTraits {
+function transportSecurity(annotations: AnnotationReader): IngressFeatures {
   const isOn = (name: string, fallback: boolean): boolean =>
     readFlag(annotations.setting(name) ?? '') ?? fallback;
   const age = annotations.setting('hsts-max-age') ?? String(YEAR);

@@ -3,7 +3,7 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import { overwrittenHeaders } from '../../../snippets/directive-kinds.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { SnippetPart, IngressTraits } from '../ingress-traits.js';
+import type { SnippetPart, IngressFeatures } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
 import { readAuthCache } from './auth-cache.js';
 import { readAuthUrl, type AuthUrl } from './auth-url.js';
@@ -16,7 +16,7 @@ type Service = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentic
 export interface ExternalAuth {
   readonly service: Service;
   /** With `authPath`, `service` gets its address from the Ingress that serves that path. */
-  readonly traits: Pick<IngressTraits, 'authPath' | 'grantedAuthService' | 'snippets'>;
+  readonly features: Pick<IngressFeatures, 'authPath' | 'grantedAuthService' | 'snippets'>;
 }
 
 const GUARD = { isGuard: true } as const;
@@ -61,7 +61,7 @@ export function readExternalAuth(
       ...(signIn && { signIn }),
       ...(cache && { cache }),
     },
-    traits: {
+    features: {
       snippets,
       ...(url.authPath !== undefined && { authPath: url.authPath }),
       ...(url.grantedAuthService !== undefined && { grantedAuthService: url.grantedAuthService }),

@@ -1,8 +1,8 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** The gateway has no ModSecurity. An Ingress is served without it only if it would not have blocked anything. */
-export function readFirewall(annotations: AnnotationReader): IngressTraits {
+export function readFirewall(annotations: AnnotationReader): IngressFeatures {
   annotations.ignore('enable-owasp-core-rules', 'enable-owasp-modsecurity-crs', 'modsecurity-transaction-id');
   const rules = [annotations.setting('modsecurity-snippet'), annotations.own('modsecurity-snippet')].join(
     '\n',

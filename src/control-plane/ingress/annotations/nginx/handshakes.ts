@@ -8,10 +8,10 @@ import {
 } from '../../../graph/references/tls-options.js';
 import { isCipherList } from '../../../../shared/formats/tls/tls-parameters.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** `ssl-ciphers`, `ssl-prefer-server-ciphers`, and `ssl-protocols` of the ConfigMap. */
-export function readHandshakes(annotations: AnnotationReader): IngressTraits {
+export function readHandshakes(annotations: AnnotationReader): IngressFeatures {
   const tlsOptions = {
     ...readTlsOptions(annotations, 'ssl'),
     ...(annotations.flag('ssl-prefer-server-ciphers') === false && { [PREFER_SERVER_CIPHERS]: 'false' }),

@@ -1,6 +1,6 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
 import { readConfigMapData } from './references.js';
 
@@ -13,7 +13,7 @@ export function readHeaders(
   annotations: AnnotationReader,
   _ingress: Ingress,
   context: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   const set = customHeaders(annotations, context);
   const host = annotations.text('upstream-vhost');
   const isHost = host !== undefined && HOST.test(host);

@@ -1,10 +1,10 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { HostAlias, IngressTraits } from '../ingress-traits.js';
+import type { HostAlias, IngressFeatures } from '../ingress-features.js';
 
 const NAME = /^(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
 /** `server-alias` and `from-to-www-redirect`. */
-export function readHosts(annotations: AnnotationReader): IngressTraits {
+export function readHosts(annotations: AnnotationReader): IngressFeatures {
   const names = annotations.list('server-alias') ?? [];
   const aliases = names.flatMap((name) => toAlias(name) ?? []);
   const bad = names.filter((name) => !toAlias(name));

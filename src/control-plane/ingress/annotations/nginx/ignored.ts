@@ -1,5 +1,5 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** Buffers, logs and traces of nginx, which make no difference to clients. */
 const NAMES = [
@@ -22,7 +22,7 @@ const NAMES = [
   'use-port-in-redirects',
 ];
 
-export function readIgnored(annotations: AnnotationReader): IngressTraits {
+export function readIgnored(annotations: AnnotationReader): IngressFeatures {
   annotations.ignore(...NAMES);
   if (annotations.flag('enable-influxdb') === true)
     annotations.unsupported('enable-influxdb', 'is not supported: scrape the Prometheus metrics instead');

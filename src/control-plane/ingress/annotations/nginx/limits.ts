@@ -1,6 +1,6 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import { readNetworks } from './addresses.js';
 import { readGlobalLimit } from './global-limit.js';
 import { printDuration } from './print-duration.js';
@@ -16,7 +16,7 @@ const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 
 /** `limit-connections`, `limit-rps`, `limit-rpm`, `global-rate-limit` and `limit-rate`. */
-export function readLimits(annotations: AnnotationReader): IngressTraits {
+export function readLimits(annotations: AnnotationReader): IngressFeatures {
   const connections = annotations.integer('limit-connections', GUARD) ?? 0;
   const perSecond = annotations.integer('limit-rps', GUARD) ?? 0;
   const perMinute = annotations.integer('limit-rpm', GUARD) ?? 0;

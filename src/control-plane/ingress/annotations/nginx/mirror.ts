@@ -1,6 +1,6 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** A target that gets the original path and query. */
 const TARGET =
@@ -8,10 +8,10 @@ const TARGET =
 /** The cluster DNS name of a Service. */
 const SERVICE = /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?\.?$/;
 
-type Change = Pick<NonNullable<IngressTraits['mirror']>, 'host' | 'withoutBody'>;
+type Change = Pick<NonNullable<IngressFeatures['mirror']>, 'host' | 'withoutBody'>;
 
 /** `mirror-target`, `mirror-host` and `mirror-request-body`. The responses of the mirror are discarded. */
-export function readMirror(annotations: AnnotationReader, ingress: Ingress): IngressTraits {
+export function readMirror(annotations: AnnotationReader, ingress: Ingress): IngressFeatures {
   const withoutBody = annotations.oneOf('mirror-request-body', ['on', 'off']) === 'off';
   const host = annotations.matching('mirror-host', {
     form: /^[A-Za-z0-9.-]+(:[0-9]{1,5})?$/,
@@ -20,8 +20,8 @@ export function readMirror(annotations: AnnotationReader, ingress: Ingress): Ing
   const target = annotations.text('mirror-target');
   if (target === undefined) return {};
   const change = { ...(host !== undefined && { host }), ...(withoutBody && { withoutBody }) };
-  const traits = copiesTo(target, change, ingress);
-  if (traits) return traits;
+  const features = copiesTo(target, change, ingress);
+  if (features) return features;
   annotations.unsupported(
     'mirror-target',
     `is not a supported URL, so no request is mirrored: use https://HOST$request_uri or http://SERVICE.${ingress.metadata.namespace}.svc.cluster.local$request_uri`,
@@ -29,11 +29,11 @@ export function readMirror(annotations: AnnotationReader, ingress: Ingress): Ing
   return {};
 }
 
-function copiesTo(target: string, change: Change, { metadata }: Ingress): IngressTraits | undefined {
-  const { place, scheme, host = '', port = '80', path = '' } = TARGET.exec(target)?.groups ?? {};
-  if (place === undefined) return undefined;
+function copiesTo(target: string, change: Change, { metadata }: Ingress): IngressFeatures | undefined {
+  const { location, scheme, host = '', port = '80', path = '' } = TARGET.exec(target)?.groups ?? {};
+  if (location === undefined) return undefined;
   const base = path.replace(/\/$/, '');
-  if (scheme === 'https') return { mirror: { url: place + base, ...change } };
+  if (scheme === 'https') return { mirror: { url: location + base, ...change } };
   const [, name, namespace] = SERVICE.exec(host) ?? [];
   if (name === undefined || base !== '') return undefined;
   const isElsewhere = namespace !== metadata.namespace;
@@ -41,7 +41,7 @@ function copiesTo(target: string, change: Change, { metadata }: Ingress): Ingres
 }
 
 /** Uses the standard mirror filter if it can express the annotations. */
-function toService(service: { readonly name: string; readonly port: number }, change: Change): IngressTraits {
+function toService(service: { readonly name: string; readonly port: number }, change: Change): IngressFeatures {
   const backendRef = { group: '', kind: 'Service', ...service };
   return Object.keys(change).length > 0
     ? { mirror: { backendRef, ...change } }

@@ -1,5 +1,5 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** The default of ingress-nginx. */
 const DEFAULT_TRIES = 3;
@@ -7,7 +7,7 @@ const MAX_ATTEMPTS = 10;
 const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', 'off']);
 
 /** `proxy-next-upstream` and its limits: when a request is retried, on another endpoint if there is one. */
-export function readNextUpstream(annotations: AnnotationReader): IngressTraits {
+export function readNextUpstream(annotations: AnnotationReader): IngressFeatures {
   const tries = annotations.integer('proxy-next-upstream-tries');
   const words = readConditions(annotations);
   const seconds = annotations.integer('proxy-next-upstream-timeout') ?? 0;

@@ -21,7 +21,7 @@ import { readKeepAlive } from './keep-alive.js';
 import { readLimits } from './limits.js';
 import { readMirror } from './mirror.js';
 import { readNextUpstream } from './next-upstream.js';
-import { readPlaces } from './places.js';
+import { readLocationRewrites } from './location-rewrites.js';
 import { readRedirects } from './redirects.js';
 import { readRewrite } from './rewrite.js';
 import { readSnippets } from './snippets.js';
@@ -56,7 +56,7 @@ export const NGINX_DIALECT: Dialect = {
     readLimits,
     readMirror,
     readNextUpstream,
-    readPlaces,
+    readLocationRewrites,
 
     readTelemetry,
     readTimeouts,

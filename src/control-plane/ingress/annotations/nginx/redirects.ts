@@ -1,13 +1,13 @@
 import type { RequestRedirect } from '../../../apis/gateway/http-filter.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import { readLocation } from './location.js';
 
 export const REDIRECT_CODES = [301, 302, 303, 307, 308] as const;
 
 /** `temporal-redirect`, `permanent-redirect` and `app-root`. The temporal redirect wins over the permanent one. */
-export function readRedirects(annotations: AnnotationReader): IngressTraits {
+export function readRedirects(annotations: AnnotationReader): IngressFeatures {
   const temporal = redirectOf(annotations, 'temporal-redirect', 302);
   const permanent = redirectOf(annotations, 'permanent-redirect', 301);
 
@@ -22,7 +22,7 @@ export function readRedirects(annotations: AnnotationReader): IngressTraits {
 }
 
 /** `relative-redirects` and `preserve-trailing-slash`. The slash is kept by default, because it is part of the path. */
-function readForm(annotations: AnnotationReader): IngressTraits {
+function readForm(annotations: AnnotationReader): IngressFeatures {
   const redirects = {
     ...(annotations.flag('relative-redirects') === true && { relative: true }),
     ...(annotations.flag('preserve-trailing-slash') === false && { keepTrailingSlash: false }),
@@ -34,7 +34,7 @@ function redirectOf(
   annotations: AnnotationReader,
   name: string,
   usual: RequestRedirect['statusCode'],
-): IngressTraits | undefined {
+): IngressFeatures | undefined {
   const code = annotations.integer(`${name}-code`);
   const statusCode = REDIRECT_CODES.find((one) => one === code);
   if (code !== undefined && statusCode === undefined)

@@ -1,7 +1,7 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { toDirective, type Directive } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
 import { readLocation } from './location.js';
 
@@ -13,7 +13,7 @@ export function readRewrite(
   annotations: AnnotationReader,
   ingress: Ingress,
   { settings }: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   const areRegex = annotations.flag('use-regex') ?? false;
   const prefix = annotations.text('x-forwarded-prefix');
   const target = annotations.text('rewrite-target');
@@ -55,7 +55,7 @@ function withSlash(target: string): string {
 }
 
 /** The common case needs no snippet. A target with a host is a redirect. */
-function asRewriter(target: string, prefix: string | undefined): IngressTraits {
+function asRewriter(target: string, prefix: string | undefined): IngressFeatures {
   const location = /^https?:/.test(target) ? readLocation(target) : undefined;
   const { path = '/', ...origin } = location ?? { path: target.startsWith('/') ? target : `/${target}` };
   return {

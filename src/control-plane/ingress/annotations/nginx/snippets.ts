@@ -1,14 +1,14 @@
 import { protectsSomething } from '../../../snippets/directive-kinds.js';
 import { parseDirectives, toDirective, type Directive } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits, SnippetPart } from '../ingress-traits.js';
+import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
 
 /** In `http-snippet`, these only define something that other directives can refer to. */
 const DEFINITIONS = /^(geoip2?|upstream|types|(lua|init)_\w+)$/;
 const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
 
 /** The snippet annotations, after the snippets of the ConfigMap. They are compiled once all Ingresses of a host are known. */
-export function readSnippets(annotations: AnnotationReader): IngressTraits {
+export function readSnippets(annotations: AnnotationReader): IngressFeatures {
   const [http] = readSnippet(annotations, 'http-snippet', 'server', annotations.setting('http-snippet'));
   const global = (name: string, context: SnippetPart['context']) =>
     readSnippet(annotations, name, context, annotations.setting(name)).map((part) => ({

@@ -1,8 +1,8 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** `enable-access-log`, `enable-opentelemetry` and `opentelemetry-trust-incoming-span`. */
-export function readTelemetry(annotations: AnnotationReader): IngressTraits {
+export function readTelemetry(annotations: AnnotationReader): IngressFeatures {
   const isOff = (...names: readonly string[]): boolean =>
     names.map((name) => annotations.flag(name)).find((flag) => flag !== undefined) === false;
   const telemetry = {

@@ -1,8 +1,8 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** `proxy-connect-timeout`, `proxy-send-timeout` and `proxy-read-timeout`, in seconds without a unit. */
-export function readTimeouts(annotations: AnnotationReader): IngressTraits {
+export function readTimeouts(annotations: AnnotationReader): IngressFeatures {
   const connect = annotations.integer('proxy-connect-timeout', { min: 1 });
   const read = annotations.integer('proxy-read-timeout');
   const send = annotations.integer('proxy-send-timeout');

@@ -1,7 +1,7 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** `ssl-passthrough`. */
-export function readTlsPassthrough(annotations: AnnotationReader): IngressTraits {
+export function readTlsPassthrough(annotations: AnnotationReader): IngressFeatures {
   return annotations.flag('ssl-passthrough') === true ? { passesTls: true } : {};
 }

@@ -2,7 +2,7 @@ import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { overwrittenHeaders, protectsSomething } from '../../../snippets/directive-kinds.js';
 import { parseDirectives } from '../../../snippets/parse-directives.js';
 import { readFlag } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 const isSet = (value: string): boolean => value !== '';
 const isOn = (value: string): boolean => readFlag(value) === true;
@@ -27,7 +27,7 @@ const GUARDS: ReadonlyMap<string, (value: string) => boolean> = new Map([
 export function uncountedAnnotations(
   { metadata: { annotations = {} } }: Ingress,
   prefix: string,
-): IngressTraits {
+): IngressFeatures {
   const given = Object.entries(annotations).flatMap(([name, value]) =>
     name.startsWith(prefix) && value.trim() !== '' ? [{ name, value: value.trim() }] : [],
   );

@@ -1,10 +1,10 @@
 import { parseObject } from '../../../apis/validate.js';
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import type { KnownNames, ReadingContext } from '../dialect.js';
 
-type Spec = NonNullable<IngressTraits['cache']>;
+type Spec = NonNullable<IngressFeatures['cache']>;
 type Cors = NonNullable<Spec['cors']>;
 type Read = (text: string) => Partial<Spec>;
 
@@ -46,7 +46,7 @@ export function readCaching(
   annotations: AnnotationReader,
   _ingress: Ingress,
   { names }: ReadingContext,
-): IngressTraits {
+): IngressFeatures {
   let cache: Partial<Spec> = {};
   for (const [name, read] of Object.entries(FIELDS)) {
     const text = annotations.text(name);

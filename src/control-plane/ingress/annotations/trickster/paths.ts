@@ -1,8 +1,8 @@
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 /** `use-regex` for paths of type `ImplementationSpecific`, and `rewrite-target` for what a path has matched. */
-export function readPaths(annotations: AnnotationReader): IngressTraits {
+export function readPaths(annotations: AnnotationReader): IngressFeatures {
   const hasRegex = annotations.flag('use-regex') ?? false;
   const text = annotations.text('rewrite-target');
   const isPath = text?.startsWith('/') ?? false;

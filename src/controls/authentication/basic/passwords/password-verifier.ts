@@ -32,7 +32,7 @@ export class PasswordThread implements PasswordVerifier {
       clearTimeout(this.#idle);
       try {
         const { channel } = (this.#running ??= this.#start());
-        return await channel.ask(VERIFY, { password, stored });
+        return await channel.call(VERIFY, { password, stored });
       } finally {
         this.#rest();
       }

@@ -32,10 +32,10 @@ export class GuardedIndex {
     if (!this.#lock.inherit(thread) && !this.#lock.tryTake()) return false;
     this.#run((index) => {
       const leases = new SlotLeases(this.#memory, thread);
-      const { header, place } = this.#memory;
+      const { header, queue } = this.#memory;
       for (let slot = 1; slot < header.get(UNUSED_SLOT); slot++) {
         leases.give(slot);
-        if (index.stateOf(slot) === PENDING && place.get(slot) === thread + 1) index.setState(slot, GONE);
+        if (index.stateOf(slot) === PENDING && queue.get(slot) === thread + 1) index.setState(slot, GONE);
       }
       rebuild(this.#memory, index, this.leases);
     });

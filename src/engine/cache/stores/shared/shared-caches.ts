@@ -13,7 +13,7 @@ const RETRY_MS = 5;
  */
 export class SharedCaches {
   readonly #threads: number;
-  readonly #memories: Readonly<Record<string, SharedArrayBuffer>>;
+  readonly #buffers: Readonly<Record<string, SharedArrayBuffer>>;
   /** The caches whose second tier has its own thread. Those threads are numbered after this one. */
   readonly #tiered: readonly string[];
   readonly #flights = createFlightTable();
@@ -28,7 +28,7 @@ export class SharedCaches {
   ) {
     this.#threads = threads;
     this.#tiered = Object.keys(caches).filter((name) => caches[name]?.tier);
-    this.#memories = Object.fromEntries(
+    this.#buffers = Object.fromEntries(
       Object.entries(caches).flatMap(([name, { maxSizeBytes }]) => {
         const memory = createStoreMemory(maxSizeBytes, threads + 1 + this.#tiered.length);
         const bytes = memory?.byteLength ?? 0;
@@ -38,18 +38,18 @@ export class SharedCaches {
     );
     // This thread is numbered after the workers.
     this.#holders = [
-      ...Object.values(this.#memories).map((memory) => new GuardedIndex(new StoreMemory(memory), threads)),
+      ...Object.values(this.#buffers).map((memory) => new GuardedIndex(new StoreMemory(memory), threads)),
       new SharedFlightTable(this.#flights, threads),
     ];
   }
 
   shareOf(thread: number): CacheShare {
-    return { thread, threads: this.#threads, memories: this.#memories, flights: this.#flights };
+    return { thread, threads: this.#threads, buffers: this.#buffers, flights: this.#flights };
   }
 
   /** Returns the memory and thread number for a cache's second tier, or undefined if the cache has no memory. */
-  placeBelow(cache: string): { readonly memory: SharedArrayBuffer; readonly thread: number } | undefined {
-    const memory = this.#memories[cache];
+  tierAddressOf(cache: string): { readonly memory: SharedArrayBuffer; readonly thread: number } | undefined {
+    const memory = this.#buffers[cache];
     return memory && { memory, thread: this.#threads + 1 + this.#tiered.indexOf(cache) };
   }
 

@@ -165,7 +165,7 @@ export class SharedStore implements CacheStore {
 
   async purge(purge: Purge): Promise<number> {
     const slots = this.#index.change((index) => {
-      this.#purges.note(purge);
+      this.#purges.record(purge);
       if (purge.by === 'uri') return index.uris.inBucket(hashOf(purge.value));
       return purge.by === 'tag' ? index.tags.find(hashOf(purge.value) | 0, MAX_BY_TAG) : undefined;
     });

@@ -26,7 +26,7 @@ export class SharedWriter implements BodyWriter {
   readonly #host: WriterHost;
   readonly #body: PendingBody;
   readonly #maxBytes: number;
-  #place: Buffer;
+  #target: Buffer;
   #length = 0;
   #isOpen = true;
 
@@ -34,7 +34,7 @@ export class SharedWriter implements BodyWriter {
     this.#host = host;
     this.#body = body;
     this.#maxBytes = maxBytes;
-    this.#place = host.spaceOf(body.slot);
+    this.#target = host.spaceOf(body.slot);
   }
 
   write(bytes: Buffer): boolean {
@@ -44,7 +44,7 @@ export class SharedWriter implements BodyWriter {
       this.discard();
       return false;
     }
-    copyBytes(bytes, this.#place, this.#length);
+    copyBytes(bytes, this.#target, this.#length);
     this.#length = length;
     return true;
   }
@@ -66,10 +66,10 @@ export class SharedWriter implements BodyWriter {
   }
 
   #holds(length: number): boolean {
-    if (length <= this.#place.length) return true;
-    const wanted = Math.min(this.#maxBytes, Math.max(length, 2 * this.#place.length));
+    if (length <= this.#target.length) return true;
+    const wanted = Math.min(this.#maxBytes, Math.max(length, 2 * this.#target.length));
     if (!this.#host.enlarge(this.#body.slot, wanted)) return false;
-    this.#place = this.#host.spaceOf(this.#body.slot);
+    this.#target = this.#host.spaceOf(this.#body.slot);
     return true;
   }
 }

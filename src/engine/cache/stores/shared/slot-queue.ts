@@ -35,9 +35,9 @@ export class SlotQueue implements Fifo<number> {
   }
 
   push(slot: number): void {
-    const { header, older, newer, place } = this.#memory;
+    const { header, older, newer, queue } = this.#memory;
     const newest = header.get(this.#at + NEWEST);
-    place.set(slot, this.#number);
+    queue.set(slot, this.#number);
     older.set(slot, newest);
     newer.set(slot, 0);
     if (newest > 0) newer.set(newest, slot);
@@ -47,13 +47,13 @@ export class SlotQueue implements Fifo<number> {
   }
 
   remove(slot: number): void {
-    const { header, older, newer, place } = this.#memory;
+    const { header, older, newer, queue } = this.#memory;
     const [before, after] = [older.get(slot), newer.get(slot)];
     if (before > 0) newer.set(before, after);
     else header.set(this.#at + OLDEST, after);
     if (after > 0) older.set(after, before);
     else header.set(this.#at + NEWEST, before);
-    place.set(slot, 0);
+    queue.set(slot, 0);
     header.add(this.#at + SIZE, -this.#sizeOf(slot));
   }
 

@@ -43,7 +43,7 @@ export class StoreIndex {
   readonly gone: SlotQueue;
   readonly #memory: StoreMemory;
   readonly #leases: SlotLeases;
-  readonly #places: Evictor;
+  readonly #evictor: Evictor;
 
   constructor(memory: StoreMemory, leases: SlotLeases) {
     this.#memory = memory;
@@ -72,22 +72,22 @@ export class StoreIndex {
         ghostTimes.set(ghostOf(slot), header.get(EVICTIONS));
       },
     };
-    this.#places = new Evictor(memory, leases, { space: this.space, lists: this.lists, objects: this });
+    this.#evictor = new Evictor(memory, leases, { space: this.space, lists: this.lists, objects: this });
   }
 
   /** Opens a slot for writing a body, with room for `bytes`. Returns 0 if there is no room. */
   open(bytes: number, thread: number, textBytes = TEXT_UNITS * UNIT): number {
-    const { header, place } = this.#memory;
+    const { header, queue } = this.#memory;
     const units = unitsFor(bytes) + unitsFor(textBytes);
     if (header.get(PENDING_UNITS) + units > this.#memory.units * PENDING_SHARE) return 0;
     const slot = this.#takeSlot();
-    const at = slot > 0 ? this.#places.take(units, slot) : NONE;
+    const at = slot > 0 ? this.#evictor.take(units, slot) : NONE;
     if (at === NONE) {
       if (slot > 0) this.giveSlot(slot);
       return 0;
     }
     this.#setBody(slot, at, units);
-    place.set(slot, thread + 1);
+    queue.set(slot, thread + 1);
     this.#memory.hits.set(slot, 0);
     this.setState(slot, PENDING);
     header.add(PENDING_UNITS, units);
@@ -102,12 +102,12 @@ export class StoreIndex {
     const { header, bodyAt, bodyUnits, slab } = this.#memory;
     const [before, had, units] = [bodyAt.get(slot), bodyUnits.get(slot), unitsFor(bytes) + TEXT_UNITS];
     if (header.get(PENDING_UNITS) + units - had > this.#memory.units * PENDING_SHARE) return false;
-    if (this.#places.extend({ at: before, units: had, slot }, units - had)) {
+    if (this.#evictor.extend({ at: before, units: had, slot }, units - had)) {
       bodyUnits.set(slot, units);
       header.add(PENDING_UNITS, units - had);
       return true;
     }
-    const at = this.#places.take(units, slot);
+    const at = this.#evictor.take(units, slot);
     if (at === NONE) return false;
     slab.copy(slab, at * UNIT, before * UNIT, (before + had) * UNIT);
     this.#setBody(slot, at, units);
@@ -122,7 +122,7 @@ export class StoreIndex {
    */
   publish(slot: number, text: EncodedDescription): boolean {
     const { keyHash, variantHash, uriHash, textLength, uses, header } = this.#memory;
-    if (!this.#hasPlaceForText(slot, text.bytes)) {
+    if (!this.#hasTextSlot(slot, text.bytes)) {
       this.#freeLater(slot);
       return false;
     }
@@ -145,7 +145,7 @@ export class StoreIndex {
     this.uris.add(slot);
     this.tags.add(slot);
     enqueue(this.lists, slot);
-    this.#noteChange(slot);
+    this.#recordChange(slot);
   }
 
   /** Ends the body. Keeps the room that it needs, plus room after it for a description of this many bytes. */
@@ -177,13 +177,13 @@ export class StoreIndex {
   /** Hides a live object from lookups. */
   withdraw(slot: number): void {
     this.setState(slot, GONE);
-    const { place } = this.#memory;
-    if (place.get(slot) === SMALL_QUEUE) this.lists.small.remove(slot);
-    else if (place.get(slot) === MAIN_QUEUE) this.lists.main.remove(slot);
+    const { queue } = this.#memory;
+    if (queue.get(slot) === SMALL_QUEUE) this.lists.small.remove(slot);
+    else if (queue.get(slot) === MAIN_QUEUE) this.lists.main.remove(slot);
     this.keys.remove(slot);
     this.uris.remove(slot);
     this.tags.remove(slot);
-    this.#noteChange(slot);
+    this.#recordChange(slot);
     this.#memory.header.add(OBJECTS, -1);
   }
 
@@ -192,7 +192,7 @@ export class StoreIndex {
     this.setState(slot, GONE);
     write();
     this.setState(slot, LIVE);
-    this.#noteChange(slot);
+    this.#recordChange(slot);
   }
 
   /** Frees objects that still had readers when they were removed. Returns whether there were any. */
@@ -220,7 +220,7 @@ export class StoreIndex {
     return this.#memory.stamp.get(slot) & STATE_BITS;
   }
 
-  #noteChange(slot: number): void {
+  #recordChange(slot: number): void {
     const { versions, keyHash } = this.#memory;
     const bucket = this.keys.bucketOf(keyHash.get(slot));
     versions.store(bucket, versions.get(bucket) + 1);
@@ -243,12 +243,12 @@ export class StoreIndex {
   }
 
   /** Whether a slot has room for its description, after making room if necessary. */
-  #hasPlaceForText(slot: number, bytes: number): boolean {
+  #hasTextSlot(slot: number, bytes: number): boolean {
     const { textAt, textUnits } = this.#memory;
     const units = unitsFor(bytes);
     if (textUnits.get(slot) === units) return true;
     this.#forgetText(slot);
-    const at = this.#places.take(units, slot);
+    const at = this.#evictor.take(units, slot);
     if (at === NONE) return false;
     textAt.set(slot, at);
     textUnits.set(slot, units);
@@ -263,7 +263,7 @@ export class StoreIndex {
       header.set(UNUSED_SLOT, unused + 1);
       return unused;
     }
-    while (header.get(FREE_SLOT) === 0) if (!this.reap() && this.#places.evict() === 0) return 0;
+    while (header.get(FREE_SLOT) === 0) if (!this.reap() && this.#evictor.evict() === 0) return 0;
     const free = header.get(FREE_SLOT);
     header.set(FREE_SLOT, older.get(free));
     return free;

@@ -76,7 +76,7 @@ export class StoreMemory {
   readonly leases: Cells;
   readonly leaseCells: number;
   /** The thread that writes the body, and later the queue that contains the slot. */
-  readonly place: Cells;
+  readonly queue: Cells;
   readonly older: Cells;
   readonly newer: Cells;
   readonly uses: Cells;
@@ -133,7 +133,7 @@ export class StoreMemory {
     this.textUnits = perSlot();
     this.textLength = perSlot();
     this.leases = take((this.slots + 1) * this.leaseCells);
-    this.place = perSlot();
+    this.queue = perSlot();
     this.older = perSlot();
     this.newer = perSlot();
     this.uses = perSlot();

@@ -84,7 +84,7 @@ export class ObjectFile {
   readonly #inode: bigint;
   readonly #maxPages: number;
   readonly #statements = new Map<string, StatementSync>();
-  #purgesNoted = 0;
+  #purgesRecorded = 0;
 
   /** Throws if the file cannot be opened. */
   constructor({ path, maxBytes, isInMemory }: ObjectFileOptions) {
@@ -179,14 +179,14 @@ export class ObjectFile {
       if (deleted === 0) return;
     } else {
       this.#makeRoom(1);
-      this.#note(purge);
-      if (++this.#purgesNoted % MAX_PURGES === 0) this.#forgetPurges();
+      this.#record(purge);
+      if (++this.#purgesRecorded % MAX_PURGES === 0) this.#forgetPurges();
     }
     // SQLite silently drops the end of a damaged log, which would undo the purge.
     this.#database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
   }
 
-  #note(purge: Purge): void {
+  #record(purge: Purge): void {
     this.#run('purge', ...rowOf(purge));
   }
 
@@ -196,7 +196,7 @@ export class ObjectFile {
     if (at === undefined) return;
     this.#atOnce(() => {
       this.#run('forget', Number(at));
-      this.#note({ by: 'everything', isSoft: false, atMs: Number(at) });
+      this.#record({ by: 'everything', isSoft: false, atMs: Number(at) });
     });
   }
 

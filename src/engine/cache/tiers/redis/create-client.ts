@@ -25,7 +25,7 @@ type ConnectionSettings = Pick<
 >;
 
 /** The settings that locate the server. */
-type PlaceSettings = Omit<ClientOptions, 'replyMapping' | 'retryStrategy'>;
+type LocationSettings = Omit<ClientOptions, 'replyMapping' | 'retryStrategy'>;
 
 interface Address {
   readonly host: string;
@@ -116,11 +116,11 @@ function commonSettings(options: RedisOptions): ConnectionSettings {
   };
 }
 
-function serverSettings({ endpoints: [first], tls }: RedisOptions): PlaceSettings {
+function serverSettings({ endpoints: [first], tls }: RedisOptions): LocationSettings {
   return { ...first, ...(tls && first && 'host' in first && { tls: tlsOf(tls, first.host) }) };
 }
 
-function sentinelSettings(options: RedisOptions): PlaceSettings {
+function sentinelSettings(options: RedisOptions): LocationSettings {
   const { sentinelMaster, sentinelUsername, sentinelPassword, tls, writeTimeoutMs } = options;
   const sentinels = addressesOf(options);
   // The client has one set of TLS options for all Sentinels.

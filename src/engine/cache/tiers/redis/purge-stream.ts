@@ -45,12 +45,12 @@ export class PurgeStream {
     const text = JSON.stringify(message);
     const id =
       (await this.#client.xadd(this.#key, 'MAXLEN', '~', this.#maxEntries, '*', 'purge', text)) ?? '';
-    this.note(id, message);
+    this.record(id, message);
     return id;
   }
 
   /** Remembers an entry. Returns the ID under which it was known before, if any. */
-  note(id: string, message: PurgeMessage): string | undefined {
+  record(id: string, message: PurgeMessage): string | undefined {
     const name = nameOf(message);
     const before = this.#journal.get(name);
     this.#journal.delete(name);
@@ -67,7 +67,7 @@ export class PurgeStream {
     const [first, ...entries] = await this.#read(lastId);
     if (first?.id !== lastId) return this.#compareAll();
     this.#lastId = entries.at(-1)?.id ?? lastId;
-    return { unseen: this.#noteAll(entries), lost: [], hasLostMore: false, hasGap: false };
+    return { unseen: this.#recordAll(entries), lost: [], hasLostMore: false, hasGap: false };
   }
 
   async #compareAll(): Promise<StreamChanges> {
@@ -84,7 +84,7 @@ export class PurgeStream {
     this.#hasRead = true;
     this.#isTruncated ||= trimmedBefore !== undefined;
     this.#lastId = entries.at(-1)?.id;
-    return { unseen: this.#noteAll(entries), lost, hasLostMore, hasGap };
+    return { unseen: this.#recordAll(entries), lost, hasLostMore, hasGap };
   }
 
   #isAfterGap(first: Entry | undefined): boolean {
@@ -93,9 +93,9 @@ export class PurgeStream {
   }
 
   /** Returns the messages that were not known. */
-  #noteAll(entries: readonly Entry[]): readonly PurgeMessage[] {
+  #recordAll(entries: readonly Entry[]): readonly PurgeMessage[] {
     return entries
-      .filter(({ id, message }) => this.note(id, message) === undefined)
+      .filter(({ id, message }) => this.record(id, message) === undefined)
       .map(({ message }) => message);
   }
 

@@ -117,7 +117,7 @@ export class PurgeSync {
   #receive({ id, from, purge }: PurgeMessage): void {
     if (from === this.#self) return;
     const entry = entryOf({ from, purge });
-    if (id !== undefined && this.#streamOf(entry).note(id, entry) === id) return;
+    if (id !== undefined && this.#streamOf(entry).record(id, entry) === id) return;
     this.#options.events.purged(purge, true);
   }
 

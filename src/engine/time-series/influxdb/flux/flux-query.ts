@@ -30,7 +30,7 @@ export function fluxQueryOf(request: QueryRequest): RangeQuery {
     contentType: 'text/csv; charset=utf-8',
     isRewritten: true,
     hints,
-    ask: (steps) => {
+    toSubQuery: (steps) => {
       const { start, stop } = rangeFor(window, steps);
       return fluxSubQuery(request, `${before}range(start: ${start}, stop: ${stop})${after}`);
     },

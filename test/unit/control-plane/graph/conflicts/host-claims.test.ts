@@ -16,7 +16,7 @@ const claim = (id: string, createdAt: number, hostname: string, more: Partial<Ho
     mayShare: false,
     createdAt,
     id,
-    place: 0,
+    position: 0,
     ...more,
   };
 };
@@ -59,7 +59,7 @@ describe('HostClaims', () => {
       mayShare: false,
       createdAt: 1,
       id: 'infra/edge',
-      place: 0,
+      position: 0,
     };
     const below = { ...gateway, delegatedBelow: '*.shop.test' };
     expect(
@@ -107,7 +107,7 @@ describe('HostClaims', () => {
       fc.property(steps, (sequence) => {
         const kept = new HostClaims();
         const known = new Map<HostClaim, string | undefined>();
-        let place = 0;
+        let position = 0;
         for (const step of sequence) {
           for (const [content, fate] of step) {
             const leaving = [...known.keys()][fate % 20];
@@ -115,7 +115,7 @@ describe('HostClaims', () => {
               kept.remove(leaving);
               known.delete(leaving);
             }
-            const arriving = { ...content, place: place++ };
+            const arriving = { ...content, position: position++ };
             kept.add(arriving);
             known.set(arriving, undefined);
           }

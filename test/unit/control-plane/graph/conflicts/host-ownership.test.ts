@@ -29,7 +29,7 @@ describe('ownership of hosts', () => {
           testInput(clusterFrom([...objects.values()])),
         );
         const shared = configuration.virtualHosts.filter(
-          (host) => host.key.startsWith('tcp/[::]') && isAsked(host, configuration),
+          (host) => host.key.startsWith('tcp/[::]') && isRequested(host, configuration),
         );
         const namespaceOf = new Map(configuration.routes.map(({ key, namespace }) => [key, namespace]));
         for (const { key, routes } of shared) {
@@ -43,7 +43,7 @@ describe('ownership of hosts', () => {
 });
 
 /** A request meets the most specific server alone: what a broader one has for its host answers nobody. */
-function isAsked({ key, hostname }: VirtualHost, { listeners }: ProxyConfiguration): boolean {
+function isRequested({ key, hostname }: VirtualHost, { listeners }: ProxyConfiguration): boolean {
   const { servers = [] } = listeners.find((listener) => key.startsWith(`${listener.key}|`)) ?? {};
   const [met] = hostnameChain(hostname).flatMap((one) => servers.filter((server) => server.hostname === one));
   if (!met) throw new Error(`${key} has no server`);

@@ -39,7 +39,7 @@ describe('GenerationCache', () => {
         const cache = new GenerationCache<object>();
         let model = new Map<string, object>();
         for (const steps of passes) {
-          const asked = new Map<string, object>();
+          const requests = new Map<string, object>();
           for (const { key, isSet } of steps) {
             const known = cache.find(key);
             expect(known).to.equal(model.get(key));
@@ -47,10 +47,10 @@ describe('GenerationCache', () => {
             if (!entry) continue;
             if (isSet) cache.set(key, entry);
             model.set(key, entry);
-            asked.set(key, entry);
+            requests.set(key, entry);
           }
           cache.endGeneration();
-          model = asked;
+          model = requests;
         }
       }),
     );

@@ -7,10 +7,10 @@ const ANN = { username: 'ann', uid: '1', groups: ['shop'], extra: { scopes: ['a'
 
 /** An API server that knows one token and one permission. */
 class Reviews {
-  readonly asked: unknown[] = [];
+  readonly requests: unknown[] = [];
 
   create(path: string, body: object): Promise<unknown> {
-    this.asked.push(valueAt(body, 'spec'));
+    this.requests.push(valueAt(body, 'spec'));
     if (path.endsWith('/tokenreviews')) {
       const authenticated = valueAt(body, 'spec', 'token') === 't';
       return Promise.resolve({ status: authenticated ? { authenticated, user: ANN } : { user: {} } });
@@ -25,7 +25,7 @@ describe('reviewToken', () => {
     const reviews = new Reviews();
     expect(await reviewToken(reviews, 't', 'shop')).to.deep.equal({ caller: 'ann' });
     const { username: user, ...rest } = ANN;
-    expect(reviews.asked).to.deep.equal([
+    expect(reviews.requests).to.deep.equal([
       { token: 't' },
       {
         user,
@@ -45,6 +45,6 @@ describe('reviewToken', () => {
   it('knows nobody by a token that the cluster does not know', async () => {
     const reviews = new Reviews();
     expect(await reviewToken(reviews, 'wrong', 'shop')).to.have.property('status', 401);
-    expect(reviews.asked).to.have.length(1);
+    expect(reviews.requests).to.have.length(1);
   });
 });

@@ -36,13 +36,13 @@ describe('kube/bundle-version', () => {
     });
 
   it('asks once while the CRDs stay', async () => {
-    let asked = 0;
+    let requests = 0;
     const get = (): Promise<unknown> => {
-      asked += 1;
+      requests += 1;
       return crd('v1.6.3')();
     };
     await read(get, GATEWAYS, new Map(GATEWAYS));
-    expect(asked).to.equal(1);
+    expect(requests).to.equal(1);
   });
 
   it('does without the permission to look', async () => {

@@ -31,10 +31,10 @@ const KINDS: readonly KindDescription[] = [
 /** An API server of which only discovery is asked. */
 class FakeDiscovery {
   readonly plurals = new Map<string, readonly string[] | 'broken'>();
-  asked = 0;
+  requests = 0;
 
   get(path: string): Promise<unknown> {
-    this.asked += 1;
+    this.requests += 1;
     const names = this.plurals.get(path);
     if (names === undefined) return Promise.reject(refusal(`GET ${path}`, 404, undefined));
     if (names === 'broken') return Promise.reject(refusal(`GET ${path}`, 503, undefined));
@@ -86,11 +86,11 @@ describe('kube/discovery', () => {
     expect(seen).to.deep.equal(['Gateway.v1 Service.v1']);
     expect(discovery.find('Gateway')).to.deep.include({ version: 'v1', plural: 'gateways' });
     expect(discovery.find('TCPRoute')).to.equal(undefined);
-    const asked = server.asked;
+    const requests = server.requests;
     await pass(59_999);
-    expect(server.asked).to.equal(asked);
+    expect(server.requests).to.equal(requests);
     await pass(1);
-    expect(server.asked).to.equal(asked * 2);
+    expect(server.requests).to.equal(requests * 2);
     expect(seen).to.have.length(1);
   });
 
@@ -153,9 +153,9 @@ describe('kube/discovery', () => {
     await pass(5_000);
     const waiting = logs.filter(({ msg }) => msg.startsWith('waiting for required kinds'));
     expect(waiting.map(({ kinds }) => kinds)).to.deep.equal([['Gateway.g']]);
-    const asked = server.asked;
+    const requests = server.requests;
     await pass(5_000);
-    expect(server.asked).to.be.greaterThan(asked);
+    expect(server.requests).to.be.greaterThan(requests);
     server.plurals.set('/apis/g/v1', ['gateways']);
     await pass(5_000);
     expect(logs.at(-1)?.msg).to.equal('all required kinds are served');
@@ -163,12 +163,12 @@ describe('kube/discovery', () => {
 
   it('looks soon, and once, when watches were told that their kind is not there', async () => {
     await settled();
-    const asked = server.asked;
+    const requests = server.requests;
     discovery.probeSoon();
     discovery.probeSoon();
     await pass(500);
-    expect(server.asked).to.equal(asked * 2);
+    expect(server.requests).to.equal(requests * 2);
     await pass(1_000);
-    expect(server.asked).to.equal(asked * 2);
+    expect(server.requests).to.equal(requests * 2);
   });
 });

@@ -82,7 +82,7 @@ describe('kube/key-secret', () => {
   });
 
   it('passes over what is no key, and makes one', async () => {
-    api.put(PATH, { metadata: { name: 'keys' }, data: { note: 'aGVsbG8=', '17': 'c2hvcnQ=' } });
+    api.put(PATH, { metadata: { name: 'keys' }, data: { record: 'aGVsbG8=', '17': 'c2hvcnQ=' } });
     const seen = replica();
     await settled();
     expect(stored()).to.have.length(1);

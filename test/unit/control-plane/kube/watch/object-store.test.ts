@@ -75,14 +75,14 @@ describe('kube/object-store', () => {
   });
 
   it('lets an observer see every raw object, also those that cannot be read, and hear when one goes', () => {
-    const heard: string[] = [];
+    const received: string[] = [];
     const store = new ObjectStore(decodeThing, {
-      seen: (key) => heard.push(`seen ${key}`),
-      gone: (key) => heard.push(`gone ${key}`),
+      seen: (key) => received.push(`seen ${key}`),
+      gone: (key) => received.push(`gone ${key}`),
     });
     store.replace([rawThing('a', '1'), rawThing('b', '2', '')]);
     store.replace([rawThing('a', '1')]);
-    expect(heard).to.deep.equal(['seen ns/a', 'seen ns/b', 'gone ns/b']);
+    expect(received).to.deep.equal(['seen ns/a', 'seen ns/b', 'gone ns/b']);
   });
 
   it('passes over items that have no name', () => {

@@ -222,10 +222,10 @@ describe('kube/reflector', () => {
   it(
     'asks for discovery when the kind is not there',
     marbles(({ cold, scheduler, flush }) => {
-      let asked = 0;
+      let requests = 0;
       const options = {
         onMissing: () => {
-          asked += 1;
+          requests += 1;
         },
       };
       const lists = [cold<RawList>('#', {}, failed(404))];
@@ -235,7 +235,7 @@ describe('kube/reflector', () => {
         subscription.unsubscribe();
       }, 100);
       flush();
-      expect(asked).to.equal(1);
+      expect(requests).to.equal(1);
     }),
   );
 

@@ -68,8 +68,8 @@ describe('an authentication service asked about each request', () => {
     await run(exchange, guardOf({ setHeaders: [{ name: 'X-Tenant', value: 't' }] }), () => {
       service.sendResponse(200);
     });
-    expect(service.asked).to.include({ method: 'GET', authority: 'auth.test', path: '/oauth2/auth' });
-    expect(fieldsOf(service.asked!.fields)).to.deep.equal({
+    expect(service.requests).to.include({ method: 'GET', authority: 'auth.test', path: '/oauth2/auth' });
+    expect(fieldsOf(service.requests!.fields)).to.deep.equal({
       'cdn-loop': 'trickster-gateway',
       cookie: 'session=1',
       'x-original-url': 'http://a.test:80/a?b=1',
@@ -109,7 +109,7 @@ describe('an authentication service asked about each request', () => {
     await run(exchange, guardOf({ responseHeaders: ['Authorization'] }), () => {
       service.sendResponse(200, ['authorization', 'Bearer long']);
     });
-    expect(service.asked?.fields.get('authorization')).to.equal('Bearer short');
+    expect(service.requests?.fields.get('authorization')).to.equal('Bearer short');
     expect(exchange.request.fields.getAll('authorization')).to.deep.equal(['Bearer long']);
   });
 
@@ -222,9 +222,9 @@ describe('an authentication service asked about each request', () => {
     expect((await run(request('a'), guard)).request.fields.get('x-user')).to.equal('alice');
     expect((await run(request('b', '/second'), guard)).sent['location']).to.contain('%2Fsecond');
     nowMs = 1_100;
-    const asked = await run(request('a'), guard, () => {
+    const requests = await run(request('a'), guard, () => {
       service.sendResponse(403);
     });
-    expect(asked.status).to.equal(403);
+    expect(requests.status).to.equal(403);
   });
 });

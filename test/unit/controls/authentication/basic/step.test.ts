@@ -10,11 +10,11 @@ import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 /** Verifies at once, and notes what it was asked. */
 class CountingVerifier {
-  readonly asked: string[] = [];
+  readonly requests: string[] = [];
   fault: Error | undefined;
 
   async verify(password: string, stored: string): Promise<boolean> {
-    this.asked.push(stored);
+    this.requests.push(stored);
     await Promise.resolve();
     if (this.fault) throw this.fault;
     return verifyPassword(password, stored);
@@ -44,7 +44,7 @@ describe('basic authentication', () => {
     });
   }
 
-  function ask(tested: BasicAuthenticator, credentials?: string): Verdict | Promise<Verdict> {
+  function sendRequest(tested: BasicAuthenticator, credentials?: string): Verdict | Promise<Verdict> {
     const authorization = `Basic ${Buffer.from(credentials ?? '').toString('base64')}`;
     return tested.authenticate(
       new FakeExchange(credentials === undefined ? {} : { headers: { authorization } }),
@@ -52,7 +52,7 @@ describe('basic authentication', () => {
   }
 
   it('lets a user with the right password in and tells the backend who it is', async () => {
-    const verdict = await ask(authenticator({ userHeader: 'X-User' }), 'jürgen:geheim');
+    const verdict = await sendRequest(authenticator({ userHeader: 'X-User' }), 'jürgen:geheim');
     expect(verdict).to.deep.include({
       allowed: true,
       user: 'jürgen',
@@ -62,7 +62,7 @@ describe('basic authentication', () => {
 
   it('asks everybody else for a password', async () => {
     for (const credentials of [undefined, 'jürgen:wrong', 'nobody:geheim', 'jürgen', 'jürgen:']) {
-      expect(await ask(authenticator(), credentials)).to.deep.include({
+      expect(await sendRequest(authenticator(), credentials)).to.deep.include({
         allowed: false,
         status: 401,
         challenges: ['Basic realm="The \\"team\\"", charset="UTF-8"'],
@@ -71,38 +71,38 @@ describe('basic authentication', () => {
   });
 
   it('verifies a password for users that do not exist as well', async () => {
-    expect(await ask(authenticator(), 'nobody:geheim')).to.include({ status: 401 });
-    expect(verifier.asked).to.deep.equal([BCRYPT]);
+    expect(await sendRequest(authenticator(), 'nobody:geheim')).to.include({ status: 401 });
+    expect(verifier.requests).to.deep.equal([BCRYPT]);
   });
 
   it('remembers who was right for minutes and who was wrong for seconds', async () => {
     const tested = authenticator();
-    await ask(tested, 'jürgen:geheim');
-    await ask(tested, 'jürgen:wrong');
+    await sendRequest(tested, 'jürgen:geheim');
+    await sendRequest(tested, 'jürgen:wrong');
     nowMs = 9_000;
-    expect(ask(tested, 'jürgen:geheim')).to.include({ allowed: true });
-    expect(ask(tested, 'jürgen:wrong')).to.include({ allowed: false });
+    expect(sendRequest(tested, 'jürgen:geheim')).to.include({ allowed: true });
+    expect(sendRequest(tested, 'jürgen:wrong')).to.include({ allowed: false });
     nowMs = 290_000;
-    expect(ask(tested, 'jürgen:geheim')).to.include({ allowed: true });
-    await ask(tested, 'jürgen:wrong');
+    expect(sendRequest(tested, 'jürgen:geheim')).to.include({ allowed: true });
+    await sendRequest(tested, 'jürgen:wrong');
     nowMs = 310_000;
-    await ask(tested, 'jürgen:geheim');
-    expect(verifier.asked).to.have.length(4);
+    await sendRequest(tested, 'jürgen:geheim');
+    expect(verifier.requests).to.have.length(4);
   });
 
   it('verifies once for requests that come together', async () => {
     const tested = authenticator();
-    const verdicts = await Promise.all([1, 2, 3].map(async () => ask(tested, 'jürgen:geheim')));
+    const verdicts = await Promise.all([1, 2, 3].map(async () => sendRequest(tested, 'jürgen:geheim')));
     expect(verdicts.map(({ allowed }) => allowed)).to.deep.equal([true, true, true]);
-    expect(verifier.asked).to.have.length(1);
+    expect(verifier.requests).to.have.length(1);
   });
 
   it('lets nobody in while passwords cannot be verified, and remembers nothing of it', async () => {
     const tested = authenticator();
     verifier.fault = new Error('the thread is gone');
-    expect(await ask(tested, 'jürgen:geheim')).to.include({ allowed: false, status: 503 });
+    expect(await sendRequest(tested, 'jürgen:geheim')).to.include({ allowed: false, status: 503 });
     verifier.fault = undefined;
-    expect(await ask(tested, 'jürgen:geheim')).to.include({ allowed: true });
+    expect(await sendRequest(tested, 'jürgen:geheim')).to.include({ allowed: true });
   });
 
   it('takes the credentials out of the request unless the backend wants them', () => {
@@ -114,7 +114,7 @@ describe('basic authentication', () => {
 
   it('answers at once where a hash takes no time', () => {
     const tested = authenticator({ users: new Map([['a', '{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=']]) });
-    expect(ask(tested, 'a:password')).to.include({ allowed: true });
-    expect(ask(tested, 'a:Password')).to.include({ allowed: false });
+    expect(sendRequest(tested, 'a:password')).to.include({ allowed: true });
+    expect(sendRequest(tested, 'a:Password')).to.include({ allowed: false });
   });
 });

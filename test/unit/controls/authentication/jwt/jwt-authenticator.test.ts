@@ -65,7 +65,7 @@ describe('bearer tokens', () => {
     });
   }
 
-  function ask(tested: JwtAuthenticator, token: string): Verdict | Promise<Verdict> {
+  function sendRequest(tested: JwtAuthenticator, token: string): Verdict | Promise<Verdict> {
     return tested.authenticate(new FakeExchange({ headers: { authorization: `bearer ${token}` } }));
   }
 
@@ -91,10 +91,10 @@ describe('bearer tokens', () => {
       evil: 'a\r\nx-admin: 1',
     });
     const admission = { allowed: true, user: 'alice', identity: ['x-roles', 'a,b', 'x-team', '7'] };
-    expect(await ask(tested, token)).to.deep.include(admission);
-    expect(ask(tested, token)).to.deep.include(admission);
+    expect(await sendRequest(tested, token)).to.deep.include(admission);
+    expect(sendRequest(tested, token)).to.deep.include(admission);
     nowMs += 61_000;
-    expect(await ask(tested, token)).to.deep.include({
+    expect(await sendRequest(tested, token)).to.deep.include({
       status: 401,
       challenges: ['Bearer realm="shop", error="invalid_token", error_description="the token has expired"'],
     });
@@ -107,24 +107,24 @@ describe('bearer tokens', () => {
   ] as const) {
     it(`are refused when they are for ${what}`, async () => {
       const token = await first.sign(claims);
-      expect(await ask(authenticator(), token)).to.include({ status: 401, detail: reason });
+      expect(await sendRequest(authenticator(), token)).to.include({ status: 401, detail: reason });
     });
   }
 
   it('may be a little late when a leeway is given', async () => {
     const token = await first.sign({ exp: NOW - 5 });
-    expect(await ask(authenticator(), token)).to.include({ allowed: false });
-    expect(await ask(authenticator({ leewaySeconds: 10 }), token)).to.include({ allowed: true });
+    expect(await sendRequest(authenticator(), token)).to.include({ allowed: false });
+    expect(await sendRequest(authenticator({ leewaySeconds: 10 }), token)).to.include({ allowed: true });
   });
 
   it('are refused when they are unsigned, damaged, or signed in another way or by somebody else', async () => {
     const token = await first.sign({});
     const [, payload = ''] = token.split('.');
     const unsigned = `${Buffer.from('{"alg":"none"}').toString('base64url')}.${payload}.`;
-    const stranger = await (await signer('one')).sign({});
-    for (const bad of [unsigned, `${token}x`, 'x', stranger, `${token.slice(0, -8)}AAAAAAAA`])
-      expect(await ask(authenticator(), bad)).to.include({ allowed: false, status: 401 });
-    expect(await ask(authenticator({ algorithms: ['RS256'] }), token)).to.include({ status: 401 });
+    const outsider = await (await signer('one')).sign({});
+    for (const bad of [unsigned, `${token}x`, 'x', outsider, `${token.slice(0, -8)}AAAAAAAA`])
+      expect(await sendRequest(authenticator(), bad)).to.include({ allowed: false, status: 401 });
+    expect(await sendRequest(authenticator({ algorithms: ['RS256'] }), token)).to.include({ status: 401 });
   });
 
   it('are none when there are two, of which the backend could take the other one', async () => {
@@ -135,32 +135,32 @@ describe('bearer tokens', () => {
 
   it('need not name their key', async () => {
     const tested = authenticator();
-    expect(await ask(tested, await first.sign({}, false))).to.include({ allowed: true });
-    expect(await ask(tested, await second.sign({}, false))).to.include({ allowed: true });
-    expect(await ask(tested, await (await signer('x')).sign({}, false))).to.include({ status: 401 });
+    expect(await sendRequest(tested, await first.sign({}, false))).to.include({ allowed: true });
+    expect(await sendRequest(tested, await second.sign({}, false))).to.include({ allowed: true });
+    expect(await sendRequest(tested, await (await signer('x')).sign({}, false))).to.include({ status: 401 });
   });
 
   it('without a wanted scope or claim are forbidden, and the client hears which scope it needs', async () => {
     const scoped = authenticator({ scopes: ['read', 'write'] });
-    expect(await ask(scoped, await first.sign({ scope: 'read other' }))).to.deep.include({
+    expect(await sendRequest(scoped, await first.sign({ scope: 'read other' }))).to.deep.include({
       status: 403,
       challenges: [
         'Bearer realm="shop", error="insufficient_scope", error_description="the token lacks a required scope", scope="read write"',
       ],
     });
-    expect(await ask(scoped, await first.sign({ scope: 'write read' }))).to.include({ allowed: true });
-    expect(await ask(scoped, await first.sign({ scp: ['read', 'write'] }))).to.include({ allowed: true });
+    expect(await sendRequest(scoped, await first.sign({ scope: 'write read' }))).to.include({ allowed: true });
+    expect(await sendRequest(scoped, await first.sign({ scp: ['read', 'write'] }))).to.include({ allowed: true });
     const claimed = authenticator({
       requiredClaims: [
         { claim: 'groups', values: ['ops', 'dev'] },
         { claim: 'email', values: [] },
       ],
     });
-    expect(await ask(claimed, await first.sign({ groups: ['dev'], email: 'a@b.c' }))).to.include({
+    expect(await sendRequest(claimed, await first.sign({ groups: ['dev'], email: 'a@b.c' }))).to.include({
       allowed: true,
     });
-    expect(await ask(claimed, await first.sign({ groups: ['dev'] }))).to.include({ status: 403 });
-    expect(await ask(claimed, await first.sign({ groups: 'sales', email: 'a@b.c' }))).to.include({
+    expect(await sendRequest(claimed, await first.sign({ groups: ['dev'] }))).to.include({ status: 403 });
+    expect(await sendRequest(claimed, await first.sign({ groups: 'sales', email: 'a@b.c' }))).to.include({
       status: 403,
     });
   });
@@ -212,37 +212,37 @@ describe('bearer tokens', () => {
     });
 
     it('are good with a key that it has just begun to use, and unknown keys do not make it work', async () => {
-      expect(await ask(tested, await first.sign({}))).to.include({ allowed: true });
+      expect(await sendRequest(tested, await first.sign({}))).to.include({ allowed: true });
       published = [first, second];
-      expect(await ask(tested, await second.sign({}))).to.include({ allowed: false });
+      expect(await sendRequest(tested, await second.sign({}))).to.include({ allowed: false });
       nowMs += 10_000;
-      expect(await ask(tested, await second.sign({}))).to.include({ allowed: true });
-      const stranger = await signer('three');
-      for (let i = 0; i < 5; i++) await ask(tested, await stranger.sign({}));
+      expect(await sendRequest(tested, await second.sign({}))).to.include({ allowed: true });
+      const outsider = await signer('three');
+      for (let i = 0; i < 5; i++) await sendRequest(tested, await outsider.sign({}));
       expect(loads).to.equal(2);
     });
 
     it('count on while it is gone, and are closed out when it never was there', async () => {
       isDown = true;
-      expect(await ask(tested, await first.sign({}))).to.include({ allowed: false, status: 503 });
+      expect(await sendRequest(tested, await first.sign({}))).to.include({ allowed: false, status: 503 });
       isDown = false;
       nowMs += 1_000;
-      expect(await ask(tested, await first.sign({}))).to.include({ allowed: true });
+      expect(await sendRequest(tested, await first.sign({}))).to.include({ allowed: true });
       isDown = true;
       nowMs += 40 * 60_000;
-      expect(await ask(tested, await first.sign({ exp: nowMs / 1000 + 60 }))).to.include({ allowed: true });
+      expect(await sendRequest(tested, await first.sign({ exp: nowMs / 1000 + 60 }))).to.include({ allowed: true });
       expect(faults).to.deep.equal(['ECONNREFUSED', 'ECONNREFUSED']);
     });
 
     it('are bad once it has withdrawn their key', async () => {
       const token = await first.sign({ exp: NOW + 3600 });
-      expect(await ask(tested, token)).to.include({ allowed: true });
+      expect(await sendRequest(tested, token)).to.include({ allowed: true });
       published = [second];
       nowMs += 5 * 60_000;
       // Finds out that there are other keys, in the background.
-      await ask(tested, token);
+      await sendRequest(tested, token);
       await new Promise(setImmediate);
-      expect(await ask(tested, token)).to.include({ allowed: false });
+      expect(await sendRequest(tested, token)).to.include({ allowed: false });
     });
   });
 });

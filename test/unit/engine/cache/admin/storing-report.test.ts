@@ -34,9 +34,9 @@ describe('the report of storing', () => {
   it('names the reason that was seen most over all workers', () => {
     const { report, workers, counts } = setup();
     const [one, two] = workers;
-    for (let i = 0; i < 4; i++) one.ask({ target: `/${i}` }, { headers: { 'cache-control': 'private' } });
+    for (let i = 0; i < 4; i++) one.sendRequest({ target: `/${i}` }, { headers: { 'cache-control': 'private' } });
     expect(refusals(report), 'too few answers to say anything').to.deep.equal([]);
-    for (let i = 0; i < 16; i++) two.ask({ target: `/${i}` });
+    for (let i = 0; i < 16; i++) two.sendRequest({ target: `/${i}` });
     expect(refusals(report)).to.deep.equal(['no-lifetime']);
     expect(counts(), 'told ever more rarely').to.deep.equal({ update: 8, changes: 2 });
   });
@@ -44,19 +44,19 @@ describe('the report of storing', () => {
   it('is content for good as soon as one response was stored', () => {
     const { report, workers, counts } = setup();
     const [one, two] = workers;
-    for (let i = 0; i < 8; i++) one.ask({ target: `/${i}` });
+    for (let i = 0; i < 8; i++) one.sendRequest({ target: `/${i}` });
     expect(refusals(report)).to.deep.equal(['no-lifetime']);
-    two.ask({ target: '/a' }, { headers: { 'cache-control': 'max-age=60' } });
+    two.sendRequest({ target: '/a' }, { headers: { 'cache-control': 'max-age=60' } });
     expect(refusals(report)).to.deep.equal([undefined]);
     const { update } = counts();
-    for (let i = 0; i < 99; i++) two.ask({ target: `/${i}` });
+    for (let i = 0; i < 99; i++) two.sendRequest({ target: `/${i}` });
     expect(refusals(report)).to.deep.equal([undefined]);
     expect(counts().update, 'nothing more to tell').to.equal(update);
   });
 
   it('does not count errors', () => {
     const { report, workers } = setup();
-    for (let i = 0; i < 20; i++) workers[0].ask({ target: `/${i}` }, { status: 500 });
+    for (let i = 0; i < 20; i++) workers[0].sendRequest({ target: `/${i}` }, { status: 500 });
     expect(refusals(report)).to.deep.equal([]);
   });
 });

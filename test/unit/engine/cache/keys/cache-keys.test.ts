@@ -17,8 +17,8 @@ describe('CacheKeys', () => {
     const keys = new CacheKeys('owner', WHOLE_URL);
     const owners = new Map<string, string>();
     fc.assert(
-      fc.property(fc.array(fc.tuple(authority, path), { maxLength: 12 }), (asked) => {
-        for (const [host, target] of asked) {
+      fc.property(fc.array(fc.tuple(authority, path), { maxLength: 12 }), (requests) => {
+        for (const [host, target] of requests) {
           const key = keys.of(exchangeOf(host, target)).text;
           expect(key).to.equal(new CacheKeys('owner', WHOLE_URL).of(exchangeOf(host, target)).text);
           const uri = `${host.toLowerCase()}${target}`;

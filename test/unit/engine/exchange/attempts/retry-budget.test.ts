@@ -7,14 +7,14 @@ describe('RetryBudget', () => {
   it('allows a share of the requests', () => {
     const budget = new RetryBudget(policy, new Int32Array(16), () => 10_000);
     expect(budget.take(), 'without a request').to.equal(false);
-    for (let i = 0; i < 4; i++) budget.noteRequest();
+    for (let i = 0; i < 4; i++) budget.recordRequest();
     expect([budget.take(), budget.take(), budget.take()]).to.deep.equal([true, true, false]);
   });
 
   it('weighs the interval before, and forgets older ones', () => {
     let now = 10_000;
     const budget = new RetryBudget(policy, new Int32Array(16), () => now);
-    for (let i = 0; i < 8; i++) budget.noteRequest();
+    for (let i = 0; i < 8; i++) budget.recordRequest();
     now = 11_500;
     expect([budget.take(), budget.take(), budget.take()]).to.deep.equal([true, true, false]);
     now = 15_000;
@@ -31,7 +31,7 @@ describe('RetryBudget', () => {
     const take = (times: number): number =>
       Array.from({ length: times }, () => budget.take()).filter(Boolean).length;
     expect(take(5)).to.equal(1);
-    for (let i = 0; i < 100; i++) budget.noteRequest();
+    for (let i = 0; i < 100; i++) budget.recordRequest();
     expect(take(50)).to.equal(19);
     now = 11_500;
     // Half of the interval before still counts: 50 requests and 10 retries.
@@ -46,7 +46,7 @@ describe('RetryBudget', () => {
       new RetryBudget(policy, cells, () => 10_000),
       new RetryBudget(policy, cells, () => 10_000),
     ];
-    for (let i = 0; i < 2; i++) one.noteRequest();
+    for (let i = 0; i < 2; i++) one.recordRequest();
     expect([other.take(), one.take(), other.take()]).to.deep.equal([true, false, false]);
   });
 

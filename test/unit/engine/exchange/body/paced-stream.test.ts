@@ -29,12 +29,12 @@ describe('PacedStream', () => {
     const stream = new PacedStream(client, exchange, wheel, paces);
     /** What the client gets in so many ms. */
     const pass = (ms: number): string => {
-      const before = client.heard.length;
+      const before = client.received.length;
       for (const end = now + ms; now < end;) {
         now += 10;
         wheel.advance();
       }
-      return client.heard.slice(before).join('').replaceAll('data ', '');
+      return client.received.slice(before).join('').replaceAll('data ', '');
     };
     return { client, stream, pass };
   }
@@ -46,19 +46,19 @@ describe('PacedStream', () => {
   it('sends what is too fast in parts, and holds its producer up until all of it has left', () => {
     const { client, stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
     expect(stream.sendHead(new PlainResponseHead(200), chunk(text(100), true))).to.equal(PENDING);
-    expect(client.heard).to.deep.equal(['head 200', `data ${text(10)}`]);
+    expect(client.received).to.deep.equal(['head 200', `data ${text(10)}`]);
     expect(pass(500).length).to.be.within(35, 50);
     expect(calls).to.deep.equal([]);
     expect(pass(600).at(-1)).to.equal('.');
     expect(calls).to.deep.equal(['go on']);
-    expect(client.heard.join('').match(/x/g)).to.have.length(100);
+    expect(client.received.join('').match(/x/g)).to.have.length(100);
   });
 
   it('lets the first bytes go', () => {
     const { client, stream } = paced({ bytesPerSecond: 100, afterBytes: 90 });
     expect(stream.sendHead(new PlainResponseHead(200), chunk(text(50)))).to.equal(WRITTEN);
     expect(stream.sendData(chunk(text(51)))).to.equal(PENDING);
-    expect(client.heard.at(-1)).to.equal(`data ${text(50)}`);
+    expect(client.received.at(-1)).to.equal(`data ${text(50)}`);
   });
 
   it('keeps to the strictest limit', () => {

@@ -39,13 +39,13 @@ describe('external authorization over HTTP', () => {
     const headers = { authorization: 'Bearer x', 'x-token': 't', cookie: 'secret' };
     const exchange = new FakeExchange({ method: 'PUT', target: '/a?b=1', authority: 'a.test:80', headers });
     expect(run(exchange)).to.equal(SUSPENDED);
-    expect(service.asked).to.include({
+    expect(service.requests).to.include({
       method: 'PUT',
       authority: 'a.test:80',
       path: '/check/a?b=1',
       contentLength: 0,
     });
-    expect(fieldsOf(service.asked!.fields)).to.deep.equal({
+    expect(fieldsOf(service.requests!.fields)).to.deep.equal({
       authorization: 'Bearer x',
       'x-token': 't',
       'cdn-loop': 'trickster-gateway',
@@ -149,12 +149,12 @@ describe('external authorization over HTTP', () => {
     it(`sends the whole body or refuses it: length ${contentLength}`, () => {
       expect(run(greeting(contentLength), { forwardBodyBytes: 11 })).to.equal(SUSPENDED);
       expect(service.body).to.equal('hello world');
-      expect(service.asked?.fields.get('content-length')).to.equal('11');
-      service.asked = undefined;
+      expect(service.requests?.fields.get('content-length')).to.equal('11');
+      service.requests = undefined;
       const large = greeting(contentLength);
       run(large, { forwardBodyBytes: 10 });
       expect(large.refusedWith?.status).to.equal(413);
-      expect(service.asked).to.equal(undefined);
+      expect(service.requests).to.equal(undefined);
     });
   }
 });

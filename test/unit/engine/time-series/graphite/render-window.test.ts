@@ -109,10 +109,10 @@ describe('renderWindow', () => {
     const window = renderWindow(request, 10);
     expect(window).to.include({ perPoint: 4 });
     const { to } = window.steps;
-    const asked = parametersFor(request, window, { from: to - 1, to });
-    expect(asked).to.include({ maxDataPoints: 4, until: window.end - 1, from: window.end - 4 * 40 - 1 });
+    const requests = parametersFor(request, window, { from: to - 1, to });
+    expect(requests).to.include({ maxDataPoints: 4, until: window.end - 1, from: window.end - 4 * 40 - 1 });
     // The start is as old as the client's, so the same archive is read.
-    expect((asked?.['now'] ?? 0) - (asked?.['from'] ?? 0)).to.equal(3600);
+    expect((requests?.['now'] ?? 0) - (requests?.['from'] ?? 0)).to.equal(3600);
     expect(parametersFor(request, window, window.steps)).to.equal(undefined);
   });
 });

@@ -25,7 +25,7 @@ class Bench {
       this.calls.push(`failed ${typeof error === 'number' ? error : error.code}`),
   };
   onReceived: () => void = () => undefined;
-  readonly #landings = new Map<unknown, Buffer>();
+  readonly #readBuffers = new Map<unknown, Buffer>();
   readonly raw = this.stream();
   readonly input = new HandleInput(this.bindings, this.raw, this.owner as unknown as HandleOwner);
 
@@ -33,24 +33,24 @@ class Bench {
     const stream: unknown = {
       readStart: () => this.calls.push('start') * 0,
       readStop: () => this.calls.push('stop') * 0,
-      useUserBuffer: (buffer: Buffer) => this.#landings.set(stream, buffer),
+      useUserBuffer: (buffer: Buffer) => this.#readBuffers.set(stream, buffer),
     };
     return stream as TcpHandle;
   }
 
   /** Bytes land as libuv lets them; answers where they have landed. */
   arrive(text: string, stream = this.raw): Buffer {
-    const landing = this.#landings.get(stream);
-    if (landing === undefined) throw new Error('nowhere to land');
-    landing.write(text, 'latin1');
+    const readBuffer = this.#readBuffers.get(stream);
+    if (readBuffer === undefined) throw new Error('nowhere to land');
+    readBuffer.write(text, 'latin1');
     this.signal(text.length, stream);
-    return landing;
+    return readBuffer;
   }
 
   signal(lengthOrError: number, stream = this.raw): void {
     this.bindings.state[0] = lengthOrError;
     const next = stream.onread();
-    if (next !== undefined) this.#landings.set(stream, next);
+    if (next !== undefined) this.#readBuffers.set(stream, next);
   }
 
   secure(): { readonly layer: { secured: boolean }; readonly stream: TcpHandle } {

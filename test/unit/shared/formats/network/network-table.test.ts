@@ -41,16 +41,16 @@ const rows = fc.array(fc.record({ network, verdict: fc.constantFrom(1, 2) }), { 
 describe('NetworkTable', () => {
   it('finds what the smallest network around an address says', () => {
     fc.assert(
-      fc.property(rows, address, (given, asked) => {
+      fc.property(rows, address, (given, requests) => {
         let expected = 0;
         let longest = -1;
         for (const row of given) {
           const length = lengthOf(row.network);
-          if (!contains(row.network, asked) || length < longest) continue;
+          if (!contains(row.network, requests) || length < longest) continue;
           expected = length === longest ? Math.max(expected, row.verdict) : row.verdict;
           longest = length;
         }
-        expect(new NetworkTable(given).find(asked)).to.equal(expected);
+        expect(new NetworkTable(given).find(requests)).to.equal(expected);
       }),
       { numRuns: 2_000 },
     );
@@ -58,10 +58,10 @@ describe('NetworkTable', () => {
 
   it('finds 2 wherever any network says so, when 2 takes precedence', () => {
     fc.assert(
-      fc.property(rows, address, (given, asked) => {
-        const around = given.filter((row) => contains(row.network, asked)).map(({ verdict }) => verdict);
+      fc.property(rows, address, (given, requests) => {
+        const around = given.filter((row) => contains(row.network, requests)).map(({ verdict }) => verdict);
         const table = new NetworkTable(given, (_inner, outer) => outer !== 2);
-        expect(table.find(asked)).to.equal(Math.max(0, ...around));
+        expect(table.find(requests)).to.equal(Math.max(0, ...around));
       }),
       { numRuns: 2_000 },
     );

@@ -26,12 +26,12 @@ describe('KeptOrder', () => {
       fc.property(edits, (sequence) => {
         const order = new KeptOrder(byRank);
         let list = elements;
-        for (const [place, edit] of sequence) {
-          const element = elements[place]!;
+        for (const [position, edit] of sequence) {
+          const element = elements[position]!;
           const rest = list.filter(({ rank }) => rank !== element.rank);
           if (edit === 0) list = rest;
           else if (edit === 1) list = [...rest, { ...element }];
-          else list = rest.toSpliced(place, 0, { ...element });
+          else list = rest.toSpliced(position, 0, { ...element });
           expect(order.sort(list)).to.deep.equal(list.toSorted(byRank));
         }
       }),

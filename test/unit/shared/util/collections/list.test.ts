@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { amendSorted, amendSortedArray } from '../../../../../src/shared/util/collections/amend-sorted.js';
+import { updateSorted, updateSortedArray } from '../../../../../src/shared/util/collections/update-sorted.js';
 import { listDifference } from '../../../../../src/shared/util/collections/differences.js';
 import { chunksIn, joinLists, spliceList, toList } from '../../../../../src/shared/util/collections/list.js';
 
@@ -20,15 +20,15 @@ describe('a long list', () => {
         const [first, array] = [toList(numbers(length)), numbers(length)];
         let [list, next] = [first, length];
         for (const { at, count, removed, adds } of runs) {
-          const place = at % (array.length + 1);
-          for (let i = 0; i < count && place + removed <= array.length; i++) {
+          const position = at % (array.length + 1);
+          for (let i = 0; i < count && position + removed <= array.length; i++) {
             const added = adds ? [next++] : [];
-            array.splice(place, removed, ...added);
-            list = spliceList(list, place, removed, ...added);
+            array.splice(position, removed, ...added);
+            list = spliceList(list, position, removed, ...added);
           }
         }
         expect(JSON.stringify(list)).to.equal(JSON.stringify(array));
-        expect(numbers(list.length + 1).map((place) => list.at(place))).to.deep.equal([...array, undefined]);
+        expect(numbers(list.length + 1).map((position) => list.at(position))).to.deep.equal([...array, undefined]);
         expect([
           list.at(-1),
           list.find(isOdd),
@@ -56,7 +56,7 @@ describe('a long list', () => {
   it('shares all chunks but one with its next version', () => {
     const before = toList(numbers(40_000).map(String).sort());
     const known = new Set(chunksIn(before));
-    const after = amendSorted(before, [['5a', '5a']], String);
+    const after = updateSorted(before, [['5a', '5a']], String);
     expect(
       chunksIn(after)
         .filter((chunk) => !known.has(chunk))
@@ -66,6 +66,6 @@ describe('a long list', () => {
 
   it('stays an array where it has to', () => {
     const before = numbers(1_000).map(String).sort();
-    expect(structuredClone(amendSortedArray(before, [['a', 'a']], String))).to.deep.equal([...before, 'a']);
+    expect(structuredClone(updateSortedArray(before, [['a', 'a']], String))).to.deep.equal([...before, 'a']);
   });
 });

@@ -6,7 +6,7 @@ describe('Roster', () => {
   it('has the members that a set would have', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(4), fc.boolean()), { minLength: 20 }), (steps) => {
-        const members = Array.from({ length: 5 }, () => ({ rosterPlace: -1 }));
+        const members = Array.from({ length: 5 }, () => ({ rosterIndex: -1 }));
         const [roster, set] = [new Roster(), new Set<object>()];
         for (const [index, comes] of steps) {
           const member = members[index] ?? expect.fail();

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { changedKeys } from '../../../../../src/shared/util/collections/differences.js';
-import { amendMap } from '../../../../../src/shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../../../src/shared/util/collections/versioned-map.js';
 
 const VALUES = Array.from({ length: 4 }, (_, index) => ({ index }));
 /** Enough keys to outgrow a bucket. */
@@ -52,7 +52,7 @@ describe('VersionedMap', () => {
         const earlier: (readonly [ReadonlyMap<string, object>, ReadonlyMap<string, object>])[] = [];
         for (const changes of all) {
           plain = applied(plain, changes);
-          versioned = amendMap(versioned, changes);
+          versioned = updateMap(versioned, changes);
           earlier.push([plain, versioned]);
         }
         for (const [expected, actual] of earlier) {
@@ -71,8 +71,8 @@ describe('VersionedMap', () => {
   it('tells what differs between any two of its versions', () => {
     fc.assert(
       fc.property(versions, fc.nat(), fc.nat(), (all, one, other) => {
-        const made: ReadonlyMap<string, object>[] = [amendMap(new Map<string, object>(), [])];
-        for (const changes of all) made.push(amendMap(made.at(-1)!, changes));
+        const made: ReadonlyMap<string, object>[] = [updateMap(new Map<string, object>(), [])];
+        for (const changes of all) made.push(updateMap(made.at(-1)!, changes));
         const [before, after] = [made[one % made.length]!, made[other % made.length]!];
         expect([...changedKeys(before, after)]).to.have.members([
           ...changedKeys(new Map(before), new Map(after)),
@@ -82,12 +82,12 @@ describe('VersionedMap', () => {
   });
 
   it('touches few elements for a new one, however large it has grown', () => {
-    let map = amendMap(new Map<string, object>(), []);
+    let map = updateMap(new Map<string, object>(), []);
     let most = 0;
     for (let number = 0; number < 5_000; number++) {
       const [before, name] = [map, `namespace/name-${String(number)}`];
       const accesses = countAccesses(() => {
-        map = amendMap(before, [[name, VALUES]]);
+        map = updateMap(before, [[name, VALUES]]);
         if (!changedKeys(before, map).has(name)) throw new Error(`${name} is missing`);
       });
       most = Math.max(most, accesses);
@@ -96,9 +96,9 @@ describe('VersionedMap', () => {
   });
 
   it('is the same map when nothing changes', () => {
-    const map = amendMap(new Map<string, object>(), [['a', VALUES]]);
+    const map = updateMap(new Map<string, object>(), [['a', VALUES]]);
     expect(
-      amendMap(map, [
+      updateMap(map, [
         ['a', VALUES],
         ['b', undefined],
       ]),

@@ -8,7 +8,7 @@ import { parse, stringify } from 'yaml';
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedStatus } from '../../../src/control-plane/planning/status-plan.js';
-import { PASSWORD } from '../access/access-lab.js';
+import { PASSWORD } from '../access/access-fixture.js';
 import { BASICS, gatewayOn } from '../basic-objects.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
@@ -16,7 +16,7 @@ import { freePort } from '../free-port.js';
 import { until } from '../until.js';
 import { Backend } from './backend.js';
 import type { FieldRow } from './field-row.js';
-import { type LabPorts, TOKEN, Visitor } from './visitor.js';
+import { type FixturePorts, TOKEN, Visitor } from './visitor.js';
 
 /** What rows may name. */
 const CONFIGURATION = {
@@ -34,12 +34,12 @@ interface Side {
  * A running gateway with two routes for each row: one under its policy, one under what that is compared with. Each has a
  * host, a Service and backends of its own.
  */
-export class PolicyLab {
+export class PolicyFixture {
   readonly #directory = mkdtempSync(join(tmpdir(), 'policy-lab-'));
   readonly #sides = new Map<FieldRow, readonly [Side, Side]>();
   /** Why policies of the table are not in force. */
   faults: readonly string[] = [];
-  #ports: LabPorts = { http: 0, mgmt: 0 };
+  #ports: FixturePorts = { http: 0, mgmt: 0 };
   #process: GatewayProcess | undefined;
 
   /** Resolves when everything is served. To be stopped also when it fails. */

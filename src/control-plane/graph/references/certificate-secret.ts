@@ -5,7 +5,7 @@ import type { Libraries } from '../libraries.js';
 import type { CertificateNode } from './certificate-node.js';
 
 /** Reads the pair out of a Secret of type kubernetes.io/tls and has it checked. */
-export function examineSecret(
+export function readCertificateSecret(
   key: string,
   secret: Secret | undefined,
   libraries: Libraries,

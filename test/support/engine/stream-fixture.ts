@@ -16,7 +16,7 @@ import {
 } from '../../../src/shared/telemetry/traffic-counters.js';
 import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
 import type { IssuedCertificate } from '../certificates.js';
-import { TRANSPORTS } from './http1-lab.js';
+import { TRANSPORTS } from './http1-fixture.js';
 import type { Transport } from '../../../src/engine/transport/transport.js';
 
 export const STREAM_OPTIONS: DataPlaneOptions = {
@@ -93,7 +93,7 @@ export function toCertificate(key: string, issued: IssuedCertificate): Certifica
 }
 
 /** A whole data plane in this thread. */
-export class StreamLab {
+export class StreamFixture {
   readonly dataPlane: DataPlane;
   readonly counters = new TrafficCounters();
   readonly #rows = new Map<string, number>();
@@ -138,28 +138,28 @@ export class StreamLab {
 /** Declares the suite once for each transport; `cleanUp` runs behind each test, the last one given first. */
 export function streamSuite(
   title: string,
-  define: (suite: { readonly lab: () => StreamLab; readonly cleanUp: (task: () => unknown) => void }) => void,
+  define: (suite: { readonly fixture: () => StreamFixture; readonly cleanUp: (task: () => unknown) => void }) => void,
 ): void {
   for (const { name, make } of TRANSPORTS) {
     describe(`${title} over the ${name} transport`, () => {
-      let lab: StreamLab;
+      let fixture: StreamFixture;
       const tasks: (() => unknown)[] = [];
       const faults: unknown[] = [];
 
       beforeEach(() => {
         // Buffers that are released twice or written to afterwards end the test.
         process.env['TRICKSTER_DEBUG_BUFFERS'] = '1';
-        lab = new StreamLab(make((fault) => faults.push(fault)));
+        fixture = new StreamFixture(make((fault) => faults.push(fault)));
         delete process.env['TRICKSTER_DEBUG_BUFFERS'];
       });
 
       afterEach(async () => {
         for (const task of tasks.splice(0).reverse()) await task();
-        await lab.dataPlane.close();
+        await fixture.dataPlane.close();
         expect(faults.splice(0)).to.deep.equal([]);
       });
 
-      define({ lab: () => lab, cleanUp: (task) => tasks.push(task) });
+      define({ fixture: () => fixture, cleanUp: (task) => tasks.push(task) });
     });
   }
 }

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { amendSorted } from '../../../../../src/shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../../../../src/shared/util/collections/update-sorted.js';
 import { listDifference } from '../../../../../src/shared/util/collections/differences.js';
 import type { List } from '../../../../../src/shared/util/collections/list.js';
 
@@ -27,7 +27,7 @@ describe('amendSorted', () => {
             else all.delete(name);
           }
           const before = list;
-          list = amendSorted(before, edits, keyOf);
+          list = updateSorted(before, edits, keyOf);
           expect(list).to.deep.equal([...all.values()].sort((a, b) => (a.key < b.key ? -1 : 1)));
           const { removed, added } = listDifference(before, list);
           expect(removed).to.have.members(before.filter((element) => ![...list].includes(element)));

@@ -2,10 +2,10 @@ import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import { sectionOf } from '../graph/policies/policy-target.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import { toFilters } from './filters.js';
-import { UpstreamNames, type UpstreamRequest, type UpstreamTraits } from './upstream-request.js';
+import { UpstreamNames, type UpstreamRequest, type UpstreamFeatures } from './upstream-request.js';
 
 /** What sets the requests of one listener apart from those of its siblings. */
-export interface ListenerTraits {
+export interface ListenerFeatures {
   /** Present if policies target the listener: its routes are then written once more, under this name. */
   readonly section?: string;
   /** They run before route matching, in this order. */
@@ -13,11 +13,11 @@ export interface ListenerTraits {
   readonly requests: readonly UpstreamRequest[];
 }
 
-export function toListenerTraits(
+export function toListenerFeatures(
   listener: ListenerNode,
   isTargeted: boolean,
-  gateway: UpstreamTraits,
-): ListenerTraits {
+  gateway: UpstreamFeatures,
+): ListenerFeatures {
   const upstreams = new UpstreamNames(gateway);
   const filters = (listener.filters ?? []).flatMap((filter) => toFilters([filter], upstreams));
   return { ...(isTargeted && { section: sectionOf(listener) }), filters, requests: upstreams.requests };

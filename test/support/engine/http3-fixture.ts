@@ -7,7 +7,7 @@ import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configurat
 import type { ServerTls } from '../../../src/shared/ir/tls.js';
 import { selfSigned } from '../certificates.js';
 import { simpleConfiguration } from './simple-configuration.js';
-import { toCertificate } from './stream-lab.js';
+import { toCertificate } from './stream-fixture.js';
 
 export const digestOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 

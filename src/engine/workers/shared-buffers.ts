@@ -6,25 +6,25 @@ import type { SectionDelta } from '../data-plane/section-delta.js';
 import { joinCounts, memoryOfCounts } from '../exchange/shared-counts.js';
 
 /** Memory by the key of the route or access control that counts in it. */
-export type CountMemories = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
+export type CounterBuffers = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
 
 /**
  * The shared memory in which workers count, kept for workers that start later. A changed route or control starts from
  * zero.
  */
-export class SharedMemories {
+export class SharedBuffers {
   readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
   readonly #ofControls = new Map<string, SharedArrayBuffer>();
   readonly #steps = new Map<string, ControlStep>();
 
   /** Allocates memory for the routes and controls of a revision that is about to be served. */
-  static of({ routes, accessControls }: ConfigurationDelta): CountMemories {
+  static of({ routes, accessControls }: ConfigurationDelta): CounterBuffers {
     return [...create(routes, memoryOfCounts), ...create(accessControls, createControlMemory)];
   }
 
   /** Called once the revision is served. */
-  keep({ routes, accessControls }: ConfigurationDelta, memories: CountMemories): void {
-    const created = new Map(memories);
+  keep({ routes, accessControls }: ConfigurationDelta, buffers: CounterBuffers): void {
+    const created = new Map(buffers);
     replace(this.#ofRoutes, routes, created);
     replace(this.#ofControls, accessControls, created);
     for (const key of accessControls?.removals ?? []) this.#steps.delete(key);
@@ -35,7 +35,7 @@ export class SharedMemories {
     return this.#ofControls.get(key);
   }
 
-  all(): CountMemories {
+  all(): CounterBuffers {
     return [...this.#ofRoutes, ...this.#ofControls];
   }
 
@@ -46,8 +46,8 @@ export class SharedMemories {
 }
 
 /** In a worker, attaches the routes and controls of a revision to the memory that they count in. */
-export function joinMemories(parts: readonly ConfigurationDelta[], memories: CountMemories): void {
-  const byKey = new Map(memories);
+export function joinBuffers(parts: readonly ConfigurationDelta[], buffers: CounterBuffers): void {
+  const byKey = new Map(buffers);
   for (const route of parts.flatMap(({ routes }) => routes?.upserts ?? [])) {
     const memory = byKey.get(route.key);
     if (memory) joinCounts(route, memory);
@@ -65,7 +65,7 @@ interface Keyed {
 function create<T extends Keyed>(
   section: SectionDelta<T> | undefined,
   memoryOf: (element: T) => SharedArrayBuffer | undefined,
-): CountMemories {
+): CounterBuffers {
   return (section?.upserts ?? []).flatMap((element) => {
     const memory = memoryOf(element);
     return memory ? [[element.key, memory] as const] : [];

@@ -1,13 +1,13 @@
 import type { Ingress } from '../../apis/ingress/ingress.js';
 import { defaultsFor } from '../nginx-defaults.js';
 import { AnnotationReader } from './annotation-reader.js';
-import { closedWhereUnguarded, mergeTraits, type IngressTraits } from './ingress-traits.js';
+import { closedWhereUnguarded, mergeFeatures, type IngressFeatures } from './ingress-features.js';
 import { NGINX_DIALECT } from './nginx/nginx-dialect.js';
 import { uncountedAnnotations } from './nginx/uncounted.js';
 import { TRICKSTER_DIALECT } from './trickster/trickster-dialect.js';
 import type { Dialect, ReadingContext } from './dialect.js';
 
-const NONE: IngressTraits = {};
+const NONE: IngressFeatures = {};
 
 /** Annotations whose value is the name of a ConfigMap. */
 const OF_CONFIG_MAPS = ['custom-headers', 'auth-proxy-set-headers', 'fastcgi-params-configmap'].map(
@@ -23,7 +23,7 @@ export function configMapKeysOf({ metadata }: Ingress): readonly string[] {
 }
 
 /** Reads the annotations of an Ingress. Those of ingress-nginx are applied only if `supportsNginx`. */
-export function readTraits(ingress: Ingress, supportsNginx: boolean, context: ReadingContext): IngressTraits {
+export function readFeatures(ingress: Ingress, supportsNginx: boolean, context: ReadingContext): IngressFeatures {
   const uncounted = supportsNginx ? NONE : uncountedAnnotations(ingress, NGINX_DIALECT.prefix);
   const own = new AnnotationReader(TRICKSTER_DIALECT.prefix, ingress.metadata.annotations);
   const parts = [
@@ -31,7 +31,7 @@ export function readTraits(ingress: Ingress, supportsNginx: boolean, context: Re
     ...(own.isEmpty ? [] : readDialect(TRICKSTER_DIALECT, own, ingress, context)),
     ...(uncounted.problems ? [uncounted] : []),
   ];
-  return parts.length === 0 ? NONE : closedWhereUnguarded(mergeTraits(parts));
+  return parts.length === 0 ? NONE : closedWhereUnguarded(mergeFeatures(parts));
 }
 
 /** The keys of the ingress-nginx ConfigMap that no annotation reader looks at. */
@@ -59,7 +59,7 @@ function readDialect(
   annotations: AnnotationReader,
   ingress: Ingress,
   context: ReadingContext,
-): readonly IngressTraits[] {
+): readonly IngressFeatures[] {
   return [
     ...readers.map((read) => read(annotations, ingress, context)),
     { problems: annotations.problems() },

@@ -1,12 +1,12 @@
 import { expect } from 'chai';
 
-import { IngressLab } from '../../support/ingress/ingress-lab.js';
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
 describe('redirects and cookies of backends behind ingress-nginx', function () {
   this.timeout(60_000);
-  const lab = new IngressLab();
+  const fixture = new IngressFixture();
   const responding = (name: string) =>
-    lab.service(name, (_request, response) => {
+    fixture.service(name, (_request, response) => {
       response.writeHead(302, {
         location: 'http://inner.test/app/start',
         refresh: '5; url=http://inner.test/app/later',
@@ -17,7 +17,7 @@ describe('redirects and cookies of backends behind ingress-nginx', function () {
       });
       response.end();
     });
-  const moved = lab.ingress(
+  const moved = fixture.ingress(
     'moved',
     `
 proxy-redirect-from: http://inner.test/app
@@ -27,17 +27,17 @@ proxy-cookie-path: /app/ /
 `,
     { service: responding('moved') },
   );
-  const kept = lab.ingress(
+  const kept = fixture.ingress(
     'kept',
     '{proxy-redirect-from: default, proxy-cookie-path: "off", proxy-cookie-domain: "~x $1"}',
     { service: responding('kept') },
   );
 
-  before(() => lab.start());
-  after(() => lab.stop());
+  before(() => fixture.start());
+  after(() => fixture.stop());
 
   it('are changed to the places that clients know', async () => {
-    const { headers } = await moved.ask();
+    const { headers } = await moved.sendRequest();
     expect(headers.location).to.equal('https://shop.test/start');
     expect(headers['refresh']).to.equal('5; url=https://shop.test/later');
     expect(headers['set-cookie']).to.deep.equal([
@@ -47,7 +47,7 @@ proxy-cookie-path: /app/ /
   });
 
   it('stay as they are where nothing can be changed', async () => {
-    const { headers } = await kept.ask();
+    const { headers } = await kept.sendRequest();
     expect(headers.location).to.equal('http://inner.test/app/start');
     expect(headers['set-cookie']?.[0]).to.match(/Path=\/app\/x; Domain=.Inner.test/);
     expect(kept.problems()).to.have.length(1);

@@ -18,7 +18,7 @@ export interface Response {
 const TYPES = { form: 'application/x-www-form-urlencoded', statement: 'text/plain;charset=UTF-8' };
 
 /** Asks a server of this machine by a name that only the gateway knows. Rejects when there is no whole response. */
-export function ask(
+export function sendRequest(
   port: number,
   { path, body }: ThreadMethod,
   { host = '127.0.0.1', signal }: { readonly host?: string; readonly signal?: AbortSignal } = {},

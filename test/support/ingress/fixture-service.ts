@@ -5,7 +5,7 @@ import { selfSigned } from '../certificates.js';
 
 export type Response = (request: IncomingMessage, response: ServerResponse) => void;
 
-interface ServicePlace {
+interface ServiceLocation {
   readonly namespace?: string;
   readonly ports?: readonly { readonly name?: string; readonly port: number }[];
 }
@@ -20,35 +20,35 @@ interface ReceivedRequest {
 export const CERTIFICATE = selfSigned(['backend.test']);
 
 /** A Service of the lab with the servers behind it, which speak HTTP/1.1 and HTTP/2, with TLS and without. */
-export class LabService {
+export class FixtureService {
   readonly name: string;
   readonly #responses: readonly Response[];
-  readonly #place: ServicePlace;
+  readonly #location: ServiceLocation;
   #servers: readonly AnyProtocolServer[] = [];
-  #asked: readonly ReceivedRequest[][] = [];
+  #requests: readonly ReceivedRequest[][] = [];
 
   /** One server per response. Default: one server that responds with the name of the Service. */
-  constructor(name: string, responses: readonly Response[] = [], place: ServicePlace = {}) {
+  constructor(name: string, responses: readonly Response[] = [], location: ServiceLocation = {}) {
     this.name = name;
     this.#responses = responses.length > 0 ? responses : [(_request, response) => response.end(name)];
-    this.#place = place;
+    this.#location = location;
   }
 
   /** Requests that its servers got, those of the first one first. */
-  get asked(): readonly ReceivedRequest[] {
-    return this.#asked.flat();
+  get requests(): readonly ReceivedRequest[] {
+    return this.#requests.flat();
   }
 
   /** The same Service with servers of its own. */
-  twin(): LabService {
-    return new LabService(this.name, this.#responses, this.#place);
+  twin(): FixtureService {
+    return new FixtureService(this.name, this.#responses, this.#location);
   }
 
   /** Opens its servers and gives the object that names them. */
   async start(): Promise<object> {
-    const { namespace = 'shop', ports = [{ name: 'http', port: 80 }] } = this.#place;
+    const { namespace = 'shop', ports = [{ name: 'http', port: 80 }] } = this.#location;
     const records = this.#responses.map((): ReceivedRequest[] => []);
-    this.#asked = records;
+    this.#requests = records;
     this.#servers = await Promise.all(
       this.#responses.map((reply, index) =>
         AnyProtocolServer.start((request, response) => {

@@ -52,7 +52,7 @@ export interface KeptRecord {
   readonly responseBytes: number;
 }
 
-export interface LabOptions {
+export interface FixtureOptions {
   readonly transport: Transport;
   readonly settings?: Partial<ListenerSettings>;
   readonly timeouts?: Partial<DownstreamTimeouts>;
@@ -62,7 +62,7 @@ export interface LabOptions {
 }
 
 /** A worker's HTTP/1.1 engine with a router that knows prefixes only. */
-export class Http1Lab {
+export class Http1Fixture {
   readonly records: KeptRecord[] = [];
   readonly refused: { status: number; problem: string }[] = [];
   readonly counters = new Float64Array(COUNTERS_LENGTH);
@@ -75,7 +75,7 @@ export class Http1Lab {
   readonly #upstreams: Upstream[] = [];
   #acceptor: Acceptor | undefined;
 
-  private constructor(options: LabOptions) {
+  private constructor(options: FixtureOptions) {
     const { transport, wheel, counters } = {
       transport: options.transport,
       wheel: this.wheel,
@@ -109,12 +109,12 @@ export class Http1Lab {
     );
   }
 
-  static async start(options: LabOptions): Promise<Http1Lab> {
-    const lab = new Http1Lab(options);
-    lab.wheel.start();
+  static async start(options: FixtureOptions): Promise<Http1Fixture> {
+    const fixture = new Http1Fixture(options);
+    fixture.wheel.start();
     const settings = { ...DEFAULT_LISTENER_SETTINGS, ...options.settings };
     const trusted = new TrustedProxies(settings.trustedProxies);
-    lab.#acceptor = await options.transport.listen({
+    fixture.#acceptor = await options.transport.listen({
       address: '127.0.0.1',
       port: 0,
       backlog: 128,
@@ -132,10 +132,10 @@ export class Http1Lab {
           trusted: trusted.has(connection.remoteAddress),
           forwarded: options.forwarded ?? 'x',
         });
-        lab.server.serve(connection, context);
+        fixture.server.serve(connection, context);
       },
     });
-    return lab;
+    return fixture;
   }
 
   get port(): number {

@@ -19,7 +19,7 @@ export interface HttpsRedirect {
 }
 
 /** A canary gets `weight` out of `total` requests for the same paths of another Ingress. */
-export interface CanaryTraits {
+export interface CanaryFeatures {
   readonly weight: number;
   readonly total: number;
   /** Without `match`, the values `always` and `never` decide. Any other value falls through to the cookie. */
@@ -28,7 +28,7 @@ export interface CanaryTraits {
   readonly cookie?: string;
 }
 
-export interface BackendTlsTraits {
+export interface BackendTlsFeatures {
   readonly isVerified: boolean;
   /** The name in the backend's certificate. Defaults to the name of its Service. */
   readonly serverName?: string;
@@ -39,7 +39,7 @@ export interface BackendTlsTraits {
 }
 
 /** Without `authentication`, the annotations are invalid and the host fails closed. */
-export interface ClientCertificateTraits {
+export interface ClientCertificateFeatures {
   readonly authentication?: NonNullable<
     NonNullable<TricksterTrafficPolicy['spec']['authentication']>['clientCertificate']
   >;
@@ -71,7 +71,7 @@ export interface ErrorService {
 }
 
 /** `use-regex` and `rewrite-target` of ingress-nginx. */
-export interface PathTraits {
+export interface PathFeatures {
   /** The paths of every Ingress of the host are case-insensitive regular expressions, anchored at the start. */
   readonly areRegex: boolean;
   /** The rewritten path. A path that equals it is not rewritten. */
@@ -90,7 +90,7 @@ export interface OwnPaths {
  * The annotations of an Ingress, expressed as Gateway API fields and policies. A route can do whatever an annotation
  * does.
  */
-export interface IngressTraits {
+export interface IngressFeatures {
   readonly traffic?: Omit<TricksterTrafficPolicy['spec'], 'targetRefs' | 'requestRewriter' | 'mirror'>;
   /** Becomes a separate policy, so that an invalid mirror does not disable the other settings. */
   readonly mirror?: NonNullable<TricksterTrafficPolicy['spec']['mirror']>;
@@ -101,11 +101,11 @@ export interface IngressTraits {
   readonly filters?: readonly HttpRouteFilter[];
   readonly rule?: Pick<HttpRouteRule, 'timeouts' | 'retry' | 'sessionPersistence'>;
   /** Absent if backends are reached without TLS. */
-  readonly backendTls?: BackendTlsTraits;
+  readonly backendTls?: BackendTlsFeatures;
   /** Listener options. They apply to the whole host. */
   readonly tlsOptions?: TlsOptions;
   /** The client certificate requirement. It applies to the whole host. */
-  readonly clientCertificate?: ClientCertificateTraits;
+  readonly clientCertificate?: ClientCertificateFeatures;
   /** The Service that serves this path on the same host is the authentication service. */
   readonly authPath?: string;
   /** The `namespace/name` of the Service in `auth-url`, if it is in another namespace and the Ingress may call it. */
@@ -114,11 +114,11 @@ export interface IngressTraits {
   readonly errorService?: ErrorService;
   /** TLS connections are passed through to the backend. */
   readonly passesTls?: boolean;
-  readonly canary?: CanaryTraits;
+  readonly canary?: CanaryFeatures;
   readonly httpsRedirect?: HttpsRedirect;
   /** `Strict-Transport-Security` of responses over TLS. */
   readonly strictTransport?: string | undefined;
-  readonly paths?: PathTraits;
+  readonly paths?: PathFeatures;
   readonly ownPaths?: OwnPaths;
   /** Paths of type `ImplementationSpecific` are compared as text, as nginx compares a `location`. */
   readonly hasTextPrefixes?: boolean;
@@ -132,7 +132,7 @@ export interface IngressTraits {
 }
 
 /** A later part wins for a field of a policy, of its `backends` or of a rule. Lists are concatenated. */
-export function mergeTraits(parts: readonly IngressTraits[]): IngressTraits {
+export function mergeFeatures(parts: readonly IngressFeatures[]): IngressFeatures {
   return parts.reduce(
     (all, part) => ({
       ...all,
@@ -149,7 +149,7 @@ export function mergeTraits(parts: readonly IngressTraits[]): IngressTraits {
   );
 }
 
-type Traffic = NonNullable<IngressTraits['traffic']>;
+type Traffic = NonNullable<IngressFeatures['traffic']>;
 
 function mergeGroups(all: Traffic = {}, part: Traffic = {}): Traffic {
   const backends = { ...all.backends, ...part.backends };
@@ -167,8 +167,8 @@ function both<T>(some: readonly T[] = [], more: readonly T[] = []): readonly T[]
 }
 
 /** Makes an Ingress fail closed if one of its access restrictions cannot be applied. */
-export function closedWhereUnguarded(traits: IngressTraits): IngressTraits {
-  if (!traits.problems?.some(({ isGuard }) => isGuard)) return traits;
+export function closedWhereUnguarded(features: IngressFeatures): IngressFeatures {
+  if (!features.problems?.some(({ isGuard }) => isGuard)) return features;
   // Drop the other settings: with `satisfy: any`, a password would bypass the address list.
-  return { ...traits, traffic: { ipACL: { default: 'deny', status: 503 } } };
+  return { ...features, traffic: { ipACL: { default: 'deny', status: 503 } } };
 }

@@ -9,17 +9,17 @@ import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedEvent } from '../../../src/control-plane/planning/events.js';
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
-import type { GatewayPorts } from './ask.js';
+import type { GatewayPorts } from './send-request.js';
 
 /** A running gateway that serves objects given as YAML. */
-export class LabGateway {
+export class FixtureGateway {
   readonly ports: GatewayPorts & { readonly mgmt?: number; readonly metrics?: number };
   readonly #directory: string;
   readonly #process: GatewayProcess;
   readonly #events: { latest: readonly PlannedEvent[] };
 
   private constructor(
-    ports: LabGateway['ports'],
+    ports: FixtureGateway['ports'],
     directory: string,
     process: GatewayProcess,
     events: { latest: readonly PlannedEvent[] },
@@ -44,7 +44,7 @@ export class LabGateway {
       readonly kubernetes?: object;
       readonly [key: string]: unknown;
     },
-  ): Promise<LabGateway> {
+  ): Promise<FixtureGateway> {
     const [http = 0, https = 0, mgmt = 0, metrics = 0] = await freePorts(4);
     const ports = { http, https, mgmt, metrics };
     const directory = mkdtempSync(join(tmpdir(), 'ingress-lab-'));
@@ -74,7 +74,7 @@ export class LabGateway {
     const process = await GatewayProcess.create({ input, options, version: '1.2.3' }, (outcome) => {
       events.latest = outcome.events;
     });
-    const gateway = new LabGateway(ports, directory, process, events);
+    const gateway = new FixtureGateway(ports, directory, process, events);
     try {
       await process.start();
       await until(

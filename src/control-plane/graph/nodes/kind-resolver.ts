@@ -4,7 +4,7 @@ import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
 import type { TlsRoute } from '../../apis/gateway/tls-route.js';
 import type { UdpRoute } from '../../apis/gateway/udp-route.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import { amendSorted } from '../../../shared/util/collections/amend-sorted.js';
+import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { Interner } from '../../../shared/util/collections/interner.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
@@ -22,7 +22,7 @@ import type { List } from '../../../shared/util/collections/list.js';
 
 export type AnyRoute = HttpRoute | GrpcRoute | TlsRoute | TcpRoute | UdpRoute;
 
-export interface ExaminedRoutes {
+export interface RouteNodes {
   /** Every route with a managed parent, sorted by kind, then `namespace/name`. */
   readonly routes: List<RouteNode>;
   /** The routes with a parent that this controller does not manage. */
@@ -32,7 +32,7 @@ export interface ExaminedRoutes {
 /** The behaviour that is specific to a route kind. */
 interface KindOfRoute<R, Rules> {
   readonly kind: RouteKind;
-  readonly examineRules: (route: R, scope: Scope) => Rules;
+  readonly resolveRules: (route: R, scope: Scope) => Rules;
   readonly toNode: (base: RouteBase, rules: Rules) => RouteNode;
 }
 
@@ -49,27 +49,27 @@ interface RememberedRoute<R, Rules> {
 }
 
 /** The inputs of the previous pass. */
-interface Examined<R> {
+interface Resolution<R> {
   readonly routes: ReadonlyMap<string, R>;
   readonly tables: Tables<Rows>;
 }
 
 /** Examines the routes of one kind that changed, or that looked up an object that changed. */
-export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
+export class KindResolver<R extends AnyRoute, Rules extends RulesVerdict> {
   readonly #context: GraphContext;
   readonly #particular: KindOfRoute<R, Rules>;
   readonly #interner = new Interner();
   readonly #known = new Map<string, RememberedRoute<R, Rules>>();
   readonly #dependents = new Dependents<Rows>();
-  #last: Examined<R> | undefined;
-  #examined: ExaminedRoutes = { routes: [], foreignParentRoutes: [] };
+  #last: Resolution<R> | undefined;
+  #resolved: RouteNodes = { routes: [], foreignParentRoutes: [] };
 
   constructor(context: GraphContext, particular: KindOfRoute<R, Rules>) {
     this.#context = context;
     this.#particular = particular;
   }
 
-  examine(routes: ReadonlyMap<string, R>, tables: Tables<Rows>): ExaminedRoutes {
+  resolve(routes: ReadonlyMap<string, R>, tables: Tables<Rows>): RouteNodes {
     const renewed = new Map<string, RememberedRoute<R, Rules> | undefined>();
     for (const key of this.#outdated(routes, tables)) {
       const route = routes.get(key);
@@ -77,7 +77,7 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
     }
     this.#last = { routes, tables };
     if (renewed.size > 0) this.#remember(renewed);
-    return this.#examined;
+    return this.#resolved;
   }
 
   #outdated(routes: ReadonlyMap<string, R>, tables: Tables<Rows>): Iterable<string> {
@@ -94,15 +94,15 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
       const before = this.#known.get(key);
       if (now === before) continue;
       this.#exchange(key, before, now);
-      const [node, stranger] = [now?.node, foreignParentRouteOf(now)];
+      const [node, foreign] = [now?.node, foreignParentRouteOf(now)];
       if (node !== before?.node) nodes.set(key, node);
-      if (stranger !== foreignParentRouteOf(before)) foreignParentRoutes.set(key, stranger);
+      if (foreign !== foreignParentRouteOf(before)) foreignParentRoutes.set(key, foreign);
     }
-    const { routes, foreignParentRoutes: known } = this.#examined;
+    const { routes, foreignParentRoutes: known } = this.#resolved;
     if (nodes.size + foreignParentRoutes.size === 0) return;
-    this.#examined = {
-      routes: amendSorted(routes, nodes, ({ id }) => id),
-      foreignParentRoutes: amendSorted(
+    this.#resolved = {
+      routes: updateSorted(routes, nodes, ({ id }) => id),
+      foreignParentRoutes: updateSorted(
         known,
         foreignParentRoutes,
         ({ metadata }) => `${metadata.namespace}/${metadata.name}`,
@@ -117,8 +117,8 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
   ): void {
     this.#dependents.forget(key, before?.parents);
     this.#dependents.forget(key, before?.rules);
-    this.#dependents.note(key, now?.parents);
-    this.#dependents.note(key, now?.rules);
+    this.#dependents.record(key, now?.parents);
+    this.#dependents.record(key, now?.rules);
     if (now) this.#known.set(key, now);
     else this.#known.delete(key);
   }
@@ -128,13 +128,13 @@ export class KindExaminer<R extends AnyRoute, Rules extends RulesVerdict> {
     route: R,
     tables: Tables<Rows>,
   ): RememberedRoute<R, Rules> {
-    const { kind, examineRules, toNode } = this.#particular;
+    const { kind, resolveRules, toNode } = this.#particular;
     const parents = renew(known?.parents, [route], tables, (lookup) =>
       attachRoute(toAttaching(kind, route), { ...this.#context, lookup }),
     );
     if (parents.result.length === 0) return { route, parents };
     const rules = renew(known?.rules, [route], tables, (lookup) =>
-      this.#interner.of(examineRules(route, { ...this.#context, lookup })),
+      this.#interner.of(resolveRules(route, { ...this.#context, lookup })),
     );
     if (known?.node && known.parents === parents && known.rules === rules) return known;
     const node = toNode({ ...describe(kind, route), parents: parents.result }, rules.result);

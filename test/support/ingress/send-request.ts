@@ -13,7 +13,7 @@ export interface RequestSpec {
   readonly tls?: Pick<RequestOptions, 'cert' | 'key' | 'ciphers' | 'maxVersion' | 'minVersion'>;
 }
 
-export interface LabResponse {
+export interface FixtureResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
@@ -25,31 +25,31 @@ export interface GatewayPorts {
 }
 
 /** A request over an HTTP/3 connection of its own. */
-export async function askOverHttp3(
+export async function sendOverHttp3(
   { https }: GatewayPorts,
-  place: { readonly host: string; readonly path: string },
+  location: { readonly host: string; readonly path: string },
   spec: RequestSpec = {},
-): Promise<LabResponse> {
+): Promise<FixtureResponse> {
   const agent = new Http3Agent(https);
   try {
-    return await agent.send({ ...place, ...spec });
+    return await agent.send({ ...location, ...spec });
   } finally {
     await agent.close();
   }
 }
 
 /** A request over a connection of its own. */
-export function ask(
+export function sendRequest(
   { http, https }: GatewayPorts,
   { host, path }: { readonly host: string; readonly path: string },
   { method = 'GET', headers = {}, body, isSecure = false, tls = {} }: RequestSpec = {},
-): Promise<LabResponse> {
+): Promise<FixtureResponse> {
   const common = { host: '127.0.0.1', path, method, headers: { host, ...headers }, agent: false } as const;
   return new Promise((resolve, reject) => {
-    const asked = isSecure
+    const requests = isSecure
       ? tlsRequest({ ...common, ...tls, port: https, servername: host, rejectUnauthorized: false })
       : plainRequest({ ...common, port: http });
-    asked.on('response', (response) => {
+    requests.on('response', (response) => {
       let received = '';
       response.setEncoding('latin1');
       response.on('data', (text: string) => (received += text));
@@ -58,7 +58,7 @@ export function ask(
         resolve({ status: response.statusCode ?? 0, headers: response.headers, body: received });
       });
     });
-    asked.on('error', reject);
-    asked.end(body);
+    requests.on('error', reject);
+    requests.end(body);
   });
 }

@@ -1,12 +1,12 @@
 import { toExactLength } from './collections.js';
-import { type ListDifference, noteDifference } from './differences.js';
-import { areFewSplices, firstPlace, type List, spliceList, toArray, toList } from './list.js';
+import { type ListDifference, recordDifference } from './differences.js';
+import { areFewSplices, firstIndex, type List, spliceList, toArray, toList } from './list.js';
 import type { MapChanges } from './versioned-map.js';
 
 /** This many copies of a whole array take less time than iterating over it once. */
 const FEW_COPIES = 4;
 
-interface Amended<V> {
+interface Updated<V> {
   readonly list: List<V>;
   readonly removed: readonly V[];
 }
@@ -15,15 +15,15 @@ interface Amended<V> {
  * Replaces, adds or removes (undefined) elements of a list that is sorted by a unique key. Other elements are not
  * examined.
  */
-export function amendSorted<V extends object | string>(
+export function updateSorted<V extends object | string>(
   list: List<V>,
   changes: MapChanges<V>,
   keyOf: (element: V) => string,
 ): List<V> {
   const byKey = new Map(changes);
   if (areFewSplices(byKey.size, list)) {
-    const { list: amended, removed } = amendOneByOne(list, byKey, keyOf, spliceList);
-    return withDerivation(list, amended, removed, byKey);
+    const { list: updated, removed } = updateOneByOne(list, byKey, keyOf, spliceList);
+    return withDerivation(list, updated, removed, byKey);
   }
   const { list: merged, removed } = merge(toArray(list), byKey, keyOf);
   return withDerivation(list, toList(toArray(merged)), removed, byKey);
@@ -32,15 +32,15 @@ export function amendSorted<V extends object | string>(
 /**
  * The variant for data that must stay an array, such as part of a message to another thread. It copies the whole array.
  */
-export function amendSortedArray<V extends object | string>(
+export function updateSortedArray<V extends object | string>(
   list: readonly V[],
   changes: MapChanges<V>,
   keyOf: (element: V) => string,
 ): readonly V[] {
   const byKey = new Map(changes);
-  const { list: amended, removed } =
-    byKey.size <= FEW_COPIES ? amendOneByOne(list, byKey, keyOf, spliceArray) : merge(list, byKey, keyOf);
-  return withDerivation(list, toArray(amended), removed, byKey);
+  const { list: updated, removed } =
+    byKey.size <= FEW_COPIES ? updateOneByOne(list, byKey, keyOf, spliceArray) : merge(list, byKey, keyOf);
+  return withDerivation(list, toArray(updated), removed, byKey);
 }
 
 function withDerivation<V, L extends List<V>>(
@@ -51,46 +51,46 @@ function withDerivation<V, L extends List<V>>(
 ): L {
   if (after === before) return before;
   const added = [...changes.values()].filter((element) => element !== undefined);
-  noteDifference(before, after, withoutCommon(removed, toExactLength(added)));
+  recordDifference(before, after, withoutCommon(removed, toExactLength(added)));
   return after;
 }
 
-function spliceArray<V>(list: List<V>, place: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
-  return toArray(list).toSpliced(place, removed, ...added);
+function spliceArray<V>(list: List<V>, position: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
+  return toArray(list).toSpliced(position, removed, ...added);
 }
 
-function amendOneByOne<V extends object | string>(
+function updateOneByOne<V extends object | string>(
   list: List<V>,
   changes: ReadonlyMap<string, V | undefined>,
   keyOf: (element: V) => string,
   splice: typeof spliceList<V>,
-): Amended<V> {
+): Updated<V> {
   const removed: V[] = [];
-  let amended = list;
+  let updated = list;
   for (const [key, element] of changes) {
-    const place = firstPlace(amended, (other) => keyOf(other) < key);
-    const before = amended.at(place);
+    const position = firstIndex(updated, (other) => keyOf(other) < key);
+    const before = updated.at(position);
     const isThere = before !== undefined && keyOf(before) === key;
     if (isThere) removed.push(before);
-    if (element !== undefined) amended = splice(amended, place, isThere ? 1 : 0, element);
-    else if (isThere) amended = splice(amended, place, 1);
+    if (element !== undefined) updated = splice(updated, position, isThere ? 1 : 0, element);
+    else if (isThere) updated = splice(updated, position, 1);
   }
-  return { list: amended, removed };
+  return { list: updated, removed };
 }
 
 function merge<V extends object | string>(
   list: readonly V[],
   changes: ReadonlyMap<string, V | undefined>,
   keyOf: (element: V) => string,
-): Amended<V> {
+): Updated<V> {
   const [merged, removed]: [V[], V[]] = [[], []];
   let next = 0;
-  const copyUntil = (place: number): void => {
-    for (const element of list.slice(next, place)) merged.push(element);
-    next = place;
+  const copyUntil = (position: number): void => {
+    for (const element of list.slice(next, position)) merged.push(element);
+    next = position;
   };
   for (const [key, element] of [...changes].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    copyUntil(firstPlace(list, (other) => keyOf(other) < key));
+    copyUntil(firstIndex(list, (other) => keyOf(other) < key));
     const before = list[next];
     if (before !== undefined && keyOf(before) === key) {
       removed.push(before);

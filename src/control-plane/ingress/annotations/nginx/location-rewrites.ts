@@ -1,11 +1,11 @@
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressTraits } from '../ingress-traits.js';
+import type { IngressFeatures } from '../ingress-features.js';
 
 type Change = NonNullable<TricksterTrafficPolicy['spec']['responseRewriter']>[number];
 
 /** `proxy-cookie-domain`, `proxy-cookie-path`, `proxy-redirect-from` and `-to`. */
-export function readPlaces(annotations: AnnotationReader): IngressTraits {
+export function readLocationRewrites(annotations: AnnotationReader): IngressFeatures {
   const responseRewriter = [
     ...cookieChange(annotations, 'proxy-cookie-domain', 'cookieDomain'),
     ...cookieChange(annotations, 'proxy-cookie-path', 'cookiePath'),

@@ -1,6 +1,6 @@
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
-import { amendMap } from '../../../shared/util/collections/versioned-map.js';
+import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
 import { CountedKeys, type KeySet } from './counted-keys.js';
 import { RoutesByTarget } from './routes-by-target.js';
@@ -10,11 +10,11 @@ import type { List } from '../../../shared/util/collections/list.js';
 export type RulesByGateway<Rule> = ReadonlyMap<string, ReadonlyMap<string, readonly Rule[]>>;
 
 /** The settings of a route at one Gateway, and the keys of the targets that it reaches, by kind of reach. */
-export type Governed<Rule, Reach extends string> = Readonly<Record<Reach, readonly string[]>> & {
+export type Affected<Rule, Reach extends string> = Readonly<Record<Reach, readonly string[]>> & {
   readonly rules: readonly Rule[];
 };
 
-interface Governance<Rule, Reach extends string> {
+interface PolicyCoverage<Rule, Reach extends string> {
   readonly rules: RulesByGateway<Rule>;
   /** Over all routes. */
   readonly reach: Readonly<Record<Reach, KeySet>>;
@@ -23,7 +23,7 @@ interface Governance<Rule, Reach extends string> {
 /** The inputs other than the route and the name of its Gateway. */
 interface ResolutionInputs {
   /** The settings of policies, by target key. */
-  readonly said: ReadonlyMap<string, unknown>;
+  readonly attached: ReadonlyMap<string, unknown>;
   /** The parameters of each Gateway, where they count. */
   readonly parameters?: ReadonlyMap<string, unknown>;
 }
@@ -32,13 +32,13 @@ interface ResolutionInputs {
  * The policies that govern routes at the Gateways that serve them. Only changed routes, and routes at a
  * target whose policies changed, are recomputed.
  */
-export class GovernedRoutes<Rule, Reach extends string> {
+export class AffectedRoutes<Rule, Reach extends string> {
   readonly #names: readonly Reach[];
   readonly #targets: Readonly<Record<Reach, CountedKeys>>;
   /** By key of the route, then Gateway. */
-  readonly #governed = new Map<string, ReadonlyMap<string, Governed<Rule, Reach>>>();
+  readonly #affected = new Map<string, ReadonlyMap<string, Affected<Rule, Reach>>>();
   readonly #routes = new RoutesByTarget();
-  #resolutionInputs: ResolutionInputs = { said: new Map() };
+  #resolutionInputs: ResolutionInputs = { attached: new Map() };
   #rules: RulesByGateway<Rule> = new Map();
 
   constructor(...names: readonly Reach[]) {
@@ -50,21 +50,21 @@ export class GovernedRoutes<Rule, Reach extends string> {
   follow(
     routes: List<ResolvedRoute>,
     resolutionInputs: ResolutionInputs,
-    govern: (route: RouteNode, gateway: string) => Governed<Rule, Reach> | undefined,
-  ): Governance<Rule, Reach> {
+    applyTo: (route: RouteNode, gateway: string) => Affected<Rule, Reach> | undefined,
+  ): PolicyCoverage<Rule, Reach> {
     const changes = new Map<string, Map<string, readonly Rule[] | undefined>>();
     for (const [key, resolved] of this.#outdated(routes, resolutionInputs)) {
-      const before = this.#governed.get(key) ?? new Map<string, never>();
-      const after = new Map<string, Governed<Rule, Reach>>();
+      const before = this.#affected.get(key) ?? new Map<string, never>();
+      const after = new Map<string, Affected<Rule, Reach>>();
       for (const gateway of resolved ? gatewaysOf(resolved) : []) {
-        const governed = resolved && govern(resolved.route, gateway);
-        if (governed) after.set(gateway, shareStructure(before.get(gateway), governed));
+        const affected = resolved && applyTo(resolved.route, gateway);
+        if (affected) after.set(gateway, shareStructure(before.get(gateway), affected));
       }
-      if (after.size > 0) this.#governed.set(key, after);
-      else this.#governed.delete(key);
+      if (after.size > 0) this.#affected.set(key, after);
+      else this.#affected.delete(key);
       this.#exchange(key, before, after, changes);
     }
-    this.#rules = amendRules(this.#rules, changes);
+    this.#rules = updateRules(this.#rules, changes);
     return { rules: this.#rules, reach: recordOf(this.#names, (name) => this.#targets[name].keys) };
   }
 
@@ -73,10 +73,10 @@ export class GovernedRoutes<Rule, Reach extends string> {
     routes: List<ResolvedRoute>,
     now: ResolutionInputs,
   ): ReadonlyMap<string, ResolvedRoute | undefined> {
-    const { said, parameters } = this.#resolutionInputs;
+    const { attached: policiesByTarget, parameters } = this.#resolutionInputs;
     this.#resolutionInputs = now;
     const { removed, added } = this.#routes.follow(routes);
-    const concerned = parameters === now.parameters ? this.#routes.at(changedKeys(said, now.said)) : routes;
+    const concerned = parameters === now.parameters ? this.#routes.at(changedKeys(policiesByTarget, now.attached)) : routes;
     const outdated = new Map<string, ResolvedRoute | undefined>();
     for (const { route } of removed) outdated.set(route.key, undefined);
     for (const resolved of [...added, ...concerned]) outdated.set(resolved.route.key, resolved);
@@ -85,8 +85,8 @@ export class GovernedRoutes<Rule, Reach extends string> {
 
   #exchange(
     route: string,
-    before: ReadonlyMap<string, Governed<Rule, Reach>>,
-    after: ReadonlyMap<string, Governed<Rule, Reach>>,
+    before: ReadonlyMap<string, Affected<Rule, Reach>>,
+    after: ReadonlyMap<string, Affected<Rule, Reach>>,
     changes: Map<string, Map<string, readonly Rule[] | undefined>>,
   ): void {
     for (const gateway of new Set([...before.keys(), ...after.keys()])) {
@@ -104,16 +104,16 @@ export function gatewaysOf({ parents }: ResolvedRoute): ReadonlySet<string> {
   return new Set(parents.flatMap(({ attached }) => attached.map(({ listener }) => listener.gateway)));
 }
 
-function amendRules<Rule>(
+function updateRules<Rule>(
   rules: RulesByGateway<Rule>,
   changes: ReadonlyMap<string, ReadonlyMap<string, readonly Rule[] | undefined>>,
 ): RulesByGateway<Rule> {
   if (changes.size === 0) return rules;
-  return amendMap(
+  return updateMap(
     rules,
     [...changes].map(([gateway, ofGateway]) => {
-      const amended = amendMap(rules.get(gateway) ?? new Map<string, never>(), ofGateway);
-      return [gateway, amended.size > 0 ? amended : undefined] as const;
+      const updated = updateMap(rules.get(gateway) ?? new Map<string, never>(), ofGateway);
+      return [gateway, updated.size > 0 ? updated : undefined] as const;
     }),
   );
 }

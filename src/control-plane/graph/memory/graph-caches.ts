@@ -4,7 +4,7 @@ export interface Memory {
 }
 
 /** Caches that end their passes together, so that none is missed, which would leak memory. */
-export class Memories implements Memory {
+export class GraphCaches implements Memory {
   readonly #members: Memory[] = [];
 
   keep<M extends Memory>(memory: M): M {

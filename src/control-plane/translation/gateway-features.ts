@@ -5,13 +5,13 @@ import { reuseMap } from '../graph/memory/reuse-map.js';
 import { StableValues } from '../graph/memory/memo.js';
 import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
 import type { PolicyTracing } from './policy-tracing.js';
-import type { UpstreamTraits } from './upstream-request.js';
+import type { UpstreamFeatures } from './upstream-request.js';
 
 /**
  * The parts of a Gateway that affect its routes and upstreams. Deliberately small, so that other changes to a
  * Gateway leave its routes unchanged.
  */
-export interface GatewayTrait extends UpstreamTraits {
+export interface GatewayFeatures extends UpstreamFeatures {
   /** `timeout` of the class, when it is not the default, which is the engine's as well. */
   readonly answerMs?: number;
   /** Name of a tracer of the configuration file. */
@@ -27,16 +27,16 @@ export interface GatewayTrait extends UpstreamTraits {
  * The traits by Gateway (`namespace/name`). Each trait, and the map, keeps its identity while it is
  * unchanged.
  */
-export class GatewayTraits {
-  readonly #stable = new StableValues<GatewayTrait>();
-  #traits: ReadonlyMap<string, GatewayTrait> = new Map();
+export class GatewayFeatureTable {
+  readonly #stable = new StableValues<GatewayFeatures>();
+  #features: ReadonlyMap<string, GatewayFeatures> = new Map();
 
-  of(graph: Graph): ReadonlyMap<string, GatewayTrait> {
-    const traits = new Map<string, GatewayTrait>();
+  of(graph: Graph): ReadonlyMap<string, GatewayFeatures> {
+    const features = new Map<string, GatewayFeatures>();
     for (const { node } of graph.gateways) {
       const { routingMode, timeoutMs, tracingName, optionalTelemetry } = node.parameters;
       const accessControls = controlsOfClass(node.parameters);
-      const trait: GatewayTrait = {
+      const gatewayFeatures: GatewayFeatures = {
         routingMode,
         ...(node.clientCertificate && { clientCertificate: node.clientCertificate.key }),
         ...(accessControls.length > 0 && { accessControls }),
@@ -44,17 +44,17 @@ export class GatewayTraits {
         ...(optionalTelemetry && { optionalTelemetry }),
         ...tracingOf(tracingName, graph.policies.telemetry.winners.get(node.id)),
       };
-      traits.set(node.id, this.#stable.keep(node.id, trait));
+      features.set(node.id, this.#stable.keep(node.id, gatewayFeatures));
     }
     this.#stable.endGeneration();
-    return (this.#traits = reuseMap(this.#traits, traits));
+    return (this.#features = reuseMap(this.#features, features));
   }
 }
 
 function tracingOf(
   tracer: string | undefined,
   policy: TelemetryNode | undefined,
-): Pick<GatewayTrait, 'tracer' | 'tracing'> {
+): Pick<GatewayFeatures, 'tracer' | 'tracing'> {
   if (!policy?.tracing || policy.tracing.mode === 'ImplementationDefault')
     return tracer === undefined ? {} : { tracer };
   const { id, tracing: spec, collector } = policy;

@@ -3,8 +3,8 @@ import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
-import { amendMap } from '../../shared/util/collections/versioned-map.js';
-import { amendDerived, derive, type ObjectChange } from './derive.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
+import { updateDerived, derive, type ObjectChange } from './derive.js';
 import type { FileReading } from './file-reading.js';
 import type { FilesState } from './files-state.js';
 import { follow, type Found, type TrackedObject } from './tracked-object.js';
@@ -13,7 +13,7 @@ import { follow, type Found, type TrackedObject } from './tracked-object.js';
  * Updates the state after a few files changed, without examining the objects of the others. Undefined if a
  * full pass is needed: a changed file has or had a problem, or several files describe one object.
  */
-export function amendFiles(
+export function updateFiles(
   before: FilesState,
   files: ReadonlyMap<string, FileReading>,
   now: string,
@@ -28,16 +28,16 @@ export function amendFiles(
     changes.push({ key, before: known, after });
   }
   for (const key of edit.dropped) changes.push({ key, before: before.objects.get(key), after: undefined });
-  const objects = amendMap(
+  const objects = updateMap(
     before.objects,
     changes.map(({ key, after }) => [key, after]),
   );
-  const derived = amendDerived(before.derived, objects, changes, now) ?? derive(before.derived, objects, now);
+  const derived = updateDerived(before.derived, objects, changes, now) ?? derive(before.derived, objects, now);
   // Problems of Services carry line numbers.
   if (derived.problems.length > 0 || before.derived.problems.length > 0) return undefined;
   const touched = [...changes.map(({ key }) => key), ...changedKeys(before.derived.objects, derived.objects)];
   const after = { ...before, files, objects, derived };
-  return { ...after, cluster: amendCluster(before, after, touched) };
+  return { ...after, cluster: updateCluster(before, after, touched) };
 }
 
 interface Edit {
@@ -93,7 +93,7 @@ function isPlain(reading: FileReading | undefined): boolean {
 
 type FoldedFiles = Pick<FilesState, 'objects' | 'derived' | 'cluster'>;
 
-function amendCluster(
+function updateCluster(
   before: FoldedFiles,
   after: FoldedFiles,
   touched: readonly string[],
@@ -104,20 +104,20 @@ function amendCluster(
     return tracked && was?.object !== is?.object ? [{ tracked, isGone: is === undefined }] : [];
   });
   const byKind = groupBy(changes, ({ tracked }) => tracked.object.kind);
-  return clusterOf((kind) => amendSnapshot(kind, before.cluster[kind], byKind.get(kind) ?? []));
+  return clusterOf((kind) => updateSnapshot(kind, before.cluster[kind], byKind.get(kind) ?? []));
 }
 
 function holdOf({ objects, derived }: FoldedFiles, key: string): TrackedObject | undefined {
   return objects.get(key) ?? derived.objects.get(key);
 }
 
-function amendSnapshot<K extends Kind>(
+function updateSnapshot<K extends Kind>(
   kind: K,
   before: ReadonlyMap<string, ObjectsByKind[K]>,
   changes: readonly { readonly tracked: TrackedObject; readonly isGone: boolean }[],
 ): ReadonlyMap<string, ObjectsByKind[K]> {
   if (changes.length === 0) return before;
-  return amendMap(
+  return updateMap(
     before,
     changes.map(({ tracked: { id, object }, isGone }) => [
       id,

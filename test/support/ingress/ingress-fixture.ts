@@ -1,10 +1,10 @@
 import { parse, stringify } from 'yaml';
 
 import type { ClientProtocol } from '../client-protocols.js';
-import { ask, askOverHttp3, type LabResponse, type GatewayPorts, type RequestSpec } from './ask.js';
+import { sendRequest, sendOverHttp3, type FixtureResponse, type GatewayPorts, type RequestSpec } from './send-request.js';
 import { expectSameResponse } from './same-response.js';
-import { LabGateway } from './lab-gateway.js';
-import { type Response, LabService } from './lab-service.js';
+import { FixtureGateway } from './fixture-gateway.js';
+import { type Response, FixtureService } from './fixture-service.js';
 import { migrated } from './migrated.js';
 
 const BASICS = `
@@ -22,10 +22,10 @@ spec: {addresses: [127.0.0.1]}
 const NGINX = 'nginx.ingress.kubernetes.io/';
 
 /** An Ingress of one host with its backend, as a client and its author see them. */
-export interface LabIngress {
+export interface FixtureIngress {
   readonly name: string;
-  readonly service: LabService;
-  readonly ask: (path?: string, asking?: RequestSpec) => Promise<LabResponse>;
+  readonly service: FixtureService;
+  readonly sendRequest: (path?: string, sending?: RequestSpec) => Promise<FixtureResponse>;
   /** Messages of the Events that it got. */
   readonly problems: () => readonly string[];
 }
@@ -34,7 +34,7 @@ interface IngressParts {
   /** When omitted, the name of the Ingress below `test`. */
   readonly host?: string;
   /** Default: a separate Service that responds with its name. */
-  readonly service?: LabService;
+  readonly service?: FixtureService;
   /** Path to path type; when omitted, the prefix `/`. */
   readonly paths?: Readonly<Record<string, 'Exact' | 'Prefix' | 'ImplementationSpecific'>>;
   /** Of the names of its annotations; when omitted, that of ingress-nginx. */
@@ -49,17 +49,17 @@ interface IngressParts {
  *
  * Everything is named first, then the lab is started:
  *
- *     const lab = new IngressLab();
+ *     const lab = new IngressFixture();
  *     const small = lab.ingress('small', 'proxy-body-size: 1k');
  *     before(() => lab.start());
  *     after(() => lab.stop());
  */
-export class IngressLab {
-  readonly #services: LabService[] = [];
-  readonly #twins: LabService[] = [];
+export class IngressFixture {
+  readonly #services: FixtureService[] = [];
+  readonly #twins: FixtureService[] = [];
   readonly #manifests: string[] = [BASICS];
-  #gateway: LabGateway | undefined;
-  #migrated: LabGateway | undefined;
+  #gateway: FixtureGateway | undefined;
+  #migrated: FixtureGateway | undefined;
   readonly #isHttp3: boolean;
 
   constructor(protocol: ClientProtocol = 'TCP') {
@@ -67,11 +67,11 @@ export class IngressLab {
   }
 
   /** A Service of the namespace `shop` with port 80, and a server for each response. */
-  service(name: string, ...responses: readonly Response[]): LabService {
-    return this.addService(new LabService(name, responses));
+  service(name: string, ...responses: readonly Response[]): FixtureService {
+    return this.addService(new FixtureService(name, responses));
   }
 
-  addService(service: LabService): LabService {
+  addService(service: FixtureService): FixtureService {
     this.#services.push(service);
     return service;
   }
@@ -92,7 +92,7 @@ export class IngressLab {
       spec = '',
       prefix = NGINX,
     }: IngressParts = {},
-  ): LabIngress {
+  ): FixtureIngress {
     const served = service ?? this.service(name);
     const backend = { service: { name: served.name, port: { number: 80 } } };
     const values = Object.entries((parse(annotations) ?? {}) as Readonly<Record<string, unknown>>);
@@ -122,7 +122,7 @@ export class IngressLab {
     return {
       name,
       service: served,
-      ask: (path = '/', asking = {}) => this.ask({ host, path }, asking),
+      sendRequest: (path = '/', sending = {}) => this.sendRequest({ host, path }, sending),
       problems: () => this.problemsOf(name),
     };
   }
@@ -137,16 +137,16 @@ export class IngressLab {
     return this.#migrated.ports;
   }
 
-  async ask(
-    place: { readonly host: string; readonly path: string },
-    asking?: RequestSpec,
-  ): Promise<LabResponse> {
-    const send = this.#isHttp3 ? askOverHttp3 : ask;
+  async sendRequest(
+    location: { readonly host: string; readonly path: string },
+    sending?: RequestSpec,
+  ): Promise<FixtureResponse> {
+    const send = this.#isHttp3 ? sendOverHttp3 : sendRequest;
     const [response, afterwards] = await Promise.all([
-      send(this.ports, place, asking),
-      this.#migrated && ask(this.#migrated.ports, place, asking),
+      send(this.ports, location, sending),
+      this.#migrated && sendRequest(this.#migrated.ports, location, sending),
     ]);
-    if (afterwards) expectSameResponse(place, response, afterwards);
+    if (afterwards) expectSameResponse(location, response, afterwards);
     return response;
   }
 
@@ -157,15 +157,15 @@ export class IngressLab {
   }
 
   /** Resolves when everything is served. To be stopped also when it fails. */
-  async start({ isMigrated = true, ...options }: LabOptions = {}): Promise<void> {
+  async start({ isMigrated = true, ...options }: FixtureOptions = {}): Promise<void> {
     const configuration = this.#isHttp3
       ? { ...options, defaults: { ...options.defaults, http3: true } }
       : options;
-    this.#gateway = await LabGateway.start(() => this.#manifestsWith(this.#services), configuration);
+    this.#gateway = await FixtureGateway.start(() => this.#manifestsWith(this.#services), configuration);
     // The output of `migrate` has no fallback certificate, which HTTP/3 needs here.
     if (!isMigrated || this.#isHttp3) return;
     this.#twins.push(...this.#services.map((service) => service.twin()));
-    this.#migrated = await LabGateway.start(
+    this.#migrated = await FixtureGateway.start(
       async (ports) => migrated(await this.#manifestsWith(this.#twins), ports, configuration),
       configuration,
     );
@@ -177,14 +177,14 @@ export class IngressLab {
     for (const service of [...this.#services, ...this.#twins]) service.stop();
   }
 
-  async #manifestsWith(services: readonly LabService[]): Promise<string> {
+  async #manifestsWith(services: readonly FixtureService[]): Promise<string> {
     const objects = await Promise.all(services.map((service) => service.start()));
     return [...this.#manifests, ...objects.map((object) => stringify(object))].join('\n---\n');
   }
 }
 
 /** Further keys are those of a configuration file. */
-interface LabOptions {
+interface FixtureOptions {
   /** Whether the output of `migrate` for the Ingresses is tested too. Default: true. Never over HTTP/3. */
   readonly isMigrated?: boolean;
   /** Further keys of `kubernetes.ingress`. */

@@ -9,15 +9,15 @@ import { exportJWK, generateKeyPair } from 'jose';
 import Provider, { type Configuration } from 'oidc-provider';
 
 import type { ClientProtocol } from '../client-protocols.js';
-import { AccessLab } from './access-lab.js';
+import { AccessFixture } from './access-fixture.js';
 
 export const ISSUER = 'http://login.test';
 const SECRET = 'the client secret';
 const MANY_GROUPS = Array.from({ length: 200 }, () => randomUUID());
 
 /** Two replicas of a gateway with two workers each, and a real provider with rotating refresh tokens. */
-export class OidcLab {
-  readonly replicas: readonly [AccessLab, AccessLab];
+export class OidcFixture {
+  readonly replicas: readonly [AccessFixture, AccessFixture];
   /** What the provider has done. */
   readonly counts = { refreshes: 0, rejections: 0 };
   isProviderDown = false;
@@ -26,7 +26,7 @@ export class OidcLab {
   #provider: Provider | undefined;
 
   constructor(protocol: ClientProtocol = 'TCP') {
-    this.replicas = [new AccessLab(protocol), new AccessLab(protocol)];
+    this.replicas = [new AccessFixture(protocol), new AccessFixture(protocol)];
   }
 
   /** The client `short` gets access tokens that expire after a second. */
@@ -44,9 +44,9 @@ export class OidcLab {
       clientSecret: { name: 'client' },
       claimHeaders: { sub: 'X-User' },
     };
-    for (const lab of this.replicas) {
-      lab.route(name, [{ matches: [{ path: { value: '/public' } }] }, {}], hosts);
-      lab.traffic(name, {
+    for (const fixture of this.replicas) {
+      fixture.route(name, [{ matches: [{ path: { value: '/public' } }] }, {}], hosts);
+      fixture.traffic(name, {
         ...policy,
         authentication: { exceptPaths: ['/public'], ...authentication, oidc: { ...usual, ...oidc } },
       });
@@ -62,23 +62,23 @@ export class OidcLab {
     this.#provider = provider;
     const keyFile = join(this.#directory, 'key');
     writeFileSync(keyFile, randomBytes(32));
-    for (const lab of this.replicas) {
-      lab.secret('client', { 'client-secret': `${SECRET}\n`, wrong: 'another' });
-      lab.service('app', ({ url, headers }, response) => {
+    for (const fixture of this.replicas) {
+      fixture.secret('client', { 'client-secret': `${SECRET}\n`, wrong: 'another' });
+      fixture.service('app', ({ url, headers }, response) => {
         const control = url?.includes('cacheable') ? 'max-age=600' : 'no-store';
         response
           .writeHead(200, { 'content-type': 'text/plain', 'cache-control': control })
           .end(JSON.stringify({ url, ...headers }));
       });
-      lab.service('login', (request, response) => void this.#serveProvider(provider, request, response));
-      lab.route('login', [{ backendRefs: [{ name: 'login', port: 80 }] }]);
-      await lab.start(2, { defaults: { sticky_secret_file: keyFile } });
+      fixture.service('login', (request, response) => void this.#serveProvider(provider, request, response));
+      fixture.route('login', [{ backendRefs: [{ name: 'login', port: 80 }] }]);
+      await fixture.start(2, { defaults: { sticky_secret_file: keyFile } });
     }
   }
 
   async stop(): Promise<void> {
     this.#provider?.removeAllListeners();
-    for (const lab of this.replicas) await lab.stop();
+    for (const fixture of this.replicas) await fixture.stop();
     rmSync(this.#directory, { recursive: true });
   }
 

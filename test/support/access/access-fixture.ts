@@ -11,10 +11,10 @@ import { stringify } from 'yaml';
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../certificates.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
-import { LabGateway } from '../ingress/lab-gateway.js';
-import { LabService } from '../ingress/lab-service.js';
+import { FixtureGateway } from '../ingress/fixture-gateway.js';
+import { FixtureService } from '../ingress/fixture-service.js';
 
-export interface LabRequest {
+export interface FixtureRequest {
   readonly host: string;
   readonly path?: string;
   readonly method?: string;
@@ -27,7 +27,7 @@ export interface LabRequest {
   readonly certificate?: IssuedCertificate;
 }
 
-export interface LabResponse {
+export interface FixtureResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   /** Decoded as Latin-1. */
@@ -56,21 +56,21 @@ export class TestIssuer {
 }
 
 /** A running Gateway in the namespace `shop`. 127.0.0.1 is a trusted proxy. Describe everything first, then start it. */
-export class AccessLab {
+export class AccessFixture {
   /** Issues the client certificates that `caFrom: { name: 'clients' }` verifies. */
   readonly authority = new TestAuthority();
   readonly #objects: object[] = [];
-  readonly #services: LabService[] = [];
+  readonly #services: FixtureService[] = [];
   readonly #protocol: ClientProtocol;
-  #gateway: LabGateway | undefined;
+  #gateway: FixtureGateway | undefined;
   #http3: Http3Agent | undefined;
 
   constructor(protocol: ClientProtocol = 'TCP') {
     this.#protocol = protocol;
   }
 
-  service(name: string, handler: NonNullable<ConstructorParameters<typeof LabService>[1]>[number]): void {
-    this.#services.push(new LabService(name, [handler]));
+  service(name: string, handler: NonNullable<ConstructorParameters<typeof FixtureService>[1]>[number]): void {
+    this.#services.push(new FixtureService(name, [handler]));
   }
 
   /** Rules without `backendRefs` go to the Service `app`. */
@@ -105,7 +105,7 @@ export class AccessLab {
     return this.#gateway?.ports.http ?? 0;
   }
 
-  /** `configuration` has further keys for {@link LabGateway.start}. */
+  /** `configuration` has further keys for {@link FixtureGateway.start}. */
   async start(workers = 1, configuration: object = {}): Promise<void> {
     const services = await Promise.all(this.#services.map((service) => service.start()));
     const { certificate, privateKey } = selfSigned(['*.test']);
@@ -130,7 +130,7 @@ export class AccessLab {
         spec: { addresses: ['127.0.0.1'] },
       },
     ];
-    this.#gateway = await LabGateway.start(
+    this.#gateway = await FixtureGateway.start(
       (ports) => {
         this.#addGateway(ports);
         return [...clusterWide, ...this.#objects, ...services].map((one) => stringify(one)).join('---\n');
@@ -151,19 +151,19 @@ export class AccessLab {
   }
 
   /** Sends the path exactly as given. Over TCP, each request has a new connection. */
-  send(request: LabRequest): Promise<LabResponse> {
+  send(request: FixtureRequest): Promise<FixtureResponse> {
     if (!this.#gateway) throw new Error('the lab is not started');
     const { http, https } = this.#gateway.ports;
-    const place = {
+    const location = {
       host: '127.0.0.1',
       port: request.certificate ? https : http,
       localAddress: request.isDirect ? '127.0.0.2' : '127.0.0.1',
     };
-    if (this.#http3) return this.#http3.send({ ...request, localAddress: place.localAddress });
-    return request.isHttp2 && !request.certificate ? sendHttp2(place, request) : sendHttp1(place, request);
+    if (this.#http3) return this.#http3.send({ ...request, localAddress: location.localAddress });
+    return request.isHttp2 && !request.certificate ? sendHttp2(location, request) : sendHttp1(location, request);
   }
 
-  #addGateway({ http, https }: LabGateway['ports']): void {
+  #addGateway({ http, https }: FixtureGateway['ports']): void {
     const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'clients' }];
     this.#add(`${GATEWAY_API}/v1`, 'Gateway', 'edge', {
       metadata: {
@@ -195,17 +195,17 @@ export class AccessLab {
   }
 }
 
-interface Place {
+interface Location {
   readonly host: string;
   readonly port: number;
   readonly localAddress: string;
 }
 
 function sendHttp1(
-  place: Place,
-  { host, path = '/', method = 'GET', headers, body, certificate }: LabRequest,
-): Promise<LabResponse> {
-  const options = { ...place, path, method, headers: { host, ...headers }, agent: false } as const;
+  location: Location,
+  { host, path = '/', method = 'GET', headers, body, certificate }: FixtureRequest,
+): Promise<FixtureResponse> {
+  const options = { ...location, path, method, headers: { host, ...headers }, agent: false } as const;
   const tls = certificate && { cert: certificate.certificate, key: certificate.privateKey, servername: host };
   return new Promise((resolve, reject) => {
     const request = tls
@@ -222,10 +222,10 @@ function sendHttp1(
 }
 
 async function sendHttp2(
-  place: Place,
-  { host, path = '/', method = 'GET', headers, body }: LabRequest,
-): Promise<LabResponse> {
-  const session = connectHttp2(`http://${host}`, { createConnection: () => connect(place) });
+  location: Location,
+  { host, path = '/', method = 'GET', headers, body }: FixtureRequest,
+): Promise<FixtureResponse> {
+  const session = connectHttp2(`http://${host}`, { createConnection: () => connect(location) });
   try {
     return await new Promise((resolve, reject) => {
       session.on('error', reject);
