@@ -1,7 +1,10 @@
 import { inject, injectable } from 'inversify';
 
 import type { GatewayClass } from '../src/control-plane/apis/gateway/index.js';
-import { checkGatewayClass, type GatewayClassCheck } from '../src/control-plane/graph/checks/gateway-class.js';
+import {
+  checkGatewayClass,
+  type GatewayClassCheck,
+} from '../src/control-plane/graph/checks/gateway-class.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';

@@ -1,7 +1,11 @@
 import { inject, injectable } from 'inversify';
 
 import type { ReferenceGrant } from '../src/control-plane/apis/gateway/index.js';
-import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP, TRICKSTER_GROUP } from '../src/control-plane/apis/groups.js';
+import {
+  GATEWAY_EXPERIMENTAL_GROUP,
+  GATEWAY_GROUP,
+  TRICKSTER_GROUP,
+} from '../src/control-plane/apis/groups.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';

@@ -1,7 +1,12 @@
 import type { VNode } from 'preact';
 
 import { countText, percentText } from '../../src/tools/management/api/format.js';
-import type { BackendView, ListenerView, PolicyView, RuleView } from '../../src/tools/management/api/routes.js';
+import type {
+  BackendView,
+  ListenerView,
+  PolicyView,
+  RuleView,
+} from '../../src/tools/management/api/routes.js';
 import { numberText, orDash, rateText } from '../data/numbers.js';
 import type { Traffic } from '../data/use-traffic.js';
 import { ObjectName } from './parts.js';

@@ -1,7 +1,13 @@
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 
-import { countText, labelOf, latencyText, partsOf, percentText } from '../../src/tools/management/api/format.js';
+import {
+  countText,
+  labelOf,
+  latencyText,
+  partsOf,
+  percentText,
+} from '../../src/tools/management/api/format.js';
 import type { Overview, Problem } from '../../src/tools/management/api/overview.js';
 import type { RouteSummary } from '../../src/tools/management/api/routes.js';
 import { NO_TRAFFIC, type TrafficCounts } from '../../src/tools/management/api/traffic.js';

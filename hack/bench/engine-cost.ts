@@ -17,7 +17,7 @@ import {
   type WriteOutcome,
   WRITTEN,
 } from '../../src/engine/transport/transport.js';
-import { inlineMore } from '../../src/engine/workers/inlining.js';
+import { inlineMore } from '../../src/engine/workers/worker-handle.js';
 import type { AccessControl } from '../../src/shared/ir/access-control.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../src/shared/telemetry/logger.js';

@@ -1,4 +1,8 @@
-import { constantsOf, valuesOf, type SchemaNode } from '../../src/control-plane/apis/validation/schema-node.js';
+import {
+  constantsOf,
+  valuesOf,
+  type SchemaNode,
+} from '../../src/control-plane/apis/validation/schema-node.js';
 
 /** The part of an OpenAPI v3 schema that CRDs use. */
 export interface OpenApiSchema {

@@ -1,4 +1,8 @@
-import { constantsOf, valuesOf, type SchemaNode } from '../../src/control-plane/apis/validation/schema-node.js';
+import {
+  constantsOf,
+  valuesOf,
+  type SchemaNode,
+} from '../../src/control-plane/apis/validation/schema-node.js';
 
 interface FieldRow {
   readonly path: string;

@@ -10,7 +10,7 @@ import {
   ACCESS_LOG_TOKENS,
   needsArgument,
 } from '../../src/engine/access-log/access-log-tokens.js';
-import { JSON_FIELDS } from '../../src/engine/access-log/json-line.js';
+import { JSON_FIELDS } from '../../src/engine/access-log/access-log-format.js';
 import { TERMINATIONS } from '../../src/engine/exchange/exchange-record.js';
 import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';

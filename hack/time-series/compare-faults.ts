@@ -27,7 +27,9 @@ export async function compareFaults({ relay, server, gateway }: FaultOptions): P
   for (const [name, fault] of Object.entries(FAULTS)) {
     const queries = ['cold', 'half stored'].map((state) => queryOf(`${name}, ${state}`, end - 2 * HOUR, end));
     // Half of the second one is stored before.
-    await sendRequest(gateway, queryOf(`${name}, half stored`, end - 2 * HOUR, end - HOUR), { host: FAULTY_HOST });
+    await sendRequest(gateway, queryOf(`${name}, half stored`, end - 2 * HOUR, end - HOUR), {
+      host: FAULTY_HOST,
+    });
     const leaves = name === 'silence' ? AbortSignal.timeout(TIMEOUT_MS) : undefined;
     relay.fault = fault;
     const during = await Promise.all(
@@ -35,7 +37,9 @@ export async function compareFaults({ relay, server, gateway }: FaultOptions): P
     );
     relay.fault = undefined;
     if (leaves) await wait(FORGOTTEN_MS);
-    const after = await Promise.all(queries.map((seriesQuery) => sendToBoth(seriesQuery, server.port, gateway)));
+    const after = await Promise.all(
+      queries.map((seriesQuery) => sendToBoth(seriesQuery, server.port, gateway)),
+    );
     for (const { seriesQuery, own, ours } of [...during, ...after]) {
       const isRight =
         own === undefined ? ours === undefined || ours.status >= 500 : textOf(own) === textOf(ours);

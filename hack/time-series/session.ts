@@ -46,8 +46,13 @@ export async function compareSession(
   const result = { passed: 0, failed: 0 };
   const points = new FetchedPoints();
   const host = hostOf(database);
-  for (const query of [...windows(server.end * 1000, rounds)].flatMap((window) => database.sendRequest(window))) {
-    const [own, ours] = await Promise.all([sendRequest(server.port, query), sendRequest(gateway, query, { host })]);
+  for (const query of [...windows(server.end * 1000, rounds)].flatMap((window) =>
+    database.sendRequest(window),
+  )) {
+    const [own, ours] = await Promise.all([
+      sendRequest(server.port, query),
+      sendRequest(gateway, query, { host }),
+    ]);
     const status = /status=([a-z-]+)/.exec(ours.result)?.[1] ?? 'none';
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
     points.count(query, ours);

@@ -9,7 +9,11 @@ import { Readiness } from '../tools/management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../shared/telemetry/logger.js';
 import { TOKENS } from '../control-plane/tokens.js';
-import { createTranslator, type TranslationSettings, type Translator } from '../control-plane/translation/translate.js';
+import {
+  createTranslator,
+  type TranslationSettings,
+  type Translator,
+} from '../control-plane/translation/translate.js';
 import { watchControls } from '../options/access-controls/watch-controls.js';
 import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
 import { ClassSessionKeys } from '../control-plane/secrets/class-session-keys.js';

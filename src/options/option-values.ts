@@ -1,10 +1,11 @@
 import { type TSchema, TypeGuard } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
+import { LineCounter, parseDocument } from 'yaml';
 
-import { isRecord } from '../shared/util/is-record.js';
 import { memberOf } from '../shared/formats/options/fields.js';
+import { messageOf } from '../shared/util/errors.js';
+import { isRecord } from '../shared/util/is-record.js';
 import { describeErrors } from './option-errors.js';
-import { parseYaml } from './parse-yaml.js';
 import { OptionsSchema } from './schema.js';
 
 /** A part of the configuration file: sections, keys and values as they stand there. */
@@ -52,4 +53,25 @@ function overlaid(below: unknown, above: unknown): unknown {
     key in below ? overlaid(below[key], value) : value,
   ]);
   return { ...below, ...Object.fromEntries(changed) };
+}
+
+/** What a YAML document says, or its problems with their lines. */
+function parseYaml(text: string): { readonly value: unknown } | { readonly problems: readonly string[] } {
+  const lines = new LineCounter();
+  // Pretty errors quote the line, in which a password may stand.
+  const document = parseDocument(text, { lineCounter: lines, uniqueKeys: true, prettyErrors: false });
+  if (document.errors.length > 0) {
+    return {
+      problems: document.errors.map(({ code, message, pos }) => {
+        const reason =
+          code === 'MULTIPLE_DOCS' ? 'only one YAML document is allowed: remove the line ---' : message;
+        return `line ${String(lines.linePos(pos[0]).line)}: ${reason}`;
+      }),
+    };
+  }
+  try {
+    return { value: document.toJS() ?? {} };
+  } catch (error) {
+    return { problems: [messageOf(error)] }; // an alias without its anchor
+  }
 }

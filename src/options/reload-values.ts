@@ -3,7 +3,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { TSchema } from '@sinclair/typebox';
 
 import { isRecord } from '../shared/util/is-record.js';
-import { type FieldFacts, isValueSchema, memberOf, type NameFacts } from '../shared/formats/options/fields.js';
+import {
+  type FieldFacts,
+  isValueSchema,
+  memberOf,
+  type NameFacts,
+} from '../shared/formats/options/fields.js';
 
 /** A key of the configuration file, on the way down. */
 interface Location {

@@ -3,7 +3,10 @@ import { parseAllDocuments, stringify } from 'yaml';
 import type { AnyObject } from '../../src/control-plane/apis/objects.js';
 import type { Condition } from '../../src/control-plane/apis/meta.js';
 import type { StatusAddress } from '../../src/control-plane/graph/addresses/address-outcome.js';
-import { DEFAULT_CLASS_PARAMETERS, type ClassParameters } from '../../src/control-plane/graph/nodes/class-parameters.js';
+import {
+  DEFAULT_CLASS_PARAMETERS,
+  type ClassParameters,
+} from '../../src/control-plane/graph/nodes/class-parameters.js';
 import type { CertificatePair } from '../../src/control-plane/graph/libraries.js';
 import { translate } from '../../src/control-plane/translation/translate.js';
 import type { Translation } from '../../src/control-plane/translation/translation.js';

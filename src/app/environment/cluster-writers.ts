@@ -1,36 +1,44 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-
-import type { Observable, Subscription } from 'rxjs';
+import { EMPTY, map, type Observable, type Subscription, switchMap } from 'rxjs';
 
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
-import type { Discovery } from '../../control-plane/kube/discovery/discovery.js';
-import { EventRecorder } from '../../control-plane/kube/events/event-recorder.js';
+import { targetsOf } from '../../control-plane/files/target-refs.js';
 import type { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import { textAt } from '../../control-plane/kube/client/json.js';
 import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
+import { apiVersionOf } from '../../control-plane/kube/client/resource-path.js';
+import type { Discovery } from '../../control-plane/kube/discovery/discovery.js';
 import { LeaderElector } from '../../control-plane/kube/election/leader-elector.js';
 import {
-  type Leadership,
   type LeaderElection,
+  type Leadership,
   neverLeading,
   withoutElection,
 } from '../../control-plane/kube/election/leadership.js';
-import { apiVersionOf } from '../../control-plane/kube/client/resource-path.js';
-import { type ForeignPolicy, foreignPolicyEvents } from '../../control-plane/planning/foreign-policy-events.js';
+import { EventRecorder } from '../../control-plane/kube/events/event-recorder.js';
+import {
+  foreignPolicies,
+  type ForeignPoliciesOptions,
+} from '../../control-plane/kube/watch/foreign-policies.js';
+import {
+  type ForeignPolicy,
+  foreignPolicyEvents,
+} from '../../control-plane/planning/foreign-policy-events.js';
 import { NO_REPORTS, type PurgeReports } from '../../control-plane/purges/purge-report.js';
 import { PurgeStatusWriter } from '../../control-plane/purges/purge-status-writer.js';
 import { replicaNames } from '../../control-plane/purges/replica-names.js';
+import { DelayedEventSink } from '../../control-plane/status/delayed-event-sink.js';
 import { InfrastructureWriter } from '../../control-plane/status/infrastructure-writer.js';
 import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
-import { DelayedEventSink } from '../../control-plane/status/delayed-event-sink.js';
 import type { StatusMetrics } from '../../control-plane/status/status-metrics.js';
 import { StatusWriter } from '../../control-plane/status/status-writer.js';
 import { tracedClient } from '../../control-plane/status/traced-client.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
+import { isRecord } from '../../shared/util/is-record.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
-import { watchForeignPolicies } from './foreign-policy-watch.js';
 import type { OutcomeWriters } from './environment.js';
 
 /** Writes to the API server while this replica leads, and nothing before. */
@@ -181,4 +189,25 @@ function statusMetrics(metrics: Metrics): StatusMetrics {
       metrics.increment('statusWriteConflicts', { kind });
     },
   };
+}
+
+/** Watches the policies of other products while this replica leads, because only the leader reports them. */
+export function watchForeignPolicies(
+  leadership$: Observable<Leadership>,
+  options: ForeignPoliciesOptions,
+): Observable<readonly ForeignPolicy[]> {
+  return leadership$.pipe(
+    switchMap(({ leading }) => (leading ? foreignPolicies(options) : EMPTY)),
+    map((objects) => objects.flatMap(toForeignPolicy)),
+  );
+}
+
+function toForeignPolicy(object: unknown): readonly ForeignPolicy[] {
+  if (!isRecord(object)) return [];
+  const targets = targetsOf(object);
+  if (targets.length === 0) return [];
+  const text = (...path: readonly string[]): string => textAt(object, ...path) ?? '';
+  const [group = ''] = text('apiVersion').split('/');
+  const name = `${text('metadata', 'namespace')}/${text('metadata', 'name')}`;
+  return [{ description: `${text('kind')} ${name} of ${group}`, targets }];
 }

@@ -1,18 +1,23 @@
-import { EMPTY } from 'rxjs';
+import { EMPTY, map } from 'rxjs';
 
-import { Discovery } from '../../control-plane/kube/discovery/discovery.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
 import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
 import { KubeAuthentication } from '../../control-plane/kube/client/kube-authentication.js';
-import { sharedKeys } from '../../control-plane/kube/keys/key-secret.js';
 import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
+import type { KubeMetrics } from '../../control-plane/kube/client/kube-metrics.js';
 import { reviewToken } from '../../control-plane/kube/client/token-access.js';
+import { Discovery } from '../../control-plane/kube/discovery/discovery.js';
+import { sharedKeys } from '../../control-plane/kube/keys/key-secret.js';
+import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
+import { KubeSources, type NamespaceScope } from '../../control-plane/kube/watch/kube-sources.js';
 import { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
 import { findMissingListeners } from '../../control-plane/status/missing-listeners.js';
-import { clusterSources } from './cluster-sources.js';
-import { ClusterWriters } from './cluster-writers.js';
+import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { reportGatewayApi } from '../../tools/diagnostics/report-gateway-api.js';
-import type { Environment } from './environment.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
+import { ClusterWriters } from './cluster-writers.js';
+import type { Environment, ObjectSources } from './environment.js';
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
 export function connectCluster(connection: ClusterConnection): Environment {
@@ -54,6 +59,59 @@ export function connectCluster(connection: ClusterConnection): Environment {
     close: () => {
       report.unsubscribe();
       return client.close();
+    },
+  };
+}
+
+/** Watches the objects of the API server. */
+function clusterSources(
+  { options, logger, metrics }: ClusterConnection,
+  { client, discovery, statuses }: ClusterAccess,
+): ObjectSources {
+  const published = options.publishedService;
+  const sources = new KubeSources({
+    client,
+    discovery,
+    decode: decodeObject,
+    scope: scopeOf(options),
+    statuses,
+    metrics: kubeMetrics(metrics),
+    logger: logger.child({ component: 'reflector' }),
+    ...(published && { publishedServices: [`${published.namespace}/${published.name}`] }),
+    resyncMs: options.resyncMs,
+  });
+  return {
+    sourceOf: (kind) => sources.source(kind),
+    debounceMs: options.debounceMs,
+    installedKinds$: discovery.served$.pipe(map((served): ReadonlySet<Kind> => new Set(served.keys()))),
+    problems$: sources.faults$.pipe(
+      map((faults) => faults.map(({ kind, key, problem }) => `${kind} ${key}: ${problem}`)),
+    ),
+    requestSecrets: (keys) => {
+      sources.requestNamedSecrets(keys);
+    },
+  };
+}
+
+function scopeOf({ watchNamespaces, namespaceSelector }: KubernetesOptions): NamespaceScope {
+  if (watchNamespaces) return { mode: 'names', names: watchNamespaces };
+  if (!namespaceSelector) return { mode: 'all' };
+  const selector = Object.entries(namespaceSelector)
+    .map(([label, value]) => `${label}=${value}`)
+    .join(',');
+  return { mode: 'selector', selector };
+}
+
+function kubeMetrics(metrics: Metrics): KubeMetrics {
+  return {
+    watchEvent: (kind, event) => {
+      metrics.increment('watchEvents', { kind, event });
+    },
+    relist: (kind, reason) => {
+      metrics.increment('relists', { kind, reason });
+    },
+    watchError: (kind, reason) => {
+      metrics.increment('watchErrors', { kind, reason });
     },
   };
 }

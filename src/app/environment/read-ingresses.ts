@@ -14,7 +14,11 @@ import { KubeAuthentication } from '../../control-plane/kube/client/kube-authent
 import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
 import { loadKubeConfig, type KubeConfigLocation } from '../../control-plane/kube/client/kube-config.js';
 import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
-import { collectionPath, objectPath, type ServedKind } from '../../control-plane/kube/client/resource-path.js';
+import {
+  collectionPath,
+  objectPath,
+  type ServedKind,
+} from '../../control-plane/kube/client/resource-path.js';
 import { systemClock } from '../../shared/util/async/clock.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { productVersion } from '../../shared/util/version.js';

@@ -11,7 +11,11 @@ import type {
 } from '../../control-plane/graph/libraries.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { formatIp, type IpRange, parseIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
-import { MAX_PATTERN_SIZE, PatternTooLarge, rejectHugePattern } from '../../shared/formats/regex/pattern-size.js';
+import {
+  MAX_PATTERN_SIZE,
+  PatternTooLarge,
+  rejectHugePattern,
+} from '../../shared/formats/regex/pattern-size.js';
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 

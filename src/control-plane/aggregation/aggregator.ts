@@ -12,6 +12,7 @@ import {
   from,
   map,
   merge,
+  type MonoTypeOperatorFunction,
   type Observable,
   type ObservableInput,
   type SchedulerLike,
@@ -22,11 +23,11 @@ import {
   timer,
 } from 'rxjs';
 
+import { type BurstTimes, gatherBursts } from '../../shared/util/async/gather-bursts.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
-import type { ResourceSource } from '../kube/watch/resource-source.js';
 import { processLatest } from '../kube/queue/process-latest.js';
+import type { ResourceSource } from '../kube/watch/resource-source.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
-import { debounce } from './debounce.js';
 
 /** The delay before a port that was in use, or an address that was missing, is tried again. */
 const RETRY_MS = 5_000;
@@ -107,4 +108,14 @@ function isServed({ result }: PassOutcome): boolean {
 function toCluster(snapshots: readonly (readonly [string, ReadonlyMap<string, unknown>])[]): ClusterSnapshot {
   // Each source emits only objects of its own kind, which its validation guarantees.
   return { ...EMPTY_CLUSTER, ...(Object.fromEntries(snapshots) as Partial<ClusterSnapshot>) };
+}
+
+/** Emits only the newest state of a burst. */
+export function debounce<T>(times: BurstTimes, scheduler?: SchedulerLike): MonoTypeOperatorFunction<T> {
+  return (source) =>
+    source.pipe(
+      gatherBursts(times, scheduler),
+      // A burst has at least one state, and a later one replaces it.
+      map((states) => states[states.length - 1] as T),
+    );
 }

@@ -1,20 +1,21 @@
 import { setImmediate } from 'node:timers/promises';
 
-import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
-import { approach } from './approach-cluster.js';
-import { describeChanges } from './describe-changes.js';
-import type { Kind } from '../apis/kinds.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { ApplyResult, ProxyEngine } from '../../shared/ir/proxy-engine.js';
-import { overlayApplyResult, overlayRejection } from '../status/overlay-apply-result.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
+import type { Clock } from '../../shared/util/async/clock.js';
+import { chunksOf } from '../../shared/util/collections/collections.js';
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
+import { type Kind, KINDS } from '../apis/kinds.js';
+import { type PlannedEvent, warning } from '../planning/events.js';
+import type { PlannedService, StatusPlan } from '../planning/status-plan.js';
+import { overlayApplyResult, overlayRejection } from '../status/overlay-apply-result.js';
 import type { TranslationInput, TranslationSettings } from '../translation/translate.js';
 import type { Translation } from '../translation/translation.js';
-import { warning, type PlannedEvent } from '../planning/events.js';
-import type { StatusPlan, PlannedService } from '../planning/status-plan.js';
-import { messageOf } from '../../shared/util/errors.js';
-import type { Clock } from '../../shared/util/async/clock.js';
 
 /** Everything that a pass reads. */
 export interface PassInput {
@@ -176,4 +177,55 @@ function rejections(statuses: StatusPlan, problem: string): PlannedEvent[] {
         ]
       : [],
   );
+}
+
+/** A longer list would not be read. */
+const MAX_LISTED = 5;
+
+/** These kinds derive from others, or change constantly on their own. */
+const UNMENTIONED: ReadonlySet<Kind> = new Set(['EndpointSlice', 'Namespace']);
+
+/** Describes for humans which objects changed, and marks added and deleted ones. */
+export function describeChanges(before: ClusterSnapshot, after: ClusterSnapshot): readonly string[] {
+  const changes: string[] = [];
+  for (const { kind } of KINDS) {
+    if (before[kind] === after[kind] || UNMENTIONED.has(kind)) continue;
+    for (const key of changedKeys<unknown>(before[kind], after[kind])) {
+      const how = before[kind].has(key) ? (after[kind].has(key) ? '' : ' removed') : ' added';
+      changes.push(`${kind} ${key}${how}`);
+    }
+  }
+  return changes.length <= MAX_LISTED
+    ? changes
+    : [...changes.slice(0, MAX_LISTED), `${String(changes.length - MAX_LISTED)} more`];
+}
+
+/** The kinds of which a cluster has thousands of objects, with a batch size that takes a few ms. */
+const SLICES = [
+  ['Service', 500],
+  ['EndpointSlice', 500],
+  ['HTTPRoute', 20],
+  ['GRPCRoute', 20],
+] as const;
+/** The limit per kind, because each step has a fixed cost. */
+const MAX_STEPS = 250;
+
+/**
+ * Yields intermediate snapshots between two cluster snapshots, each with some more of the changed objects. An
+ * incremental consumer uses them to process a large change in batches. The final snapshot covers the
+ * remainder.
+ */
+function* approach(before: ClusterSnapshot, after: ClusterSnapshot): Generator<ClusterSnapshot> {
+  let cluster = after;
+  for (const [kind] of SLICES) cluster = { ...cluster, [kind]: before[kind] };
+  for (const [kind, atOnce] of SLICES) {
+    const changed = [...changedKeys<unknown>(before[kind], after[kind])];
+    const size = Math.max(atOnce, Math.ceil(changed.length / MAX_STEPS));
+    for (const keys of chunksOf(changed, size).slice(0, -1)) {
+      const changes = keys.map((key) => [key, after[kind].get(key)] as const);
+      cluster = { ...cluster, [kind]: updateMap<unknown>(cluster[kind], changes) };
+      yield cluster;
+    }
+    cluster = { ...cluster, [kind]: after[kind] };
+  }
 }

@@ -1,6 +1,7 @@
-import { isOfKind, type AnyObject } from '../apis/objects.js';
-import { problemNameOf, type FileProblem } from './file-problem.js';
-import { implicitNamespaces } from './implicit-namespaces.js';
+import { type AnyObject, isOfKind } from '../apis/objects.js';
+import { parseObject } from '../apis/validate.js';
+import { type FileProblem, problemNameOf } from './file-problem.js';
+import { objectKey } from './object-key.js';
 import type { ReadObject } from './read-document.js';
 import { isAnnotated, serviceEndpoints, type ServiceEndpoints } from './service-endpoints.js';
 import { follow, lineOf, type TrackedObject } from './tracked-object.js';
@@ -108,4 +109,30 @@ function isKnownLocation({ namespace }: TrackedObject, namespaces: Derived['name
 
 function watchDerived(last: TrackedObject | undefined, read: ReadObject, now: string): TrackedObject {
   return follow(last, last?.found.read === read ? last.found : { file: '', firstLine: 1, read }, now);
+}
+
+/**
+ * Returns the namespaces that contain objects, sorted by name. Those in `before` keep their identity. The caller
+ * prefers namespaces that a file declares.
+ */
+function implicitNamespaces(
+  objects: Iterable<TrackedObject>,
+  before: ReadonlyMap<string, ReadObject>,
+): ReadonlyMap<string, ReadObject> {
+  const names = new Set<string>();
+  for (const { namespace } of objects) names.add(namespace);
+  names.delete('');
+  const namespaces = new Map<string, ReadObject>();
+  for (const name of [...names].sort()) {
+    const read = before.get(name) ?? readNamespace(name);
+    if (read) namespaces.set(name, read);
+  }
+  return namespaces;
+}
+
+/** Returns undefined if the name is not a valid namespace name. */
+function readNamespace(name: string): ReadObject | undefined {
+  const parsed = parseObject('Namespace', { metadata: { name } });
+  if ('problems' in parsed) return undefined;
+  return { key: objectKey('Namespace', undefined, name), object: parsed.object, lineOf: () => 1 };
 }

@@ -1,18 +1,17 @@
+import { toExactLength } from '../../shared/util/collections/collections.js';
+import { isRecord } from '../../shared/util/is-record.js';
 import type { KindDescription } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
 import type { AnyObject } from '../apis/objects.js';
+import { ACCESS_CONTROL_FIELDS, ROUTE_FIELDS } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { parseObject } from '../apis/validate.js';
-import { itemPath, type FieldProblem } from '../apis/validation/field-problem.js';
-import { toExactLength } from '../../shared/util/collections/collections.js';
-import { closingPolicy } from './closing-policy.js';
+import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js';
 import type { FileProblem } from './file-problem.js';
-import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
-import { parseDocuments, type ParsedDocument } from './parse-document.js';
+import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
+import { type ParsedDocument, parseDocuments } from './parse-document.js';
 import { targetsOf } from './target-refs.js';
-import { isTemplate, TEMPLATE_VALUE } from './templates.js';
-import { knownCause } from './yaml-causes.js';
-import { isRecord } from '../../shared/util/is-record.js';
+import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
 export interface DocumentReading {
@@ -237,4 +236,58 @@ function namesOf(raw: RawObject) {
 
 function join(prefix: string, path: string): string {
   return prefix === '' || path === '' || path.startsWith('[') ? `${prefix}${path}` : `${prefix}.${path}`;
+}
+
+/** Detects common causes of invalid YAML that the parser's messages do not name. */
+function knownCause(text: string, errors: ParsedDocument['errors']): Omit<FileProblem, 'file'> | undefined {
+  const lines = text.split('\n');
+  const template = errors.find(({ line }) => isTemplate(lines[line - 1] ?? ''));
+  if (template) return { severity: 'warning', line: template.line, path: '', message: TEMPLATE };
+  // JSON may have tabs anywhere.
+  if (/^\s*[{[]/.test(text)) return undefined;
+  for (const [pattern, message] of CAUSES) {
+    const index = lines.findIndex((line) => pattern.test(line));
+    if (index >= 0) return { severity: 'error', line: index + 1, path: '', message };
+  }
+  return undefined;
+}
+
+const CAUSES: readonly (readonly [line: RegExp, message: string])[] = [
+  [/^ *\t\s*\S/, 'is indented with a tab: YAML allows only spaces'],
+  [/^\s*(```|~~~)/, 'contains a Markdown code fence: remove that line'],
+];
+
+/**
+ * Replaces an invalid policy that would restrict access, so that its targets fail closed until it is fixed.
+ * Undefined for other objects, and if the targets cannot be determined.
+ */
+function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObject | undefined {
+  if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
+  if (!Object.keys(spec).some(mayRestrict)) return undefined;
+  const { name, namespace } = metadata;
+  const targetRefs = usableTargets(spec['targetRefs'] ?? spec['targetRef']);
+  if (targetRefs.length === 0 || typeof name !== 'string') return undefined;
+  const closing = { targetRefs, ipACL: { default: 'deny', status: 500 } };
+  // Not strict: the graph closes a target that is still invalid.
+  const parsed = parseObject(kind, { apiVersion, kind, metadata: { name, namespace }, spec: closing });
+  return 'problems' in parsed ? undefined : parsed.object;
+}
+
+/** An unknown field may be a misspelled access control, such as `ipAcl`. */
+function mayRestrict(field: string): boolean {
+  return (
+    ACCESS_CONTROL_FIELDS.includes(field) || ![...ROUTE_FIELDS, 'targetRefs', 'backends'].includes(field)
+  );
+}
+
+/** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */
+function usableTargets(given: unknown): readonly object[] {
+  const targets: readonly unknown[] = Array.isArray(given) ? given : [given];
+  return targets
+    .filter(isRecord)
+    .flatMap(({ kind, name, sectionName }) =>
+      typeof kind === 'string' && typeof name === 'string'
+        ? [{ kind, name, ...(typeof sectionName === 'string' && { sectionName }) }]
+        : [],
+    );
 }

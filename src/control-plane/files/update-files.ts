@@ -32,7 +32,8 @@ export function updateFiles(
     before.objects,
     changes.map(({ key, after }) => [key, after]),
   );
-  const derived = updateDerived(before.derived, objects, changes, now) ?? derive(before.derived, objects, now);
+  const derived =
+    updateDerived(before.derived, objects, changes, now) ?? derive(before.derived, objects, now);
   // Problems of Services carry line numbers.
   if (derived.problems.length > 0 || before.derived.problems.length > 0) return undefined;
   const touched = [...changes.map(({ key }) => key), ...changedKeys(before.derived.objects, derived.objects)];

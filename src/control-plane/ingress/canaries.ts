@@ -31,7 +31,8 @@ export function withCanaries<T extends ServedIngress>(
       .flatMap(({ ingress, hosts }) => placesOf(ingress, hosts).map(([key]) => key)),
   );
   return members.map((member) => {
-    if (member.features.canary) return { ...member, hosts: [], features: withLostPathReported(member, taken) };
+    if (member.features.canary)
+      return { ...member, hosts: [], features: withLostPathReported(member, taken) };
     const hasCanary = placesOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
     return hasCanary
       ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }

@@ -71,7 +71,11 @@ function toTarget({ service }: IngressBackend, namespace: string, services: Serv
 
 function toPolicy(
   { metadata }: Ingress,
-  { target, index, tls }: { readonly target: Target; readonly index: number; readonly tls: BackendTlsFeatures },
+  {
+    target,
+    index,
+    tls,
+  }: { readonly target: Target; readonly index: number; readonly tls: BackendTlsFeatures },
 ): BackendTlsPolicy {
   const { isVerified, serverName, secret } = tls;
   const options = {

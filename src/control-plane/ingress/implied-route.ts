@@ -1,16 +1,15 @@
-import type { Service } from '../apis/core/index.js';
-import type { HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
-import type { ParentRef } from '../apis/gateway/references.js';
-import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
-import { GATEWAY_GROUP } from '../apis/groups.js';
-import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
-import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
 import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
-import type { HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
+import type { Service } from '../apis/core/index.js';
+import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
+import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
+import type { HttpBackendRef, HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
+import type { ParentRef } from '../apis/gateway/references.js';
+import { GATEWAY_GROUP } from '../apis/groups.js';
+import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
+import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
+import type { CanaryFeatures, HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
-import { withCanary } from './canary-rules.js';
-import { filtersAt } from './filters-at.js';
 import { EVERY_HOST, listenerNameOf } from './implied-listeners.js';
 import type { IngressHost } from './ingress-hosts.js';
 import { forOneLabel } from './one-label.js';
@@ -201,4 +200,84 @@ function toRedirect(rule: HttpRouteRule, { statusCode, exceptPaths }: HttpsRedir
 
 function isRedirecting({ type }: HttpRouteFilter): boolean {
   return type === 'RequestRedirect';
+}
+
+/** One backend of an Ingress. */
+interface Location {
+  readonly ingress: Ingress;
+  readonly backend: IngressBackend;
+}
+
+const VARIABLE = /\$\{?(namespace|ingress_name|service_name|service_port)\b\}?/g;
+
+/** The filters of an Ingress for one backend, with `$service_name` and similar variables filled in. */
+function filtersAt(location: Location, filters: readonly HttpRouteFilter[] = []): readonly HttpRouteFilter[] {
+  return filters.map((filter) => {
+    const { set } = filter.requestHeaderModifier ?? {};
+    if (!set?.some(({ value }) => value.includes('$'))) return filter;
+    const named = set.map(({ name, value }) => ({
+      name,
+      value: value.replace(VARIABLE, (_text, variable: string) => valueOf(variable, location)),
+    }));
+    return { ...filter, requestHeaderModifier: { ...filter.requestHeaderModifier, set: named } };
+  });
+}
+
+function valueOf(variable: string, { ingress: { metadata }, backend: { service } }: Location): string {
+  switch (variable) {
+    case 'namespace':
+      return metadata.namespace;
+    case 'ingress_name':
+      return metadata.name;
+    case 'service_name':
+      return service?.name ?? '';
+    default:
+      return String(service?.port.number ?? service?.port.name ?? '');
+  }
+}
+
+interface Choice {
+  readonly header: HttpHeaderMatch;
+  readonly isCanary: boolean;
+}
+
+/** The weighted rule, and the rules for clients that choose by header or, with lower priority, by cookie. */
+function withCanary(
+  rule: HttpRouteRule,
+  { canary, backend }: { readonly canary: CanaryFeatures; readonly backend: HttpBackendRef },
+): { readonly rule: HttpRouteRule; readonly chosen: readonly HttpRouteRule[] } {
+  const { weight, total } = canary;
+  const main = rule.backendRefs ?? [];
+  const shared = [...main.map((ref) => ({ ...ref, weight: total - weight })), { ...backend, weight }];
+  return {
+    rule: weight === 0 ? rule : { ...rule, backendRefs: shared },
+    chosen: choicesOf(canary).map(({ header, isCanary }) => ({
+      ...rule,
+      matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),
+      backendRefs: isCanary ? [backend] : main,
+    })),
+  };
+}
+
+function choicesOf({ header, cookie }: CanaryFeatures): readonly Choice[] {
+  return [
+    ...(header?.match ? [{ header: { name: header.name, ...header.match }, isCanary: true }] : []),
+    ...(header && !header.match
+      ? alwaysOrNever((value) => ({ type: 'Exact', name: header.name, value }))
+      : []),
+    ...(cookie === undefined
+      ? []
+      : alwaysOrNever((value) => ({
+          type: 'RegularExpression',
+          name: 'Cookie',
+          value: `(.*; *)?${cookie.replace(/[.*+?^$|]/g, '\\$&')}=${value}(;.*)?`,
+        }))),
+  ];
+}
+
+function alwaysOrNever(match: (value: string) => HttpHeaderMatch): readonly Choice[] {
+  return [
+    { header: match('always'), isCanary: true },
+    { header: match('never'), isCanary: false },
+  ];
 }

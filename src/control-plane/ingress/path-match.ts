@@ -53,7 +53,10 @@ function isRewritten(path: string, paths: PathFeatures | undefined): boolean {
 }
 
 /** The filter that replaces the matched part of a path. A rewriter does that for regular expressions. */
-export function rewriteOf({ type }: HttpPathMatch, { ownPaths }: IngressFeatures): readonly HttpRouteFilter[] {
+export function rewriteOf(
+  { type }: HttpPathMatch,
+  { ownPaths }: IngressFeatures,
+): readonly HttpRouteFilter[] {
   const replacement = ownPaths?.replacement;
   if (replacement === undefined || type === 'RegularExpression') return [];
   const path =

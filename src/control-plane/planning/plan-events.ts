@@ -1,16 +1,17 @@
 import type { Condition } from '../apis/meta.js';
+import type { ObjectRef } from '../apis/object-ref.js';
 import { isWithheld } from '../graph/addresses/service-template.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from '../graph/graph.js';
+import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import {
   describeFaults,
   describeRefusals,
   type HostRefusal,
   type ResolvedRoute,
 } from '../graph/nodes/route.js';
-import { certificateConcerns, uncertifiedHostEvents } from './certificate-events.js';
-import { warning, warningOf, type EventReason, type PlannedEvent } from './events.js';
-import type { ObjectRef } from '../apis/object-ref.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
+import { isCertified } from '../graph/references/certified-hosts.js';
+import { type EventReason, type PlannedEvent, warning, warningOf } from './events.js';
 
 /** Everything a pass could not do with an object is a Warning on it. Those of routes are for {@link routeEvents}. */
 export function planEvents(graph: Graph): readonly PlannedEvent[] {
@@ -126,3 +127,33 @@ const OWN_EVENT: ReadonlySet<string> = new Set([
   'UnsupportedValue',
   'IncompatibleFilters',
 ]);
+
+/** Problems that need attention although the listener is served. */
+function certificateConcerns(node: ListenerNode): readonly string[] {
+  const concerns = (node.tls?.certificates ?? []).flatMap((one) => one.warning ?? []);
+  return isCovered(node, node.hostname)
+    ? concerns
+    : [...concerns, `No certificate covers ${node.hostname}, so clients will reject the connection`];
+}
+
+/** About hostnames of a route for which its listener has no certificate, unless they are the listener's own. */
+function uncertifiedHostEvents({ route, parents }: ResolvedRoute): readonly PlannedEvent[] {
+  return parents.flatMap(({ attached }) =>
+    attached.flatMap(({ listener, hostnames }) => {
+      const uncovered = hostnames.filter(
+        (hostname) => hostname !== listener.hostname && !isCovered(listener, hostname),
+      );
+      if (uncovered.length === 0) return [];
+      const { owner, name } = listener;
+      const where = `listener ${name} of ${owner.kind} ${owner.namespace}/${owner.name}`;
+      const message = `No certificate of ${where} covers ${uncovered.join(', ')}, so clients will reject the connection`;
+      return [warning(route.ref, 'TLSSecret', message)];
+    }),
+  );
+}
+
+/** Also true when there is nothing to cover, or no certificate at all, which is reported as such. */
+function isCovered({ tls }: ListenerNode, hostname: string): boolean {
+  if (tls?.mode !== 'terminate' || tls.certificates.length === 0 || hostname === '') return true;
+  return isCertified(hostname, tls.certificates);
+}

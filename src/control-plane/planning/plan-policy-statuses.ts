@@ -1,30 +1,36 @@
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
+import type { Condition } from '../apis/meta.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import { backendTlsConditions } from '../graph/conditions/backend-tls-policy.js';
+import { tricksterTrafficConditions } from '../graph/conditions/trickster-traffic-policy.js';
 import type { Graph } from '../graph/graph.js';
+import { DerivedMap } from '../graph/memory/derived-map.js';
+import type { Lookup } from '../graph/memory/lookup.js';
 import { StableValues } from '../graph/memory/memo.js';
 import type { XBackendNode } from '../graph/nodes/backend-node.js';
 import type { WithIgnoredFields } from '../graph/nodes/unsupported-fields.js';
+import type { AttachedPolicy, Placement } from '../graph/policies/attached-policies.js';
+import type { BackendTlsNode, BackendTlsTarget } from '../graph/policies/backend-tls-node.js';
+import type { BackendUse } from '../graph/policies/backend-use.js';
+import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
 import type { Policies } from '../graph/policies/policies.js';
+import { describeTarget, type PolicyTarget, wholeKeyOf } from '../graph/policies/policy-target.js';
+import { type BackendTlsResolution, winnerOfTarget } from '../graph/policies/resolve-backend-tls.js';
 import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
+import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
+import { EventSet } from './event-set.js';
+import type { PlannedEvent } from './events.js';
 import { gatewayAncestor } from './gateway-ancestor.js';
 import {
   cachePolicyAncestors,
   type CacheReachRows,
+  entryForEach,
   policyEvents,
   type ReachRows,
 } from './policy-statuses.js';
-import { backendTlsAncestors } from './backend-tls-ancestors.js';
-import { tricksterTrafficAncestors } from './trickster-traffic-ancestors.js';
-import type { PlannedEvent } from './events.js';
 import type { AncestorStatus, PlannedStatus } from './status-plan.js';
-import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
-import type { CachePolicyNode } from '../graph/policies/cache-policy.js';
-import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
-import { DerivedMap } from '../graph/memory/derived-map.js';
-import type { AttachedPolicy } from '../graph/policies/attached-policies.js';
-import type { List } from '../../shared/util/collections/list.js';
-import { updateSorted } from '../../shared/util/collections/update-sorted.js';
-import { changedKeys } from '../../shared/util/collections/differences.js';
-import { EventSet } from './event-set.js';
 
 /** The API server takes no more of them. */
 const MAX_ANCESTORS = 16;
@@ -154,4 +160,91 @@ class PolicyList {
     );
     return { statuses: this.#statuses, events: this.#events.events };
   }
+}
+
+/** An entry for each target, in their order. */
+function tricksterTrafficAncestors(
+  { node, missing, placements }: AttachedPolicy<TricksterTrafficNode>,
+  reach: Lookup<ReachRows>,
+  controllerName: string,
+): readonly AncestorStatus[] {
+  return entryForEach(node.targets, controllerName, (target, index) => {
+    const absence = missing[index];
+    const verdict =
+      node.refused ??
+      (absence === undefined
+        ? tricksterTrafficConditions.accepted()
+        : tricksterTrafficConditions.targetNotFound(absence));
+    return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs, ...node.warnings];
+  });
+}
+
+/** Distinguishes a policy that has no effect from a working one, and from one that denies every request. */
+function effectiveOf(
+  placements: readonly Placement<TricksterTrafficNode>[],
+  target: PolicyTarget,
+  verdict: Condition,
+  reach: Lookup<ReachRows>,
+): Condition {
+  const isReached = reach.find('reached', target.key) ?? reach.find('backends', target.key);
+  const closed = placements.find(
+    ({ key, node }) =>
+      node.closes &&
+      [target.key, wholeKeyOf(target)].includes(key) &&
+      (reach.find('reached', key) ?? reach.find('backends', key)),
+  );
+  if (closed) {
+    const what = closed.key === target.key ? describeTarget(target) : `${target.kind} ${target.id}`;
+    return tricksterTrafficConditions.closed(what);
+  }
+  if (verdict.status !== 'True') return tricksterTrafficConditions.notAccepted();
+  return isReached
+    ? tricksterTrafficConditions.effective()
+    : tricksterTrafficConditions.notClaimed(describeTarget(target));
+}
+
+/** An entry for each Gateway whose routes send to what the policy targets, sorted. */
+function backendTlsAncestors(
+  node: BackendTlsNode,
+  resolution: BackendTlsResolution,
+  use: BackendUse,
+  controllerName: string,
+): readonly AncestorStatus[] {
+  const lostTo = (target: BackendTlsTarget): BackendTlsNode | undefined => {
+    const winner = winnerOfTarget(target, resolution);
+    return winner === node ? undefined : winner;
+  };
+  const byGateway = new Map<string, BackendTlsTarget[]>();
+  for (const target of node.targets) {
+    for (const gateway of use.gatewaysOf(target.service, target.sectionName)) {
+      const targets = byGateway.get(gateway);
+      if (targets) targets.push(target);
+      else byGateway.set(gateway, [target]);
+    }
+  }
+  return [...byGateway.keys()].sort().map((gateway) => {
+    const targets = byGateway.get(gateway) ?? [];
+    const lost = targets.flatMap((target) => {
+      const winner = lostTo(target);
+      return winner
+        ? [
+            `The older BackendTLSPolicy ${winner.id} has the same target (${describe(target)}); merge the two policies`,
+          ]
+        : [];
+    });
+    const accepted = evaluate(node, lost, targets.length);
+    return gatewayAncestor(gateway, controllerName, [accepted, node.resolvedRefs]);
+  });
+}
+
+function evaluate(node: BackendTlsNode, lost: readonly string[], targets: number): Condition {
+  if (lost.length === 0) return node.accepted;
+  if (lost.length === targets) return backendTlsConditions.conflicted(lost.join('; '));
+  return node.accepted.status === 'True'
+    ? backendTlsConditions.partlyConflicted(lost.join('; '))
+    : node.accepted;
+}
+
+function describe({ service, sectionName }: BackendTlsTarget): string {
+  return sectionName === undefined ? `Service ${service}` : `Port ${sectionName} of Service ${service}`;
 }

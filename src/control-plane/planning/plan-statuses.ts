@@ -1,27 +1,26 @@
-import type { Kind } from '../apis/kinds.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
-import { shareStructure } from '../../shared/util/collections/share-structure.js';
-import { reuseMap } from '../graph/memory/reuse-map.js';
 import { KeptOrder } from '../../shared/util/collections/kept-order.js';
-import { planEvents } from './plan-events.js';
-import { PolicyStatusPlanner } from './plan-policy-statuses.js';
-import { RoutePlanner } from './route-planner.js';
-import type { ClassNode } from '../graph/nodes/class-node.js';
-import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
-import { gatewayConditionsOf, listenerStatusOf } from './gateway-status.js';
-import { JoinedLists } from '../graph/memory/joined-lists.js';
-import { GraphCaches } from '../graph/memory/graph-caches.js';
-import { Memo } from '../graph/memory/memo.js';
-import type { GraphSettings } from '../graph/settings.js';
-import type { PlannedEvent } from './events.js';
-import type { PlannedStatus } from './status-plan.js';
-import { supportedFeatures } from './supported-features.js';
-import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
-import { type TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
-import { trafficPolicyAncestors } from './policy-statuses.js';
 import type { List } from '../../shared/util/collections/list.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import type { Kind } from '../apis/kinds.js';
+import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
+import { GraphCaches } from '../graph/memory/graph-caches.js';
+import { JoinedLists } from '../graph/memory/joined-lists.js';
+import { Memo } from '../graph/memory/memo.js';
+import { reuseMap } from '../graph/memory/reuse-map.js';
+import type { ClassNode } from '../graph/nodes/class-node.js';
+import type { TrafficPolicyNode } from '../graph/policies/traffic-policy.js';
+import type { GraphSettings } from '../graph/settings.js';
 import { EventSet } from './event-set.js';
+import type { PlannedEvent } from './events.js';
+import { gatewayConditionsOf, listenerStatusOf } from './gateway-status.js';
+import { planEvents } from './plan-events.js';
 import { compareObjects } from './plan-order.js';
+import { PolicyStatusPlanner } from './plan-policy-statuses.js';
+import { trafficPolicyAncestors } from './policy-statuses.js';
+import { RoutePlanner } from './route-planner.js';
+import type { PlannedStatus } from './status-plan.js';
+import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
 
 export interface PlannedStatuses {
   readonly statuses: List<PlannedStatus>;
@@ -197,4 +196,73 @@ function keepConditions(before: TlsOverlaps | undefined, after: TlsOverlaps): Tl
     ([key, condition]) => [key, shareStructure(before?.get(key), condition)] as const,
   );
   return reuseMap(before ?? after, new Map(kept));
+}
+
+/** The names in `GatewayClass.status.supportedFeatures`: those of Gateway API v1.7 that are implemented. */
+const HTTP: readonly string[] = [
+  'Gateway',
+  'GatewayAddressEmpty',
+  'GatewayAddressRoutability',
+  'GatewayAddressRoutabilityCluster',
+  'GatewayBackendClientCertificate',
+  'GatewayFrontendClientCertificateValidation',
+  'GatewayFrontendClientCertificateValidationInsecureFallback',
+  'GatewayHTTPListenerIsolation',
+  'GatewayHTTPSListenerDetectMisdirectedRequests',
+  'GatewayInfrastructure',
+  'GatewayListenerFilters',
+  'GatewayPort8080',
+  'GatewayRouteHostnameIntersectionPrecedence',
+  'GatewayStaticAddresses',
+  'HTTPRoute',
+  'HTTPRoute303RedirectStatusCode',
+  'HTTPRoute307RedirectStatusCode',
+  'HTTPRoute308RedirectStatusCode',
+  'HTTPRouteBackendProtocolH2C',
+  'HTTPRouteBackendProtocolWebSocket',
+  'HTTPRouteBackendRequestHeaderModification',
+  'HTTPRouteBackendTimeout',
+  'HTTPRouteBackendURLRewrite',
+  'HTTPRouteCORS',
+  'HTTPRouteDestinationPortMatching',
+  'HTTPRouteHostRewrite',
+  'HTTPRouteMethodMatching',
+  'HTTPRouteNamedRouteRule',
+  'HTTPRouteParentRefPort',
+  'HTTPRoutePathRedirect',
+  'HTTPRoutePathRewrite',
+  'HTTPRoutePortRedirect',
+  'HTTPRouteQueryParamMatching',
+  'HTTPRouteRequestMirror',
+  'HTTPRouteRequestMultipleMirrors',
+  'HTTPRouteRequestPercentageMirror',
+  'HTTPRouteRequestTimeout',
+  'HTTPRouteResponseHeaderModification',
+  // These two are the names of v1.6, whose suite reads them.
+  'HTTPRouteRetry',
+  'HTTPRouteRetryBackendTimeout',
+  'HTTPRouteRetryCodes',
+  'HTTPRouteRetryConnectionError',
+  'HTTPRouteSchemeRedirect',
+];
+
+/** Features that need a kind whose CRD may be missing. */
+const BY_KIND: ReadonlyMap<Kind, readonly string[]> = new Map<Kind, readonly string[]>([
+  ['BackendTLSPolicy', ['BackendTLSPolicy', 'BackendTLSPolicySANValidation']],
+  ['ClusterTrustBundle', ['ClusterTrustBundle']],
+  ['GRPCRoute', ['GRPCRoute', 'GRPCRouteNamedRouteRule', 'GRPCRouteRequestHeaderModifier']],
+  ['ListenerSet', ['ListenerSet']],
+  ['ReferenceGrant', ['ReferenceGrant']],
+  ['TCPRoute', ['TCPRoute']],
+  ['TLSRoute', ['TLSRoute', 'TLSRouteModeMixed', 'TLSRouteModeTerminate']],
+  ['UDPRoute', ['UDPRoute']],
+]);
+
+/** Sorted, as the API requires. */
+export function supportedFeatures(installedKinds: ReadonlySet<Kind>): readonly string[] {
+  const features = [...HTTP];
+  for (const [kind, names] of BY_KIND) {
+    if (installedKinds.has(kind)) features.push(...names);
+  }
+  return features.sort();
 }

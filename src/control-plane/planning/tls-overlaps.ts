@@ -1,12 +1,11 @@
+import { addCount, groupBy } from '../../shared/util/collections/collections.js';
 import type { Condition } from '../apis/meta.js';
 import { socketKeysOf } from '../graph/addresses/socket.js';
 import { listenerConditions } from '../graph/conditions/listener.js';
 import { compareListeners } from '../graph/conflicts/precedence.js';
 import type { Graph, ResolvedListener } from '../graph/graph.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
-import { printHostname } from '../graph/references/hostname.js';
-import { groupBy } from '../../shared/util/collections/collections.js';
-import { NameOverlaps } from './name-overlaps.js';
+import { coversHostname, hostnameChain, printHostname } from '../graph/references/hostname.js';
 
 /** Conditions OverlappingTLSConfig by listener key. */
 export type TlsOverlaps = ReadonlyMap<string, Condition>;
@@ -84,4 +83,42 @@ function nameOf({ name, owner }: ListenerNode): string {
 /** DNS names for which the certificates of a listener are good. */
 function namesOfCertificates({ node: { tls } }: ResolvedListener): readonly string[] {
   return (tls?.certificates ?? []).flatMap(({ pair }) => pair?.names ?? []);
+}
+
+/**
+ * Finds the owners whose hostnames overlap. It indexes names and the wildcards that cover them, to avoid
+ * comparing all pairs.
+ */
+export class NameOverlaps {
+  /** How many have exactly this name. */
+  readonly #owners = new Map<string, number>();
+  /** How many have this name or one below it. */
+  readonly #within = new Map<string, number>();
+
+  constructor(owners: Iterable<readonly string[]>) {
+    for (const names of owners) {
+      for (const name of new Set(names)) addCount(this.#owners, name, 1);
+      for (const name of new Set(names.flatMap(hostnameChain))) addCount(this.#within, name, 1);
+    }
+  }
+
+  /** Whether this name overlaps with a name of another owner. */
+  meetsOthers(name: string, own: readonly string[]): boolean {
+    if ((this.#within.get(name) ?? 0) > 1) return true;
+    return hostnameChain(name).some((above) => this.#othersWith(above, own));
+  }
+
+  /** Names of others that have hosts in common with this one, which is the only one of its owner. Each once. */
+  metBy(name: string): readonly string[] {
+    const own = [name];
+    const above = hostnameChain(name).filter((one) => this.#othersWith(one, own));
+    const isBroad = name === '' || name.startsWith('*.');
+    if (!isBroad || (this.#within.get(name) ?? 0) < 2) return above;
+    const below = [...this.#owners.keys()].filter((one) => one !== name && coversHostname(name, one));
+    return [...above, ...below];
+  }
+
+  #othersWith(name: string, own: readonly string[]): boolean {
+    return (this.#owners.get(name) ?? 0) > Number(own.includes(name));
+  }
 }

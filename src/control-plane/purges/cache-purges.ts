@@ -1,16 +1,23 @@
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import {
+  type CachePurger,
+  describePurge,
+  purgeProblems,
+  type PurgeRequest,
+} from '../../shared/ir/purge-request.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Clock } from '../../shared/util/async/clock.js';
+import { compareText } from '../../shared/util/collections/collections.js';
+import { messageOf } from '../../shared/util/errors.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { CachePurge } from '../apis/infra/cache-purge.js';
 import { keyOf } from '../apis/meta.js';
-import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import { type CachePurger, describePurge, purgeProblems } from '../../shared/ir/purge-request.js';
+import { objectRefOf } from '../apis/object-ref.js';
+import { coversHostname } from '../graph/references/hostname.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { HeldStatus } from '../status/status-store.js';
-import type { Logger } from '../../shared/telemetry/logger.js';
-import type { Clock } from '../../shared/util/async/clock.js';
-import { messageOf } from '../../shared/util/errors.js';
-import { OwnResults } from './own-results.js';
 import type { PurgeReports, ReplicaResult } from './purge-report.js';
-import { requestOf, strangeHosts } from './purge-scope.js';
+import { evaluate, timeOf, withLine, withVerdict } from './purge-status.js';
 
 interface CachePurgesOptions {
   readonly purger: CachePurger;
@@ -115,4 +122,69 @@ export class CachePurges {
 function identityOf({ metadata, spec }: CachePurge): string {
   const { uid, namespace, name } = metadata;
   return uid ?? JSON.stringify([namespace, name, spec]);
+}
+
+const REPLICA = 'this process';
+
+/**
+ * The results of CachePurges in this process, for queries to it. With objects from files, there is no other
+ * status.
+ */
+class OwnResults {
+  readonly #held = new Map<string, HeldStatus>();
+
+  record(purge: CachePurge, result: ReplicaResult, nowMs: number): void {
+    const published = withLine({}, { name: REPLICA, time: timeOf(nowMs), ...result });
+    const status = withVerdict(published, evaluate(published, [REPLICA], purge.spec.soft), nowMs);
+    const { generation = 1 } = purge.metadata;
+    this.#held.set(keyOf(purge), { object: objectRefOf('CachePurge', purge), generation, status });
+  }
+
+  /** Others are gone. */
+  retain(keys: { readonly has: (key: string) => boolean }): void {
+    for (const key of this.#held.keys()) if (!keys.has(key)) this.#held.delete(key);
+  }
+
+  list(): readonly HeldStatus[] {
+    return [...this.#held].sort(([a], [b]) => compareText(a, b)).map(([, held]) => held);
+  }
+}
+
+/**
+ * A CachePurge covers only responses that routes of its own namespace fetched, never those of another tenant.
+ */
+function requestOf({ metadata, spec }: CachePurge): PurgeRequest & { readonly namespace: string } {
+  const { urls = [], prefixes = [], hosts = [], tags = [], everything, soft } = spec;
+  return { urls, prefixes, hosts, tags, everything, soft, namespace: metadata.namespace };
+}
+
+/**
+ * The hosts that no route of the namespace serves. Nothing could be purged there, so they are probably a
+ * mistake.
+ */
+export function strangeHosts(
+  { urls, prefixes, hosts, namespace }: PurgeRequest,
+  configuration: ProxyConfiguration,
+): readonly string[] {
+  const served = servedHostnames(configuration, namespace);
+  const named = [
+    ...urls.map(hostOf),
+    ...prefixes.map(hostOf),
+    ...hosts.map((host) => hostOf(`http://${host}`)),
+  ];
+  return [...new Set(named)].filter((host) => !served.some((hostname) => coversHostname(hostname, host)));
+}
+
+function servedHostnames(
+  { routes, virtualHosts }: ProxyConfiguration,
+  namespace: string | undefined,
+): readonly string[] {
+  const own = new Set(routes.filter((route) => route.namespace === namespace).map(({ key }) => key));
+  return virtualHosts
+    .filter((host) => host.routes.some((key) => own.has(key)))
+    .map(({ hostname }) => hostname);
+}
+
+function hostOf(address: string): string {
+  return URL.parse(address)?.hostname ?? '';
 }

@@ -1,18 +1,18 @@
 import type { Subscription } from 'rxjs';
 
-import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
+import { isJsonObject } from '../kube/client/json.js';
+import { type RateLimit, TokenBucket } from '../kube/client/token-bucket.js';
 import type { LeadershipTerm } from '../kube/election/leadership.js';
-import { sameValue } from '../kube/watch/same-value.js';
-import { textOf, type StatusKey } from '../kube/watch/status-cache.js';
-import { TokenBucket, type RateLimit } from '../kube/client/token-bucket.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
+import { sameValue } from '../kube/watch/same-value.js';
+import { type ObservedStatus, type StatusKey, textOf } from '../kube/watch/status-cache.js';
+import type { DesiredStatus, PlannedStatus, StatusPlan } from '../planning/status-plan.js';
 import { mergeStatus } from './merge-status.js';
 import { NewestPlan } from './newest-plan.js';
 import { objectKey } from './status-key.js';
 import type { StatusSink } from './status-sink.js';
 import { StatusWrite } from './status-write.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
-import { withdrawal } from './withdrawal.js';
 
 /** A status that is as planned. */
 interface Synced {
@@ -258,4 +258,23 @@ function untilStopped(term: LeadershipTerm, stop: AbortSignal): LeadershipTerm {
     signal: AbortSignal.any([term.signal, stop]),
     isCurrent: () => !stop.aborted && term.isCurrent(),
   };
+}
+
+/**
+ * The status of an object that this controller no longer manages, without this controller's entries.
+ * Undefined if the status has no lists.
+ */
+function withdrawal({ kind, key }: StatusKey, observed: ObservedStatus): PlannedStatus | undefined {
+  const status = nothing(observed.status);
+  if (status === undefined) return undefined;
+  const slash = key.indexOf('/');
+  const namespace = slash < 0 ? '' : key.slice(0, slash);
+  const object = { kind, namespace, name: key.slice(slash + 1), uid: observed.uid };
+  return { object, generation: observed.generation, status };
+}
+
+function nothing(status: unknown): DesiredStatus | undefined {
+  if (!isJsonObject(status)) return undefined;
+  if (Array.isArray(status['parents'])) return { shape: 'route', parents: [] };
+  return Array.isArray(status['ancestors']) ? { shape: 'policy', ancestors: [] } : undefined;
 }

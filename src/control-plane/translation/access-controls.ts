@@ -3,15 +3,16 @@ import type { ControlDefinition, PolicyContext, ServiceSettings } from '../../co
 import { controlFieldsOf, CONTROLS } from '../../controls/definitions.js';
 import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import type { HttpRule } from '../../shared/ir/http.js';
+import type { HttpFilter } from '../../shared/ir/http-filter.js';
+import type { Compression, HttpRule } from '../../shared/ir/http.js';
 import { type Stage, STAGES } from '../../shared/ir/request-order.js';
+import { parseSize } from '../../shared/util/text/size.js';
 import { shownName } from '../apis/ingress/implied-names.js';
 import { CLASS_CONTROLS } from '../graph/nodes/class-controls.js';
+import type { TrafficSettings } from '../graph/policies/trickster-traffic/traffic-settings.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
-import { comesBack } from './comes-back.js';
-import { withRuleSettings } from './rule-settings.js';
 import { toServiceAddress } from './service-address.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
 
@@ -154,4 +155,79 @@ export function toPolicyControls(
     ),
     ...inStage.flatMap((definition) => definition.derive?.(context) ?? []),
   ];
+}
+
+/** A client that is redirected to the same host and path over https is rewritten on that second request. */
+function comesBack({ filters }: Pick<HttpRule, 'filters'>): boolean {
+  return filters.some(
+    (filter) => filter.type === 'redirect' && !filter.path && filter.hostname === undefined,
+  );
+}
+
+type Group = 'compression' | 'redirects' | 'telemetry';
+
+const COMPRESSED_TYPES =
+  `text/html text/css text/plain text/javascript text/xml text/x-component application/javascript
+  application/x-javascript application/json application/xml application/xhtml+xml application/atom+xml application/rss+xml
+  application/x-web-app-manifest+json application/vnd.ms-fontobject application/x-font-ttf font/opentype image/svg+xml
+  image/x-icon`.split(/\s+/);
+
+/**
+ * Applies the policy settings other than access control to a rule. Policies are ordered least specific first,
+ * and the last value of each field wins.
+ */
+function withRuleSettings(
+  rule: HttpRule,
+  policies: readonly TricksterTrafficNode[],
+  optionalTelemetry: boolean,
+): HttpRule {
+  const merged = <G extends Group>(group: G): TrafficSettings[G] | undefined =>
+    policies.reduce<TrafficSettings[G] | undefined>(
+      (all, { settings }) => (settings[group] ? { ...all, ...settings[group] } : all),
+      undefined,
+    );
+  const [compression, redirects, wanted] = [merged('compression'), merged('redirects'), merged('telemetry')];
+  const hasNginxCors = policies.some(({ settings }) => settings.nginx?.cors === true);
+  if (!compression && !redirects && !wanted && !hasNginxCors) return rule;
+  // The owner of a route must not be able to hide requests that the operator has chosen to record.
+  const telemetry = optionalTelemetry ? wanted : { ...wanted, accessLog: true, tracing: true };
+  return {
+    ...rule,
+    filters: rule.filters.flatMap((filter) =>
+      filter.type === 'cors' && hasNginxCors
+        ? [{ ...filter, isNginxStyle: true }]
+        : updateFilter(filter, { ...redirects, ...telemetry }),
+    ),
+    ...(compression && compression.codings?.length !== 0 && { compression: toCompression(compression) }),
+    ...(telemetry?.accessLog === false && { isUnlogged: true }),
+  };
+}
+
+function updateFilter(
+  filter: HttpFilter,
+  {
+    tracing,
+    trustIncomingSpan,
+    relative,
+    keepTrailingSlash,
+  }: NonNullable<TrafficSettings['redirects'] & TrafficSettings['telemetry']>,
+): readonly HttpFilter[] {
+  if (filter.type === 'trace')
+    return tracing === false ? [] : [{ ...filter, ...(trustIncomingSpan === false && { isRoot: true }) }];
+  if (filter.type !== 'redirect' || filter.hostname !== undefined) return [filter];
+  if (!filter.path) return [{ ...filter, ...(keepTrailingSlash === false && { dropsTrailingSlash: true }) }];
+  const isRelative = relative === true && !filter.scheme && filter.port === undefined;
+  return [{ ...filter, ...(isRelative && { isRelative }) }];
+}
+
+function toCompression({
+  codings = ['zstd', 'br', 'gzip'],
+  contentTypes = COMPRESSED_TYPES,
+  minSize = '',
+}: NonNullable<TrafficSettings['compression']>): Compression {
+  return {
+    codings,
+    contentTypes: contentTypes.map((type) => type.toLowerCase()),
+    minBytes: parseSize(minSize) ?? 256,
+  };
 }

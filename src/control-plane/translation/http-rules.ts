@@ -1,18 +1,18 @@
-import type { BackendNode, RuleFault } from '../graph/nodes/http-rule.js';
-import type { GrpcRuleNode } from '../graph/nodes/grpc-route.js';
-import type { HttpRuleNode } from '../graph/nodes/http-route.js';
-import type { RouteNode } from '../graph/nodes/route.js';
-import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
-import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
 import type { RequestTrace } from '../../shared/ir/http-filter.js';
 import type * as ir from '../../shared/ir/http.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
-import { balancingOf, toRequestKey } from './backend-settings.js';
+import { type SessionPersistence, sessionSettingsOf } from '../apis/gateway/session-persistence.js';
+import type { GrpcRuleNode } from '../graph/nodes/grpc-route.js';
+import type { HttpRuleNode } from '../graph/nodes/http-route.js';
+import type { BackendNode, RuleFault } from '../graph/nodes/http-rule.js';
+import type { RouteNode } from '../graph/nodes/route.js';
+import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
+import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
+import { balancingOf, toRequestKey, toStickySession } from './backend-settings.js';
 import { toFilters } from './filters.js';
 import { toGrpcMatches, toHttpMatches, withoutBadRegex } from './matches.js';
 import { type PolicyTracing, toTraceFilter } from './policy-tracing.js';
-import { toRetries } from './retries.js';
-import { toSession } from './sessions.js';
+import { sessionName } from './session-name.js';
 import type { UpstreamNames } from './upstream-request.js';
 
 /** A route that carries HTTP. */
@@ -160,4 +160,108 @@ function toTimeouts(
     ...(requestMs !== undefined && { requestMs }),
     ...(backendRequestMs !== undefined && { backendRequestMs }),
   };
+}
+
+/** With more attempts, one request would flood a backend that is down. */
+const MAX_ATTEMPTS = 10;
+
+type Retry = HttpRuleNode['options']['retry'];
+type Budget = Pick<HttpRuleNode, 'retryBudget'>;
+
+/**
+ * The rule's own retry settings. Otherwise those of its policies, or of the first of its Services that has
+ * any.
+ */
+function toRetries(
+  own: Retry,
+  rule: Budget,
+  settings: RuleBackendSettings | undefined,
+): Pick<ir.HttpRule, 'retry'> {
+  if (own) return { retry: toRetry(own, rule) };
+  const all = settings ? [settings.rule, ...settings.backends.values()] : [];
+  const retry = all.find((one) => one.retry)?.retry;
+  return retry ? { retry: toRetryOfPolicy(retry, rule) } : {};
+}
+
+function toRetryOfPolicy(
+  retry: NonNullable<RuleBackendSettings['rule']['retry']>,
+  { retryBudget }: Budget,
+): ir.RetryPolicy {
+  const { attempts = 1, statuses: codes = [], methods = 'idempotent', within = '' } = retry;
+  const withinMs = parseDuration(within) ?? 0;
+  return {
+    attempts,
+    codes,
+    ...(methods === 'idempotent' && { onlyIdempotent: true }),
+    ...(withinMs > 0 && { withinMs }),
+    ...(retryBudget && { budget: retryBudget }),
+  };
+}
+
+/** GEP-1731. With `attempts: 0`, not even a failed connection is retried. */
+function toRetry(
+  { attempts = 1, codes = [], backoff }: NonNullable<Retry>,
+  { retryBudget }: Budget,
+): ir.RetryPolicy {
+  const backoffMs = backoff === undefined ? undefined : parseDuration(backoff);
+  return {
+    attempts: Math.min(attempts, MAX_ATTEMPTS),
+    codes,
+    ...(backoffMs !== undefined && { backoffMs }),
+    ...(retryBudget && { budget: retryBudget }),
+  };
+}
+
+/** A rule has one session persistence: its own, or that of the first Service that has one. */
+function stickySettings({ rule, backends }: RuleBackendSettings): BackendSettings {
+  if (rule.sticky !== undefined) return rule;
+  return [...backends.values()].find(({ sticky }) => sticky !== undefined) ?? rule;
+}
+
+/** Applies the cookie settings of policies, whichever object enabled the cookie. */
+function withCookie(
+  session: ir.SessionPersistence,
+  settings: RuleBackendSettings | undefined,
+): ir.SessionPersistence {
+  const all = settings ? [settings.rule, ...settings.backends.values()] : [];
+  const cookie = all.find((one) => one.sessionCookie)?.sessionCookie;
+  return cookie && session.type === 'cookie'
+    ? { ...session, cookie: { ...session.cookie, ...cookie } }
+    : session;
+}
+
+/** The session persistence of a rule: its own, or else that from policies. */
+function toSession(
+  { sessionPersistence, index }: { readonly sessionPersistence?: SessionPersistence; readonly index: number },
+  route: string,
+  settings: RuleBackendSettings | undefined,
+): Pick<ir.HttpRule, 'sessionPersistence'> {
+  if (!sessionPersistence) return settings ? ofPolicies(settings, { route, index }) : {};
+  const { type, cookie, absoluteTimeout } = sessionPersistence;
+  const { name, lifetimeType } = sessionSettingsOf(sessionPersistence);
+  const absoluteTimeoutMs = absoluteTimeout === undefined ? undefined : parseDuration(absoluteTimeout);
+  return {
+    sessionPersistence: withCookie(
+      {
+        type: type === 'Header' ? 'header' : 'cookie',
+        name: name ?? sessionName(`${route}/${index}`, type === 'Header' ? 'Header' : 'Cookie'),
+        lifetime: lifetimeType === 'Permanent' ? 'permanent' : 'session',
+        ...(absoluteTimeoutMs !== undefined && { absoluteTimeoutMs }),
+        ...(cookie && { cookie: { path: cookie.path } }),
+      },
+      settings,
+    ),
+  };
+}
+
+function ofPolicies(
+  settings: RuleBackendSettings,
+  { route, index }: { readonly route: string; readonly index: number },
+): Pick<ir.HttpRule, 'sessionPersistence'> {
+  const chosen = stickySettings(settings);
+  const sticky = toStickySession(chosen, `${route}/${index}`);
+  if (!sticky || sticky.type === 'table') return sticky ? { sessionPersistence: sticky } : {};
+  // A named cookie is shared by all rules, so its sessions are scoped to the route.
+  const scope = chosen.stickyKey === undefined ? {} : { scope: route };
+  return { sessionPersistence: withCookie({ ...sticky, ...scope }, settings) };
 }

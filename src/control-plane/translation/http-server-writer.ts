@@ -149,7 +149,11 @@ export class HttpServerWriter {
     for (const servers of this.#sockets.values()) servers.endGeneration();
   }
 
-  #writeHost(location: Location, hostRoutes: readonly HostRoutes[], before: WrittenHost | undefined): WrittenHost {
+  #writeHost(
+    location: Location,
+    hostRoutes: readonly HostRoutes[],
+    before: WrittenHost | undefined,
+  ): WrittenHost {
     const { socket, server, hostname } = location;
     if (before && isSame(before.hostRoutes, hostRoutes)) return before;
     const key = virtualHostKey(socket, server, hostname);

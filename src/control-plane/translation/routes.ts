@@ -1,34 +1,33 @@
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
+import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
+import { Interner } from '../../shared/util/collections/interner.js';
+import { Links } from '../../shared/util/collections/links.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
+import type { ObjectRef } from '../apis/object-ref.js';
 import { isChallengeSolver } from '../graph/conflicts/challenge-routes.js';
 import type { Libraries } from '../graph/libraries.js';
-import { updateSorted } from '../../shared/util/collections/update-sorted.js';
-import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
-import { Links } from '../../shared/util/collections/links.js';
-import { shareStructure } from '../../shared/util/collections/share-structure.js';
-import { Interner } from '../../shared/util/collections/interner.js';
 import { sameItems } from '../graph/memory/memo.js';
-import { servedKey, servedRouteKey, type CacheSettingsByGateway } from '../graph/policies/policies.js';
+import type {
+  BackendCoverage,
+  RuleBackendSettings,
+} from '../graph/policies/backends/backend-settings-resolver.js';
+import { type CacheSettingsByGateway, servedKey, servedRouteKey } from '../graph/policies/policies.js';
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
 import type {
   RuleTraffic,
   TricksterTraffic,
 } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
-import type {
-  BackendCoverage,
-  RuleBackendSettings,
-} from '../graph/policies/backends/backend-settings-resolver.js';
-import type { ObjectRef } from '../apis/object-ref.js';
-import type { AccessControl } from '../../shared/ir/access-control.js';
-import type { CachePolicy } from '../../shared/ir/cache-policy.js';
-import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
-import type { ConfiguredHealthChecks } from './backend-settings.js';
 import { guardRules } from './access-controls.js';
+import type { ConfiguredHealthChecks } from './backend-settings.js';
 import { applyToRules } from './cache-policies.js';
 import type { GatewayFeatures } from './gateway-features.js';
+import { type HttpCarryingRoute, toRules } from './http-rules.js';
 import type { HostWithRoutes } from './http-server-writer.js';
-import { toRules, type HttpCarryingRoute } from './http-rules.js';
-import { SharedElements } from './shared-elements.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
-import type { List } from '../../shared/util/collections/list.js';
 
 /** A route as one Gateway serves it, and what it needs. */
 export interface WrittenRoute {
@@ -196,7 +195,15 @@ export class RouteWriter {
     const settings = coverage.settings.get(gateway)?.get(route.key) ?? NO_SETTINGS;
     const traffic = coverage.traffic.get(gateway)?.get(route.key) ?? NO_TRAFFIC;
     const backends = coverage.backends.get(gateway)?.get(route.key);
-    const inputs = [route.rules, route.ref.uid, route.createdAt, gatewayFeatures, settings, traffic, backends];
+    const inputs = [
+      route.rules,
+      route.ref.uid,
+      route.createdAt,
+      gatewayFeatures,
+      settings,
+      traffic,
+      backends,
+    ];
     if (sameItems(served.inputs, inputs)) return false;
     const written = shareStructure(
       before,
@@ -268,4 +275,54 @@ function changedRoutes(before: AffectedRoutes, after: AffectedRoutes): readonly 
     const changed = changedKeys(before.get(gateway) ?? NONE, after.get(gateway) ?? NONE);
     return [...changed].map((route) => servedKey(route, gateway));
   });
+}
+
+interface Keyed {
+  readonly key: string;
+}
+
+/**
+ * Elements that several routes share, deduplicated, sorted by key, and kept while any route uses them.
+ * Incremental updates avoid scanning thousands of routes for their common elements.
+ */
+class SharedElements<V extends Keyed> {
+  readonly #users = new Links();
+  readonly #elements = new Map<string, V>();
+  readonly #touched = new Map<string, V | undefined>();
+  #sorted: List<V> = [];
+
+  /**
+   * Replaces the elements that a user needed with those that it needs now. The newest element of each key
+   * wins.
+   */
+  exchange(user: string, before: readonly V[] = [], after: readonly V[] = []): void {
+    if (before === after) return;
+    for (const { key } of before) {
+      this.#users.remove(key, user);
+      if (!this.#touched.has(key)) this.#touched.set(key, undefined);
+    }
+    for (const element of after) {
+      this.#users.add(element.key, user);
+      this.#touched.set(element.key, element);
+    }
+  }
+
+  /** An element that equals its predecessor keeps its identity. */
+  settle(): List<V> {
+    const changes = new Map<string, V | undefined>();
+    for (const [key, newest] of this.#touched) {
+      const before = this.#elements.get(key);
+      const after = this.#users.has(key) ? shareStructure(before, newest ?? before) : undefined;
+      if (after === before) continue;
+      changes.set(key, after);
+      if (after) this.#elements.set(key, after);
+      else this.#elements.delete(key);
+    }
+    this.#touched.clear();
+    return (this.#sorted = updateSorted(this.#sorted, changes, ({ key }) => key));
+  }
+
+  usersOf(key: string): Iterable<string> {
+    return this.#users.of(key);
+  }
 }

@@ -6,49 +6,49 @@
  * which is how the engine and the status writer find the changes. The result equals that of a fresh
  * translator.
  */
-import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import type { Kind } from '../apis/kinds.js';
-import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
-import { IngressTranslation } from '../ingress/ingress-translation.js';
-import type { DefaultCertificate } from '../ingress/default-certificate.js';
-import type { IngressSettings } from '../ingress/settings.js';
-import type { PublishedAddresses } from '../graph/addresses/gateway-address.js';
-import type { PublishedPorts } from '../graph/addresses/address-outcome.js';
-import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
-import { GraphBuilder } from '../graph/build-graph.js';
-import type { CertificateNode } from '../graph/references/certificate-node.js';
-import type { Graph } from '../graph/graph.js';
-import { ObsoleteServices } from '../planning/obsolete-services.js';
-import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
-import type { Libraries } from '../graph/libraries.js';
-import { Memo } from '../graph/memory/memo.js';
-import { StatusPlanner, type PlannedStatuses } from '../planning/plan-statuses.js';
-import type { PlannedService } from '../planning/status-plan.js';
-import type { GraphSettings } from '../graph/settings.js';
-import { controlsOfClass } from '../graph/nodes/class-controls.js';
+import { descriptionOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { ListenerSettings } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../shared/ir/tls.js';
-import type { HealthCheck } from '../../shared/ir/upstream.js';
+import type { HealthCheck, Upstream } from '../../shared/ir/upstream.js';
 import { sortedBy } from '../../shared/util/collections/collections.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { updateSorted } from '../../shared/util/collections/update-sorted.js';
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { GATEWAY_NAMESPACE } from '../apis/ingress/implied-names.js';
+import type { Kind } from '../apis/kinds.js';
+import type { PublishedPorts } from '../graph/addresses/address-outcome.js';
+import type { PublishedAddresses } from '../graph/addresses/gateway-address.js';
+import { GraphBuilder } from '../graph/build-graph.js';
+import { LeavingObjects } from '../graph/conflicts/leaving-objects.js';
+import type { Graph } from '../graph/graph.js';
+import type { Libraries } from '../graph/libraries.js';
+import { Memo, StableValues } from '../graph/memory/memo.js';
+import { controlsOfClass } from '../graph/nodes/class-controls.js';
+import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
+import type { CertificateNode } from '../graph/references/certificate-node.js';
+import type { GraphSettings } from '../graph/settings.js';
+import type { DefaultCertificate } from '../ingress/default-certificate.js';
+import { IngressTranslation } from '../ingress/ingress-translation.js';
+import type { IngressSettings } from '../ingress/settings.js';
+import { EventSet } from '../planning/event-set.js';
+import { ObsoleteServices } from '../planning/obsolete-services.js';
+import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
+import { type PlannedStatuses, StatusPlanner } from '../planning/plan-statuses.js';
+import type { PlannedService } from '../planning/status-plan.js';
 import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayFeatureTable } from './gateway-features.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
-import { OutsideUpstreams } from './outside-upstreams.js';
 import { RouteWriter } from './routes.js';
-import { nginxAddressHeader, SocketSettings } from './socket-settings.js';
-import { SocketCollector } from './sockets.js';
+import { type Socket, SocketCollector } from './sockets.js';
 import { toCertificate } from './tls.js';
 import type { Translation } from './translation.js';
 import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
-import type { List } from '../../shared/util/collections/list.js';
-import { updateSorted } from '../../shared/util/collections/update-sorted.js';
-import { EventSet } from '../planning/event-set.js';
 
 export interface TranslationSettings extends GraphSettings {
   /** Tuning of the sockets of a port; the same object for the same port. */
@@ -268,4 +268,59 @@ function withElements<V extends { readonly key: string }>(list: List<V>, more: r
     more.map((element) => [element.key, element] as const),
     ({ key }) => key,
   );
+}
+
+const CONNECT_TIMEOUT_MS = 5_000;
+
+/** Upstreams for the external hosts that access controls call, which are not Services. */
+class OutsideUpstreams {
+  readonly #stable = new StableValues<Upstream>();
+
+  of(controls: List<AccessControl>): readonly Upstream[] {
+    const upstreams = controls
+      .flatMap((control) => descriptionOf(control).services?.(control) ?? [])
+      .flatMap(({ upstream: key, outside }) => {
+        if (!outside) return [];
+        const upstream: Upstream = {
+          key,
+          protocol: 'http',
+          ...outside,
+          connectTimeoutMs: CONNECT_TIMEOUT_MS,
+        };
+        return [this.#stable.keep(key, upstream)];
+      });
+    this.#stable.endGeneration();
+    return upstreams;
+  }
+}
+
+/** `forwarded-for-header` in the ConfigMap of ingress-nginx, in lower case. */
+function nginxAddressHeader(
+  { ConfigMap }: ClusterSnapshot,
+  { nginxConfigMap = '' }: IngressSettings,
+): string | undefined {
+  const name = ConfigMap.get(nginxConfigMap)?.data?.['forwarded-for-header']?.trim().toLowerCase();
+  return name === '' ? undefined : name;
+}
+
+/** The settings of each socket. Equal settings are the same object, so that unchanged listeners are reused. */
+class SocketSettings {
+  readonly #ofPort: (port: number) => ListenerSettings;
+  readonly #withHeader = new WeakMap<ListenerSettings, ListenerSettings>();
+
+  constructor(ofPort: (port: number) => ListenerSettings) {
+    this.#ofPort = ofPort;
+  }
+
+  /** `ingressHeader` applies to sockets that serve Ingresses, unless the configuration file names a header. */
+  of({ publicPort, members }: Socket, ingressHeader: string | undefined): ListenerSettings {
+    const settings = this.#ofPort(publicPort);
+    if (ingressHeader === undefined || settings.clientAddressHeader !== undefined) return settings;
+    if (!members.some(({ gateway }) => gateway.startsWith(`${GATEWAY_NAMESPACE}/`))) return settings;
+    const known = this.#withHeader.get(settings);
+    if (known?.clientAddressHeader === ingressHeader) return known;
+    const updated = { ...settings, clientAddressHeader: ingressHeader };
+    this.#withHeader.set(settings, updated);
+    return updated;
+  }
 }

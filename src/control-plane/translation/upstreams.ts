@@ -1,8 +1,10 @@
+import type { Upstream, UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import type { EndpointSlice } from '../apis/core/endpoint-slice.js';
+import type { Service } from '../apis/core/service.js';
+import { isImplied } from '../apis/ingress/implied-names.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
-import type { Upstream } from '../../shared/ir/upstream.js';
-import { selectEndpoints, type EndpointSources } from './endpoints.js';
-import { externalEndpoints } from './external-endpoints.js';
+import { type EndpointSources, selectEndpoints } from './endpoints.js';
 import type { UpstreamRequest } from './upstream-request.js';
 
 /** Time in ms to open a connection to an endpoint. */
@@ -56,4 +58,20 @@ function ofBackend(
   if (fault !== undefined)
     return { endpoints: [], refusal: { status: 500, reason: `XBackend ${namespace}/${name}: ${fault}` } };
   return { endpoints: endpoint ? [endpoint] : selectEndpoints(target, sources), ...(tls && { tls }) };
+}
+
+/** The addresses that the name of an ExternalName Service has resolved to. Slices that users wrote for it are ignored. */
+function externalEndpoints(
+  target: BackendTarget,
+  { spec }: Service,
+  slices: readonly EndpointSlice[],
+): readonly UpstreamEndpoint[] {
+  const { targetPort } =
+    spec.ports.find(({ port, protocol }) => port === target.port && protocol === target.transport) ?? {};
+  // ingress-nginx connects to `targetPort`, which the API server defaults to `port`.
+  const port = typeof targetPort === 'number' && targetPort > 0 ? targetPort : target.port;
+  return slices
+    .filter(({ metadata }) => isImplied(metadata))
+    .flatMap(({ endpoints }) => endpoints.flatMap(({ addresses }) => addresses))
+    .map((address) => ({ address, port }));
 }

@@ -4,7 +4,12 @@ import type { Exchange } from '../../engine/exchange/exchange.js';
 import type { FieldList } from '../../engine/exchange/message/fields.js';
 import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
 import { PlainResponseHead, type ResponseHead } from '../../engine/exchange/message/heads.js';
-import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../../engine/exchange/contracts/step-outcome.js';
+import {
+  RESPONDED,
+  CONTINUE,
+  type StepOutcome,
+  SUSPENDED,
+} from '../../engine/exchange/contracts/step-outcome.js';
 import type { CompiledControl } from '../../engine/access/compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 import type { IdentityFields } from './identity-fields.js';

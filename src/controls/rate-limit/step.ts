@@ -1,13 +1,14 @@
 import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
 import type { Exchange } from '../../engine/exchange/exchange.js';
+import { cookieOf } from '../../engine/exchange/message/cookies.js';
 import { FieldBlock } from '../../engine/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/exchange/message/heads.js';
+import { queryParam } from '../../engine/routing/query-string.js';
 import { NetworkTable } from '../../shared/formats/network/network-table.js';
 import type { RateLimit } from './config.js';
 import { createCountMemory, resetActive } from './count-memory.js';
 import { CountTable } from './count-table.js';
-import { compileRequestKey, type RequestKey } from './request-key.js';
 
 /**
  * Limits the requests per sliding window, and the concurrent requests. The previous window counts in
@@ -147,3 +148,67 @@ export const rateLimitStep: ControlStep<RateLimit> = {
   createMemory: ({ keys }) => createCountMemory(keys.length > 0),
   onWorkerLost: resetActive,
 };
+
+/** Extracts the rate limit key of a request, or `''` if the request lacks it. */
+type RequestKey = (exchange: Exchange) => string;
+
+/** Compiles one of `REQUEST_KEYS`. */
+function compileRequestKey(text: string): RequestKey {
+  const colon = text.indexOf(':');
+  const kind = colon < 0 ? text : text.slice(0, colon);
+  const name = colon < 0 ? '' : text.slice(colon + 1);
+  switch (kind) {
+    case 'client_ip':
+      return clientNetwork;
+    case 'user':
+      return orAddress(({ caller }) => (caller?.principal ?? '') || caller?.user);
+    case 'claim':
+      return orAddress(({ caller }) => caller?.claim?.(name));
+    case 'host':
+      return ({ request }) => request.hostname;
+    case 'route':
+      return ({ rule }) => rule?.route ?? '';
+    case 'header':
+      return headerKey(name.toLowerCase());
+    case 'cookie':
+      return ({ request }) => cookieOf(request.fields.getAll('cookie'), name) ?? '';
+    case 'query':
+      return ({ request }) => queryParam(request.path, name, request.queryStart + 1) ?? '';
+    default:
+      throw new Error(`a request has no "${text}"`);
+  }
+}
+
+/** Callers without the value are counted by address: one counter for all of them would let any of them block the rest. */
+function orAddress(valueOf: (exchange: Exchange) => string | undefined): RequestKey {
+  return (exchange) => {
+    const value = valueOf(exchange) ?? '';
+    return value === '' ? clientNetwork(exchange) : `=${value}`;
+  };
+}
+
+function headerKey(name: string): RequestKey {
+  if (name === 'host') return ({ request }) => request.hostname;
+  return ({ request }) => request.fields.get(name) ?? '';
+}
+
+/** A subscriber controls 64 bits of an IPv6 address (RFC 6177), and must not be able to pose as unlimited clients. */
+function clientNetwork(exchange: Exchange): string {
+  const address = exchange.client.address;
+  return address.includes(':') ? firstGroups(address) : address;
+}
+
+/** Returns the first four groups in a canonical form. */
+function firstGroups(address: string): string {
+  const [before = '', after] = address.split('::');
+  const first = before === '' ? [] : before.split(':');
+  if (after !== undefined && first.length < 4) {
+    const last = after === '' ? [] : after.split(':');
+    while (first.length + last.length < 8) first.push('0');
+    first.push(...last);
+  }
+  return first
+    .slice(0, 4)
+    .map((group) => group.replace(/^0+(?=.)/, '').toLowerCase())
+    .join(':');
+}

@@ -91,7 +91,8 @@ export class BackendWatch {
   /** For TCP and TLS routes. */
   recordConnection(key: string, endpoint: UpstreamEndpoint, problem: string | undefined): void {
     if (problem === undefined) this.#recordSuccess(key, endpoint);
-    else this.recordFailure({ backend: { upstream: { key } }, endpoint }, { kind: 'connect', detail: problem });
+    else
+      this.recordFailure({ backend: { upstream: { key } }, endpoint }, { kind: 'connect', detail: problem });
   }
 
   #recordSuccess(backend: string, endpoint: UpstreamEndpoint): void {

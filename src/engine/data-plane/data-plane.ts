@@ -7,24 +7,30 @@
 import { getHeapStatistics } from 'node:v8';
 
 import type { ListenerOutcome } from '../../shared/ir/proxy-engine.js';
+import type { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { doInBatches } from '../../shared/util/async/steps.js';
 import { AccessLogWriter } from '../access-log/access-log-writer.js';
 import type { CacheAdministration } from '../cache/admin/cache-administration.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
+import type { StreamCounts } from '../l4/relay-services.js';
 import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connection-acceptor.js';
 import { ListenerManager } from '../listeners/listener-manager.js';
+import { evictIdle } from '../time/idle-connections.js';
 import { TimerWheel } from '../time/timer-wheel.js';
 import { RequestTracing } from '../tracing/request-tracing.js';
-import { EndpointStates } from '../upstream/endpoint-states.js';
 import { BufferPool, debugBuffers } from '../transport/buffer-pool.js';
+import { GuardedTransport } from '../transport/guarded-transport.js';
 import { HandshakeGate } from '../transport/tls/handshake-gate.js';
 import { SecureContexts } from '../transport/tls/secure-contexts.js';
+import { EndpointStates } from '../upstream/endpoint-states.js';
 import { BackendWatch } from './backend-watch.js';
 import type { ConfigurationDelta } from './configuration-delta.js';
-import { connectionCounts } from './connection-counts.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import type { LiveOptions } from './data-plane-options.js';
+import { DescriptorGuard } from './descriptor-guard.js';
 import { HttpPlane } from './http-plane.js';
+import { Http3Plane } from './http3-plane.js';
+import { HTTP3_UNAVAILABLE } from './http3-problems.js';
 import { ListenerRuntimes } from './listener-runtimes.js';
 import { TICKET_KEYS } from './process-keys.js';
 import { RequestTail } from './request-tail.js';
@@ -32,11 +38,6 @@ import { Revisions } from './revisions.js';
 import { StreamPlane } from './stream-plane.js';
 import { ThreadCaches } from './thread-caches.js';
 import { TrafficObserver } from './traffic-observer.js';
-import { DescriptorGuard } from './descriptor-guard.js';
-import { evictIdle } from '../time/idle-connections.js';
-import { GuardedTransport } from '../transport/guarded-transport.js';
-import { Http3Plane } from './http3-plane.js';
-import { HTTP3_UNAVAILABLE } from './http3-problems.js';
 
 /** How often a draining worker checks whether all clients have disconnected, in ms. */
 const DRAIN_CHECK_MS = 20;
@@ -260,4 +261,44 @@ export class DataPlane {
 
 function workersOf({ peers = [] }: DataPlaneInit): number {
   return peers.length + 1;
+}
+
+/**
+ * Counts connections of listeners in shared memory.
+ *
+ * @param all counters of every worker, this one's first.
+ */
+function connectionCounts(
+  all: readonly [TrafficCounters, ...TrafficCounters[]],
+  observer: TrafficObserver,
+): ConnectionCounts & StreamCounts {
+  const [counters] = all;
+  return {
+    bytes: (listener: string) => counters.byteCells(observer.rowOf(listener)),
+    active: (listener: string) => {
+      const row = observer.rowOf(listener);
+      return sum(all.map((each) => each.openConnections(row)));
+    },
+    opened: (listener: string) => {
+      const row = observer.rowOf(listener);
+      counters.countConnection(row, 'connectionsAccepted', 1);
+      counters.addOpenConnections(row, 1);
+    },
+    passedOn: (listener: string) => {
+      counters.addOpenConnections(observer.rowOf(listener), 1);
+    },
+    closed: (listener: string) => {
+      counters.addOpenConnections(observer.rowOf(listener), -1);
+    },
+    refused: (listener: string) => {
+      counters.countConnection(observer.rowOf(listener), 'connectionsRefused', 1);
+    },
+    handshakeFailed: (listener: string) => {
+      counters.countConnection(observer.rowOf(listener), 'handshakesFailed', 1);
+    },
+  };
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
 }

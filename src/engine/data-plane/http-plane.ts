@@ -1,41 +1,44 @@
+import { PasswordThread } from '../../controls/authentication/basic/passwords/password-verifier.js';
+import { SharedRefreshes } from '../../controls/authentication/oidc/shared-refreshes.js';
+import type { HttpFilter } from '../../shared/ir/http-filter.js';
+import type { HttpRule } from '../../shared/ir/http.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
+import type { Steps } from '../../shared/util/async/steps.js';
 import { AccessControls } from '../access/access-controls.js';
-import { SharedRefreshes } from '../../controls/authentication/oidc/shared-refreshes.js';
-import { PasswordThread } from '../../controls/authentication/basic/passwords/password-verifier.js';
-import { hostnameOf } from '../exchange/message/heads.js';
-import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
 import type { ResponseCache } from '../exchange/contracts/response-cache.js';
+import type { Router } from '../exchange/contracts/router.js';
+import type { ExchangeServices } from '../exchange/exchange-services.js';
 import type { RuleEntry } from '../exchange/exchange.js';
+import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
+import { hostnameOf } from '../exchange/message/heads.js';
+import { compileFilters, type FilterServices } from '../filters/compile-filters.js';
 import { compileExternalAuth } from '../filters/external-auth/external-auth.js';
 import { MirrorClient } from '../filters/mirror-client.js';
 import { SessionTokens } from '../filters/session-token.js';
 import type { ConnectionCounts } from '../listeners/connection-acceptor.js';
+import type { GuardMerger } from '../routing/guard-readings.js';
 import { RoutingCompiler } from '../routing/routing-compiler.js';
 import { RoutingTables } from '../routing/routing-tables.js';
 import { TableRouter } from '../routing/table-router.js';
+import { TrafficSampler } from '../sampling/traffic-sampler.js';
 import { DeadlinePool } from '../time/deadlines.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { CollectorServices } from '../tracing/policy-collector.js';
 import type { RequestTracing } from '../tracing/request-tracing.js';
+import type { BufferPool } from '../transport/buffer-pool.js';
+import type { SecureContexts } from '../transport/tls/secure-contexts.js';
 import type { EndpointStates } from '../upstream/endpoint-states.js';
 import { SessionTable } from '../upstream/session-table.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../upstream/upstream-registry.js';
-import type { BufferPool } from '../transport/buffer-pool.js';
-import type { SecureContexts } from '../transport/tls/secure-contexts.js';
-import type { Steps } from '../../shared/util/async/steps.js';
 import { ConfigurationTables } from './configuration-tables.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
-import { guardMerger } from './merge-guards.js';
 import { SESSION_KEYS } from './process-keys.js';
 import { ProtocolServer } from './protocol-server.js';
 import { RuleCompiler, type RuleServices } from './rule-compiler.js';
 import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
-import { throttlingRouter } from './throttling-router.js';
-import type { ExchangeServices } from '../exchange/exchange-services.js';
-import { TrafficSampler } from '../sampling/traffic-sampler.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -195,4 +198,41 @@ function isHttp({ protocol }: Upstream): boolean {
 
 function fromHex(text: string): Buffer {
   return Buffer.from(text, 'hex');
+}
+
+const THROTTLED = { status: 503, reason: 'the namespace uses more than its share of open files' } as const;
+
+/** Rejects the requests of some namespaces. It replaces the plain router only while there are any. */
+function throttlingRouter(router: Router, namespaces: ReadonlySet<string>): Router {
+  if (namespaces.size === 0) return router;
+  return {
+    route: (context, head) => {
+      const found = router.route(context, head);
+      if (typeof found === 'number' || !namespaces.has(found.rule.namespace)) return found;
+      return { ...found, rule: { ...found.rule, refusal: THROTTLED } };
+    },
+  };
+}
+
+/**
+ * Compiles the steps of a rule again, with the access controls and external authorization of other rules. Only a path that is
+ * spelled to miss a guarded rule needs that, so the result is not kept.
+ */
+function guardMerger(controls: AccessControls, services: FilterServices): GuardMerger {
+  return ({ rule: entry, source: { rule } }, others) => {
+    const own = rule.accessControls ?? [];
+    const keys = controls.merge(
+      own,
+      others.flatMap(({ accessControls = [] }) => accessControls),
+    );
+    const authorizations = others.flatMap(authorizationsOf);
+    if (keys === own && authorizations.length === 0) return entry;
+    const filters = [...authorizations, ...rule.filters];
+    return { ...entry, ...compileFilters(filters, services, controls.steps(keys, undefined, filters)) };
+  };
+}
+
+function authorizationsOf({ filters, backends }: HttpRule): readonly HttpFilter[] {
+  const all = [...filters, ...backends.flatMap((backend) => backend.filters)];
+  return all.filter(({ type }) => type === 'external-auth');
 }

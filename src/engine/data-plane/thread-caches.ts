@@ -2,20 +2,20 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import { CacheAdministration } from '../cache/admin/cache-administration.js';
-import type { EntryPointOf } from '../cache/keys/cache-keys.js';
-import { SharedFlightTable } from '../cache/flights/shared-flight-table.js';
 import { MissReasons } from '../cache/admin/miss-reasons.js';
-import { type NegativeCaches, updateNegativeCaches } from '../cache/semantics/negative-caches.js';
-import { ObjectCache } from '../cache/object-cache.js';
-import { type OpenStores, openStores } from '../cache/stores/open-stores.js';
 import { STORING, type StoringUpdate } from '../cache/admin/storing-record.js';
+import { SharedFlightTable } from '../cache/flights/shared-flight-table.js';
+import type { EntryPointOf } from '../cache/keys/cache-keys.js';
+import { ObjectCache } from '../cache/object-cache.js';
+import { type NegativeCaches, updateNegativeCaches } from '../cache/semantics/negative-caches.js';
+import { type OpenStores, openStores } from '../cache/stores/open-stores.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
+import { type CacheVerdict, PASS, type ResponseCache } from '../exchange/contracts/response-cache.js';
+import type { Exchange } from '../exchange/exchange.js';
 import type { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
-import type { ResponseCache } from '../exchange/contracts/response-cache.js';
-import type { TimerWheel } from '../time/timer-wheel.js';
 import { DeltaCache } from '../time-series/delta-cache.js';
-import { CacheSelection } from './cache-selection.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import type { LiveOptions } from './data-plane-options.js';
 
@@ -81,5 +81,24 @@ export class ThreadCaches {
       this.#usages.set(cache, usage);
       bus.publish(MEMORY_STATE, { cache, provider: 'memory', usage, operations: [] });
     }
+  }
+}
+
+/**
+ * Sends range queries to the time series cache if the policy names a provider, and everything else to the object cache.
+ */
+class CacheSelection implements ResponseCache {
+  readonly #objects: ResponseCache;
+  readonly #series: DeltaCache;
+
+  constructor(objects: ResponseCache, series: DeltaCache) {
+    this.#objects = objects;
+    this.#series = series;
+  }
+
+  admit(exchange: Exchange): CacheVerdict {
+    const policy = exchange.backend?.policy;
+    const verdict = policy?.provider === undefined ? PASS : this.#series.admit(exchange);
+    return verdict === PASS ? this.#objects.admit(exchange) : verdict;
   }
 }

@@ -1,14 +1,18 @@
 import type { FastCgi, UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import * as counter from '../../shared/telemetry/engine-counters.js';
+import { MemoryLease } from '../../shared/util/memory-budget.js';
 import { connectFailureOf } from '../exchange/attempts/connect-failure.js';
-import { gatewayResponse } from '../exchange/responses/gateway-response.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
+import { BodyStore } from '../exchange/body/body-store.js';
 import type {
   OutboundRequest,
+  RequestSender,
   UpstreamFailure,
   UpstreamHandler,
   UpstreamStream,
 } from '../exchange/contracts/upstream.js';
+import { PlainRequestHead } from '../exchange/message/heads.js';
+import { gatewayResponse } from '../exchange/responses/gateway-response.js';
 import {
   type ClientTlsOptions,
   type Connection,
@@ -20,9 +24,9 @@ import {
   type WriteOutcome,
   WRITTEN,
 } from '../transport/transport.js';
-import { CgiRequest } from './cgi-request.js';
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
-import { BadResponse } from './records.js';
+import { cgiVariables } from './cgi-variables.js';
+import { BadResponse, encodeBeginning, encodeBody } from './records.js';
 
 /** The options for connecting to an application. */
 export interface FastCgiOptions {
@@ -169,5 +173,60 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
   #count(cell: number, by: number): void {
     const { counters } = this.#options;
     counters[cell] = (counters[cell] ?? 0) + by;
+  }
+}
+
+const MAX_HELD_BYTES = 16 * 1024 * 1024;
+
+/**
+ * Encodes a request as records. CGI needs the body length up front, so a body of unknown length is buffered until it
+ * ends.
+ */
+class CgiRequest {
+  readonly #head: PlainRequestHead;
+  readonly #sender: RequestSender | undefined;
+  readonly #settings: FastCgi;
+  /** Undefined once the head is written. */
+  #held: BodyStore | undefined;
+  /** Counts a held body from when it is encoded until the connection has sent it. */
+  readonly #unsent: MemoryLease;
+  #isOverBudget = false;
+
+  constructor({ head, sender }: OutboundRequest, settings: FastCgi) {
+    this.#head = PlainRequestHead.of(head);
+    this.#sender = sender;
+    this.#settings = settings;
+    this.#held = new BodyStore('request-body', sender?.rule?.namespace);
+    this.#unsent = new MemoryLease('request-body', sender?.rule?.namespace);
+  }
+
+  /** The status for a body of unknown length that cannot be buffered. Undefined while it can be. */
+  get refusal(): number | undefined {
+    if ((this.#held?.bytes ?? 0) > MAX_HELD_BYTES) return 411;
+    return this.#isOverBudget ? 503 : undefined;
+  }
+
+  /** Returns the memory to the budget. */
+  release(): void {
+    this.#held?.release();
+    this.#unsent.release();
+  }
+
+  /** Returns the records that can be sent with this chunk, in a new buffer. */
+  encode(chunk: BodyChunk): Buffer {
+    const [head, held] = [this.#head, this.#held];
+    if (!held) return encodeBody(chunk.view(), chunk.last);
+    const isGranted = held.add(chunk);
+    if (head.contentLength < 0) {
+      this.#isOverBudget = !isGranted && !chunk.last;
+      if (!chunk.last) return Buffer.alloc(0);
+      this.#unsent.force(held.bytes);
+      head.contentLength = held.bytes;
+    }
+    this.#held = undefined;
+    const variables = cgiVariables(head, this.#sender, this.#settings);
+    const body = held.join();
+    held.release();
+    return Buffer.concat([encodeBeginning(variables), encodeBody(body, chunk.last)]);
   }
 }

@@ -10,20 +10,28 @@
  * The `guards` of a rule come next.
  */
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
-import type { Cors, ExternalAuth, HttpFilter, RequestTrace } from '../../shared/ir/http-filter.js';
+import type {
+  Cors,
+  ExternalAuth,
+  HttpFilter,
+  RequestRedirect,
+  RequestTrace,
+  UrlRewrite,
+} from '../../shared/ir/http-filter.js';
 import { rankOf } from '../../shared/ir/request-order.js';
 import { toExactLength } from '../../shared/util/collections/collections.js';
-import { RESPONDED } from '../exchange/contracts/step-outcome.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { RequestStep, ResponseStep } from '../exchange/exchange.js';
+import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
+import { FieldBlock, FieldList } from '../exchange/message/fields.js';
+import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';
 import { CorsPolicy, isPreflight } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';
 import { Mirror, type MirrorSender } from './mirror.js';
-import { NginxCors } from './nginx-cors.js';
+import { compileOrigins, type OriginTest } from './origin-pattern.js';
+import { compilePathModifier, fragmentOf, type PathRewrite } from './path-modifier.js';
 import { responseChangesOf } from './policy-response-headers.js';
-import { Redirect } from './redirect.js';
-import { compileUrlRewrite } from './url-rewrite.js';
 
 export interface CompiledFilters {
   readonly requestSteps: readonly RequestStep[];
@@ -154,3 +162,125 @@ const PROXY_ONLY: ResponseStep = {
     head.fields.set('x-trickster-result', 'engine=HTTPProxy; status=proxy-only');
   },
 };
+
+/** Changes authority and path; the query stays. */
+export function compileUrlRewrite({ hostname, path }: UrlRewrite): RequestStep {
+  const rewrite = path && compilePathModifier(path);
+  return {
+    run: ({ request, route }) => {
+      if (hostname !== undefined) request.authority = hostname;
+      if (rewrite) request.path = rewrite(request.path, request.queryStart, route?.matchedPrefix);
+      return CONTINUE;
+    },
+  };
+}
+
+const DEFAULT_PORT = { http: 80, https: 443 } as const;
+
+/**
+ * Responds with a redirect. Parts that the filter omits come from the request (HTTPRequestRedirectFilter).
+ */
+export class Redirect implements RequestStep {
+  readonly #filter: RequestRedirect;
+  readonly #rewrite: PathRewrite | undefined;
+  readonly #fragment: string;
+
+  constructor(filter: RequestRedirect) {
+    this.#filter = filter;
+    this.#rewrite = filter.path && compilePathModifier(filter.path);
+    this.#fragment = filter.path ? fragmentOf(filter.path) : '';
+  }
+
+  run(exchange: Exchange): StepOutcome {
+    const fields = new FieldList(['location', this.#location(exchange), 'content-length', '0']);
+    const head = new PlainResponseHead(this.#filter.status, fields, 0);
+    exchange.sendResponse(head);
+    return RESPONDED;
+  }
+
+  #location(exchange: Exchange): string {
+    const path = this.#path(exchange);
+    // Browsers treat the text after two slashes as a host.
+    const isRelative = this.#filter.isRelative === true && !/^\/[/\\]/.test(path);
+    return `${isRelative ? '' : this.#origin(exchange)}${path}${this.#fragment}`;
+  }
+
+  #path({ request, route }: Exchange): string {
+    const whole = this.#rewrite?.(request.path, request.queryStart, route?.matchedPrefix) ?? request.path;
+    const path = this.#filter.dropsTrailingSlash && !whole.includes('?') ? whole.replace(/\/$/, '') : whole;
+    return path.startsWith('/') ? path : '/';
+  }
+
+  #origin({ request, client, originalAuthority }: Exchange): string {
+    const filter = this.#filter;
+    const scheme = filter.scheme ?? request.scheme;
+    const isRewritten = request.authority !== originalAuthority;
+    const host = filter.hostname ?? hostnameOf(isRewritten ? request.authority : client.authority);
+    // Given port; else the well-known port of a given scheme; else the port that the client used.
+    const port = filter.port ?? (filter.scheme ? DEFAULT_PORT[filter.scheme] : client.port);
+    const authority = port === DEFAULT_PORT[scheme] ? host : `${host}:${port}`;
+    return `${scheme}://${authority}`;
+  }
+}
+
+const ALLOW_ORIGIN = 'access-control-allow-origin';
+
+/**
+ * CORS as ingress-nginx sends it. For an allowed origin, every `OPTIONS` request gets 204 and every response gets all
+ * CORS headers. `*` allows requests without `Origin` too. For other origins the backend's own CORS headers stay.
+ */
+class NginxCors {
+  readonly #permits: OriginTest | undefined;
+  readonly #names: readonly string[];
+  readonly #fixed: FieldBlock;
+
+  constructor({
+    allowOrigins,
+    allowCredentials,
+    allowMethods,
+    allowHeaders,
+    exposeHeaders,
+    maxAgeSeconds,
+  }: Cors) {
+    const isForAll = allowOrigins.includes('*');
+    this.#permits = isForAll ? undefined : compileOrigins(allowOrigins);
+    const headers = Object.entries({
+      [ALLOW_ORIGIN]: isForAll ? '*' : '',
+      'access-control-allow-credentials': allowCredentials ? 'true' : '',
+      'access-control-allow-methods': allowMethods.join(', '),
+      'access-control-allow-headers': allowHeaders.join(','),
+      'access-control-expose-headers': exposeHeaders.join(','),
+      'access-control-max-age': String(maxAgeSeconds),
+    }).filter(([, value]) => value !== '');
+    this.#names = headers.map(([name]) => name);
+    this.#fixed = new FieldBlock(headers.flat());
+  }
+
+  readonly requestStep: RequestStep = {
+    run: (exchange) => {
+      if (exchange.request.method !== 'OPTIONS' || this.#allowedOrigin(exchange) === undefined)
+        return CONTINUE;
+      // The response step adds the headers.
+      exchange.sendResponse(new PlainResponseHead(204, new FieldList(), 0));
+      return RESPONDED;
+    },
+  };
+
+  readonly responseStep: ResponseStep = {
+    run: (exchange, { fields }) => {
+      const origin = this.#allowedOrigin(exchange);
+      // ingress-nginx omits this, which lets a shared cache give one origin the response of another.
+      if (this.#permits && !/\borigin\b|\*/i.test(fields.getAll('vary').join())) fields.add('vary', 'Origin');
+      if (origin === undefined) return;
+      for (const name of this.#names) fields.remove(name);
+      if (this.#permits) fields.set(ALLOW_ORIGIN, origin);
+      fields.addBlock(this.#fixed);
+    },
+  };
+
+  #allowedOrigin({ request }: Exchange): string | undefined {
+    if (!this.#permits) return '*';
+    const origin = request.fields.get('origin');
+    return origin !== undefined && this.#permits(origin) ? origin : undefined;
+  }
+}

@@ -47,7 +47,8 @@ export class Mirror implements RequestStep {
     if (numerator >= denominator) return numerator > 0;
     const position = (Atomics.add(this.#counts, 0, 1) >>> 0) % denominator;
     return (
-      Math.floor(((position + 1) * numerator) / denominator) > Math.floor((position * numerator) / denominator)
+      Math.floor(((position + 1) * numerator) / denominator) >
+      Math.floor((position * numerator) / denominator)
     );
   }
 }

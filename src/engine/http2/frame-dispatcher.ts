@@ -1,3 +1,4 @@
+import { FrameReader, type FrameSink, type Payload } from './frame-reader.js';
 import {
   COMPRESSION_ERROR,
   CONTINUATION,
@@ -16,10 +17,8 @@ import {
   SETTINGS,
   WINDOW_UPDATE,
 } from './frame.js';
-import { formError } from './frame-form.js';
-import { FrameReader, type FrameSink, type Payload } from './frame-reader.js';
 import { dependencyAt, HeaderAssembler, MAX_HEADER_LENGTH } from './header-assembler.js';
-import { HeaderBlocks, type HeaderBlock } from './header-block.js';
+import { type HeaderBlock, HeaderBlocks } from './header-block.js';
 
 /** Receives the decoded frames of a connection. They are well-formed and valid at their position. */
 export interface FrameListener<T> {
@@ -192,4 +191,30 @@ export class FrameDispatcher<T> implements FrameSink {
 
 function numberAt({ buffer, start }: Payload): number {
   return buffer.readUInt32BE(start);
+}
+
+/** Detects the connection errors that are evident from a frame header alone (RFC 9113 §6). @returns the error code. */
+function formError(type: number, flags: number, id: number, length: number): number {
+  switch (type) {
+    case HEADERS:
+    case CONTINUATION:
+    case PRIORITY:
+      return id === 0 ? PROTOCOL_ERROR : NO_ERROR;
+    case RST_STREAM:
+      if (length !== 4) return FRAME_SIZE_ERROR;
+      return id === 0 ? PROTOCOL_ERROR : NO_ERROR;
+    case WINDOW_UPDATE:
+      return length === 4 ? NO_ERROR : FRAME_SIZE_ERROR;
+    case SETTINGS:
+      if (id !== 0) return PROTOCOL_ERROR;
+      return (flags & FLAG_ACK ? length !== 0 : length % 6 !== 0) ? FRAME_SIZE_ERROR : NO_ERROR;
+    case PING:
+      if (id !== 0) return PROTOCOL_ERROR;
+      return length === 8 ? NO_ERROR : FRAME_SIZE_ERROR;
+    case GOAWAY:
+      if (id !== 0) return PROTOCOL_ERROR;
+      return length >= 8 ? NO_ERROR : FRAME_SIZE_ERROR;
+    default:
+      return NO_ERROR;
+  }
 }

@@ -10,9 +10,10 @@
  * the receive windows. Output is one 64 KiB buffer, plus at most 1 MiB of responses to control frames.
  */
 import type { Connection } from '../transport/transport.js';
-import { FloodAllowance } from './flood-allowance.js';
-import { ClosedStreams, ENDED, RESET_BY_PEER, RESET_BY_US } from './closed-streams.js';
 import { DataReceiver, type DataReceiverHost } from './data-receiver.js';
+import { FloodAllowance } from './flood-allowance.js';
+import { FrameDispatcher, type FrameListener, type HeaderForm } from './frame-dispatcher.js';
+import type { Payload } from './frame-reader.js';
 import {
   DEFAULT_WINDOW,
   ENHANCE_YOUR_CALM,
@@ -22,8 +23,6 @@ import {
   PROTOCOL_ERROR,
   STREAM_CLOSED,
 } from './frame.js';
-import { FrameDispatcher, type FrameListener, type HeaderForm } from './frame-dispatcher.js';
-import type { Payload } from './frame-reader.js';
 import type { HeaderBlock } from './header-block.js';
 import { HeaderEncoder } from './hpack/header-encoder.js';
 import { Http2Link } from './http2-link.js';
@@ -329,5 +328,36 @@ export abstract class Http2Connection<S extends Http2Stream, T>
         return;
       }
     }
+  }
+}
+
+const REMEMBERED = 128;
+
+/** The peer reset the stream. */
+const RESET_BY_PEER = 1;
+/** This side reset the stream. Frames that were already in transit are ignored (RFC 9113 §5.4.2). */
+const RESET_BY_US = 2;
+/** Both sides ended the stream, or it closed too long ago to be remembered. */
+const ENDED = 0;
+
+/**
+ * The most recently reset streams. RFC 9113 §5.1 handles a frame on a closed stream according to how it
+ * closed.
+ */
+class ClosedStreams {
+  readonly #ids = new Uint32Array(REMEMBERED);
+  readonly #how = new Uint8Array(REMEMBERED);
+  #next = 0;
+
+  add(id: number, how: typeof RESET_BY_PEER | typeof RESET_BY_US): void {
+    this.#ids[this.#next] = id;
+    this.#how[this.#next] = how;
+    this.#next = (this.#next + 1) % REMEMBERED;
+  }
+
+  /** @returns how the stream closed. */
+  find(id: number): number {
+    const at = this.#ids.lastIndexOf(id);
+    return at < 0 ? ENDED : (this.#how[at] ?? ENDED);
   }
 }

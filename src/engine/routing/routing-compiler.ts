@@ -95,7 +95,8 @@ export class RoutingCompiler<R> {
   }
 
   #keep(key: string, host: CompiledHost<R> | undefined): void {
-    for (const route of this.#hosts.get(key)?.table.virtualHost.routes ?? []) this.#requesting.remove(route, key);
+    for (const route of this.#hosts.get(key)?.table.virtualHost.routes ?? [])
+      this.#requesting.remove(route, key);
     for (const route of host?.table.virtualHost.routes ?? []) this.#requesting.add(route, key);
     if (host) this.#hosts.set(key, host);
     else this.#hosts.delete(key);

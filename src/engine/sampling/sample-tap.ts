@@ -1,12 +1,76 @@
 import { crc32 } from 'node:zlib';
 
+import type { ProviderName } from '../../shared/ir/cache-policy.js';
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
+import { selectorsOf } from '../cache/keys/vary.js';
+import { initialAge } from '../cache/semantics/lifetime.js';
+import { requestTermsOf } from '../cache/semantics/request-terms.js';
+import { assess, type Storability, type StoringRules } from '../cache/semantics/storability.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
-import type { ResponseTap, Exchange } from '../exchange/exchange.js';
 import { RELAY, type TapVerdict } from '../exchange/contracts/tap-verdict.js';
+import { isIdentified } from '../exchange/exchange-record.js';
+import type { Exchange, ResponseTap } from '../exchange/exchange.js';
+import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { type RequestFacts, requestFacts } from './request-facts.js';
-import { type ResponseFacts, responseFacts } from './response-facts.js';
+import { hashText } from '../upstream/hash.js';
+
+type ResponseFacts = Pick<
+  TrafficSample,
+  'refusal' | 'lifetimeMs' | 'setsCookie' | 'isStatic' | 'encodingVariant' | 'varyNames' | 'variant'
+>;
+
+/** No header gives this lifetime, so it shows that the default was used. */
+const DEFAULT_MARK = 0.5;
+/** The cache's own rules, with every remedy applied. */
+const WITH_REMEDIES: StoringRules = {
+  defaultTtlMs: DEFAULT_MARK,
+  storesWithoutCookies: true,
+  negativeTtls: new Map(),
+};
+const STATIC_TYPES = [
+  'image/',
+  'font/',
+  'text/css',
+  'text/javascript',
+  'application/javascript',
+  'application/wasm',
+];
+const MAX_VARY_LENGTH = 128;
+
+function responseFacts({ status, fields }: ResponseHead, request: Fields, seed: number): ResponseFacts {
+  const now = Date.now();
+  // A cache would have fetched the whole response, and sent the 304 itself.
+  const terms = assess(
+    { status: status === 304 ? 200 : status, fields, receivedAtMs: now },
+    false,
+    WITH_REMEDIES,
+  );
+  const lifetimeMs =
+    'refusal' in terms || terms.lifetimeMs === DEFAULT_MARK
+      ? undefined
+      : terms.lifetimeMs - initialAge(fields, now, now - (now % 1000));
+  const type = fields.get('content-type')?.toLowerCase() ?? '';
+  const selectors = selectorsOf(fields.getAll('vary'), request);
+  const others = selectors.filter(({ name }) => name !== 'accept-encoding');
+  return {
+    refusal: type.startsWith('text/event-stream') ? 'stream' : refusalOf(terms),
+    lifetimeMs,
+    setsCookie: fields.has('set-cookie'),
+    isStatic: STATIC_TYPES.some((start) => type.startsWith(start)),
+    encodingVariant: hashText(selectors.find(({ name }) => name === 'accept-encoding')?.value ?? '', seed),
+    varyNames: others
+      .map(({ name }) => name)
+      .join(', ')
+      .slice(0, MAX_VARY_LENGTH),
+    variant: hashText(others.map(({ value }) => value).join('\n'), seed),
+  };
+}
+
+function refusalOf(terms: Storability): string {
+  // With a default lifetime, only errors and temporary redirects still have none.
+  if ('refusal' in terms) return terms.refusal === 'no-lifetime' ? 'status' : terms.refusal;
+  return terms.alwaysValidate || terms.lifetimeMs === 0 ? 'no-cache' : '';
+}
 
 export type Selection = Pick<
   TrafficSample,
@@ -86,4 +150,45 @@ export class SampleTap implements ResponseTap {
   wantsRest(): boolean {
     return false;
   }
+}
+
+type RequestFacts = Pick<
+  TrafficSample,
+  'client' | 'hasCookie' | 'credential' | 'isIdentified' | 'isReload' | 'provider' | 'refusal'
+>;
+
+const CREDENTIAL_WORDS = ['auth', 'token', 'api-key', 'apikey', 'session', 'orgid', 'tenant'];
+const MAX_NAME_LENGTH = 64;
+
+function requestFacts(exchange: Exchange, seed: number): RequestFacts {
+  const { method, fields } = exchange.request;
+  const terms = requestTermsOf(fields);
+  let [credential, identity] = ['', `${exchange.client.address} ${fields.get('user-agent') ?? ''}`];
+  fields.forEach((given, value) => {
+    const name = given.toLowerCase();
+    const isCredential =
+      name.length <= MAX_NAME_LENGTH && CREDENTIAL_WORDS.some((word) => name.includes(word));
+    if (isCredential) credential = name;
+    if (isCredential || name === 'cookie') identity += value;
+  });
+  return {
+    client: hashText(identity, seed),
+    hasCookie: fields.has('cookie'),
+    credential,
+    isIdentified: isIdentified(exchange),
+    isReload: terms.noCache || terms.maxAgeMs === 0,
+    provider: providerOf(exchange),
+    refusal: method !== 'GET' ? 'method' : terms.noStore || fields.has('range') ? 'request' : '',
+  };
+}
+
+/** Recognizes the range queries of time-series databases. */
+function providerOf({ request: { path, queryStart, fields } }: Exchange): ProviderName | undefined {
+  const [name, query] = [path.slice(0, queryStart), path.slice(queryStart).toLowerCase()];
+  if (name.endsWith('/api/v1/query_range')) return 'prometheus';
+  if (name.endsWith('/api/v2/query') || (name.endsWith('/query') && query.includes('db='))) return 'influxdb';
+  if (name.endsWith('/render') && (query.includes('target=') || query === '')) return 'graphite';
+  return fields.has('x-clickhouse-user') || (name === '/' && query.includes('query=select'))
+    ? 'clickhouse'
+    : undefined;
 }

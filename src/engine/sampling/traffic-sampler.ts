@@ -1,10 +1,15 @@
-import type { RouteCount, SampleBatch, Sampling, TrafficSample } from '../../shared/ir/traffic-sample.js';
+import {
+  type RouteCount,
+  type SampleBatch,
+  type Sampling,
+  TRACKING_PARAMETERS,
+  type TrafficSample,
+} from '../../shared/ir/traffic-sample.js';
 import type { ExchangeSampler } from '../exchange/exchange-services.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { type MessageBus, Topic } from '../threads/message-bus.js';
 import { combine, hashText } from '../upstream/hash.js';
 import { SampleTap } from './sample-tap.js';
-import { splitTracking } from './tracking-parameters.js';
 
 /** Undefined ends the observation. */
 export const SAMPLING = new Topic<Sampling | undefined>('sampling', { keepsLast: true });
@@ -109,4 +114,30 @@ export class TrafficSampler implements ExchangeSampler {
 
 function isObserved(route: string, { routePrefixes }: Sampling): boolean {
   return !routePrefixes || routePrefixes.some((prefix) => route.startsWith(prefix));
+}
+
+interface SplitTarget {
+  /** Path and query without tracking parameters. */
+  readonly target: string;
+  readonly tracking: string;
+  /** One bit for each name. */
+  readonly names: number;
+}
+
+const INDEXES: ReadonlyMap<string, number> = new Map(TRACKING_PARAMETERS.map((name, index) => [name, index]));
+
+function splitTracking(target: string): SplitTarget {
+  const start = target.indexOf('?');
+  if (start < 0) return { target, tracking: '', names: 0 };
+  let [kept, tracking, names] = ['', '', 0];
+  for (const pair of target.slice(start + 1).split('&')) {
+    const [name = ''] = pair.split('=', 1);
+    const index = INDEXES.get(name.startsWith('utm_') ? 'utm_*' : name);
+    if (index === undefined) kept += `&${pair}`;
+    else {
+      tracking += `&${pair}`;
+      names |= 1 << index;
+    }
+  }
+  return { target: target.slice(0, start) + kept, tracking, names };
 }

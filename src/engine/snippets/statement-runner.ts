@@ -1,4 +1,10 @@
-import type { Block, BlockSettings, Condition, RewriteStatement, Statement } from '../../shared/ir/snippet.js';
+import type {
+  Block,
+  BlockSettings,
+  Condition,
+  RewriteStatement,
+  Statement,
+} from '../../shared/ir/snippet.js';
 import type { SnippetState } from './snippet-state.js';
 import { encodeArgument, encodePath } from './uri-text.js';
 

@@ -3,11 +3,9 @@
  * request goes to the endpoint's report. Only upstreams with their own settings pay for it.
  */
 import { performance } from 'node:perf_hooks';
+
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
-import type { Fields } from '../exchange/message/fields.js';
-import type { ResponseHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
-import type { TunnelEnd } from '../exchange/tunnel.js';
 import type {
   EndpointConnector,
   OutboundRequest,
@@ -15,10 +13,12 @@ import type {
   UpstreamHandler,
   UpstreamStream,
 } from '../exchange/contracts/upstream.js';
+import type { Fields } from '../exchange/message/fields.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { TunnelEnd } from '../exchange/tunnel.js';
 import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
 import type { EndpointReport } from './endpoint-report.js';
 import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';
-import { AttemptClock } from './attempt-clock.js';
 
 export class WatchedConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
@@ -215,5 +215,59 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#report.end();
+  }
+}
+
+/** A backend may give up on a client that sends nothing for this long. */
+const STALL_MS = 1_000;
+
+/** Divides the time of one attempt between the endpoint and the client, who may be slow to send the request body. */
+export class AttemptClock {
+  readonly #startedAt: number;
+  /** When the endpoint was last given bytes of the request. */
+  #sentAt: number;
+  #isComplete: boolean;
+  /** The time since which the endpoint has been waiting for the client. Undefined while it is not waiting. */
+  #starvedSince: number | undefined;
+  #clientMs = 0;
+
+  constructor(now: number, isComplete: boolean) {
+    this.#startedAt = this.#sentAt = now;
+    this.#isComplete = isComplete;
+    this.#starvedSince = isComplete ? undefined : now;
+  }
+
+  /** Records that the client sent more. `isBlocked` means that the endpoint has not accepted the bytes yet. */
+  sent(now: number, isLast: boolean, isBlocked: boolean): void {
+    this.#clientMs += this.#starvedMs(now);
+    this.#sentAt = now;
+    this.#isComplete = isLast;
+    this.#starvedSince = isLast || isBlocked ? undefined : now;
+  }
+
+  /** Records that the endpoint has accepted all bytes. */
+  drained(now: number): void {
+    if (!this.#isComplete) this.#starvedSince ??= now;
+  }
+
+  /**
+   * The endpoint's latency, measured from the last byte of the request. It is 0 until the client has sent that byte.
+   */
+  latencyMs(now: number): number {
+    return this.#starvedSince === undefined ? now - this.#sentAt : 0;
+  }
+
+  /** Whether the client has stalled, so that an error of the endpoint may be its own read timeout. */
+  isClientStalled(now: number): boolean {
+    return this.#starvedMs(now) >= STALL_MS;
+  }
+
+  /** Whether a timeout is the fault of the endpoint: it is not waiting for the client, and had at least half the time. */
+  isEndpointLate(now: number): boolean {
+    return this.#starvedSince === undefined && 2 * this.#clientMs <= now - this.#startedAt;
+  }
+
+  #starvedMs(now: number): number {
+    return this.#starvedSince === undefined ? 0 : now - this.#starvedSince;
   }
 }

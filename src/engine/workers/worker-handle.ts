@@ -1,11 +1,17 @@
+import { setFlagsFromString } from 'node:v8';
 import { type Transferable, Worker } from 'node:worker_threads';
 
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
+import { memoryBudget } from '../../shared/util/memory-budget.js';
+import { descriptorLimit } from '../../shared/util/process/process-limits.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
+import type { LiveOptions } from '../data-plane/data-plane-options.js';
+import { splitDelta } from '../data-plane/delta-parts.js';
+import { CallDeadlines } from '../threads/call-deadlines.js';
+import { Heartbeat } from '../threads/heartbeat.js';
+import { TerminationLock } from '../threads/termination-lock.js';
 import { ThreadChannel, type ThreadMethod } from '../threads/thread-channel.js';
 import { DescriptorSet } from '../transport/epoll/descriptor-set.js';
-import { inlineMore } from './inlining.js';
-import type { LiveOptions } from '../data-plane/data-plane-options.js';
 import {
   ADJUST,
   COMMIT,
@@ -20,13 +26,7 @@ import {
   type WorkerData,
   type WorkerStart,
 } from './protocol.js';
-import { splitDelta } from '../data-plane/delta-parts.js';
-import { TerminationLock } from '../threads/termination-lock.js';
-import { memoryBudget } from '../../shared/util/memory-budget.js';
-import { CallDeadlines } from '../threads/call-deadlines.js';
-import { Heartbeat } from '../threads/heartbeat.js';
 import type { WatchedWorker } from './watchdog.js';
-import { descriptorLimit } from '../../shared/util/process/process-limits.js';
 
 // The entry is a TypeScript file when running from source, and a single bundle after a build.
 const ENTRY = new URL(
@@ -162,4 +162,19 @@ export class WorkerHandle implements WatchedWorker {
     this.#lock.seize();
     await this.#worker.terminate();
   }
+}
+
+/**
+ * A request runs through about sixty small methods. With V8's default limits (920 bytes of bytecode in total, 460 for
+ * one function), the compiler stops inlining halfway. These limits make the JavaScript part of a request 5 to 9 %
+ * cheaper (`make bench-engine`).
+ */
+export const INLINING_LIMITS = [
+  '--max-inlined-bytecode-size-cumulative=3000',
+  '--max-inlined-bytecode-size=1000',
+];
+
+/** Raises V8's inlining limits for all threads. */
+export function inlineMore(): void {
+  for (const flag of INLINING_LIMITS) setFlagsFromString(flag);
 }

@@ -1,7 +1,13 @@
 import { Type } from '@sinclair/typebox';
 
 import { list, section, value } from '../../shared/formats/options/fields.js';
-import { integerWithin, readFlag, readName, type Reader, readText } from '../../shared/formats/options/readers.js';
+import {
+  integerWithin,
+  readFlag,
+  readName,
+  type Reader,
+  readText,
+} from '../../shared/formats/options/readers.js';
 
 export interface IngressOptions {
   /** Besides our own. */

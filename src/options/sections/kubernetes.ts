@@ -1,17 +1,59 @@
 import { Type } from '@sinclair/typebox';
 
+import { DEFAULT_NAMESPACE_PATTERN_SIZE } from '../../control-plane/graph/conflicts/namespace-patterns.js';
 import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
+  readAddressRange,
   readDuration,
+  type Reader,
   readFlag,
   readName,
-  type Reader,
-  readAddressRange,
 } from '../../shared/formats/options/readers.js';
 import { type IngressOptions, ingressSection } from './ingress.js';
-import { leaderElectionSection, type LeaderElectionOptions } from './leader-election.js';
-import { DEFAULT_NAMESPACE_PATTERN_SIZE } from '../../control-plane/graph/conflicts/namespace-patterns.js';
+
+interface LeaderElectionOptions {
+  readonly enabled: boolean;
+  /** Absent: the pod's. */
+  readonly namespace?: string;
+  readonly name: string;
+  readonly leaseDurationMs: number;
+  readonly renewDeadlineMs: number;
+  readonly retryPeriodMs: number;
+}
+
+const leaderElectionSection = section(
+  {
+    enabled: value(readFlag, {
+      default: true,
+      meaning: 'Only the replica that holds the Lease writes to the cluster.',
+    }),
+    namespace: Type.Optional(
+      value(readName, { otherwise: "the pod's namespace", meaning: 'The namespace of the Lease.' }),
+    ),
+    name: value(readName, { default: 'trickster-gateway-controller', meaning: 'The name of the Lease.' }),
+    lease_duration: value(readDuration, {
+      default: '15s',
+      meaning: 'How long other replicas wait before taking over an unrenewed Lease.',
+    }),
+    renew_deadline: value(readDuration, {
+      default: '10s',
+      meaning: 'A leader that cannot renew the Lease for this long stops writing.',
+    }),
+    retry_period: value(readDuration, {
+      default: '2s',
+      meaning: 'The interval between attempts to acquire or renew the Lease.',
+    }),
+  },
+  (given): LeaderElectionOptions => ({
+    enabled: given.enabled,
+    ...(given.namespace !== undefined && { namespace: given.namespace }),
+    name: given.name,
+    leaseDurationMs: given.lease_duration,
+    renewDeadlineMs: given.renew_deadline,
+    retryPeriodMs: given.retry_period,
+  }),
+);
 
 export interface KubernetesOptions {
   readonly connection: { readonly inCluster?: boolean; readonly kubeconfig?: string };

@@ -1,7 +1,13 @@
 import { Type } from '@sinclair/typebox';
 
 import { section, value } from '../../shared/formats/options/fields.js';
-import { integerWithin, readDuration, readFlag, readName, readText } from '../../shared/formats/options/readers.js';
+import {
+  integerWithin,
+  readDuration,
+  readFlag,
+  readName,
+  readText,
+} from '../../shared/formats/options/readers.js';
 
 /** The port for operators, and how the process ends. */
 export interface ManagementOptions {

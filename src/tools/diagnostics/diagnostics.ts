@@ -1,23 +1,26 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
-import type { TierState } from '../../engine/cache/tiers/tier-state.js';
-import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
-import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import type { StoringState } from '../../shared/ir/storing-state.js';
-import type { InventoryEntry } from '../management/api/certificates.js';
-import { bySeverity, type Problem } from '../management/api/overview.js';
-import type { RouteDetail, RouteSummary } from '../management/api/routes.js';
-import { certificateInventory } from '../management/certificate-inventory.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { overlayStoring } from '../../control-plane/status/overlay-storing.js';
+import type { TierState } from '../../engine/cache/tiers/tier-state.js';
+import type { EndpointFailure } from '../../engine/data-plane/backend-watch.js';
+import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { StoringState } from '../../shared/ir/storing-state.js';
+import type { Upstream } from '../../shared/ir/upstream.js';
+import type { TierReport } from '../management/api/cache.js';
+import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certificates.js';
+import { bySeverity, type Problem } from '../management/api/overview.js';
+import type { RouteDetail, RouteSummary } from '../management/api/routes.js';
+import { certificateInventory } from '../management/certificate-inventory.js';
 import type { KnownFailure } from './backend-failures.js';
 import { tierReport } from './cache-report.js';
-import { EndpointStates } from './endpoint-states.js';
+import { type EndpointState, EndpointStates } from './endpoint-states.js';
 import { type ExplainedRequest, explainRequest } from './explain.js';
+import { backendId } from './object-ids.js';
 import { objectProblems } from './object-problems.js';
 import { PolicyIndex } from './policy-index.js';
 import { RouteIndex } from './route-index.js';
-import { backendProblems, expiryProblems, tierProblems } from './runtime-problems.js';
 
 /** The result of the last pass of the control plane. */
 interface Served {
@@ -135,4 +138,71 @@ export class Diagnostics {
   #endpointStates(): EndpointStates {
     return new EndpointStates(this.#sources.failures(), this.#sources.impaired());
   }
+}
+
+/** Problems that no object's status shows: failing backends and cache tiers, and certificates that expire. */
+const UNREACHABLE =
+  'Check that the backend is running and listens on this port, and that no NetworkPolicy blocks it.';
+const NOT_HTTP = 'Check the Service’s appProtocol, and whether the port expects TLS.';
+const CRASHES = 'Check the backend’s logs for crashes and restarts.';
+
+const FIXES: Readonly<Record<EndpointFailure['kind'], string>> = {
+  connect: UNREACHABLE,
+  exhausted: UNREACHABLE,
+  tls: 'Check the CA and the hostname in the BackendTLSPolicy, and the backend’s certificate.',
+  timeout: 'Check the backend’s load, or raise timeouts in the rule.',
+  early: CRASHES,
+  truncated: CRASHES,
+  protocol: NOT_HTTP,
+  status: 'The errors come from the backend itself. Check its logs.',
+};
+
+function backendProblems(upstream: Upstream, endpoints: readonly EndpointState[]): readonly Problem[] {
+  const subject = backendId(upstream.key);
+  if (endpoints.length === 0 && !upstream.refusal) {
+    const fix = 'Check that pods match the Service’s selector and pass their readiness probes.';
+    return [{ severity: 'error', subject, cause: 'The backend has no ready endpoints.', fix }];
+  }
+  const bad = endpoints.filter(({ problem }) => problem !== undefined);
+  const [last] = bad.toSorted((a, b) => (b.failure?.atMs ?? 0) - (a.failure?.atMs ?? 0));
+  if (!last) return [];
+  const { address, problem = '', failure } = last;
+  return [
+    {
+      severity: bad.length === endpoints.length ? 'error' : 'warning',
+      subject,
+      cause: `${extent(bad, endpoints.length)}. Last error from ${address}: ${problem}`,
+      fix: failure ? FIXES[failure.kind] : 'Check the endpoint’s logs, and the health check in its policy.',
+      ...(failure && { atMs: failure.atMs }),
+    },
+  ];
+}
+
+function extent(bad: readonly EndpointState[], total: number): string {
+  const state = bad.every((endpoint) => endpoint.state === 'ejected') ? 'ejected' : 'failing';
+  if (total === 1) return `The only endpoint is ${state}`;
+  return `${bad.length} of ${total} endpoints ${bad.length === 1 ? 'is' : 'are'} ${state}`;
+}
+
+function tierProblems({ cache, provider, problem }: TierReport): readonly Problem[] {
+  if (problem === undefined) return [];
+  const check =
+    provider === 'redis'
+      ? 'Check the Redis address, password and network path.'
+      : 'Check that the cache directory is writable and has free space.';
+  const fix = `${check} Until then, only memory is used.`;
+  return [{ severity: 'error', subject: `Cache ${cache}, ${provider} tier`, cause: problem, fix }];
+}
+
+function expiryProblems({ secret, validTo }: InventoryEntry, nowMs: number): readonly Problem[] {
+  const leftMs = Date.parse(validTo) - nowMs;
+  if (leftMs > EXPIRY_WARNING_MS) return [];
+  return [
+    {
+      severity: leftMs > 0 ? 'warning' : 'error',
+      subject: `Secret/${secret}`,
+      cause: `The certificate ${leftMs > 0 ? 'expires' : 'expired'} at ${validTo}.`,
+      fix: 'Renew the certificate and update the Secret. The gateway reloads it without a restart.',
+    },
+  ];
 }

@@ -1,5 +1,10 @@
 /** Turns the internal keys of the configuration into the ids of the objects that users wrote. */
-import { GATEWAY_NAMESPACE, ingressOfRoute, routeNameOf, shownName } from '../../control-plane/apis/ingress/implied-names.js';
+import {
+  GATEWAY_NAMESPACE,
+  ingressOfRoute,
+  routeNameOf,
+  shownName,
+} from '../../control-plane/apis/ingress/implied-names.js';
 import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
 

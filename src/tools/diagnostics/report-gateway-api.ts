@@ -1,6 +1,9 @@
 import { merge, tap, type Observable, type Subscription } from 'rxjs';
 
-import { bundleVersions, type BundleVersionOptions } from '../../control-plane/kube/discovery/bundle-version.js';
+import {
+  bundleVersions,
+  type BundleVersionOptions,
+} from '../../control-plane/kube/discovery/bundle-version.js';
 import type { ServedKinds } from '../../control-plane/kube/discovery/discovery.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 

@@ -1,4 +1,9 @@
-import { compareCandidates, type Candidate, spellingsOf, toCandidate } from '../../engine/routing/candidate.js';
+import {
+  compareCandidates,
+  type Candidate,
+  spellingsOf,
+  toCandidate,
+} from '../../engine/routing/candidate.js';
 import { RoutingCompiler, sectionsOf } from '../../engine/routing/routing-compiler.js';
 import type { ListenerTable } from '../../engine/routing/routing-tables.js';
 import type { HttpRoute, HttpRule, VirtualHost } from '../../shared/ir/http.js';

@@ -1,4 +1,9 @@
-import { type CachePurger, describePurge, purgeProblems, type PurgeRequest } from '../../shared/ir/purge-request.js';
+import {
+  type CachePurger,
+  describePurge,
+  purgeProblems,
+  type PurgeRequest,
+} from '../../shared/ir/purge-request.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { type Action, json, type Reply } from './management-server.js';
 

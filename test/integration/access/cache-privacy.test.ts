@@ -195,7 +195,11 @@ describeOverProtocols('the cache behind access controls', function (protocol) {
       const results = [];
       for (const user of ['ann', 'bob', 'ann']) {
         const given = METHODS[route.replace(/-.*/, '')]?.credentials(user);
-        const { headers } = await fixture.send({ ...given, host: `${route}.test`, path: `/?control=${control}` });
+        const { headers } = await fixture.send({
+          ...given,
+          host: `${route}.test`,
+          path: `/?control=${control}`,
+        });
         results.push(String(headers['x-trickster-result']).includes('hit') ? 'hit' : 'miss');
       }
       expect(results.join(' ')).to.equal(expected);

@@ -50,7 +50,9 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
   fixture.service('app', ({ url }, response) =>
     response.writeHead(200, { 'cache-control': 'public, max-age=600' }).end(url),
   );
-  fixture.service('auth', ({ headers }, response) => response.writeHead(headers.authorization ? 200 : 401).end());
+  fixture.service('auth', ({ headers }, response) =>
+    response.writeHead(headers.authorization ? 200 : 401).end(),
+  );
   for (const [name, { policy, rule }] of Object.entries(GUARDS)) {
     fixture.route(name, [
       { name: 'guarded', matches: GUARDED.flatMap(under), ...rule },
@@ -121,7 +123,11 @@ describeOverProtocols('spellings of a guarded path', function (protocol) {
     });
 
   it('are forwarded unchanged with credentials', async () => {
-    const { body } = await fixture.send({ host: 'password.test', path: '/admin%2Fusers', headers: credentials });
+    const { body } = await fixture.send({
+      host: 'password.test',
+      path: '/admin%2Fusers',
+      headers: credentials,
+    });
     expect(body).to.equal('/admin%2Fusers');
   });
 });

@@ -72,7 +72,12 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
   });
 
   it('mirrors a request with a body', async () => {
-    const { status } = await fixture.send({ host: 'mirrored.test', path: '/copy', method: 'POST', body: 'text' });
+    const { status } = await fixture.send({
+      host: 'mirrored.test',
+      path: '/copy',
+      method: 'POST',
+      body: 'text',
+    });
     await until(() => mirrored.length > 0);
     expect([status, mirrored]).to.eql([200, ['/copy']]);
   });
@@ -104,7 +109,9 @@ describeOverProtocols('filters, limits, compression and metrics of a route', fun
   it('counts requests in the metrics', async () => {
     for (let count = 0; count < 3; count++) await fixture.send({ host: 'counted.test' });
     const counts = async (): Promise<number[]> => {
-      const lines = (await (await fetch(`http://127.0.0.1:${fixture.metricsPort}/metrics`)).text()).split('\n');
+      const lines = (await (await fetch(`http://127.0.0.1:${fixture.metricsPort}/metrics`)).text()).split(
+        '\n',
+      );
       const own = lines.filter(
         (line) => line.startsWith('trickster_cache_requests_total') && line.includes('counted'),
       );

@@ -1,10 +1,13 @@
 import { expect } from 'chai';
 import { Subject, type Subscription } from 'rxjs';
 
-import { watchForeignPolicies } from '../../../src/app/environment/foreign-policy-watch.js';
+import { watchForeignPolicies } from '../../../src/app/environment/cluster-writers.js';
 import type { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
 import { NOT_LEADING, type Leadership } from '../../../src/control-plane/kube/election/leadership.js';
-import { foreignPolicyEvents, type ForeignPolicy } from '../../../src/control-plane/planning/foreign-policy-events.js';
+import {
+  foreignPolicyEvents,
+  type ForeignPolicy,
+} from '../../../src/control-plane/planning/foreign-policy-events.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { connect } from '../../support/kube/connect.js';
 import { silentLogger } from '../../support/kube/objects.js';

@@ -34,9 +34,14 @@ describe('invariant 9: no secret appears', function () {
   let gateway: ChildProcess;
   let ended: Promise<unknown>;
 
-  const receive = (who: string, text: string): void => void received.set(who, (received.get(who) ?? '') + text);
+  const receive = (who: string, text: string): void =>
+    void received.set(who, (received.get(who) ?? '') + text);
 
-  async function sendRequest(who: string, url: string, headers: Record<string, string> = {}): Promise<number> {
+  async function sendRequest(
+    who: string,
+    url: string,
+    headers: Record<string, string> = {},
+  ): Promise<number> {
     const response = await fetch(url, { headers, redirect: 'manual' });
     receive(who, `${JSON.stringify([...response.headers])}${await response.text()}`);
     return response.status;
@@ -216,7 +221,9 @@ describe('invariant 9: no secret appears', function () {
       url: at(port, '/users/'),
       header: `authorization:${basic.authorization}`,
     });
-    expect(await sendRequest('explain', at(management, `/trickster/explain?${String(explained)}`))).to.equal(200);
+    expect(await sendRequest('explain', at(management, `/trickster/explain?${String(explained)}`))).to.equal(
+      200,
+    );
     expect(await sendRequest('a metric', at(metrics, '/metrics'))).to.equal(200);
     gateway.kill('SIGTERM');
     await ended;

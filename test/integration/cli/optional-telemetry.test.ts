@@ -31,7 +31,9 @@ const OBJECTS = [
 describe('An Ingress that wants no access log and no traces', function () {
   this.timeout(60_000);
   const directory = new TemporaryDirectory();
-  const service = new FixtureService('web', [({ headers }, response) => response.end(headers['traceparent'])]);
+  const service = new FixtureService('web', [
+    ({ headers }, response) => response.end(headers['traceparent']),
+  ]);
   let source: string;
 
   before(async () => {
@@ -74,8 +76,13 @@ describe('An Ingress that wants no access log and no traces', function () {
       let log = '';
       gateway.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
       const parentAt = async (name: string, path: string): Promise<string> =>
-        (await sendRequest({ http, https }, { host: `${name}.test`, path }, { headers: { traceparent: PARENT } }))
-          .body;
+        (
+          await sendRequest(
+            { http, https },
+            { host: `${name}.test`, path },
+            { headers: { traceparent: PARENT } },
+          )
+        ).body;
       try {
         await until(async () => (await parentAt('wary', '/').catch(() => '')).startsWith('00-'), 50, 50_000);
         expect((await parentAt('quiet', '/hidden')) === PARENT).to.equal(isOptional);

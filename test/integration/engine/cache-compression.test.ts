@@ -143,7 +143,9 @@ describe('compression and the cache', function () {
         .and.not.have.property('content-encoding');
       expect(body === `1${TEXT}`).to.equal(true);
     }
-    expect((await pool.sendRequest('/gzip', { headers: { range: 'bytes=1-4' } })).body).to.equal(TEXT.slice(0, 4));
+    expect((await pool.sendRequest('/gzip', { headers: { range: 'bytes=1-4' } })).body).to.equal(
+      TEXT.slice(0, 4),
+    );
     expect((await pool.sendRequest('/gzip', accepting('br'))).headers['content-encoding']).to.equal('br');
     expect(unzipped(await pool.sendRequest('/gzip', accepting('gzip'))) === `1${TEXT}`).to.equal(true);
     expect(site.fetchesOf('/gzip')).to.equal(1);

@@ -121,7 +121,9 @@ for (const transport of TRANSPORTS) {
       const key = 'Service/test/film/80';
       const endpoints = [{ address: '127.0.0.1', port: await film.listen() }];
       fixture.upstream({ key, protocol: 'http', endpoints, connectTimeoutMs: 2000 });
-      fixture.rule('/', { backends: new WeightedBackends([fixture.backend(key, { policy: CACHING_POLICY })]) });
+      fixture.rule('/', {
+        backends: new WeightedBackends([fixture.backend(key, { policy: CACHING_POLICY })]),
+      });
     });
 
     afterEach(async () => {

@@ -31,10 +31,12 @@ fixtureSuite('HTTP/1.1 proxying', (suite) => {
       /^GET \/one\?a=b HTTP\/1\.1\r\nHost: App\.Test:8080\r\nX-Client: yes\r\n/,
     );
     expect(origin.received).to.contain('\r\nx-forwarded-for: 127.0.0.1\r\nx-forwarded-proto: http\r\n');
-    expect(fixture.records.map(({ path, status, termination }) => [path, status, termination])).to.deep.equal([
-      ['/one?a=b', 200, 'complete'],
-      ['/two', 200, 'complete'],
-    ]);
+    expect(fixture.records.map(({ path, status, termination }) => [path, status, termination])).to.deep.equal(
+      [
+        ['/one?a=b', 200, 'complete'],
+        ['/two', 200, 'complete'],
+      ],
+    );
     client.destroy();
   });
 

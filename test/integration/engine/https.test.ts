@@ -223,10 +223,15 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
     await fixture().serve(
       configuration([{ port, servers }], { 'Secret/ns/wild': first, 'Secret/ns/other': other }),
     );
-    expect(await sendRequest({ port, servername: 'other.test' })).to.include({ status: 200, body: 'other.test /' });
+    expect(await sendRequest({ port, servername: 'other.test' })).to.include({
+      status: 200,
+      body: 'other.test /',
+    });
     expect(await sendRequest({ port, host: 'b.example.test' })).to.include({ status: 200 });
     expect(await sendRequest({ port, host: 'other.test' })).to.include({ status: 421 });
-    expect(await sendRequest({ port, servername: 'nobody.test' }), 'no server of this name').to.be.a('string');
+    expect(await sendRequest({ port, servername: 'nobody.test' }), 'no server of this name').to.be.a(
+      'string',
+    );
   });
 
   it('answers a client without SNI, for the hosts of one server only', async () => {
@@ -282,7 +287,9 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
     expect(await sendRequest({ port: strict, client: me })).to.include({ status: 200 });
     expect(await sendRequest({ port: strict }), 'without a certificate').to.be.a('string');
     expect(await sendRequest({ port: strict, client: outsider }), 'of another CA').to.be.a('string');
-    expect(await sendRequest({ port: strict, client: me }), 'the port still serves').to.include({ status: 200 });
+    expect(await sendRequest({ port: strict, client: me }), 'the port still serves').to.include({
+      status: 200,
+    });
   });
 
   it('a server whose certificate is not there is not served, and others are', async () => {

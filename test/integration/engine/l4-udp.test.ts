@@ -117,7 +117,10 @@ streamSuite('UDP sessions beside TCP', ({ fixture, cleanUp }) => {
     const dead = await UdpPeer.silent();
     const { port: deadPort } = dead;
     await dead.close();
-    await fixture().serve({ listeners: [listener], upstreams: [streamUpstream(A, [deadPort, started.port])] });
+    await fixture().serve({
+      listeners: [listener],
+      upstreams: [streamUpstream(A, [deadPort, started.port])],
+    });
     const one = await client();
     await until(() => {
       one.send('q', port);

@@ -82,7 +82,8 @@ describe('the cache of two workers', function () {
       },
     });
     await fixture.start();
-    for (const path of ['/a?token=s3cret', '/large/page', '/a?token=s3cret', '/cookie']) await fixture.sendRequest(path);
+    for (const path of ['/a?token=s3cret', '/large/page', '/a?token=s3cret', '/cookie'])
+      await fixture.sendRequest(path);
     // A worker counts a request after its response has left.
     await until(() => routeHitsOf(fixture.pool)[0]?.requests === 4);
     const { total, routes, hosts, largest, hottest } = await fixture.pool.survey({ most: 1 });

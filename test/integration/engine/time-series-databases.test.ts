@@ -144,9 +144,10 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
         const until = { there: to, before: bucketOf(to) - 1 };
         const expected = ownResponse({ ...window, from: from[starts], to: until[ends] });
         for (const time of ['first', 'second'])
-          expect(textOf(await sendRequest({ ...window, hint: `trickster-step-align:${mode}` })), time).to.equal(
-            expected,
-          );
+          expect(
+            textOf(await sendRequest({ ...window, hint: `trickster-step-align:${mode}` })),
+            time,
+          ).to.equal(expected);
       });
     }
 

@@ -24,12 +24,18 @@ describe('fields of queries', function () {
   const sendRequest = (path: string, origin?: string): Promise<Response> =>
     pool.sendRequest(path, { headers: origin === undefined ? {} : { origin } });
   const resultOf = async (path: string, headers: Record<string, string>): Promise<string | undefined> =>
-    /status=[\w-]+/.exec(String((await pool.sendRequest(path, { headers })).headers['x-trickster-result']))?.[0];
+    /status=[\w-]+/.exec(
+      String((await pool.sendRequest(path, { headers })).headers['x-trickster-result']),
+    )?.[0];
 
   for (const path of [`/api/v1/query_range?query=up&${WINDOW}`, `/api/v1/labels?${WINDOW}`]) {
     it(`let pages of the origin that asks read ${path}`, async () => {
       for (const origin of ['http://grafana.test', 'http://other.test', undefined]) {
-        const responses = [await sendRequest(path, origin), await sendRequest(path, origin), await sendRequest(path, origin)];
+        const responses = [
+          await sendRequest(path, origin),
+          await sendRequest(path, origin),
+          await sendRequest(path, origin),
+        ];
         expect(responses.map(({ headers }) => headers['access-control-allow-origin'])).to.deep.equal([
           origin,
           origin,

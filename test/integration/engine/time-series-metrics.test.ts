@@ -24,9 +24,12 @@ describe('metrics of time series', function () {
       const end = THEN + 15 * (points - 1);
       return (await pool.sendRequest(`/api/v1/query_range?query=up&step=15&start=${THEN}&end=${end}`)).status;
     };
-    expect([await sendRequest(100), await sendRequest(100), await sendRequest(110), await sendRequest(300)]).to.deep.equal([
-      200, 200, 200, 400,
-    ]);
+    expect([
+      await sendRequest(100),
+      await sendRequest(100),
+      await sendRequest(110),
+      await sendRequest(300),
+    ]).to.deep.equal([200, 200, 200, 400]);
     const registry = new Registry();
     registerTraffic(registry, pool.pool);
     const lines = (await registry.metrics()).split('\n');

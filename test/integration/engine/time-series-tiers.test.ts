@@ -140,7 +140,9 @@ describeWithRedis('time series with Redis', function () {
 
   it('are hits on another replica, as is each extension, for the same tenant only', async () => {
     await shared(3, () => sendRequest(a, 'shared', [0, 600]));
-    expect((await sendRequest(b, 'shared', [0, 600])).headers['cache-status']).to.contain('hit; detail=redis');
+    expect((await sendRequest(b, 'shared', [0, 600])).headers['cache-status']).to.contain(
+      'hit; detail=redis',
+    );
     expect(await shared(1, () => fetchedBy(b, 'shared', [0, 610]))).to.equal(10);
     expect(await fetchedBy(a, 'shared', [10, 610])).to.equal(0);
     expect(await shared(1, () => fetchedBy(b, 'shared', [0, 10], { 'x-scope-orgid': 'other' }))).to.equal(11);

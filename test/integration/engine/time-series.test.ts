@@ -40,7 +40,9 @@ describe('time series', function () {
       'content-type': 'application/x-www-form-urlencoded',
       'content-length': String(text.length),
     };
-    return isPost ? pool.sendRequest(RANGE, { method: 'POST', headers, body: text }) : pool.sendRequest(`${RANGE}?${text}`);
+    return isPost
+      ? pool.sendRequest(RANGE, { method: 'POST', headers, body: text })
+      : pool.sendRequest(`${RANGE}?${text}`);
   };
   const resultOf = ({ headers }: Response): string => String(headers['x-trickster-result']);
 
@@ -64,7 +66,9 @@ describe('time series', function () {
           const response = await sendRequest(requests, isPost);
           const possible = [before, modelResponse(parametersOf(requests), Date.now())];
           expect(response.status).to.equal(200);
-          expect(possible, JSON.stringify(requests)).to.include(Buffer.from(response.body, 'latin1').toString());
+          expect(possible, JSON.stringify(requests)).to.include(
+            Buffer.from(response.body, 'latin1').toString(),
+          );
         }
       }),
       { numRuns: 25 },

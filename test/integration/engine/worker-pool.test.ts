@@ -30,7 +30,10 @@ interface Response {
   readonly headers: NodeJS.Dict<string | string[]>;
 }
 
-function sendRequest(port: number, { agent = false }: { agent?: Agent | false } = {}): Promise<Response | Error> {
+function sendRequest(
+  port: number,
+  { agent = false }: { agent?: Agent | false } = {},
+): Promise<Response | Error> {
   return new Promise((resolve) => {
     const request = get({ host: '127.0.0.1', port, agent }, (response) => {
       let body = '';
@@ -131,7 +134,8 @@ describe('WorkerPool', function () {
     await pool.apply({ ...simple, listeners });
     const agents = Array.from({ length: 40 }, () => new Agent({ keepAlive: true }));
     const served: Agent[] = [];
-    for (const agent of agents) if (!((await sendRequest(port, { agent })) instanceof Error)) served.push(agent);
+    for (const agent of agents)
+      if (!((await sendRequest(port, { agent })) instanceof Error)) served.push(agent);
     expect(served).to.have.length(5);
     served[0]?.destroy();
     await untilServed(port);

@@ -33,7 +33,8 @@ describe('sessions of ingress-nginx', function () {
   before(() => fixture.start({ isMigrated: false }));
   after(() => fixture.stop());
 
-  const cookieOf = async (ingress: FixtureIngress) => (await ingress.sendRequest()).headers['set-cookie']?.[0] ?? '';
+  const cookieOf = async (ingress: FixtureIngress) =>
+    (await ingress.sendRequest()).headers['set-cookie']?.[0] ?? '';
 
   it('have the cookie that they ask for', async () => {
     expect((await cookieOf(plain)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');

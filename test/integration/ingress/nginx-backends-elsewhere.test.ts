@@ -56,7 +56,10 @@ describe('references of an Ingress beyond its namespace', function () {
     const ports = [{ port: 80, targetPort: outside.port }];
     external('named', 'localhost', ports);
     external('numbered', '127.0.0.1', ports);
-    fixture.ingress('by-address', `auth-url: "http://127.0.0.1:${String(outside.port)}/check?rd=$request_uri"`);
+    fixture.ingress(
+      'by-address',
+      `auth-url: "http://127.0.0.1:${String(outside.port)}/check?rd=$request_uri"`,
+    );
     fixture.ingress('self-signed', `auth-url: https://127.0.0.1:${String(outside.port)}/check`);
     await fixture.start({
       isMigrated: false,
@@ -84,7 +87,9 @@ describe('references of an Ingress beyond its namespace', function () {
   });
 
   it('use a Secret of another namespace only with a ReferenceGrant', async () => {
-    expect([(await shared.sendRequest()).status, (await shared.sendRequest('/', ann)).status]).to.deep.equal([401, 200]);
+    expect([(await shared.sendRequest()).status, (await shared.sendRequest('/', ann)).status]).to.deep.equal([
+      401, 200,
+    ]);
     expect((await foreign.sendRequest('/', ann)).status).to.equal(503);
     expect(foreign.problems()).to.match(/Secret closed\/users in another namespace: add a ReferenceGrant/);
     expect((await absent.sendRequest('/', ann)).status).to.equal(500);

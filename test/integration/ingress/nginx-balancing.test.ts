@@ -39,7 +39,9 @@ describe('balancing of ingress-nginx', function () {
   it('send requests with the same value to the same endpoint, and others to all', async () => {
     expect(await responsesOf(() => byUri.sendRequest('/one?a=1'))).to.equal(1);
     expect(await responsesOf((index) => byUri.sendRequest(`/one?a=${String(index)}`))).to.equal(3);
-    expect(await responsesOf(() => byHeader.sendRequest('/', { headers: { 'x-user': 'alice' } }))).to.equal(1);
+    expect(await responsesOf(() => byHeader.sendRequest('/', { headers: { 'x-user': 'alice' } }))).to.equal(
+      1,
+    );
     expect(
       await responsesOf((index) => byHeader.sendRequest('/', { headers: { 'x-user': String(index) } })),
     ).to.equal(3);

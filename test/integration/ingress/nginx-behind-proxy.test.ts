@@ -73,7 +73,8 @@ data: {use-forwarded-headers: 'true', forwarded-for-header: CF-Connecting-IP}
 
   it('names the header that an allowlist reads', async () => {
     const statusOf = async (named: string, usual: string): Promise<number> =>
-      (await office.sendRequest('/', { headers: { 'cf-connecting-ip': named, 'x-forwarded-for': usual } })).status;
+      (await office.sendRequest('/', { headers: { 'cf-connecting-ip': named, 'x-forwarded-for': usual } }))
+        .status;
     expect(await statusOf('192.0.2.1', '203.0.113.7')).to.equal(200);
     expect(await statusOf('203.0.113.7', '192.0.2.1')).to.equal(403);
   });

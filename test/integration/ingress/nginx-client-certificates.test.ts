@@ -115,7 +115,9 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
 
   it('are verified before a snippet runs, and give it their variables', async () => {
     expect((await scripted.sendRequest('/', mallory)).status).to.equal(400);
-    expect((await scripted.sendRequest('/', alice)).body).to.match(/^SUCCESS CN=alice -----BEGIN%20CERTIFICATE/);
+    expect((await scripted.sendRequest('/', alice)).body).to.match(
+      /^SUCCESS CN=alice -----BEGIN%20CERTIFICATE/,
+    );
   });
 
   it('are asked for at the whole host, and at no other', async () => {

@@ -42,7 +42,9 @@ describe('the controller behaviour of ingress-nginx', function () {
     ),
   );
   const plain = fixture.ingress('plain', '{}');
-  const waiting = fixture.ingress('waiting', '{}', { spec: 'tls: [{hosts: [waiting.test], secretName: later}]' });
+  const waiting = fixture.ingress('waiting', '{}', {
+    spec: 'tls: [{hosts: [waiting.test], secretName: later}]',
+  });
   const guarded = fixture.ingress(
     'guarded',
     `{auth-type: basic, auth-secret: infra/users, enable-cors: true, configuration-snippet: 'proxy_set_header X-User $remote_user; proxy_set_header Authorization $http_authorization; more_set_headers "X-Id: $req_id";'}`,
@@ -104,7 +106,9 @@ describe('the controller behaviour of ingress-nginx', function () {
     expect((await plain.sendRequest('/', { isSecure: true })).body).to.equal('plain');
     expect((await waiting.sendRequest('/', { isSecure: true })).body).to.equal('waiting');
     expect(waiting.problems()).to.match(/Secret shop\/later does not exist/);
-    expect((await fixture.sendRequest({ host: 'unknown.test', path: '/' }, { isSecure: true })).status).to.equal(404);
+    expect(
+      (await fixture.sendRequest({ host: 'unknown.test', path: '/' }, { isSecure: true })).status,
+    ).to.equal(404);
   });
 
   it('answers /healthz for unknown hosts only', async () => {
@@ -148,21 +152,26 @@ describe('the controller behaviour of ingress-nginx', function () {
   });
 
   it('serves without ModSecurity only if it would not block', async () => {
-    expect([(await detecting.sendRequest()).status, (await blocking.sendRequest()).status]).to.deep.equal([200, 503]);
+    expect([(await detecting.sendRequest()).status, (await blocking.sendRequest()).status]).to.deep.equal([
+      200, 503,
+    ]);
     expect(detecting.problems()).to.match(/not inspected/);
   });
 
   it('matches negative lookaheads and regex aliases', async () => {
-    expect([(await ahead.sendRequest('/shop')).status, (await ahead.sendRequest('/Internal/a')).status]).to.deep.equal([
-      200, 404,
-    ]);
+    expect([
+      (await ahead.sendRequest('/shop')).status,
+      (await ahead.sendRequest('/Internal/a')).status,
+    ]).to.deep.equal([200, 404]);
     expect(ahead.service.requests.map(({ url }) => url)).to.deep.equal(['/v2/shop']);
     expect((await fixture.sendRequest({ host: 'shop12.example.test', path: '/' })).body).to.equal('aliased');
     expect((await fixture.sendRequest({ host: 'shopx.example.test', path: '/' })).status).to.equal(404);
   });
 
   it('forwards the ports of tcp-services and udp-services', async () => {
-    expect((await sendRequest({ http: tcpPort, https: 0 }, { host: 'any', path: '/' })).body).to.equal('plain');
+    expect((await sendRequest({ http: tcpPort, https: 0 }, { host: 'any', path: '/' })).body).to.equal(
+      'plain',
+    );
     const client = createSocket('udp4');
     client.send('ping', udpPort, '127.0.0.1');
     expect(String(await once(client, 'message').finally(() => client.close()))).to.match(/^ping/);
@@ -200,7 +209,9 @@ describe('the fallback certificate', function () {
   after(() => fixture.stop());
 
   it('serves a default backend, without a warning for hosts that have their own certificate', async () => {
-    expect((await fixture.sendRequest({ host: 'unknown.test', path: '/' }, { isSecure: true })).body).to.equal('others');
+    expect(
+      (await fixture.sendRequest({ host: 'unknown.test', path: '/' }, { isSecure: true })).body,
+    ).to.equal('others');
     expect((await own.sendRequest('/', { isSecure: true })).body).to.equal('own');
     expect(own.problems()).to.deep.equal([]);
   });

@@ -49,7 +49,9 @@ data: {X-Path: $request_uri}
   );
   const usual = fixture.ingress('usual', '');
 
-  before(() => fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }));
+  before(() =>
+    fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }),
+  );
   after(() => fixture.stop());
 
   it('holds where an Ingress has no annotation', async () => {
@@ -72,7 +74,10 @@ data: {X-Path: $request_uri}
     const { headers } = await open.sendRequest('/b?c=d');
     expect(headers).to.include({ 'x-frame-options': 'DENY', 'x-snippet': 'all' });
     expect(headers).not.to.have.property('x-powered-by');
-    expect(open.service.requests.at(-1)?.headers).to.include({ 'x-path': '/b?c=d', 'x-original-uri': '/b?c=d' });
+    expect(open.service.requests.at(-1)?.headers).to.include({
+      'x-path': '/b?c=d',
+      'x-original-uri': '/b?c=d',
+    });
     expect(open.problems()).to.deep.equal([]);
   });
 });
@@ -90,7 +95,9 @@ data:
 `);
   const blocked = fixture.ingress('blocked', 'whitelist-source-range: 127.0.0.1');
 
-  before(() => fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }));
+  before(() =>
+    fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'ingress-nginx/controller' } }),
+  );
   after(() => fixture.stop());
 
   it('stays out, whatever an Ingress allows', async () => {

@@ -125,7 +125,8 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
   });
 
   it('do not wait for the end of what they replace', async () => {
-    for (let time = 0; time < 3; time += 1) expect(seen(await shop.sendRequest('/404/endless')).url).to.equal('/');
+    for (let time = 0; time < 3; time += 1)
+      expect(seen(await shop.sendRequest('/404/endless')).url).to.equal('/');
   });
 
   it('are for errors of the gateway as well', async () => {

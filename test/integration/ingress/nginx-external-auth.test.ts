@@ -48,7 +48,10 @@ data: {X-Shop: toys}
     'authentik',
     `{${url}, auth-signin: "https://login.test/start?rd=$scheme://$http_host$escaped_request_uri", auth-snippet: "proxy_set_header X-Forwarded-Host $http_host;\\r\\nproxy_set_header X-Plain text;"}`,
   );
-  const published = fixture.ingress('told', `{${url}, auth-snippet: "proxy_set_header X-Client $geoip2_city;"}`);
+  const published = fixture.ingress(
+    'told',
+    `{${url}, auth-snippet: "proxy_set_header X-Client $geoip2_city;"}`,
+  );
   const insecure = fixture.ingress('insecure', 'auth-url: ftp://127.0.0.1/check');
 
   before(() => fixture.start());
@@ -56,12 +59,12 @@ data: {X-Shop: toys}
 
   it('lets in whom the service lets in, and tells the backend what it says', async () => {
     expect((await plain.sendRequest()).status).to.equal(401);
-    expect((await plain.sendRequest('/', { headers: { ...alice.headers, 'x-user': 'mallory' } })).status).to.equal(
-      200,
-    );
-    expect(plain.service.requests.map(({ headers }) => [headers['x-user'], headers['x-other']])).to.deep.equal([
-      ['alice', undefined],
-    ]);
+    expect(
+      (await plain.sendRequest('/', { headers: { ...alice.headers, 'x-user': 'mallory' } })).status,
+    ).to.equal(200);
+    expect(
+      plain.service.requests.map(({ headers }) => [headers['x-user'], headers['x-other']]),
+    ).to.deep.equal([['alice', undefined]]);
     const requests = auth.requests.at(-1);
     expect([requests?.method, requests?.url, requests?.headers['x-shop']]).to.deep.equal([
       'POST',
@@ -96,7 +99,8 @@ data: {X-Shop: toys}
 
   it('remembers answers', async () => {
     const before = auth.requests.length;
-    for (let time = 0; time < 3; time += 1) expect((await remembered.sendRequest('/', alice)).status).to.equal(200);
+    for (let time = 0; time < 3; time += 1)
+      expect((await remembered.sendRequest('/', alice)).status).to.equal(200);
     expect(auth.requests.length - before).to.equal(1);
   });
 

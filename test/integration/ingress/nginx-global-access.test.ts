@@ -39,12 +39,19 @@ data:
       'Tool/1x0': 200,
     };
     for (const [agent, status] of Object.entries(statuses))
-      expect((await site.sendRequest('/', { headers: { 'user-agent': agent } })).status, agent).to.equal(status);
-    expect((await site.sendRequest('/', { headers: { referer: 'https://spam.test/' } })).status).to.equal(403);
+      expect((await site.sendRequest('/', { headers: { 'user-agent': agent } })).status, agent).to.equal(
+        status,
+      );
+    expect((await site.sendRequest('/', { headers: { referer: 'https://spam.test/' } })).status).to.equal(
+      403,
+    );
   });
 
   it('without password or TLS at some paths, but not from every address', async () => {
-    const requests = [guarded, secure, office].flatMap(({ sendRequest }) => [sendRequest('/healthz'), sendRequest('/')]);
+    const requests = [guarded, secure, office].flatMap(({ sendRequest }) => [
+      sendRequest('/healthz'),
+      sendRequest('/'),
+    ]);
     expect((await Promise.all(requests)).map(({ status }) => status)).to.deep.equal([
       200, 401, 200, 308, 403, 401,
     ]);

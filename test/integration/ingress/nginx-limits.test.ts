@@ -49,7 +49,8 @@ describe('limits of ingress-nginx', function () {
   });
 
   it('answer 429 beyond a global limit, which counts by its key', async () => {
-    const of = async (tenant: string) => (await overall.sendRequest('/', { headers: { 'x-tenant': tenant } })).status;
+    const of = async (tenant: string) =>
+      (await overall.sendRequest('/', { headers: { 'x-tenant': tenant } })).status;
     expect([await of('a'), await of('a'), await of('a'), await of('b')]).to.deep.equal([200, 200, 429, 200]);
   });
 

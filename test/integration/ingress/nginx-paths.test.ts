@@ -12,7 +12,9 @@ describe('paths and redirects of ingress-nginx', function () {
     host: 'captured.test',
     paths: { '/API/with/a/long/path': 'Exact' },
   });
-  const toRoot = fixture.ingress('to-root', 'rewrite-target: /', { paths: { '/': 'Prefix', '/old': 'Prefix' } });
+  const toRoot = fixture.ingress('to-root', 'rewrite-target: /', {
+    paths: { '/': 'Prefix', '/old': 'Prefix' },
+  });
   const regex = fixture.ingress('regex', 'use-regex: true', {
     paths: { '/[a-z]+/\\d+$': 'ImplementationSpecific' },
   });
@@ -72,9 +74,12 @@ describe('paths and redirects of ingress-nginx', function () {
 
   it('redirect to another host', async () => {
     const locations = await Promise.all(
-      [away.sendRequest('/old/page?a=b'), permanent.sendRequest('/x?y=z'), request.sendRequest('/x?y=z'), temporal.sendRequest('/x')].map(
-        async (response) => [(await response).status, (await response).headers.location],
-      ),
+      [
+        away.sendRequest('/old/page?a=b'),
+        permanent.sendRequest('/x?y=z'),
+        request.sendRequest('/x?y=z'),
+        temporal.sendRequest('/x'),
+      ].map(async (response) => [(await response).status, (await response).headers.location]),
     );
     expect(locations).to.deep.equal([
       [302, 'https://new.test/page?a=b'],

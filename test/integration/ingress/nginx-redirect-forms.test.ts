@@ -6,7 +6,10 @@ describe('the Location of redirects of ingress-nginx', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const near = fixture.ingress('near', '{permanent-redirect: /new, relative-redirects: true}');
-  const far = fixture.ingress('far', '{permanent-redirect: "https://other.test/new", relative-redirects: true}');
+  const far = fixture.ingress(
+    'far',
+    '{permanent-redirect: "https://other.test/new", relative-redirects: true}',
+  );
   const cut = fixture.ingress('cut', '{force-ssl-redirect: true, preserve-trailing-slash: false}');
 
   before(() => fixture.start());

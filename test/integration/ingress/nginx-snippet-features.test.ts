@@ -69,7 +69,9 @@ spec:
   after(() => fixture.stop());
 
   it('pass on what the authentication service returns, and nothing else of it', async () => {
-    const { headers } = await signedIn.sendRequest('/a?b', { headers: { cookie: 'user=ann', 'x-user': 'root' } });
+    const { headers } = await signedIn.sendRequest('/a?b', {
+      headers: { cookie: 'user=ann', 'x-user': 'root' },
+    });
     expect(headers['x-hello']).to.equal('ann');
     expect(signedIn.service.requests[0]?.headers)
       .to.include({ 'x-user': 'ann' })

@@ -134,7 +134,8 @@ describe('snippets of ingress-nginx', function () {
     await identity.sendRequest('/', { headers: forged });
     await identity.sendRequest('/', { headers: { ...forged, 'x-debug': '1' } });
     expect(identity.service.requests).to.have.length(2);
-    for (const { headers: received } of identity.service.requests) expect(received).not.to.have.any.keys(forged);
+    for (const { headers: received } of identity.service.requests)
+      expect(received).not.to.have.any.keys(forged);
     expect(identity.problems()).to.match(/reach the backend without x-subject/);
   });
 
@@ -150,9 +151,9 @@ describe('snippets of ingress-nginx', function () {
   });
 
   it('take no client certificate from a header', async () => {
-    expect((await certified.sendRequest('/', { headers: { 'ssl-client-subject-dn': 'CN=root' } })).status).to.equal(
-      403,
-    );
+    expect(
+      (await certified.sendRequest('/', { headers: { 'ssl-client-subject-dn': 'CN=root' } })).status,
+    ).to.equal(403);
   });
 
   it('limit the size of a variable and the work of regular expressions', async () => {
@@ -163,7 +164,9 @@ describe('snippets of ingress-nginx', function () {
   it('of servers apply to their whole hosts, whichever Ingress serves a path', async () => {
     expect((await ruled.sendRequest()).status).to.equal(403);
     expect((await besideRuled.sendRequest('/z-ruled')).status).to.equal(403);
-    expect((await besideMoved.sendRequest('/z-moved?a')).headers.location).to.equal('https://new.test/z-moved?a');
+    expect((await besideMoved.sendRequest('/z-moved?a')).headers.location).to.equal(
+      'https://new.test/z-moved?a',
+    );
     expect((await moved.sendRequest('/b')).status).to.equal(301);
   });
 

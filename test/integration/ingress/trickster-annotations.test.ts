@@ -76,7 +76,9 @@ spec:
   targetRefs: [{kind: Ingress, name: governed}]
   responseHeaders: {X-Says: policy}
 `);
-  const lost = fixture.ingress('lost', '{cache-name: nowhere, response-headers: "X-Still: here"}', { prefix });
+  const lost = fixture.ingress('lost', '{cache-name: nowhere, response-headers: "X-Still: here"}', {
+    prefix,
+  });
 
   before(() => fixture.start({ isMigrated: false }));
   after(() => fixture.stop());

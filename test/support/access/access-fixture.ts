@@ -160,7 +160,9 @@ export class AccessFixture {
       localAddress: request.isDirect ? '127.0.0.2' : '127.0.0.1',
     };
     if (this.#http3) return this.#http3.send({ ...request, localAddress: location.localAddress });
-    return request.isHttp2 && !request.certificate ? sendHttp2(location, request) : sendHttp1(location, request);
+    return request.isHttp2 && !request.certificate
+      ? sendHttp2(location, request)
+      : sendHttp1(location, request);
   }
 
   #addGateway({ http, https }: FixtureGateway['ports']): void {

@@ -34,7 +34,11 @@ export class TestBrowser {
     return this.send(address, { headers: NAVIGATION });
   }
 
-  async send(address: string, request: Partial<FixtureRequest> = {}, fixture = this.#fixture): Promise<FixtureResponse> {
+  async send(
+    address: string,
+    request: Partial<FixtureRequest> = {},
+    fixture = this.#fixture,
+  ): Promise<FixtureResponse> {
     const { host, pathname, search, protocol } = new URL(address);
     const cookie = this.cookiesFor(host).join('; ');
     const headers = {

@@ -32,7 +32,10 @@ export function fixtureSuite(title: string, define: (suite: FixtureSuite) => voi
       define({
         start,
         startFixture: async (options = {}) => {
-          const fixture = await Http1Fixture.start({ ...options, transport: make((fault) => faults.push(fault)) });
+          const fixture = await Http1Fixture.start({
+            ...options,
+            transport: make((fault) => faults.push(fault)),
+          });
           fixtures.push(fixture);
           return fixture;
         },

@@ -138,7 +138,10 @@ export class StreamFixture {
 /** Declares the suite once for each transport; `cleanUp` runs behind each test, the last one given first. */
 export function streamSuite(
   title: string,
-  define: (suite: { readonly fixture: () => StreamFixture; readonly cleanUp: (task: () => unknown) => void }) => void,
+  define: (suite: {
+    readonly fixture: () => StreamFixture;
+    readonly cleanUp: (task: () => unknown) => void;
+  }) => void,
 ): void {
   for (const { name, make } of TRANSPORTS) {
     describe(`${title} over the ${name} transport`, () => {

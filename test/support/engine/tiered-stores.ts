@@ -3,7 +3,7 @@ import { MessageChannel } from 'node:worker_threads';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { createStoreMemory } from '../../../src/engine/cache/stores/shared/create-store-memory.js';
 import { SharedStore } from '../../../src/engine/cache/stores/shared/shared-store.js';
-import { TieredStore } from '../../../src/engine/cache/stores/tiered-store.js';
+import { TieredStore } from '../../../src/engine/cache/stores/open-stores.js';
 import { TierHost } from '../../../src/engine/cache/tiers/tier-host.js';
 import { TierLink } from '../../../src/engine/cache/tiers/tier-link.js';
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';

@@ -1,7 +1,13 @@
 import { parse, stringify } from 'yaml';
 
 import type { ClientProtocol } from '../client-protocols.js';
-import { sendRequest, sendOverHttp3, type FixtureResponse, type GatewayPorts, type RequestSpec } from './send-request.js';
+import {
+  sendRequest,
+  sendOverHttp3,
+  type FixtureResponse,
+  type GatewayPorts,
+  type RequestSpec,
+} from './send-request.js';
 import { expectSameResponse } from './same-response.js';
 import { FixtureGateway } from './fixture-gateway.js';
 import { type Response, FixtureService } from './fixture-service.js';

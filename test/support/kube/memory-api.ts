@@ -1,7 +1,12 @@
 import { Subject } from 'rxjs';
 
 import { refusal, KubeApiError } from '../../../src/control-plane/kube/client/kube-api-error.js';
-import { isJsonObject, textAt, valueAt, type JsonObject } from '../../../src/control-plane/kube/client/json.js';
+import {
+  isJsonObject,
+  textAt,
+  valueAt,
+  type JsonObject,
+} from '../../../src/control-plane/kube/client/json.js';
 
 /** Objects by path in memory, with resourceVersion and uid checks, for what reads and writes single objects. */
 export class MemoryApi {

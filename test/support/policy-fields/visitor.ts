@@ -78,7 +78,8 @@ export class Visitor {
     ...requests: readonly (readonly [path: string, headers?: OutgoingHttpHeaders])[]
   ): Promise<string> {
     const words: string[] = [];
-    for (const [path, headers = {}] of requests) words.push(resultOf(await this.sendRequest(path, { headers })));
+    for (const [path, headers = {}] of requests)
+      words.push(resultOf(await this.sendRequest(path, { headers })));
     return words.join(' ');
   }
 

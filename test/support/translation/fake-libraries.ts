@@ -1,5 +1,9 @@
 import { createLibraries } from '../../../src/app/translation/libraries.js';
-import type { CaBundleCheck, CertificateCheck, Libraries } from '../../../src/control-plane/graph/libraries.js';
+import type {
+  CaBundleCheck,
+  CertificateCheck,
+  Libraries,
+} from '../../../src/control-plane/graph/libraries.js';
 
 /**
  * The real libraries, but certificates are texts that a person can read and write:

@@ -4,7 +4,10 @@ import { NGINX_CONTROLLER } from '../../../src/control-plane/ingress/settings.js
 import type { AccessControl } from '../../../src/shared/ir/access-control.js';
 import type { HealthCheck } from '../../../src/shared/ir/upstream.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
-import type { TranslationInput, TranslationSettings } from '../../../src/control-plane/translation/translate.js';
+import type {
+  TranslationInput,
+  TranslationSettings,
+} from '../../../src/control-plane/translation/translate.js';
 import type { ClusterSnapshot } from '../../../src/control-plane/apis/cluster-snapshot.js';
 
 export const CONTROLLER_NAME = 'trickstercache.org/gateway-controller';

@@ -8,7 +8,10 @@ import type { ObjectsByKind } from '../../../src/control-plane/apis/objects.js';
 import { parseObject } from '../../../src/control-plane/apis/validate.js';
 import { reconcile } from '../../../controllers/reconcile.js';
 import { createLibraries } from '../../../src/app/translation/libraries.js';
-import type { ResourceSnapshot, ResourceSource } from '../../../src/control-plane/kube/watch/resource-source.js';
+import type {
+  ResourceSnapshot,
+  ResourceSource,
+} from '../../../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../../../src/control-plane/tokens.js';
 import { marbles } from '../../support/marbles.js';
 

@@ -20,7 +20,11 @@ describe('RateGuard', () => {
       guard.admit(exchange);
       return exchange;
     };
-    return { guard, sendRequest, passes: (...from: [string?, string?]) => sendRequest(...from).refusedWith === undefined };
+    return {
+      guard,
+      sendRequest,
+      passes: (...from: [string?, string?]) => sendRequest(...from).refusedWith === undefined,
+    };
   }
 
   const times = (count: number, passes: () => boolean): number =>

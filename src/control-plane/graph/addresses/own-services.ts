@@ -112,7 +112,9 @@ function portsOf(
   });
   // HTTP/3 arrives on the same port of the pod as TCP, unless a UDP listener has the port.
   const http3 = new Set(listeners.filter(({ tls }) => tls?.http3?.status === 'True').map(({ port }) => port));
-  const quic = ports.filter(({ port }) => http3.has(port) && !wanted.has(portKeyOf({ protocol: 'udp', port })));
+  const quic = ports.filter(
+    ({ port }) => http3.has(port) && !wanted.has(portKeyOf({ protocol: 'udp', port })),
+  );
   return [...ports, ...quic.map((port): OwnPort => ({ ...port, protocol: 'UDP' }))];
 }
 

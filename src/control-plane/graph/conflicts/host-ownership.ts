@@ -116,7 +116,9 @@ export class HostOwnership {
       const served = hostnames.filter((hostname) => member && this.#isolation.serves(listener, hostname));
       return member ? served.map((hostname) => ({ member, hostname })) : [];
     });
-    return wanted.map(({ member, hostname }, position) => claimOfRoute(route, { hostname, position }, member));
+    return wanted.map(({ member, hostname }, position) =>
+      claimOfRoute(route, { hostname, position }, member),
+    );
   }
 }
 

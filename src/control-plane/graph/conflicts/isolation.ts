@@ -18,13 +18,16 @@ export class Isolation {
   /** Whether the listener serves some host of `hostname`, rather than being fully shadowed by another. */
   serves(listener: ListenerNode, hostname: string): boolean {
     return (
-      hostnameChain(hostname).find((one) => this.#listeners.has(portKeyOf(listener, one))) === listener.hostname
+      hostnameChain(hostname).find((one) => this.#listeners.has(portKeyOf(listener, one))) ===
+      listener.hostname
     );
   }
 
   /** The keys of the listeners that it may shadow. */
   above(listener: ListenerNode): readonly string[] {
-    return hostnameChain(listener.hostname).flatMap((one) => [...this.#listeners.of(portKeyOf(listener, one))]);
+    return hostnameChain(listener.hostname).flatMap((one) => [
+      ...this.#listeners.of(portKeyOf(listener, one)),
+    ]);
   }
 }
 

@@ -47,7 +47,10 @@ export function conflictsWithin(listeners: readonly ListenerNode[]): ReadonlyMap
       // The message names the first of them.
       const competitor = (foreign ?? twin) && onPort.find((one) => one === foreign || one === twin);
       if (competitor)
-        verdicts.set(key, competitor === twin ? sameHostname(listener, competitor) : otherProtocol(port, competitor));
+        verdicts.set(
+          key,
+          competitor === twin ? sameHostname(listener, competitor) : otherProtocol(port, competitor),
+        );
     }
   }
   return verdicts;

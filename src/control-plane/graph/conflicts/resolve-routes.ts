@@ -1,18 +1,17 @@
-import { isImplied } from '../../apis/ingress/implied-names.js';
-import type { GatewayNode } from '../nodes/gateway-node.js';
-import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
 import { listDifference, type ListDifference } from '../../../shared/util/collections/differences.js';
+import type { List } from '../../../shared/util/collections/list.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
-import { resolveRoute, type HostRefusal, type RouteNode, type ResolvedRoute } from '../nodes/route.js';
-import { AttachedCounts } from './attached-counts.js';
+import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
+import { isImplied } from '../../apis/ingress/implied-names.js';
+import { sameItems } from '../memory/memo.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
+import { type HostRefusal, type ResolvedRoute, resolveRoute, type RouteNode } from '../nodes/route.js';
 import { servesChallenges } from './challenge-routes.js';
 import type { SharedListener, SharedListeners } from './host-ownership.js';
 import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
 import { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
-import type { List } from '../../../shared/util/collections/list.js';
-import { sameItems } from '../memory/memo.js';
 
 export interface RouteResolution {
   readonly routes: List<ResolvedRoute>;
@@ -199,4 +198,39 @@ function mixingListeners({ gateways, listenerSets }: ListenerResolution): Readon
     if (classes.get(gateway)?.allowMixedRoutes === true) for (const { key } of listeners) mixing.add(key);
   }
   return mixing;
+}
+
+/**
+ * The number of accepted routes by listener key, updated incrementally. The map keeps its identity while no
+ * number changes.
+ */
+class AttachedCounts {
+  #routes: List<ResolvedRoute> = [];
+  #counts: ReadonlyMap<string, number> = new Map();
+
+  of(routes: List<ResolvedRoute>): ReadonlyMap<string, number> {
+    const { removed, added } = listDifference(this.#routes, routes);
+    const changes = new Map<string, number>();
+    const count = (route: ResolvedRoute, amount: number): void => {
+      for (const key of listenersOf(route)) changes.set(key, (changes.get(key) ?? 0) + amount);
+    };
+    for (const route of removed) count(route, -1);
+    for (const route of added) count(route, 1);
+    this.#routes = routes;
+    const changed = [...changes].filter(([, amount]) => amount !== 0);
+    if (changed.length === 0) return this.#counts;
+    const counts = new Map(this.#counts);
+    for (const [key, amount] of changed) {
+      const now = (counts.get(key) ?? 0) + amount;
+      if (now === 0) counts.delete(key);
+      else counts.set(key, now);
+    }
+    return (this.#counts = counts);
+  }
+}
+
+/** A route counts once on each listener, however many of its parentRefs lead there. */
+function listenersOf({ parents }: ResolvedRoute): ReadonlySet<string> {
+  const attached = parents.flatMap((parent) => (parent.accepted ? parent.attached : []));
+  return new Set(attached.map(({ listener }) => listener.key));
 }

@@ -1,16 +1,15 @@
+import { toExactLength } from '../../../shared/util/collections/collections.js';
 import type { ParentRef } from '../../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
+import type { ParentReference } from '../../apis/object-ref.js';
 import { routeConditions } from '../conditions/route.js';
 import type { Scope } from '../context.js';
-import { toExactLength } from '../../../shared/util/collections/collections.js';
-import { intersectHostnames, normalizeHostname, hostnameChain } from '../references/hostname.js';
+import { hostnameChain, intersectHostnames, normalizeHostname } from '../references/hostname.js';
 import { selects } from '../references/label-selector.js';
 import type { GatewayNode } from './gateway-node.js';
 import type { ListenerNode } from './listener-node.js';
 import type { RouteKind } from './route-kind.js';
-import type { ParentReference } from '../../apis/object-ref.js';
-import { listenersFor } from './listeners-by-hostname.js';
 
 /** A `parentRefs` entry that names one of our Gateways or ListenerSets. */
 export interface ParentNode {
@@ -185,4 +184,37 @@ function describeRefusal(selected: readonly ListenerNode[], route: AttachingRout
     return `parentRefs: the protocol and allowedRoutes.kinds of listeners ${names} allow ${served}, not ${route.kind}s`;
   }
   return `parentRefs: listeners ${names} do not allow ${route.kind}s from namespace ${route.namespace}; change their allowedRoutes.namespaces`;
+}
+
+/** Fewer listeners than this are scanned without an index. */
+const MANY = 16;
+
+/**
+ * The indexes of listeners by hostname. An object with thousands of listeners has thousands of routes that
+ * look them up.
+ */
+const locations = new WeakMap<readonly ListenerNode[], ReadonlyMap<string, readonly number[]>>();
+
+/** The listeners that may overlap with these hostnames, in their original order. */
+export function listenersFor(
+  hostnames: readonly string[] | undefined,
+  listeners: readonly ListenerNode[],
+): readonly ListenerNode[] {
+  const wanted = (hostnames ?? []).map(normalizeHostname);
+  const isExact = wanted.length > 0 && !wanted.some((one) => one === '' || one.startsWith('*.'));
+  if (!isExact || listeners.length < MANY) return listeners;
+  const byHostname = locations.get(listeners) ?? indexPositions(listeners);
+  locations.set(listeners, byHostname);
+  const near = new Set(wanted.flatMap(hostnameChain).flatMap((hostname) => byHostname.get(hostname) ?? []));
+  return [...near].sort((a, b) => a - b).flatMap((location) => listeners[location] ?? []);
+}
+
+function indexPositions(listeners: readonly ListenerNode[]): ReadonlyMap<string, readonly number[]> {
+  const index = new Map<string, number[]>();
+  for (const [location, { hostname }] of listeners.entries()) {
+    const known = index.get(hostname);
+    if (known) known.push(location);
+    else index.set(hostname, [location]);
+  }
+  return index;
 }

@@ -9,10 +9,7 @@ import type { Checked } from '../checks/checked.js';
 import { checkGatewayClass, type GatewayClassCheck } from '../checks/gateway-class.js';
 import type { ClassNode } from './class-node.js';
 
-export function toClassNode(
-  gatewayClass: Checked<GatewayClass, GatewayClassCheck>,
-  scope: Scope,
-): ClassNode {
+export function toClassNode(gatewayClass: Checked<GatewayClass, GatewayClassCheck>, scope: Scope): ClassNode {
   const { metadata } = gatewayClass;
   const base = {
     name: metadata.name,

@@ -1,18 +1,22 @@
-import type { Gateway } from '../../apis/gateway/gateway.js';
-import type { Listener } from '../../apis/gateway/listener.js';
+import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
+import { type Gateway, HTTP3_ANNOTATION } from '../../apis/gateway/gateway.js';
+import type { Listener, ListenerFilter } from '../../apis/gateway/listener.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
-import { resolveCertificates } from '../references/certificate.js';
-import type { CertificateNode } from '../references/certificate-node.js';
-import { resolveClientValidation } from './client-validation.js';
+import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
+import type { ListenerCheck } from '../checks/listeners.js';
+import { http3Conditions } from '../conditions/http3.js';
 import { listenerConditions } from '../conditions/listener.js';
+import type { Scope } from '../context.js';
+import { resolveBackend } from '../references/backend-ref.js';
+import type { CertificateNode } from '../references/certificate-node.js';
+import { resolveCertificates } from '../references/certificate.js';
 import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
+import { resolveClientValidation } from './client-validation.js';
 import type { GatewayScope } from './gateway-scope.js';
-import { resolveListenerFilters } from './listener-filters.js';
-import type { ListenerCheck } from '../checks/listeners.js';
-import { resolveHttp3 } from './http3.js';
-import type { ListenerNode, PortProtocol, ListenerOwner, TerminationSpec } from './listener-node.js';
+import type { FilterNode } from './http-rule.js';
+import type { ListenerNode, ListenerOwner, PortProtocol, TerminationSpec } from './listener-node.js';
 
 const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
   HTTP: 'http',
@@ -166,4 +170,71 @@ function resolveListenerCertificates(
         ? listenerConditions.refNotPermitted(problem.message)
         : listenerConditions.invalidCertificateRef(problem.message),
   };
+}
+
+/**
+ * Whether an HTTPS listener can offer HTTP/3, as far as it is up to the listener itself. Undefined where HTTP/3 is off.
+ * The annotation of the Gateway overrides the parameter of its class.
+ */
+function resolveHttp3(
+  port: number,
+  tls: TlsParameters | undefined,
+  { gateway, parameters, settings }: GatewayScope,
+): Condition | undefined {
+  const value = gateway.metadata.annotations?.[HTTP3_ANNOTATION] ?? String(parameters.http3 ?? false);
+  if (value === 'false') return undefined;
+  if (value !== 'true') return http3Conditions.invalidAnnotation(HTTP3_ANNOTATION, value);
+  if (tls?.maxVersion === 'TLSv1.2') return http3Conditions.withoutTls13();
+  if (settings.listenerSettings?.(port).proxyProtocol) return http3Conditions.proxyProtocol(port);
+  return http3Conditions.offered(port);
+}
+
+/** The pre-routing filters of a listener (GEP-5224), with their references resolved. */
+interface ResolvedFilters {
+  readonly filters: readonly FilterNode[];
+  /** Why the listener is not accepted. */
+  readonly refused?: Condition;
+  /** A filter whose service cannot be resolved denies every request. */
+  readonly unresolved?: Condition;
+}
+
+function resolveListenerFilters(
+  { protocol, filters }: Listener,
+  { kind, namespace }: { readonly kind: string; readonly namespace: string },
+  scope: Scope,
+): ResolvedFilters {
+  const requests = filters?.requests ?? [];
+  const faults = requests.flatMap((filter, index) => {
+    const fault = findFault(filter, protocol);
+    return fault === undefined ? [] : [`filters.requests[${index}]: ${fault}`];
+  });
+  if (faults.length > 0)
+    return { filters: [], refused: listenerConditions.unsupportedValue(faults.join('; ')) };
+  const nodes = requests.flatMap(({ externalAuth }, index) => {
+    if (!externalAuth) return [];
+    const field = `filters.requests[${index}].externalAuth.backendRef`;
+    const from = { kind: 'HTTPRoute', namespace, field, granted: { group: GATEWAY_GROUP, kind } } as const;
+    const backend = resolveBackend(externalAuth.backendRef, from, scope);
+    return [{ filter: { type: 'ExternalAuth', externalAuth } as const, backend }];
+  });
+  const problem = nodes.find(({ backend }) => backend.problem)?.backend.problem;
+  if (!problem) return { filters: nodes };
+  const outcome =
+    problem.reason === 'RefNotPermitted'
+      ? listenerConditions.refNotPermitted
+      : listenerConditions.invalidFilterRef;
+  return { filters: nodes, unresolved: outcome(problem.message) };
+}
+
+function findFault(
+  { type, externalAuth, extensionRef }: ListenerFilter,
+  protocol: string,
+): string | undefined {
+  if (protocol !== 'HTTP' && protocol !== 'HTTPS') return `filters are not allowed with protocol ${protocol}`;
+  if (isUnsupported(type)) return `type "${writtenValue(type)}" is not supported`;
+  if (type === 'ExtensionRef') return `ExtensionRef ${extensionRef?.kind ?? ''} is not supported`;
+  if (!externalAuth) return 'type ExternalAuth needs externalAuth';
+  return isUnsupported(externalAuth.protocol)
+    ? `protocol "${writtenValue(externalAuth.protocol)}" is not supported`
+    : undefined;
 }

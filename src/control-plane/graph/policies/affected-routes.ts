@@ -1,10 +1,16 @@
-import { changedKeys } from '../../../shared/util/collections/differences.js';
+import {
+  changedKeys,
+  listDifference,
+  type ListDifference,
+} from '../../../shared/util/collections/differences.js';
+import { Links } from '../../../shared/util/collections/links.js';
+import { firstIndex, type List } from '../../../shared/util/collections/list.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 import type { ResolvedRoute, RouteNode } from '../nodes/route.js';
+import { targetsOfRoute } from './backend-targets.js';
 import { CountedKeys, type KeySet } from './counted-keys.js';
-import { RoutesByTarget } from './routes-by-target.js';
-import type { List } from '../../../shared/util/collections/list.js';
+import { targetKeysOf } from './policy-target.js';
 
 /** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
 export type RulesByGateway<Rule> = ReadonlyMap<string, ReadonlyMap<string, readonly Rule[]>>;
@@ -76,7 +82,8 @@ export class AffectedRoutes<Rule, Reach extends string> {
     const { attached: policiesByTarget, parameters } = this.#resolutionInputs;
     this.#resolutionInputs = now;
     const { removed, added } = this.#routes.follow(routes);
-    const concerned = parameters === now.parameters ? this.#routes.at(changedKeys(policiesByTarget, now.attached)) : routes;
+    const concerned =
+      parameters === now.parameters ? this.#routes.at(changedKeys(policiesByTarget, now.attached)) : routes;
     const outdated = new Map<string, ResolvedRoute | undefined>();
     for (const { route } of removed) outdated.set(route.key, undefined);
     for (const resolved of [...added, ...concerned]) outdated.set(resolved.route.key, resolved);
@@ -121,4 +128,44 @@ function updateRules<Rule>(
 function recordOf<K extends string, V>(names: readonly K[], valueOf: (name: K) => V): Record<K, V> {
   // Every name gets its value, which the type of `fromEntries` cannot express.
   return Object.fromEntries(names.map((name) => [name, valueOf(name)])) as Record<K, V>;
+}
+
+/** Maps the target of a policy to the routes that it may govern. */
+class RoutesByTarget {
+  /** Keys of routes by their Services and Ingresses. */
+  readonly #links = new Links();
+  #routes: List<ResolvedRoute> = [];
+
+  /** The routes are sorted by key. */
+  follow(routes: List<ResolvedRoute>): ListDifference<ResolvedRoute> {
+    const difference = listDifference(this.#routes, routes);
+    this.#routes = routes;
+    for (const { route } of difference.removed)
+      for (const object of objectsOf(route)) this.#links.remove(object, route.key);
+    for (const { route } of difference.added)
+      for (const object of objectsOf(route)) this.#links.add(object, route.key);
+    return difference;
+  }
+
+  /** By keys of targets. It may be more than those that are governed, and one may be there twice. */
+  at(targets: Iterable<string>): List<ResolvedRoute> {
+    const objects = [...targets].map(withoutSection);
+    if (objects.some((object) => object.startsWith('Gateway/') || object.startsWith('ListenerSet/')))
+      return this.#routes;
+    return objects
+      .flatMap((object) => [object, ...this.#links.of(object)])
+      .flatMap((key) => {
+        const found = this.#routes.at(firstIndex(this.#routes, ({ route }) => route.key < key));
+        return found?.route.key === key ? found : [];
+      });
+  }
+}
+
+function objectsOf(route: RouteNode): readonly string[] {
+  const services = targetsOfRoute(route).map(({ namespace, service }) => `Service/${namespace}/${service}`);
+  return [...services, ...targetKeysOf(route)].map(withoutSection).filter((object) => object !== route.key);
+}
+
+function withoutSection(target: string): string {
+  return target.split('/', 3).join('/');
 }

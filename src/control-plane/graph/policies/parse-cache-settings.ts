@@ -1,9 +1,80 @@
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { CacheSettings } from './cache-settings.js';
 import { CACHING_FIELDS } from './caching-fields.js';
-import { FORWARDING_FIELDS } from './forwarding-fields.js';
-import type { SettingField } from './setting-field.js';
-import { TIME_SERIES_FIELDS } from './time-series-fields.js';
+import { duration, edits, field, type SettingField } from './setting-field.js';
+
+/** Fields of a policy for backends that are databases of time series. */
+const TIME_SERIES_FIELDS: readonly SettingField[] = [
+  field(
+    'provider',
+    ({ provider }) => provider,
+    (provider) => ({ provider }),
+  ),
+  field(
+    'timeSeries.volatileWindow',
+    ({ timeSeries }) => timeSeries?.volatileWindow,
+    duration((volatileMs) => ({ volatileMs })),
+  ),
+  field(
+    'timeSeries.ttl',
+    ({ timeSeries }) => timeSeries?.ttl,
+    duration((seriesTtlMs) => ({ seriesTtlMs })),
+  ),
+  field(
+    'timeSeries.retention',
+    ({ timeSeries }) => timeSeries?.retention,
+    duration((retentionMs) => ({ retentionMs })),
+  ),
+  field(
+    'timeSeries.servePartial',
+    ({ timeSeries }) => timeSeries?.servePartial,
+    (servePartial) => ({ servePartial }),
+  ),
+  field(
+    'timeSeries.maxQueryRange',
+    ({ timeSeries }) => timeSeries?.maxQueryRange,
+    duration((maxQueryRangeMs) => ({ maxQueryRangeMs })),
+  ),
+  field(
+    'timeSeries.maxPoints',
+    ({ timeSeries }) => timeSeries?.maxPoints,
+    (maxQueryPoints) => ({ maxQueryPoints }),
+  ),
+  field(
+    'stepAlignment',
+    ({ stepAlignment }) => stepAlignment,
+    (stepAlignment) => ({ stepAlignment }),
+  ),
+];
+
+/** The fields of a policy that apply with or without caching, and also to gRPC. */
+const FORWARDING_FIELDS: readonly SettingField[] = [
+  field(
+    'timeout',
+    ({ timeout }) => timeout,
+    duration((timeoutMs) => ({ timeoutMs })),
+  ),
+  field(
+    'requestHeaders',
+    (spec) => spec.requestHeaders,
+    edits((requestHeaders) => ({ requestHeaders })),
+  ),
+  field(
+    'responseHeaders',
+    (spec) => spec.responseHeaders,
+    edits((responseHeaders) => ({ responseHeaders })),
+  ),
+  field(
+    'cors.mode',
+    ({ cors }) => cors?.mode,
+    (corsMode) => ({ corsMode }),
+  ),
+  field(
+    'cors.headers',
+    ({ cors }) => cors?.headers,
+    edits((corsHeaders) => ({ corsHeaders })),
+  ),
+];
 
 type Spec = TricksterCachePolicy['spec'];
 

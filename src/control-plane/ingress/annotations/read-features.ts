@@ -23,7 +23,11 @@ export function configMapKeysOf({ metadata }: Ingress): readonly string[] {
 }
 
 /** Reads the annotations of an Ingress. Those of ingress-nginx are applied only if `supportsNginx`. */
-export function readFeatures(ingress: Ingress, supportsNginx: boolean, context: ReadingContext): IngressFeatures {
+export function readFeatures(
+  ingress: Ingress,
+  supportsNginx: boolean,
+  context: ReadingContext,
+): IngressFeatures {
   const uncounted = supportsNginx ? NONE : uncountedAnnotations(ingress, NGINX_DIALECT.prefix);
   const own = new AnnotationReader(TRICKSTER_DIALECT.prefix, ingress.metadata.annotations);
   const parts = [

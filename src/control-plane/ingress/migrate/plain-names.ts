@@ -24,7 +24,8 @@ export class PlainNames {
     const wanted = plain(metadata.name);
     const location = `${kind}/${this.namespaceOf(metadata)}`;
     let name = wanted;
-    for (let number = 2; this.#taken.has(`${location}/${name}`); number++) name = `${wanted}-${String(number)}`;
+    for (let number = 2; this.#taken.has(`${location}/${name}`); number++)
+      name = `${wanted}-${String(number)}`;
     this.#taken.add(`${location}/${name}`);
     return name;
   }

@@ -1,24 +1,24 @@
+import { parseIpRange } from '../../../shared/formats/network/ip-range.js';
 import type { SnippetProblem } from '../../snippets/block-compiler.js';
 import {
+  type CompiledSnippets,
+  compileSnippets,
   type ServerSnippet,
   type Snippets,
-  compileSnippets,
-  type CompiledSnippets,
 } from '../../snippets/compile-snippets.js';
 import { describeSnippetProblem } from '../../snippets/describe-problem.js';
 import {
+  allDirectives,
   type Directive,
   printDirectives,
   toDirective,
-  allDirectives,
 } from '../../snippets/parse-directives.js';
-import { type RegexCheck, assignedBy } from '../../snippets/vocabulary.js';
+import { assignedBy, type RegexCheck } from '../../snippets/vocabulary.js';
 import type { AnnotationProblem } from '../annotations/annotation-reader.js';
 import type { IngressFeatures, SnippetPart } from '../annotations/ingress-features.js';
 import { joinFilters } from '../annotations/join-filters.js';
 import { variablesIn } from '../annotations/nginx/request-variables.js';
 import type { ServedIngress } from '../served-ingress.js';
-import { isAddressDirective, toIpAcl } from './address-directives.js';
 import { isPolicyDirective, withPolicyDirectives } from './policy-directives.js';
 import { toStaticFilters } from './static-filters.js';
 
@@ -154,4 +154,33 @@ function describeProblem(
       ...(closes !== undefined && { isPartlyClosed: true }),
     },
   ];
+}
+
+type IpAcl = NonNullable<NonNullable<IngressFeatures['traffic']>['ipACL']>;
+
+function isAddressDirective({ name, block }: Directive): boolean {
+  return (name === 'allow' || name === 'deny') && !block;
+}
+
+/**
+ * `allow` and `deny` as the IP ACL of a policy. nginx takes the first match and the ACL prefers `deny`, so the result is
+ * undefined if a `deny` follows an `allow`, other than `deny all`.
+ */
+function toIpAcl(rules: readonly Directive[]): IpAcl | undefined {
+  if (rules.length === 0) return undefined;
+  const end = rules.findIndex(({ words }) => words[0] === 'all');
+  const listed = end < 0 ? rules : rules.slice(0, end);
+  const isOrdered = listed.every(
+    ({ name }, index) => name === 'allow' || listed[index - 1]?.name !== 'allow',
+  );
+  const networks = (name: string) =>
+    listed.filter((rule) => rule.name === name).flatMap(({ words }) => words);
+  const [allow, deny] = [networks('allow'), networks('deny')];
+  if (!isOrdered || [...allow, ...deny].some((network) => !parseIpRange(network))) return undefined;
+  return {
+    match: 'ordered',
+    ...(allow.length > 0 && { allow }),
+    ...(deny.length > 0 && { deny }),
+    default: rules[end]?.name === 'deny' ? 'deny' : 'allow',
+  };
 }

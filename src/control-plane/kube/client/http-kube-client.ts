@@ -1,12 +1,12 @@
+import { StringDecoder } from 'node:string_decoder';
 import type { Observable } from 'rxjs';
-import { request, type Dispatcher } from 'undici';
+import { type Dispatcher, request } from 'undici';
 
 import { messageOf } from '../../../shared/util/errors.js';
 import { isJsonObject, listAt, textAt } from './json.js';
 import { KubeApiError, refusal } from './kube-api-error.js';
 import type { KubeAuthentication } from './kube-authentication.js';
 import type { KubeClient, KubePatch, ListPage, ListQuery, Selection, WatchQuery } from './kube-client.js';
-import { LineSplitter } from './line-splitter.js';
 import { Reachability } from './reachability.js';
 
 /** The API server times out after a minute. A slightly longer limit lets its own response through. */
@@ -216,4 +216,32 @@ function toPage(path: string, body: unknown): ListPage {
     resourceVersion,
     ...(continueToken === undefined || continueToken === '' ? {} : { continueToken }),
   };
+}
+
+/** Cuts a byte stream into lines; a character or a line may be spread over chunks. */
+export class LineSplitter {
+  readonly #decoder = new StringDecoder('utf8');
+  readonly #maxLength: number;
+  #rest = '';
+
+  /** `maxLength` is in characters. A longer line cannot be an API object and would only use up memory. */
+  constructor(maxLength: number) {
+    this.#maxLength = maxLength;
+  }
+
+  /** Throws a RangeError when a line grows past the limit. */
+  push(chunk: Buffer): readonly string[] {
+    const lines = (this.#rest + this.#decoder.write(chunk)).split('\n');
+    this.#rest = lines.pop() ?? '';
+    if (this.#rest.length > this.#maxLength)
+      throw new RangeError(`a line has more than ${this.#maxLength} characters`);
+    return lines.filter((line) => line.trim() !== '');
+  }
+
+  /** What came after the last line end. */
+  end(): readonly string[] {
+    const rest = this.#rest + this.#decoder.end();
+    this.#rest = '';
+    return rest.trim() === '' ? [] : [rest];
+  }
 }

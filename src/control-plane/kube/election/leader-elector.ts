@@ -3,11 +3,11 @@ import { BehaviorSubject, type Observable } from 'rxjs';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { Clock } from '../../../shared/util/async/clock.js';
 import { messageOf } from '../../../shared/util/errors.js';
+import { isJsonObject, type JsonObject, numberAt, textAt, valueAt } from '../client/json.js';
 import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
-import { NOT_LEADING, type LeaderElection, type Leadership, type LeadershipTerm } from './leadership.js';
-import { leaseBody, microTime, parseLease, type Lease } from './lease.js';
 import { collectionPath, objectPath } from '../client/resource-path.js';
+import { type LeaderElection, type Leadership, type LeadershipTerm, NOT_LEADING } from './leadership.js';
 
 export interface LeaderElectorOptions {
   readonly client: Pick<KubeClient, 'get' | 'create' | 'replace'>;
@@ -254,4 +254,58 @@ export class LeaderElector implements LeaderElection {
       finished.abort();
     }
   }
+}
+
+/** The parts of a coordination.k8s.io/v1 Lease that an election reads. */
+interface Lease {
+  /** As read: written back with its resourceVersion, so that of two candidates one gets a conflict. */
+  readonly metadata: JsonObject;
+  /** `''` if the Lease has no holder. */
+  readonly holder: string;
+  readonly durationMs: number;
+  readonly acquireTime: string | undefined;
+  readonly renewTime: string | undefined;
+  readonly transitions: number;
+}
+
+function parseLease(raw: unknown): Lease {
+  const metadata = valueAt(raw, 'metadata');
+  return {
+    metadata: isJsonObject(metadata) ? metadata : {},
+    holder: textAt(raw, 'spec', 'holderIdentity') ?? '',
+    durationMs: (numberAt(raw, 'spec', 'leaseDurationSeconds') ?? 0) * 1000,
+    acquireTime: textAt(raw, 'spec', 'acquireTime'),
+    renewTime: textAt(raw, 'spec', 'renewTime'),
+    transitions: numberAt(raw, 'spec', 'leaseTransitions') ?? 0,
+  };
+}
+
+interface LeaseClaim {
+  /** Undefined releases the Lease. */
+  readonly holder: string | undefined;
+  readonly durationMs: number;
+  readonly acquireTime: string;
+  readonly renewTime: string;
+  readonly transitions: number;
+}
+
+function leaseBody(metadata: JsonObject, claim: LeaseClaim): object {
+  return {
+    apiVersion: 'coordination.k8s.io/v1',
+    kind: 'Lease',
+    metadata,
+    spec: {
+      ...(claim.holder === undefined ? {} : { holderIdentity: claim.holder }),
+      // The API stores whole seconds.
+      leaseDurationSeconds: Math.max(1, Math.round(claim.durationMs / 1000)),
+      acquireTime: claim.acquireTime,
+      renewTime: claim.renewTime,
+      leaseTransitions: claim.transitions,
+    },
+  };
+}
+
+/** Kubernetes' MicroTime. */
+function microTime(ms: number): string {
+  return new Date(ms).toISOString().replace('Z', '000Z');
 }

@@ -2,19 +2,35 @@ import { createHash } from 'node:crypto';
 
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { Clock } from '../../../shared/util/async/clock.js';
-import { cutText } from '../../../shared/util/text/cut-text.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { backoffMs } from '../queue/backoff.js';
-import { EventCorrelator } from './event-correlator.js';
+import { cutText } from '../../../shared/util/text/cut-text.js';
+import { trimEnd } from '../../../shared/util/text/trim-end.js';
 import { numberAt } from '../client/json.js';
 import { isStatus, KubeApiError } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
-import type { LeadershipTerm } from '../election/leadership.js';
-import type { InvolvedObject, ObjectEvent } from './object-event.js';
 import { isUnreached } from '../client/reachability.js';
 import { collectionPath, objectPath } from '../client/resource-path.js';
+import { TokenBucket } from '../client/token-bucket.js';
+import type { LeadershipTerm } from '../election/leadership.js';
+import { backoffMs } from '../queue/backoff.js';
 import { WorkQueue } from '../queue/work-queue.js';
-import { trimEnd } from '../../../shared/util/text/trim-end.js';
+
+interface InvolvedObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** `''` for cluster-scoped kinds. */
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+export interface ObjectEvent {
+  readonly object: InvolvedObject;
+  readonly type: 'Normal' | 'Warning';
+  /** CamelCase. */
+  readonly reason: string;
+  readonly message: string;
+}
 
 export interface RecordOptions {
   readonly term: LeadershipTerm;
@@ -181,4 +197,65 @@ function timestamp(ms: number): string {
 /** A lost Event does not matter in a namespace that is being deleted. */
 function levelOf(error: unknown): 'debug' | 'warn' {
   return error instanceof KubeApiError && error.isOfLeavingNamespace ? 'debug' : 'warn';
+}
+
+/** More messages than this of one object, type and reason within the window are recorded as one. */
+const MAX_SIMILAR = 10;
+const WINDOW_MS = 600_000;
+/** Per object: a burst of 25, then one every five minutes, as in client-go. */
+const PER_OBJECT = { perSecond: 1 / 300, burst: 25 };
+const MAX_REMEMBERED = 4096;
+
+interface Similar {
+  readonly since: number;
+  readonly messages: Set<string>;
+}
+
+/** Keeps an object that is in trouble from flooding the API server with Events. */
+class EventCorrelator {
+  readonly #clock: Clock;
+  readonly #similar = new Map<string, Similar>();
+  readonly #buckets = new Map<string, TokenBucket>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Returns the event to record instead, or undefined if the rate limit is exceeded. */
+  admit(event: ObjectEvent): ObjectEvent | undefined {
+    if (!this.#bucketOf(event.object.uid).tryTake()) return undefined;
+    const { messages } = this.#similarTo(event);
+    messages.add(event.message);
+    if (messages.size <= MAX_SIMILAR) return event;
+    return { ...event, message: '(combined from similar events): further problems of this kind' };
+  }
+
+  #bucketOf(uid: string): TokenBucket {
+    const bucket = this.#buckets.get(uid) ?? new TokenBucket(PER_OBJECT, this.#clock);
+    remember(this.#buckets, uid, bucket);
+    return bucket;
+  }
+
+  #similarTo({ object, type, reason }: ObjectEvent): Similar {
+    const key = [object.uid, type, reason].join('\0');
+    const now = this.#clock.now();
+    const known = this.#similar.get(key);
+    const similar =
+      known !== undefined && now - known.since < WINDOW_MS
+        ? known
+        : { since: now, messages: new Set<string>() };
+    remember(this.#similar, key, similar);
+    return similar;
+  }
+}
+
+/** Evicts the oldest entry when the map is full. */
+function remember<V>(values: Map<string, V>, key: string, value: V): void {
+  values.delete(key);
+  values.set(key, value);
+  if (values.size <= MAX_REMEMBERED) return;
+  for (const oldest of values.keys()) {
+    values.delete(oldest);
+    return;
+  }
 }

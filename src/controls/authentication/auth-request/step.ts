@@ -1,7 +1,10 @@
+import { hash } from 'node:crypto';
+
 import type { ServiceFault, ServiceResponse } from '../../../engine/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/exchange/contracts/upstream.js';
 import type { Exchange } from '../../../engine/exchange/exchange.js';
 import { writeCdnLoop } from '../../../engine/exchange/message/cdn-loop.js';
+import { cookieOf } from '../../../engine/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../engine/exchange/message/heads.js';
@@ -10,6 +13,7 @@ import {
   isAboutContent,
   isForwardable,
 } from '../../../engine/filters/external-auth/forwardable-fields.js';
+import { queryParam } from '../../../engine/routing/query-string.js';
 import { AuthSnippetRun } from '../../../engine/snippets/auth-snippet.js';
 import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
@@ -18,7 +22,6 @@ import { callService } from '../call-service.js';
 import { ExpiringMap } from '../expiring-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import type { AuthRequest } from './config.js';
-import { requestKey, type RequestPart } from './request-key.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 
 export interface AuthRequestOptions {
@@ -258,3 +261,35 @@ export const authRequestStep: MethodStep<AuthRequest> = {
       now: () => performance.now(),
     }),
 };
+
+/** A part of a request that a response depends on. */
+interface RequestPart {
+  readonly type: 'address' | 'host' | 'method' | 'path' | 'header' | 'cookie' | 'query';
+  /** The name of the header, cookie or parameter. */
+  readonly name: string;
+}
+
+/** Returns the same key for all requests that have these parts in common. The key reveals nothing about them. */
+function requestKey(parts: readonly RequestPart[], exchange: Exchange): string {
+  return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
+}
+
+function valueOf({ type, name }: RequestPart, { request, client, originalPath }: Exchange): unknown {
+  switch (type) {
+    case 'address':
+      return client.address;
+    case 'host':
+      return [request.hostname, client.scheme, client.forwardedOrigin];
+    case 'method':
+      return request.method;
+    case 'path':
+      // The service decides on the path that the client sent, which a snippet may have rewritten since.
+      return originalPath.split('?', 1)[0];
+    case 'header':
+      return request.fields.getAll(name.toLowerCase());
+    case 'cookie':
+      return cookieOf(request.fields.getAll('cookie'), name);
+    case 'query':
+      return queryParam(originalPath, name, originalPath.indexOf('?') + 1 || Infinity);
+  }
+}

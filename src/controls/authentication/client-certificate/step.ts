@@ -16,7 +16,6 @@ import {
   type Verdict,
 } from '../authenticator.js';
 import { fieldValueOf, IdentityFields } from '../identity-fields.js';
-import { certificatesOf, distinguishedName } from './certificate-text.js';
 import type { ClientCertificateAuth } from './config.js';
 import { chainProblem, type Trust } from './verify-chain.js';
 
@@ -181,3 +180,18 @@ export const clientCertificateStep: MethodStep<ClientCertificateAuth> = {
       now: Date.now,
     }),
 };
+
+/** A distinguished name as RFC 4514 writes it, last part first, from the lines that Node gives. Node gives undefined for an empty name. */
+function distinguishedName(lines = ''): string {
+  return lines
+    .split('\n')
+    .toReversed()
+    .map((part) => part.replaceAll(' + ', '+'))
+    .join(',');
+}
+
+/** The certificates of a PEM bundle. Throws when one cannot be read. */
+function certificatesOf(bundle: string): readonly X509Certificate[] {
+  const blocks = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  return blocks.map((block) => new X509Certificate(block));
+}

@@ -1,13 +1,16 @@
 import { hash } from 'node:crypto';
 import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
+
 import type { Exchange } from '../../../engine/exchange/exchange.js';
+import { cookieOf, withoutCookie } from '../../../engine/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/exchange/message/heads.js';
+import { queryParam } from '../../../engine/routing/query-string.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
 import { ExpiringMap } from '../expiring-map.js';
 import { IdentityFields } from '../identity-fields.js';
-import { claimText, exactClaimsOf, hasClaim, identityOf, type ClaimRules, missingScopes } from './claims.js';
+import { onlyValue } from '../only-value.js';
+import { type ClaimRules, claimText, exactClaimsOf, hasClaim, identityOf, missingScopes } from './claims.js';
 import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
-import { headerOf, removeToken, tokenAt, type TokenLocation, withoutParameter } from './token-locations.js';
 
 export interface TrustedIssuer {
   /** If undefined, any issuer is accepted. */
@@ -56,7 +59,8 @@ export class JwtAuthenticator implements Authenticator {
     this.strip = forwardToken
       ? undefined
       : (request) => {
-          for (const location of places) if (tokenAt(location, request) !== undefined) removeToken(location, request);
+          for (const location of places)
+            if (tokenAt(location, request) !== undefined) removeToken(location, request);
         };
     this.#challenge = `Bearer realm=${quoted(realm)}`;
     this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
@@ -71,7 +75,8 @@ export class JwtAuthenticator implements Authenticator {
       const token = tokenAt(location, request);
       if (token === undefined) continue;
       // The access log records the original path, which must not reveal the token.
-      if (location.type === 'query') exchange.originalPath = withoutParameter(exchange.originalPath, location.name);
+      if (location.type === 'query')
+        exchange.originalPath = withoutParameter(exchange.originalPath, location.name);
       const key = keyOf(token);
       return this.#known.get(key, now()) ?? this.#verify(token, key, location);
     }
@@ -203,3 +208,58 @@ const CLAIM_FAULTS: ReadonlyMap<string, string> = new Map([
   ['aud', 'the token is for another audience'],
   ['nbf', 'the token is not valid yet'],
 ]);
+
+/** Where a request carries its token. `prefix` is compared without regard to case, as schemes are. */
+type TokenLocation =
+  | { readonly type: 'header'; readonly name: string; readonly prefix: string }
+  | { readonly type: 'cookie' | 'query'; readonly name: string };
+
+export const BEARER: TokenLocation = { type: 'header', name: 'authorization', prefix: 'Bearer ' };
+
+/** The token at a location, or undefined if there is none. */
+function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {
+  const { fields, path, queryStart } = request;
+  switch (location.type) {
+    case 'header':
+      return withoutPrefix(onlyValue(fields, location.name), location.prefix);
+    case 'cookie':
+      return cookieOf(fields.getAll('cookie'), location.name);
+    case 'query':
+      return queryParam(path, location.name, queryStart + 1);
+  }
+}
+
+/** The request header that carries a token at this place. */
+function headerOf({ type, name }: TokenLocation): string | undefined {
+  if (type === 'query') return undefined;
+  return type === 'cookie' ? 'cookie' : name;
+}
+
+function withoutPrefix(value: string | undefined, prefix: string): string | undefined {
+  if (value === undefined || value.length <= prefix.length) return undefined;
+  const { length } = prefix;
+  const isThere = value.startsWith(prefix) || value.slice(0, length).toLowerCase() === prefix.toLowerCase();
+  return isThere ? value.slice(length) : undefined;
+}
+
+/** Removes a token from the forwarded request. */
+function removeToken({ type, name }: TokenLocation, request: RequestHead): void {
+  const { fields } = request;
+  if (type === 'header') fields.remove(name);
+  else if (type === 'query') request.path = withoutParameter(request.path, name);
+  else {
+    const rest = withoutCookie(fields.getAll('cookie'), name);
+    if (rest === '') fields.remove('cookie');
+    else fields.set('cookie', rest);
+  }
+}
+
+/** Removes a query parameter from a path, however its name is encoded. */
+function withoutParameter(path: string, name: string): string {
+  const [before = '', ...queries] = path.split('?');
+  const kept = queries
+    .join('?')
+    .split('&')
+    .filter((pair) => queryParam(pair, name, 0) === undefined);
+  return kept.length > 0 ? `${before}?${kept.join('&')}` : before;
+}

@@ -1,4 +1,9 @@
-import type { CacheSurvey, StoredAddress, StoredSum, SurveyRequest } from '../../../shared/ir/cache-survey.js';
+import type {
+  CacheSurvey,
+  StoredAddress,
+  StoredSum,
+  SurveyRequest,
+} from '../../../shared/ir/cache-survey.js';
 import type { StoredEntry } from '../stores/cache-store.js';
 import { isOnHost } from '../stores/purge.js';
 

@@ -307,7 +307,11 @@ export class FetchTap implements ResponseTap {
   #recordLoss({ description: { uri, status } }: ArrivingResponse, refusal: string): void {
     const { request, reason } = this.#fetch;
     const { misses, record } = request.plan;
-    misses.record(uri, `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`, this.#services.now());
+    misses.record(
+      uri,
+      `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`,
+      this.#services.now(),
+    );
     record.recordRefusal(refusal);
   }
 

@@ -72,7 +72,9 @@ export class LowerTiers {
   /** Releases the cache files for the successor of this process. */
   async leave(): Promise<void> {
     this.#isClosing = true;
-    await Promise.allSettled([...this.#threads.values()].map(({ channel }) => channel.call(LEAVE, undefined)));
+    await Promise.allSettled(
+      [...this.#threads.values()].map(({ channel }) => channel.call(LEAVE, undefined)),
+    );
   }
 
   async close(): Promise<void> {

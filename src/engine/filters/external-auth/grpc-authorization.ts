@@ -51,7 +51,9 @@ export class GrpcAuthorization implements RequestStep {
   }
 
   run(exchange: Exchange): StepOutcome {
-    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#callService(exchange, body));
+    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
+      this.#callService(exchange, body),
+    );
   }
 
   #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {

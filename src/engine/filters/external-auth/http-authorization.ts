@@ -37,7 +37,9 @@ export class HttpAuthorization implements RequestStep {
   }
 
   run(exchange: Exchange): StepOutcome {
-    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) => this.#callService(exchange, body));
+    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
+      this.#callService(exchange, body),
+    );
   }
 
   #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {

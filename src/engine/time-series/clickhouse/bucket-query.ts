@@ -1,9 +1,8 @@
-import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
-import { conjunctionOf } from './sql-conditions.js';
-import { plainName, readColumn, readExpression, type Expression } from './sql-expression.js';
+import { NotSplittable, type Token, TokenReader, tokensOf } from '../syntax/statement-tokens.js';
+import { type Expression, plainName, readColumn, readExpression } from './sql-expression.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
-import { timeBucketOf, type TimeBucket } from './time-bucket.js';
-import { timeEndsOf, type TimeEnd } from './time-range.js';
+import { type TimeBucket, timeBucketOf } from './time-bucket.js';
+import { type TimeEnd, timeEndsOf } from './time-range.js';
 
 /**
  * A query of the form `SELECT … FROM … WHERE … GROUP BY bucket, … ORDER BY bucket, …`, whose rows are ordered by
@@ -133,4 +132,56 @@ function readFormat(reader: TokenReader): string | undefined {
   const rest = reader.peek();
   if (rest) throw new NotSplittable(`clause-${rest.text.toLowerCase()}`);
   return format;
+}
+
+/** A token, or a pair of brackets with everything between them. */
+interface Item extends Pick<Token, 'start' | 'end' | 'text'> {
+  readonly inner?: readonly Item[];
+}
+
+/** The conditions that must all hold, as they were written, without the brackets around them. */
+function conjunctionOf(where: string): readonly string[] {
+  const conditions: string[] = [];
+  const collect = (items: readonly Item[]): void => {
+    for (const part of splitAtAnd(items)) {
+      const [first] = part;
+      if (part.length === 1 && first?.text === '(' && first.inner) collect(first.inner);
+      else conditions.push(where.slice(first?.start ?? 0, part.at(-1)?.end ?? 0));
+    }
+  };
+  collect(nest(tokensOf(where, CLICKHOUSE_SQL)));
+  return conditions;
+}
+
+/** The tokenizer has limited the depth. */
+function nest(tokens: readonly Token[]): readonly Item[] {
+  const open: { readonly token: Token; readonly outer: Item[] }[] = [];
+  let items: Item[] = [];
+  for (const token of tokens) {
+    const closed = token.text === ')' || token.text === ']' ? open.pop() : undefined;
+    if (closed) {
+      closed.outer.push({ ...closed.token, end: token.end, inner: items });
+      items = closed.outer;
+    } else if (token.text === '(' || token.text === '[') {
+      open.push({ token, outer: items });
+      items = [];
+    } else items.push(token);
+  }
+  if (open.length > 0) throw new NotSplittable('query-not-understood');
+  return items;
+}
+
+/** Returns a single part if there is an OR, which has lower precedence. */
+function splitAtAnd(items: readonly Item[]): readonly (readonly Item[])[] {
+  const parts: Item[][] = [[]];
+  let isBetween = false;
+  for (const item of items) {
+    const word = item.text.toLowerCase();
+    if (word === 'or') return [items];
+    // `BETWEEN a AND b` has an AND of its own.
+    if (word === 'and' && !isBetween) parts.push([]);
+    else parts.at(-1)?.push(item);
+    if (word === 'between' || word === 'and') isBetween = word === 'between';
+  }
+  return parts;
 }

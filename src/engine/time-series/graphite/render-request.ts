@@ -1,7 +1,6 @@
 import type { QueryRequest } from '../query/database-request.js';
-import { NotSplittable } from '../syntax/statement-tokens.js';
-import { looksBack } from './graphite-target.js';
-import { graphiteTime } from './graphite-time.js';
+import { matching, quoted, whitespace } from '../syntax/scanners.js';
+import { NotSplittable, type TokenRules, tokensOf } from '../syntax/statement-tokens.js';
 
 /** The parameters of a `render` request. Times are in seconds since 1970. */
 export interface RenderRequest {
@@ -55,4 +54,61 @@ function readMaxDataPoints(text: string | null): number | undefined {
   // With a limit of 1, Graphite consolidates all points into one.
   if (!/^[1-9]\d{0,8}$/.test(text) || text === '1') throw new NotSplittable('parameter-maxDataPoints');
   return Number(text);
+}
+
+const UNITS: ReadonlyMap<string, number> = new Map([
+  ['s', 1],
+  ['min', 60],
+  ['h', 3600],
+  ['d', 86_400],
+  ['w', 604_800],
+]);
+
+/**
+ * Converts `from` or `until`, as dashboards write them, to Unix seconds. Returns undefined for dates and longer units.
+ */
+function graphiteTime(text: string, nowSeconds: number): number | undefined {
+  if (text === 'now') return nowSeconds;
+  // Eight digits are a date.
+  if (/^\d{9,10}$/.test(text)) return Number(text);
+  const [, count, unit = ''] = /^-(\d{1,9})(s|min|h|d|w)$/.exec(text) ?? [];
+  const seconds = UNITS.get(unit);
+  return count === undefined || seconds === undefined ? undefined : nowSeconds - Number(count) * seconds;
+}
+
+/** Functions whose value at a time depends on the series at that time only, and that keep every series. */
+const LOCAL = new Set(
+  `absolute add aggregate aggregatewithwildcards alias aliasbymetric aliasbynode aliasbytags aliassub alpha aspercent
+  averageseries averageserieswithwildcards avg color consolidateby cumulative dashed diffseries
+  divideseries group groupbynode groupbynodes groupbytags invert isnonnull linewidth log logarithm
+  maxseries minseries multiplyseries multiplyserieswithwildcards offset percentileofseries pow rangeofseries round scale
+  scaletoseconds secondyaxis seriesbytag sortbyname squareroot stacked stddevseries substr sum sumseries
+  sumserieswithwildcards transformnull`
+    .trim()
+    .split(/\s+/),
+);
+/** These functions also read the previous point, so the first point of a window has no value. */
+const OF_NEIGHBOURS = new Set(['derivative', 'nonnegativederivative', 'persecond']);
+
+/** Only function calls matter here. Metric paths are split into names and other characters. */
+const TARGET: TokenRules = [
+  ['skipped', whitespace],
+  ['text', quoted('"')],
+  ['text', quoted("'")],
+  ['name', matching(/[A-Za-z_]\w*/y)],
+  ['sign', matching(/\d+|\S/y)],
+];
+
+/**
+ * Whether a point of a target needs the point before it.
+ * @throws NotSplittable if a point may depend on more than that.
+ */
+export function looksBack(target: string): boolean {
+  const tokens = tokensOf(target, TARGET);
+  const called = tokens
+    .filter(({ type }, index) => type === 'name' && tokens[index + 1]?.text === '(')
+    .map(({ text }) => text.toLowerCase());
+  const unknown = called.find((name) => !LOCAL.has(name) && !OF_NEIGHBOURS.has(name));
+  if (unknown !== undefined) throw new NotSplittable(`function-${unknown.slice(0, 40)}`);
+  return called.some((name) => OF_NEIGHBOURS.has(name));
 }

@@ -1,17 +1,61 @@
-import type { JoinedSeries, Provider, RangeQuery } from '../provider.js';
+import { compareLabels } from '../prometheus/compare-labels.js';
+import type { JoinedSeries, Provider, RangeQuery, SubQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import { NotSplittable } from '../syntax/statement-tokens.js';
+import type { SeriesFrame } from '../series.js';
 import { lengthOf, type StepRange } from '../step-grid.js';
+import { NotSplittable } from '../syntax/statement-tokens.js';
 import { fluxQueryOf } from './flux/flux-query.js';
-import { readInfluxResponse } from './influx-response.js';
-import { InfluxForm } from './influx-form.js';
+import { readInfluxResponse, ROW_SEPARATOR } from './influx-response.js';
 import { emptyCells, fillRows, influxPoints, requireFillable } from './influx-rows.js';
-import { timeTextOf, type TimeText } from './influx-time.js';
-import { boundsFor, windowOf, type InfluxWindow } from './influx-window.js';
-import { compareInfluxSeries, statementOf, writeInfluxResponse } from './influx-write.js';
+import { type TimeText, timeTextOf } from './influx-time.js';
+import { boundsFor, type InfluxWindow, windowOf } from './influx-window.js';
+import { type BucketStatement, readStatements } from './influxql-statement.js';
 import { INFLUXQL } from './influxql-tokens.js';
-import { readStatements, type BucketStatement } from './influxql-statement.js';
+
+const FORM = 'application/x-www-form-urlencoded';
+
+/** The parameters of a request. As in InfluxDB, form parameters take precedence over URL parameters. */
+class InfluxForm {
+  readonly #request: QueryRequest;
+  readonly #address: URLSearchParams;
+  readonly #form: URLSearchParams | undefined;
+
+  constructor(request: QueryRequest) {
+    this.#request = request;
+    this.#address = new URLSearchParams(request.search);
+    this.#form = request.body && new URLSearchParams(request.body.toString());
+  }
+
+  /** A body that is not a form cannot be interpreted here. */
+  get isReadable(): boolean {
+    return !this.#form || this.#request.contentType.startsWith(FORM);
+  }
+
+  get(name: string): string {
+    return this.#form?.get(name) ?? this.#address.get(name) ?? '';
+  }
+
+  /** Every parameter but the query, sorted. */
+  get others(): readonly (readonly [name: string, value: string])[] {
+    return [...(this.#form ?? []), ...this.#address]
+      .filter(([name]) => name !== 'q')
+      .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  }
+
+  /** The same request with another query. */
+  toSubQuery(query: string): SubQuery {
+    const { path } = this.#request;
+    const isInForm = this.#form?.has('q') === true;
+    const [address, form] = [new URLSearchParams(this.#address), new URLSearchParams(this.#form)];
+    address.delete('q');
+    (isInForm ? form : address).set('q', query);
+    return {
+      path: address.size > 0 ? `${path}?${address.toString()}` : path,
+      body: this.#form && Buffer.from(form.toString()),
+    };
+  }
+}
 
 const isFlux = (path: string): boolean => path.endsWith('/api/v2/query');
 
@@ -53,7 +97,8 @@ function queryOf(request: QueryRequest): RangeQuery {
     points,
     isRewritten: window.isRealigned || empty.some((cells) => cells !== undefined),
     hints,
-    toSubQuery: (steps) => form.toSubQuery(statements.map((statement) => subQueryFor(statement, window, steps)).join(';')),
+    toSubQuery: (steps) =>
+      form.toSubQuery(statements.map((statement) => subQueryFor(statement, window, steps)).join(';')),
     parse: (body) => {
       const response = readInfluxResponse(body, statements.length);
       for (const { metric, points: rows } of response.series)
@@ -110,4 +155,38 @@ function subQueryFor(statement: BucketStatement, window: InfluxWindow, steps: St
     `time >= ${String(lower)} AND time <= ${String(upper)}`,
   ];
   return `${selection} WHERE ${where.join(' AND ')} ${groupBy} fill(none) ${zone}`.trim();
+}
+
+/** Parses `0{"name":"cpu",…`, which is the statement number followed by the text before the rows. */
+function statementOf(metric: string): number {
+  return Number(metric.slice(0, metric.indexOf('{')));
+}
+
+/** Orders by statement, measurement and tags. */
+function compareInfluxSeries(metric: string, other: string): number {
+  return statementOf(metric) - statementOf(other) || compareLabels(metric, other);
+}
+
+/** @param rowsOf the rows of a series as the response has them. */
+function writeInfluxResponse(
+  { tail }: SeriesFrame,
+  series: readonly JoinedSeries[],
+  { statements, rowsOf }: { statements: number; rowsOf: (series: JoinedSeries) => readonly Buffer[] },
+): readonly Buffer[] {
+  const parts: Buffer[] = [Buffer.from('{"results":[')];
+  const byStatement = Map.groupBy(series, ({ metric }) => statementOf(metric));
+  for (let statement = 0; statement < statements; statement++) {
+    const own = byStatement.get(statement) ?? [];
+    parts.push(Buffer.from(`${statement > 0 ? ',' : ''}{"statement_id":${String(statement)}`));
+    for (const [index, one] of own.entries()) {
+      const head = one.metric.slice(one.metric.indexOf('{'));
+      parts.push(Buffer.from(`${index > 0 ? ',' : ',"series":['}${head},"values":[[`));
+      for (const [at, chunk] of rowsOf(one).entries())
+        parts.push(...(at > 0 ? [ROW_SEPARATOR, chunk] : [chunk]));
+      parts.push(Buffer.from(']]}'));
+    }
+    parts.push(Buffer.from(own.length > 0 ? ']}' : '}'));
+  }
+  parts.push(Buffer.from(`]}${tail}`));
+  return parts;
 }

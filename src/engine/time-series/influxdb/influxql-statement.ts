@@ -1,9 +1,8 @@
-import { INFLUXQL } from './influxql-tokens.js';
 import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
-import { readColumns, type InfluxColumn } from './influxql-columns.js';
-import { readConditions } from './influxql-conditions.js';
-import type { TimeBounds } from './influxql-time.js';
-import { readGrouping, type Grouping } from './influxql-grouping.js';
+import { type InfluxColumn, readColumns } from './influxql-columns.js';
+import { type Grouping, readGrouping } from './influxql-grouping.js';
+import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
+import { INFLUXQL } from './influxql-tokens.js';
 
 /** `SELECT … FROM … WHERE … GROUP BY time(…)` whose buckets each depend on their own points only. */
 export interface BucketStatement extends Grouping {
@@ -53,4 +52,61 @@ function readMeasurements(reader: TokenReader): void {
     reader.expectType('name', 'quoted');
     while (reader.accept('.')) if (!reader.is('.')) reader.expectType('name', 'quoted');
   } while (reader.accept(','));
+}
+
+/** A WHERE clause: the window, and the other conditions as written. */
+interface Conditions {
+  readonly bounds: TimeBounds;
+  readonly others: readonly string[];
+}
+
+const COMPARISONS = ['=', '!=', '<>', '<', '<=', '>', '>=', '=~', '!~'] as const;
+
+/** @param nowMs what `now()` means. */
+function readConditions(reader: TokenReader, nowMs: number): Conditions {
+  const start = reader.position;
+  const first = readConjunction(reader, nowMs);
+  if (!reader.is('or')) return first;
+  const alternatives = [first];
+  while (reader.accept('or')) alternatives.push(readConjunction(reader, nowMs));
+  if (alternatives.some(({ bounds }) => bounds.lower !== undefined || bounds.upper !== undefined))
+    throw new NotSplittable('time-condition');
+  return { bounds: {}, others: [reader.statement.slice(start, reader.lastEnd)] };
+}
+
+function readConjunction(reader: TokenReader, nowMs: number): Conditions {
+  const all = [readCondition(reader, nowMs)];
+  while (reader.accept('and')) all.push(readCondition(reader, nowMs));
+  return {
+    bounds: all.map(({ bounds }) => bounds).reduce(intersect),
+    others: all.flatMap(({ others }) => others),
+  };
+}
+
+function readCondition(reader: TokenReader, nowMs: number): Conditions {
+  if (reader.accept('(')) {
+    const inner = readConditions(reader, nowMs);
+    reader.expect(')');
+    return inner;
+  }
+  const start = reader.position;
+  if (acceptTime(reader)) return { bounds: readTimeBound(reader, nowMs), others: [] };
+  readValue(reader);
+  if (!COMPARISONS.some((sign) => reader.accept(sign))) throw new NotSplittable('condition');
+  readValue(reader);
+  return { bounds: {}, others: [reader.statement.slice(start, reader.lastEnd)] };
+}
+
+function acceptTime(reader: TokenReader): boolean {
+  const isTime = /^"?time"?$/i.test(reader.peek()?.text ?? '');
+  if (isTime) reader.next();
+  return isTime;
+}
+
+/** A tag, a field or a constant. */
+function readValue(reader: TokenReader): void {
+  if (acceptTime(reader)) throw new NotSplittable('time-condition');
+  reader.accept('-');
+  const { type } = reader.expectType('name', 'quoted', 'text', 'number', 'regex');
+  if ((type === 'name' || type === 'quoted') && reader.accept('::')) reader.expectType('name');
 }

@@ -1,17 +1,96 @@
-import type { Provider, RangeQuery, Reading, SubQuery } from '../provider.js';
+import type { JoinedSeries, ObjectQuery, Provider, RangeQuery, Reading, SubQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
+import type { SeriesFrame } from '../series.js';
+import { type StepGrid, type StepRange, timeOf } from '../step-grid.js';
+import { JsonReader } from '../syntax/json-reader.js';
+import { NotSplittable, TOO_COMPLEX } from '../syntax/statement-tokens.js';
 import { TextMemo } from '../text-memo.js';
 import { compareLabels } from './compare-labels.js';
-import { readMatrix } from './matrix.js';
-import { objectQuery } from './object-request.js';
+import { HISTOGRAMS, readMatrix } from './matrix.js';
 import { PROMETHEUS_POINTS } from './points.js';
 import { PROMQL } from './promql-words.js';
 import { addWarning, joinFrames } from './query-annotations.js';
-import { readRangeRequest, sizeOfRange, type RangeRequest } from './range-request.js';
+import { type RangeRequest, readRangeRequest, sizeOfRange } from './range-request.js';
+import { readTime } from './times.js';
 import { windowDependence, type WindowDependence } from './window-dependence.js';
-import { writeMatrix } from './write-matrix.js';
+
+/** Names and metadata change with what is scraped. */
+const NAMES_MS = 30_000;
+/** A query without a time is evaluated at the current time. */
+const NOW_MS = 5000;
+const IRRELEVANT = new Set(['timeout', '_']);
+
+/**
+ * Requests that are cached as a whole: instant queries, series, labels and their values, metadata and
+ * exemplars.
+ */
+function objectQuery(endpoint: string, parameters: URLSearchParams): ObjectQuery {
+  const relevant = [...parameters].filter(([name]) => !IRRELEVANT.has(name));
+  relevant.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
+  return {
+    key: JSON.stringify([endpoint, relevant]),
+    text: parameters.get('query') ?? parameters.getAll('match[]').join(', '),
+    ttlMs: endpoint === 'query' ? NOW_MS : NAMES_MS,
+    settledAtMs: endpoint === 'query' ? lastRead(parameters) : undefined,
+    isWhole,
+  };
+}
+
+/** The latest data that an instant query reads, in ms since 1970; undefined when that is not certain. */
+function lastRead(parameters: URLSearchParams): number | undefined {
+  const timeMs = readTime(parameters.get('time') ?? '');
+  const dependence = windowDependence(parameters.get('query') ?? '');
+  if (!dependence.splittable && dependence.reason === TOO_COMPLEX) throw new NotSplittable(TOO_COMPLEX);
+  if (timeMs === undefined || !dependence.splittable) return undefined;
+  return Math.max(timeMs + dependence.lookaheadMs, dependence.pinnedMs ?? timeMs);
+}
+
+/** Valid JSON that reports success, without warnings and not partial. */
+function isWhole(body: Buffer): boolean {
+  const reader = new JsonReader(body);
+  const members = new Map<string, string>();
+  try {
+    reader.members((name) => {
+      if (DECIDING.has(name)) members.set(name, reader.raw().toString());
+      else reader.skip();
+    });
+    reader.end();
+  } catch {
+    return false;
+  }
+  const hasWarnings = !['[]', 'null'].includes(members.get('warnings') ?? 'null');
+  return members.get('status') === '"success"' && members.get('isPartial') !== 'true' && !hasWarnings;
+}
+
+const DECIDING = new Set(['status', 'warnings', 'isPartial']);
+
+const COMMA = Buffer.from(',');
+const METRIC = Buffer.from('{"metric":');
+const NEXT_METRIC = Buffer.from(']},{"metric":');
+const VALUES = Buffer.from(',"values":[');
+const HISTOGRAM_VALUES = Buffer.from(',"histograms":[');
+const VALUES_END = Buffer.from(']');
+const END = Buffer.from(']}');
+
+/** A response to a range query, as Prometheus writes it. */
+export function writeMatrix({ head, tail }: SeriesFrame, series: readonly JoinedSeries[]): readonly Buffer[] {
+  const parts: Buffer[] = [Buffer.from(head)];
+  for (const [index, { metric, chunks }] of series.entries()) {
+    const isHistogram = metric.endsWith(HISTOGRAMS);
+    const labels = isHistogram ? metric.slice(0, -HISTOGRAMS.length) : metric;
+    if (isHistogram && series[index - 1]?.metric === labels) parts.push(VALUES_END);
+    else parts.push(index > 0 ? NEXT_METRIC : METRIC, Buffer.from(labels));
+    parts.push(isHistogram ? HISTOGRAM_VALUES : VALUES);
+    for (const [at, chunk] of chunks.entries()) {
+      if (at > 0) parts.push(COMMA);
+      parts.push(chunk);
+    }
+  }
+  if (series.length > 0) parts.push(END);
+  parts.push(Buffer.from(tail));
+  return parts;
+}
 
 const ENDPOINT =
   /\/api\/v1\/(query_range|query|series|labels|label\/[^/]+\/values|metadata|query_exemplars)$/;

@@ -38,7 +38,10 @@ export function joinFrames(frames: readonly SeriesFrame[]): SeriesFrame {
 /** The frame of an incomplete response. */
 export function addWarning(frame: SeriesFrame, warning: string): SeriesFrame {
   const annotations = annotationsOf(frame.tail);
-  return withAnnotations(frame, annotations.set('warnings', [JSON.stringify(warning), ...(annotations.get('warnings') ?? [])]));
+  return withAnnotations(
+    frame,
+    annotations.set('warnings', [JSON.stringify(warning), ...(annotations.get('warnings') ?? [])]),
+  );
 }
 
 function annotationsOf(tail: string): Annotations {

@@ -1,34 +1,33 @@
 import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../shared/telemetry/engine-counters.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
-import { FieldList } from '../../exchange/message/fields.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
 import {
   type BackgroundFetcher,
   type CacheVerdict,
   FETCH,
   TAKEN,
 } from '../../exchange/contracts/response-cache.js';
-import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
-import { BlockStore } from '../store/block-store.js';
-import { type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
+import { FieldList } from '../../exchange/message/fields.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { FetchServices } from '../fetch/collapsed-fetch.js';
-import { loadMissing } from './load-missing.js';
-import type { SeriesFrame } from '../series.js';
 import { relayResponse } from '../fetch/relay-response.js';
-import type { KnownQuery } from '../query/known-queries.js';
-import { mergeSeries } from '../store/merge-series.js';
-import type { RangeQuery } from '../provider.js';
-import { stripConditionalHeaders } from '../query/query-request.js';
-import { RangeResponse, type RangeOutcome, type RangeReport, type RangeServices } from './range-response.js';
-import { addRangeResult, addRelayedResult, statusOf } from './range-result.js';
-import { RecentResponses } from '../store/recent-responses.js';
-import { sendBody, sendChunks, type SentBody } from './send-response.js';
 import { type RequestedRangeQuery, SeriesFetcher } from '../fetch/series-fetcher.js';
-import { frameOf } from '../store/series-part.js';
-import { lengthOf } from '../step-grid.js';
-import { StoredSeries, type Stamp } from '../store/stored-series.js';
+import type { RangeQuery } from '../provider.js';
+import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
+import { type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
+import type { KnownQuery } from '../query/known-queries.js';
+import { stripConditionalHeaders } from '../query/query-request.js';
 import { UncacheableQueries } from '../query/uncacheable-queries.js';
+import type { SeriesFrame } from '../series.js';
+import { commonSteps, lengthOf, missingRanges } from '../step-grid.js';
+import { BlockStore } from '../store/block-store.js';
+import { mergeSeries } from '../store/merge-series.js';
+import { RecentResponses } from '../store/recent-responses.js';
+import { frameOf } from '../store/series-part.js';
+import { type Stamp, StoredSeries } from '../store/stored-series.js';
 import { isUnsettled, settledBefore, storableSteps } from '../store/volatile-window.js';
+import { type RangeOutcome, type RangeReport, RangeResponse, type RangeServices } from './range-response.js';
+import { addRangeResult, addRelayedResult, statusOf } from './range-result.js';
+import { sendBody, sendChunks, type SentBody } from './send-response.js';
 
 /** The report for a response that was stored as a whole. */
 const HIT: RangeReport = { fetched: [], failed: [], held: 1, wasShared: false };
@@ -183,7 +182,11 @@ export class RangeResponder {
             this.#recent.keep(known, stamp, { accepted, body, bestBeforeMs, fields: backendFields });
           }
         : undefined;
-    const fields = fieldsOf(requested, { seriesQuery: query, identity, backendFields, storable }, { ...report, tier });
+    const fields = fieldsOf(
+      requested,
+      { seriesQuery: query, identity, backendFields, storable },
+      { ...report, tier },
+    );
     if (sendChunks(requested, fields, written.chunks, { accepted, onBody })) this.#count(report);
     else forwardUncached(requested, 'memory-budget');
     return true;
@@ -255,4 +258,26 @@ function describeRelayed(
   const report = { fetched: [query.steps], failed: [], held: 0, wasShared: false };
   exchange.cacheResult = statusOf(report);
   addRangeResult(plan, head.fields, report, { seriesQuery: query, identity, storable });
+}
+
+/** A refresh fetches the newest steps anyway. Fetching this many more costs less than reading their block from Redis. */
+const FEW_STEPS = 4;
+
+/** Looks in the second tier for the steps that memory lacks. Returns undefined if there is nothing to look for. */
+function loadMissing(
+  { stored, fetcher }: RangeServices,
+  { identity, seriesQuery: query, storable }: RequestedRangeQuery,
+): Promise<boolean> | undefined {
+  const steps = commonSteps(query.steps, storable);
+  if (!steps) return undefined;
+  const flights = fetcher.flights.find(identity);
+  const missing = missingRanges(steps, stored.held(identity, query, steps)).filter((range) => {
+    const isRefresh =
+      range.from > steps.from &&
+      range.to === steps.to &&
+      steps.to < query.steps.to &&
+      lengthOf(range) <= FEW_STEPS;
+    return !isRefresh && !flights.some(({ from, to }) => from <= range.from && to >= range.to);
+  });
+  return missing.length > 0 ? stored.loadFromTier(identity, query, missing).catch(() => false) : undefined;
 }

@@ -1,3 +1,5 @@
+import { constants, gzip, gzipSync, zstdCompress, zstdCompressSync } from 'node:zlib';
+
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { ChunksSource, RUN_BYTES } from '../../exchange/body/chunks-source.js';
@@ -8,7 +10,6 @@ import { PENDING } from '../../transport/transport.js';
 import type { Coding } from '../query/accepted-codings.js';
 import type { ClientQuery } from '../query/client-query.js';
 import { MIN_PINNED_BYTES, pinBuffers } from '../store/pinned-buffers.js';
-import { compress } from './compress.js';
 
 /** A shorter response fits into one packet as it is. */
 const MIN_COMPRESSED_BYTES = 1400;
@@ -107,4 +108,24 @@ function respond(
 
 function nothing(): void {
   // A small body is not counted.
+}
+
+/** Smaller bodies are compressed synchronously, because using another thread would cost more than the work itself. */
+const SMALL_BYTES = 128 * 1024;
+// Points are compressed nearly as well by the fastest levels.
+const GZIP = { level: 1 } as const;
+const ZSTD = { params: { [constants.ZSTD_c_compressionLevel]: 1 } } as const;
+
+/** Calls back, at once for a small body. */
+function compress(body: Buffer, coding: Coding, done: (compressed: Buffer) => void): void {
+  if (body.length < SMALL_BYTES) {
+    done(coding === 'gzip' ? gzipSync(body, GZIP) : zstdCompressSync(body, ZSTD));
+    return;
+  }
+  const receive = (error: Error | null, compressed: Buffer): void => {
+    // If the other thread has no memory for the work, it is done in this thread.
+    done(error ? gzipSync(body, GZIP) : compressed);
+  };
+  if (coding === 'gzip') gzip(body, GZIP, receive);
+  else zstdCompress(body, ZSTD, receive);
 }

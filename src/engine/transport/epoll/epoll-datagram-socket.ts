@@ -93,7 +93,9 @@ export class EpollDatagramSocket implements DatagramSocket, Watcher {
     const peer = this.#peer;
     const allowed = this.#allowance.take(this.#reactor.round);
     for (let reads = 0; reads < allowed && this.#fd >= 0; reads++) {
-      const length = peer ? system.receive(this.#fd, readBuffer) : system.receiveFrom(this.#fd, readBuffer, sender);
+      const length = peer
+        ? system.receive(this.#fd, readBuffer)
+        : system.receiveFrom(this.#fd, readBuffer, sender);
       if (length < 0) {
         if (length === WOULD_BLOCK) this.#allowance.emptied(reads);
         else this.#handler.onFault(toSystemError(length));

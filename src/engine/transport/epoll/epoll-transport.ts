@@ -17,14 +17,13 @@ import type {
   Transport,
 } from '../transport.js';
 import { DescriptorSet } from './descriptor-set.js';
-import { growDescriptorTable } from './descriptor-table.js';
 import { EpollConnection } from './epoll-connection.js';
 import { EpollDatagramSocket } from './epoll-datagram-socket.js';
 import { EpollListener } from './epoll-listener.js';
 import { loadLibuvLoop } from './libuv-loop.js';
 import { Reactor } from './reactor.js';
 import type { SecuredServices } from './secured-stream.js';
-import { loadSystemCalls } from './system-calls.js';
+import { loadSystemCalls, type SystemCalls } from './system-calls.js';
 
 /**
  * The transport that makes Linux system calls directly, without a native object for each socket. TLS to backends is
@@ -90,4 +89,23 @@ export class EpollTransport implements Transport {
   createDatagramSocket(handler: DatagramHandler): DatagramSocket {
     return new EpollDatagramSocket(this.#reactor, handler);
   }
+}
+
+/** A table of this size takes half a megabyte of kernel memory. */
+const DESCRIPTORS = 65_536;
+
+/**
+ * Linux doubles a full descriptor table. If threads share the table, a thread that opens a descriptor
+ * meanwhile sleeps for 5 to 25 ms, repeatedly during the first burst of connections. The table never shrinks,
+ * so one high descriptor makes room permanently.
+ */
+function growDescriptorTable(system: SystemCalls): void {
+  const fd = system.createEpoll();
+  if (fd < 0) return;
+  let high = -1;
+  // The call fails for a number above the descriptor limit of the process.
+  for (let lowest = DESCRIPTORS / 2; high < 0 && lowest > fd; lowest >>= 1)
+    high = system.duplicate(fd, lowest);
+  if (high >= 0) system.close(high);
+  system.close(fd);
 }

@@ -1,24 +1,24 @@
 import type { OnReadOpts, Socket } from 'node:net';
+
 import { HandledConnection } from '../handled-connection.js';
-import { NetInput, type NetInputOwner } from './net-input.js';
-import { NetTls, type NetTlsOwner } from './net-tls.js';
 import type { ClientSessions } from '../tls/client-sessions.js';
 import { CONNECT_TIMEOUT, HANDSHAKE_CUT, NO_HANDLER, toTransportError } from '../transport-faults.js';
 import {
-  FAILED,
-  PENDING,
-  WRITTEN,
   type Connection,
   type ConnectionHandler,
   type ConnectOptions,
+  FAILED,
   type FaultReport,
   type PeerCertificate,
+  PENDING,
   type ServerTlsOptions,
   type TlsSession,
   type TransportError,
   type WriteOutcome,
+  WRITTEN,
 } from '../transport.js';
-import { interceptWriteErrors } from './write-errors.js';
+import { NetInput, type NetInputOwner } from './net-input.js';
+import { NetTls, type NetTlsOwner } from './net-tls.js';
 
 /**
  * Receives every plaintext upstream read of this thread before it is copied to the handler's buffer. A handler may
@@ -271,4 +271,26 @@ export class NetConnection extends HandledConnection implements Connection, NetI
     this.#input.stop();
     clearTimeout(this.#timer);
   }
+}
+
+type WriteCallback = (error?: Error | null) => void;
+
+/**
+ * Node destroys a socket when a write fails, with all that it has not read yet. A failed write for which `isSurvived`
+ * returns true never completes instead, and the socket goes on reading.
+ */
+function interceptWriteErrors(socket: Socket, isSurvived: (error: Error) => boolean): void {
+  const filtered =
+    (callback: WriteCallback): WriteCallback =>
+    (error) => {
+      if (!error || !isSurvived(error)) callback(error);
+    };
+  const [write, writev] = [socket._write.bind(socket), socket._writev?.bind(socket)];
+  socket._write = (chunk, encoding, callback) => {
+    write(chunk, encoding, filtered(callback));
+  };
+  if (writev)
+    socket._writev = (chunks, callback) => {
+      writev(chunks, filtered(callback));
+    };
 }

@@ -139,7 +139,8 @@ function peerCertificateOf(socket: TLSSocket): PeerCertificate | undefined {
 function clientRefusal(socket: TLSSocket, peer: PeerCertificate | undefined): TransportError | undefined {
   if (peer === undefined) return NO_CLIENT_CERTIFICATE;
   const ssl: unknown = Reflect.get(socket, 'ssl');
-  const method: unknown = typeof ssl === 'object' && ssl !== null ? Reflect.get(ssl, 'verifyError') : undefined;
+  const method: unknown =
+    typeof ssl === 'object' && ssl !== null ? Reflect.get(ssl, 'verifyError') : undefined;
   if (typeof method !== 'function') {
     return {
       code: 'ERR_WIRE_UNAVAILABLE',

@@ -1,13 +1,18 @@
 import { constants, createHash, randomBytes } from 'node:crypto';
-import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import {
+  createSecureContext,
+  getCACertificates,
+  type SecureContext,
+  type SecureContextOptions,
+} from 'node:tls';
+
 import type { TlsParameters } from '../../../shared/formats/tls/tls-parameters.js';
 import {
-  TICKET_KEY_BYTES,
   type KeyPair,
   type ServerContext,
   type ServerContextOptions,
+  TICKET_KEY_BYTES,
 } from './server-context.js';
-import { systemAuthorities } from './system-authorities.js';
 
 export interface ClientContextOptions {
   /** PEM bundle; absent means the authorities of the system. */
@@ -154,4 +159,16 @@ function digestOf(...parts: readonly (string | undefined)[]): string {
   const hash = createHash('sha256');
   for (const part of parts) hash.update(part === undefined ? '-;' : `${part.length};`).update(part ?? '');
   return hash.digest('hex');
+}
+
+let known: readonly string[] | undefined;
+
+/**
+ * The CAs for `wellKnownCACertificates: System`, in PEM: those bundled with Node, and those of the machine or
+ * container, where an organisation adds its own. They are located by OpenSSL's rules: `SSL_CERT_FILE`,
+ * `SSL_CERT_DIR`, or else the usual paths. Read once, on first use.
+ */
+function systemAuthorities(): readonly string[] {
+  known ??= [...new Set([...getCACertificates('bundled'), ...getCACertificates('system')])];
+  return known;
 }

@@ -141,7 +141,12 @@ export function joinLists<V>(lists: readonly List<V>[]): List<V> {
 }
 
 /** Works like `toSpliced` of an array. */
-export function spliceList<V>(list: List<V>, position: number, removed: 0 | 1, ...added: readonly V[]): List<V> {
+export function spliceList<V>(
+  list: List<V>,
+  position: number,
+  removed: 0 | 1,
+  ...added: readonly V[]
+): List<V> {
   return isChunked(list)
     ? list.spliced(position, removed, added)
     : toList(toArray(list).toSpliced(position, removed, ...added));

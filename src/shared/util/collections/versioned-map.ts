@@ -54,7 +54,11 @@ export class VersionedMap<V> implements ReadonlyMap<string, V> {
     const changed = new Set<string>();
     const [were, are] = [this.#buckets, after.#buckets];
     const positions = Math.max(were.length, are.length);
-    for (let position = nextUnshared(were, are, 0); position < positions; position = nextUnshared(were, are, position + 1)) {
+    for (
+      let position = nextUnshared(were, are, 0);
+      position < positions;
+      position = nextUnshared(were, are, position + 1)
+    ) {
       const [was = NOTHING, is = NOTHING] = [were[position], are[position]];
       // A key that is missing from the bucket at the same index may have moved to a new bucket.
       for (const [key, value] of is) if ((was.get(key) ?? this.get(key)) !== value) changed.add(key);

@@ -4,7 +4,10 @@ import { ControlPass, type Translate } from '../../../../src/control-plane/aggre
 import { EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapshot.js';
 import type { Kind } from '../../../../src/control-plane/apis/kinds.js';
 import type { PlannedStatus } from '../../../../src/control-plane/planning/status-plan.js';
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../../src/shared/ir/proxy-configuration.js';
+import {
+  EMPTY_CONFIGURATION,
+  type ProxyConfiguration,
+} from '../../../../src/shared/ir/proxy-configuration.js';
 import type { ApplyResult, ProxyEngine } from '../../../../src/shared/ir/proxy-engine.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../../src/shared/telemetry/metrics.js';

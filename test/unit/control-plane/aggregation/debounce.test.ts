@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { Subject } from 'rxjs';
 
-import { debounce } from '../../../../src/control-plane/aggregation/debounce.js';
+import { debounce } from '../../../../src/control-plane/aggregation/aggregator.js';
 import { marbles } from '../../../support/marbles.js';
 
 describe('aggregation/debounce', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { describeChanges } from '../../../../src/control-plane/aggregation/describe-changes.js';
+import { describeChanges } from '../../../../src/control-plane/aggregation/control-pass.js';
 import { EMPTY_CLUSTER } from '../../../../src/control-plane/apis/cluster-snapshot.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 

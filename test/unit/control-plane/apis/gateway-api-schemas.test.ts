@@ -12,7 +12,9 @@ import { compileUnsupportedFields } from '../../../../src/control-plane/apis/val
 
 const published = Value.Parse(
   Type.Record(Type.String(), Type.Record(Type.String(), Type.String())),
-  JSON.parse(readFileSync(new URL('../../../support/gateway-api-1.7.0.fields.json', import.meta.url), 'utf8')),
+  JSON.parse(
+    readFileSync(new URL('../../../support/gateway-api-1.7.0.fields.json', import.meta.url), 'utf8'),
+  ),
 );
 
 /** An object with one field: `['spec', 'rules[]', 'name']`. */

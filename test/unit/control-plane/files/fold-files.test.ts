@@ -2,7 +2,11 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { clusterOf, type ClusterSnapshot } from '../../../../src/control-plane/apis/cluster-snapshot.js';
-import { joinDocuments, unreadableFile, type FileReading } from '../../../../src/control-plane/files/file-reading.js';
+import {
+  joinDocuments,
+  unreadableFile,
+  type FileReading,
+} from '../../../../src/control-plane/files/file-reading.js';
 import { foldAllFiles, foldFiles, NO_FILES } from '../../../../src/control-plane/files/fold-files.js';
 import type { FilesState } from '../../../../src/control-plane/files/files-state.js';
 import { readDocument } from '../../../../src/control-plane/files/read-document.js';

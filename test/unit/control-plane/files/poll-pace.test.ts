@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 
-import { DirectoryWatches } from '../../../../src/control-plane/files/directory-watches.js';
-import { PollPace } from '../../../../src/control-plane/files/poll-pace.js';
+import { DirectoryWatches, PollPace } from '../../../../src/control-plane/files/watch-files.js';
 
 describe('the look at all files', () => {
   for (const [tookMs, isNotified, restMs] of [

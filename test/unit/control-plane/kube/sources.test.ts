@@ -1,7 +1,10 @@
 import { expect } from 'chai';
 import { map, NEVER, of, type Observable } from 'rxjs';
 
-import { filterObjects, narrowToNamespaces } from '../../../../src/control-plane/kube/watch/filter-objects.js';
+import {
+  filterObjects,
+  narrowToNamespaces,
+} from '../../../../src/control-plane/kube/watch/filter-objects.js';
 import { watchDiscovery } from '../../../../src/control-plane/kube/discovery/watch-discovery.js';
 import { watchKeys } from '../../../../src/control-plane/kube/keys/watch-keys.js';
 import { mergeSnapshots } from '../../../../src/control-plane/kube/watch/merge-snapshots.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { intersectHostnames } from '../../../../src/control-plane/graph/references/hostname.js';
-import { NameOverlaps } from '../../../../src/control-plane/planning/name-overlaps.js';
+import { NameOverlaps } from '../../../../src/control-plane/planning/tls-overlaps.js';
 
 const names = ['*.test', '*.a.test', 'a.test', 'b.a.test', '*.b.a.test', 'c.test'];
 const meet = (a: string, b: string): boolean => intersectHostnames(a, b) !== undefined;

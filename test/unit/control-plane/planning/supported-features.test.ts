@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { KINDS, type Kind } from '../../../../src/control-plane/apis/kinds.js';
-import { supportedFeatures } from '../../../../src/control-plane/planning/supported-features.js';
+import { supportedFeatures } from '../../../../src/control-plane/planning/plan-statuses.js';
 
 const every: ReadonlySet<Kind> = new Set(KINDS.map(({ kind }) => kind));
 

@@ -1,7 +1,10 @@
 import { expect } from 'chai';
 
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../../src/shared/ir/proxy-configuration.js';
-import { strangeHosts } from '../../../../src/control-plane/purges/purge-scope.js';
+import {
+  EMPTY_CONFIGURATION,
+  type ProxyConfiguration,
+} from '../../../../src/shared/ir/proxy-configuration.js';
+import { strangeHosts } from '../../../../src/control-plane/purges/cache-purges.js';
 import { purgeRequest } from '../../../support/purge-request.js';
 import { configurationOf } from './served-routes.js';
 

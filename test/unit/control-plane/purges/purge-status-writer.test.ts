@@ -3,7 +3,7 @@ import { BehaviorSubject } from 'rxjs';
 
 import { valueAt } from '../../../../src/control-plane/kube/client/json.js';
 import type { Leadership } from '../../../../src/control-plane/kube/election/leadership.js';
-import type { ObjectEvent } from '../../../../src/control-plane/kube/events/object-event.js';
+import type { ObjectEvent } from '../../../../src/control-plane/kube/events/event-recorder.js';
 import { StatusCache } from '../../../../src/control-plane/kube/watch/status-cache.js';
 import { PurgeStatusWriter } from '../../../../src/control-plane/purges/purge-status-writer.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';

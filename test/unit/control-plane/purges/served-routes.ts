@@ -1,4 +1,7 @@
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../../src/shared/ir/proxy-configuration.js';
+import {
+  EMPTY_CONFIGURATION,
+  type ProxyConfiguration,
+} from '../../../../src/shared/ir/proxy-configuration.js';
 
 /** A route in each namespace, for these hostnames. */
 export function configurationOf(hostnames: Readonly<Record<string, readonly string[]>>): ProxyConfiguration {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { ingressSecrets } from '../../../../src/control-plane/secrets/ingress-secrets.js';
+import { ingressSecrets } from '../../../../src/control-plane/secrets/named-secrets.js';
 import type { PlannedStatus } from '../../../../src/control-plane/planning/status-plan.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
 

@@ -1,5 +1,9 @@
 import { expect } from 'chai';
-import { parseDirectives, toDirective, type Directive } from '../../../../src/control-plane/snippets/parse-directives.js';
+import {
+  parseDirectives,
+  toDirective,
+  type Directive,
+} from '../../../../src/control-plane/snippets/parse-directives.js';
 
 function outline(text: string): unknown {
   const parsed = parseDirectives(text);

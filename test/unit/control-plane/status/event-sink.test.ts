@@ -3,7 +3,7 @@ import { BehaviorSubject } from 'rxjs';
 
 import type { EventReason, PlannedEvent } from '../../../../src/control-plane/planning/events.js';
 import { NOT_LEADING, type Leadership } from '../../../../src/control-plane/kube/election/leadership.js';
-import type { ObjectEvent } from '../../../../src/control-plane/kube/events/object-event.js';
+import type { ObjectEvent } from '../../../../src/control-plane/kube/events/event-recorder.js';
 import { EventLog } from '../../../../src/control-plane/status/event-log.js';
 import { DelayedEventSink } from '../../../../src/control-plane/status/delayed-event-sink.js';
 import { KubeEventSink } from '../../../../src/control-plane/status/kube-event-sink.js';

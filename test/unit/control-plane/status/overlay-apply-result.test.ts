@@ -1,8 +1,15 @@
 import { expect } from 'chai';
 
-import type { GatewayStatus, ListenerSetStatus, StatusPlan } from '../../../../src/control-plane/planning/status-plan.js';
+import type {
+  GatewayStatus,
+  ListenerSetStatus,
+  StatusPlan,
+} from '../../../../src/control-plane/planning/status-plan.js';
 import type { ApplyResult, ListenerOutcome } from '../../../../src/shared/ir/proxy-engine.js';
-import { overlayApplyResult, overlayRejection } from '../../../../src/control-plane/status/overlay-apply-result.js';
+import {
+  overlayApplyResult,
+  overlayRejection,
+} from '../../../../src/control-plane/status/overlay-apply-result.js';
 import { condition, gatewayStatus, listener, planned, routeStatus } from '../../../support/status/plans.js';
 
 const serving: ListenerOutcome = { state: 'serving' };

@@ -1,8 +1,5 @@
 import { expect } from 'chai';
-import {
-  fieldValueOf,
-  IdentityFields,
-} from '../../../../src/controls/authentication/identity-fields.js';
+import { fieldValueOf, IdentityFields } from '../../../../src/controls/authentication/identity-fields.js';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 
 describe('fields that only the gateway may fill in', () => {

@@ -80,7 +80,10 @@ describe('endless responses', () => {
 
   it('end a revalidation in the background', () => {
     const harness = new CacheHarness();
-    harness.sendRequest({}, { headers: { 'cache-control': 'max-age=1, stale-while-revalidate=60' }, body: 'x' });
+    harness.sendRequest(
+      {},
+      { headers: { 'cache-control': 'max-age=1, stale-while-revalidate=60' }, body: 'x' },
+    );
     harness.pass(2_000);
     harness.send();
     expect(open(harness, 'text/event-stream').exchange.aborted).to.not.equal('');

@@ -26,7 +26,9 @@ describe('the cache with very long headers', function () {
     harness.sendRequest({}, { headers, body: 'x' });
     for (const name of REQUEST)
       for (const value of SHAPES)
-        expect(harness.sendRequest({ headers: { [name]: value } }, { headers, body: 'x' }).body).to.equal('x');
+        expect(harness.sendRequest({ headers: { [name]: value } }, { headers, body: 'x' }).body).to.equal(
+          'x',
+        );
   });
 
   it('reads any response header in linear time', () => {

@@ -107,9 +107,9 @@ describe('ObjectCache: collapsed forwarding', () => {
       sendMany();
       harness.reply({ headers: { 'cache-control': 'no-cache', etag: '"a"' }, body: 'x' });
       expect(harness.pending.length).to.equal(MANY - 1);
-      expect(harness.pending.every(({ requests }) => requests.fields.get('if-none-match') === '"a"')).to.equal(
-        true,
-      );
+      expect(
+        harness.pending.every(({ requests }) => requests.fields.get('if-none-match') === '"a"'),
+      ).to.equal(true);
       const { exchange } = harness.reply({ status: 304 });
       expect(exchange.body).to.equal('x');
     });

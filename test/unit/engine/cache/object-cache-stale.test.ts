@@ -108,7 +108,10 @@ describe('ObjectCache: stale answers and other methods', () => {
       for (const target of ['/a', '/b', '/c']) harness.sendRequest({ target }, { headers: FRESH });
       const headers = { location: '/a', 'content-location': 'http://evil.test/c' };
       harness.sendRequest({ method: 'POST', target: '/x' }, { status: 201, headers });
-      harness.sendRequest({ method: 'POST', target: '/x' }, { status: 201, headers: { 'content-location': 'b' } });
+      harness.sendRequest(
+        { method: 'POST', target: '/x' },
+        { status: 201, headers: { 'content-location': 'b' } },
+      );
       const results = ['/a', '/b', '/c'].map((target) =>
         trickResultOf(harness.sendRequest({ target }, { headers: FRESH })),
       );

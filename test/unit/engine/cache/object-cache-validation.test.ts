@@ -84,7 +84,9 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     it('drops what the origin withdraws', () => {
       harness.sendRequest({}, { headers: ETAG, body: 'old' });
       harness.pass(61_000);
-      expect(harness.sendRequest({}, { status: 304, headers: { 'cache-control': 'no-store' } }).body).to.equal('old');
+      expect(
+        harness.sendRequest({}, { status: 304, headers: { 'cache-control': 'no-store' } }).body,
+      ).to.equal('old');
       expect(harness.store.statistics.objects).to.equal(0);
       harness.sendRequest({}, { headers: ETAG, body: 'old' });
       harness.pass(61_000);
@@ -148,9 +150,9 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
         expect(trickResultOf(exchange)).to.equal('rhit');
         harness.pass(1_000);
       }
-      expect(trickResultOf(harness.sendRequest({ headers: { pragma: 'no-cache' } }, { headers: FRESH }))).to.equal(
-        'kmiss',
-      );
+      expect(
+        trickResultOf(harness.sendRequest({ headers: { pragma: 'no-cache' } }, { headers: FRESH })),
+      ).to.equal('kmiss');
       expect(trickResultOf(harness.send(cc('max-age=5')))).to.equal('hit');
     });
 

@@ -206,11 +206,11 @@ describe('ObjectCache', () => {
     const second = sendRequest('b', 'B');
     expect(second.sent['cache-status']).to.match(/fwd=vary-miss/);
     expect(sendRequest(undefined, 'none').body).to.equal('none');
-    expect([sendRequest('a', '-').body, sendRequest('b', '-').body, sendRequest(undefined, '-').body]).to.deep.equal([
-      'A',
-      'B',
-      'none',
-    ]);
+    expect([
+      sendRequest('a', '-').body,
+      sendRequest('b', '-').body,
+      sendRequest(undefined, '-').body,
+    ]).to.deep.equal(['A', 'B', 'none']);
     expect(sendRequest('a,b', 'AB').body).to.equal('AB');
     expect(sendRequest('a , b', '-').body, 'white space between members means nothing').to.equal('AB');
     expect(harness.fetches).to.equal(4);
@@ -247,7 +247,10 @@ describe('ObjectCache', () => {
     const large = harness.sendRequest({}, { headers: FRESH, body: 'x'.repeat(101) });
     expect(large.body.length).to.equal(101);
     expect(large.sent['cache-status']).to.match(/detail=size/);
-    const chunked = harness.sendRequest({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'x'.repeat(101) });
+    const chunked = harness.sendRequest(
+      {},
+      { headers: { ...FRESH, 'x-chunked': '1' }, body: 'x'.repeat(101) },
+    );
     expect(chunked.body.length).to.equal(101);
     expect(harness.store.statistics.objects).to.equal(0);
     harness.sendRequest({}, { headers: { ...FRESH, 'x-chunked': '1' }, body: 'x'.repeat(100) });

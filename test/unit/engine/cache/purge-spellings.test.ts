@@ -72,7 +72,10 @@ describe('purges', () => {
       );
     statuses();
     const location = 'http://a.test./b%C3%A9';
-    harness.sendRequest({ method: 'PUT', authority: 'a.test.:80', target: '/a%C3%A9' }, { headers: { location } });
+    harness.sendRequest(
+      { method: 'PUT', authority: 'a.test.:80', target: '/a%C3%A9' },
+      { headers: { location } },
+    );
     expect(statuses()).to.deep.equal(['kmiss', 'kmiss']);
   });
 });

@@ -42,9 +42,14 @@ describe('a range request', () => {
   it('costs little whatever length the backend declares', () => {
     const harness = new CacheHarness({ maxObjectBytes: 16 });
     const headers = { ...RESPONSE.headers, 'content-range': `bytes 0-15/${10 ** 14}` };
-    harness.sendRequest({ headers: { range: 'bytes=0-3' } }, { status: 206, headers, body: BODY.slice(0, 16) });
+    harness.sendRequest(
+      { headers: { range: 'bytes=0-3' } },
+      { status: 206, headers, body: BODY.slice(0, 16) },
+    );
     harness.send({ headers: { range: 'bytes=32-' } });
-    expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal(['bytes=32-47']);
+    expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal([
+      'bytes=32-47',
+    ]);
     harness.reply({ breaks: 'before' });
   });
 });

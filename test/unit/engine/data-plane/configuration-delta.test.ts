@@ -2,7 +2,10 @@ import { expect } from 'chai';
 
 import { configurationDelta, isEmptyDelta } from '../../../../src/engine/data-plane/configuration-delta.js';
 import { ConfigurationTables } from '../../../../src/engine/data-plane/configuration-tables.js';
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../../src/shared/ir/proxy-configuration.js';
+import {
+  EMPTY_CONFIGURATION,
+  type ProxyConfiguration,
+} from '../../../../src/shared/ir/proxy-configuration.js';
 import { SecretBytes } from '../../../../src/shared/util/secret-bytes.js';
 import { simpleConfiguration } from '../../../support/engine/simple-configuration.js';
 import type { VirtualHost } from '../../../../src/shared/ir/http.js';

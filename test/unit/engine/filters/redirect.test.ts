@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import type { ResponseStep } from '../../../../src/engine/exchange/exchange.js';
 import { RESPONDED, type StepOutcome } from '../../../../src/engine/exchange/contracts/step-outcome.js';
-import { Redirect } from '../../../../src/engine/filters/redirect.js';
+import { Redirect } from '../../../../src/engine/filters/compile-filters.js';
 import type { RequestRedirect } from '../../../../src/shared/ir/http-filter.js';
 import { FakeExchange, routeEntryOf } from '../../../support/engine/fake-exchange.js';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { parseRequestHead } from '../../../../src/engine/http1/parse-head.js';
 import { RawRequestHead } from '../../../../src/engine/http1/raw-heads.js';
-import { skipPlainName, skipPlainValue } from '../../../../src/engine/http1/skip-plain.js';
+import { skipPlainName, skipPlainValue } from '../../../../src/engine/http1/field-parser.js';
 import { viewOf } from '../../../../src/engine/text/view-of.js';
 
 describe('field lines, four bytes at a time', () => {

@@ -229,7 +229,9 @@ describe('Http1UpstreamConnection', () => {
     it('when the gateway closes its connections', () => {
       const busy = setUp();
       busy.connection.close();
-      expect(busy.handler.received).to.deep.equal(['failure truncated: the gateway is closing its connections']);
+      expect(busy.handler.received).to.deep.equal([
+        'failure truncated: the gateway is closing its connections',
+      ]);
       const idle = setUp();
       idle.socket.receive(`${OK}content-length: 0\r\n\r\n`);
       idle.connection.close();

@@ -105,7 +105,9 @@ const bodyOf = (text: string): BodyChunk => new BodyChunk().set(Buffer.from(text
 const control = (...frames: Buffer[]): Buffer => Buffer.concat([CONTROL_PREFACE, ...frames]);
 
 function cut(bytes: Buffer, places: readonly number[]): Buffer[] {
-  const ends = [...places.map((location) => location % (bytes.length + 1)), bytes.length].sort((a, b) => a - b);
+  const ends = [...places.map((location) => location % (bytes.length + 1)), bytes.length].sort(
+    (a, b) => a - b,
+  );
   return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
 }
 

@@ -115,7 +115,9 @@ class Fixture {
       servers: { http1: serve('http1'), http2: serve('http2') },
       streams: {
         relay: (_connection, { key }, destination, { ends, received }) => {
-          this.received.push(`relay ${key} ${destination?.next(ends.source.address) ?? '-'} ${received.length}`);
+          this.received.push(
+            `relay ${key} ${destination?.next(ends.source.address) ?? '-'} ${received.length}`,
+          );
         },
       },
       counts: {
@@ -391,7 +393,9 @@ describe('accepted connections', () => {
     }
 
     it('that do not greet in time are closed', () => {
-      const fixture = new Fixture(runtimeOf({ protocol: 'tls', settings: { readHeaderTimeoutMs: 50 }, tls: both }));
+      const fixture = new Fixture(
+        runtimeOf({ protocol: 'tls', settings: { readHeaderTimeoutMs: 50 }, tls: both }),
+      );
       const connection = fixture.accept();
       fixture.nowMs = 40;
       fixture.wheel.advance();

@@ -24,20 +24,23 @@ function explain(path: string, policy: Partial<CachePolicy> = {}): string | unde
 }
 
 describe('an explained query', () => {
-  const rows: readonly (readonly [path: string, output: string | undefined, policy?: Partial<CachePolicy>])[] =
+  const rows: readonly (readonly [
+    path: string,
+    output: string | undefined,
+    policy?: Partial<CachePolicy>,
+  ])[] = [
+    [`/api/v1/query_range?query=up&${WINDOW}`, 'cached incrementally: only missing points are fetched'],
+    [`/api/v1/query_range?query=up+%40+end()&${WINDOW}`, 'not cached: at-modifier'],
+    [`/api/v1/query_range?query=up+%40+1800000000&${WINDOW}`, 'not cached: at-modifier'],
+    [`/api/v1/query_range?query=novel(up)&${WINDOW}`, 'not cached: function-novel'],
+    ['/api/v1/labels', 'cached as a whole response'],
+    ['/api/v1/rules', undefined],
     [
-      [`/api/v1/query_range?query=up&${WINDOW}`, 'cached incrementally: only missing points are fetched'],
-      [`/api/v1/query_range?query=up+%40+end()&${WINDOW}`, 'not cached: at-modifier'],
-      [`/api/v1/query_range?query=up+%40+1800000000&${WINDOW}`, 'not cached: at-modifier'],
-      [`/api/v1/query_range?query=novel(up)&${WINDOW}`, 'not cached: function-novel'],
-      ['/api/v1/labels', 'cached as a whole response'],
-      ['/api/v1/rules', undefined],
-      [
-        `/api/v1/query_range?query=up&${WINDOW}`,
-        'refused: the query has 241 steps, at most 100 are allowed',
-        { maxQueryPoints: 100 },
-      ],
-    ];
+      `/api/v1/query_range?query=up&${WINDOW}`,
+      'refused: the query has 241 steps, at most 100 are allowed',
+      { maxQueryPoints: 100 },
+    ],
+  ];
   for (const [path, output, policy] of rows) {
     it(`${path} is ${output ?? 'no query'}`, () => {
       expect(explain(path, policy)).to.equal(output);

@@ -4,7 +4,7 @@ import { mergeSeries } from '../../../../src/engine/time-series/store/merge-seri
 import { compareLabels } from '../../../../src/engine/time-series/prometheus/compare-labels.js';
 import { readMatrix } from '../../../../src/engine/time-series/prometheus/matrix.js';
 import { addWarning, joinFrames } from '../../../../src/engine/time-series/prometheus/query-annotations.js';
-import { writeMatrix } from '../../../../src/engine/time-series/prometheus/write-matrix.js';
+import { writeMatrix } from '../../../../src/engine/time-series/prometheus/prometheus-provider.js';
 import { UncacheableResponse } from '../../../../src/engine/time-series/series.js';
 
 const response = (...series: readonly string[]): string =>
@@ -13,7 +13,10 @@ const series = (labels: object, ...points: readonly string[]): string =>
   `{"metric":${JSON.stringify(labels)},"values":[${points.join(',')}]}`;
 
 const withNotes = (name: string, ...notes: readonly string[]): string =>
-  response().replace(/\}$/, () => `,"${name}":[${notes.map((record) => `"PromQL info: ${record}"`).join(',')}]}`);
+  response().replace(
+    /\}$/,
+    () => `,"${name}":[${notes.map((record) => `"PromQL info: ${record}"`).join(',')}]}`,
+  );
 
 function merged(...responses: readonly string[]): string {
   const read = responses.map((text) => readMatrix(Buffer.from(text)));

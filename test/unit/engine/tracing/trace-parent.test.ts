@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { formatTraceParent, parseTraceParent } from '../../../../src/engine/tracing/trace-parent.js';
+import { formatTraceParent, parseTraceParent } from '../../../../src/engine/tracing/request-tracing.js';
 
 const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
 const SPAN = '00f067aa0ba902b7';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect } from 'chai';
-import { INLINING_LIMITS } from '../../../../src/engine/workers/inlining.js';
+import { INLINING_LIMITS } from '../../../../src/engine/workers/worker-handle.js';
 
 describe('inlineMore', () => {
   it('asks for what this V8 knows', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { textLine } from '../../../../src/shared/telemetry/text-lines.js';
+import { textLine } from '../../../../src/shared/telemetry/logger.js';
 
 describe('textLine', () => {
   const time = '2026-01-01T12:30:05.123Z';

@@ -1,7 +1,10 @@
 import { expect } from 'chai';
 
 import { DEFAULT_LISTENER_SETTINGS } from '../../../../src/shared/ir/listener.js';
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../../src/shared/ir/proxy-configuration.js';
+import {
+  EMPTY_CONFIGURATION,
+  type ProxyConfiguration,
+} from '../../../../src/shared/ir/proxy-configuration.js';
 import { certificateInventory } from '../../../../src/tools/management/certificate-inventory.js';
 import { SecretBytes } from '../../../../src/shared/util/secret-bytes.js';
 import { type IssuedCertificate, TestAuthority } from '../../../support/certificates.js';

@@ -1,10 +1,8 @@
 import { pathToFileURL } from 'node:url';
-
 import { expect } from 'chai';
 
 import { dashboardFiles } from '../../../../src/tools/management/dashboard-files.js';
-import { ManagementServer } from '../../../../src/tools/management/management-server.js';
-import { guardRequestData } from '../../../../src/tools/management/request-data-guard.js';
+import { guardRequestData, ManagementServer } from '../../../../src/tools/management/management-server.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 
 describe('the dashboard on the management port', () => {

@@ -2,12 +2,63 @@ import { Type } from '@sinclair/typebox';
 
 import { policySchemas } from '../../../../controls/control-definition.js';
 import { CONTROLS } from '../../../../controls/definitions.js';
-import { type Described, namespaced } from '../../schema.js';
+import { flag } from '../../../../controls/schema-parts.js';
+import { atomicList, type Described, namespaced, oneOf } from '../../schema.js';
+import { size } from '../cache-policy-parts.js';
 import { groupsOf, policyTargetRefs } from '../policy-targets.js';
 import { backends } from './backends.js';
-import { compression } from './compression.js';
-import { redirects } from './redirects.js';
-import { telemetry } from './telemetry.js';
+
+/** Which responses are compressed. */
+const compression = Type.Optional(
+  Type.Object(
+    {
+      codings: Type.Optional(
+        atomicList(oneOf(['zstd', 'br', 'gzip']), {
+          maxItems: 3,
+          description:
+            'Content codings in order of preference. Defaults to zstd, br and gzip. An empty list disables compression.',
+        }),
+      ),
+      contentTypes: Type.Optional(
+        atomicList(Type.String({ minLength: 1, maxLength: 128 }), {
+          maxItems: 128,
+          description:
+            'Media types to compress, without parameters, or * for all. Defaults to HTML, JavaScript, CSS, JSON, XML and SVG.',
+        }),
+      ),
+      minSize: size('Bodies known to be smaller are not compressed. Defaults to 256 bytes.'),
+    },
+    { description: 'Compresses responses for clients that accept it.' },
+  ),
+);
+
+/** What is recorded of requests, where the operator has it recorded at all. */
+const telemetry = Type.Optional(
+  Type.Object(
+    {
+      accessLog: flag('Whether requests are written to the access log. Defaults to true.'),
+      tracing: flag('Whether requests are traced. Defaults to true.'),
+      trustIncomingSpan: flag("Whether the client's trace is continued. Defaults to true."),
+    },
+    {
+      description:
+        'Logging and tracing of requests. accessLog and tracing require optional_telemetry: true on the class.',
+    },
+  ),
+);
+
+/** How filters of the type RequestRedirect write their Location. */
+const redirects = Type.Optional(
+  Type.Object(
+    {
+      relative: flag('Omits the host from Location if only the path changes. Defaults to false.'),
+      keepTrailingSlash: flag(
+        'Keeps a trailing slash if neither the host nor the path changes. Defaults to true.',
+      ),
+    },
+    { description: 'How RequestRedirect filters build the Location header.' },
+  ),
+);
 
 const TARGETS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 'Ingress'] as const;
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);

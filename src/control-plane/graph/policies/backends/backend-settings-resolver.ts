@@ -84,7 +84,9 @@ function settingsAt(target: string, { cache, traffic }: TargetPolicies): Backend
     winnerOf(cache.get(target))?.backends ?? {},
     ...supported.map(({ settings }) => settings.backends ?? {}),
   ].filter((settings) => !isEmpty(settings));
-  return attached.length > 0 ? attached.reduce((under, over) => mergeBackendSettings(under, over), {}) : undefined;
+  return attached.length > 0
+    ? attached.reduce((under, over) => mergeBackendSettings(under, over), {})
+    : undefined;
 }
 
 interface PolicyInputs {

@@ -60,10 +60,13 @@ export class TricksterTrafficResolver {
   resolve({ cluster, tables, routes }: TrafficInput): TricksterTraffic {
     const attached = this.#attached.of(this.#nodes.of(cluster.TricksterTrafficPolicy, tables), cluster);
     const policiesByTarget = attached.byTarget;
-    const { rules, reach } = this.#affected.follow(policiesByTarget.size > 0 ? routes : [], { attached: policiesByTarget }, (route, gateway) =>
-      route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute'
-        ? applyToRoute(route, gateway, policiesByTarget)
-        : undefined,
+    const { rules, reach } = this.#affected.follow(
+      policiesByTarget.size > 0 ? routes : [],
+      { attached: policiesByTarget },
+      (route, gateway) =>
+        route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute'
+          ? applyToRoute(route, gateway, policiesByTarget)
+          : undefined,
     );
     return { ...attached, rules, reached: reach.reached };
   }

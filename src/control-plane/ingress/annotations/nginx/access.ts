@@ -1,12 +1,12 @@
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { AnnotationReader } from '../annotation-reader.js';
+import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { readAddresses } from './addresses.js';
-import type { ReadingContext } from '../dialect.js';
-import { readExternalAuth } from './external-auth.js';
 import { exemptPaths } from './exempt-paths.js';
-import { readPasswords } from './passwords.js';
+import { readExternalAuth } from './external-auth.js';
+import { readSecretName } from './references.js';
 
 type Spec = TricksterTrafficPolicy['spec'];
 
@@ -39,4 +39,37 @@ export function readAccess(
 /** With `satisfy: any`, only an allow list can stand in for credentials. Not being denied is not enough. */
 function isRequestedWith(satisfy: 'all' | 'any', { allow }: NonNullable<Spec['ipACL']>): boolean {
   return satisfy === 'all' || allow !== undefined;
+}
+
+type Authentication = NonNullable<TricksterTrafficPolicy['spec']['authentication']>;
+
+const GUARD = { isGuard: true } as const;
+
+/** `auth-type`, `auth-secret`, `auth-secret-type` and `auth-realm`. */
+function readPasswords(
+  annotations: AnnotationReader,
+  context: ReadingContext,
+): Pick<Authentication, 'basic' | 'digest'> | undefined {
+  const type = annotations.oneOf('auth-type', ['basic', 'digest'], GUARD);
+  // The format is detected from the Secret: an htpasswd file is under the key `auth`.
+  annotations.oneOf('auth-secret-type', ['auth-file', 'auth-map'], GUARD);
+  const realm = annotations.matching('auth-realm', { form: /^[ -~]{1,256}$/, what: 'realm' });
+  const secret = readSecretName(annotations, 'auth-secret', context);
+  if (type === undefined) {
+    if (secret !== undefined)
+      annotations.refuse('auth-secret', 'has no effect without auth-type: add auth-type: basic', GUARD);
+    return undefined;
+  }
+  if (annotations.text('auth-secret') === undefined)
+    annotations.refuse('auth-type', 'has no users: add auth-secret', GUARD);
+  if (secret === undefined) return undefined;
+  const usersFrom = { name: secret };
+  if (type === 'basic') return { basic: { usersFrom, ...(realm !== undefined && { realm }) } };
+  if (realm !== undefined) return { digest: { usersFrom, realm } };
+  annotations.refuse(
+    'auth-type',
+    'is digest but has no realm: set auth-realm to the realm used in the Secret',
+    GUARD,
+  );
+  return undefined;
 }

@@ -3,12 +3,11 @@ import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/tricks
 import { overwrittenHeaders } from '../../../snippets/directive-kinds.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { SnippetPart, IngressFeatures } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
+import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
 import { readAuthCache } from './auth-cache.js';
-import { readAuthUrl, type AuthUrl } from './auth-url.js';
+import { type AuthUrl, readAuthUrl } from './auth-url.js';
 import { readConfigMapData } from './references.js';
-import { readSignIn } from './sign-in.js';
 import { readSnippet } from './snippets.js';
 
 type Service = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentication']>['service']>;
@@ -92,4 +91,35 @@ function readRequest(
     return { context: 'auth', origin: annotations.originOf(annotation), directives };
   });
   return [...generated.toReversed(), ...snippet];
+}
+
+/** nginx variables and their placeholders in `signIn.url`. */
+const PLACEHOLDERS: readonly (readonly [RegExp, string])[] = [
+  [/\$(?:pass_access_)?scheme:\/\/\$(?:best_http_|http_)?host\$(?:escaped_)?request_uri/g, '{url}'],
+  [/\$(?:escaped_)?request_uri/g, '{path}'],
+  [/\$(?:pass_access_)?scheme/g, '{scheme}'],
+  [/\$(?:(?:best_http_|http_)?host|server_name)/g, '{host}'],
+  [/\$request_method/g, '{method}'],
+];
+
+/** `auth-signin` and `auth-signin-redirect-param`. */
+function readSignIn(
+  annotations: AnnotationReader,
+): { readonly url: string; readonly parameter?: string } | undefined {
+  const parameter = annotations.matching('auth-signin-redirect-param', {
+    form: /^[A-Za-z0-9_-]+$/,
+    what: 'parameter name',
+  });
+  const text = annotations.text('auth-signin');
+  if (text === undefined) return undefined;
+  const url = PLACEHOLDERS.reduce((known, [variable, name]) => known.replace(variable, name), text)
+    // A path alone is on the host of the request.
+    .replace(/^(https|\{scheme\}):\/\/\{host\}(?=\/)/, '')
+    .replace(/^\{scheme\}:/, 'https:');
+  if (/^(https?:\/\/|\/)[^\s$]*$/.test(url)) return { url, ...(parameter !== undefined && { parameter }) };
+  annotations.refuse(
+    'auth-signin',
+    `"${text}" is not a supported URL: use no variables but $host, $scheme, $request_method and $escaped_request_uri`,
+  );
+  return undefined;
 }

@@ -41,7 +41,10 @@ function copiesTo(target: string, change: Change, { metadata }: Ingress): Ingres
 }
 
 /** Uses the standard mirror filter if it can express the annotations. */
-function toService(service: { readonly name: string; readonly port: number }, change: Change): IngressFeatures {
+function toService(
+  service: { readonly name: string; readonly port: number },
+  change: Change,
+): IngressFeatures {
   const backendRef = { group: '', kind: 'Service', ...service };
   return Object.keys(change).length > 0
     ? { mirror: { backendRef, ...change } }

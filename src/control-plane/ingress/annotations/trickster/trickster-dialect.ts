@@ -1,9 +1,24 @@
+import type { AnnotationReader } from '../annotation-reader.js';
 import type { Dialect } from '../dialect.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import { readCaching } from './caching.js';
-import { readPaths } from './paths.js';
 
 /** The gateway's own annotations. */
 export const TRICKSTER_DIALECT: Dialect = {
   prefix: 'trickstercache.org/',
   readers: [readCaching, readPaths],
 };
+
+/** `use-regex` for paths of type `ImplementationSpecific`, and `rewrite-target` for what a path has matched. */
+function readPaths(annotations: AnnotationReader): IngressFeatures {
+  const hasRegex = annotations.flag('use-regex') ?? false;
+  const text = annotations.text('rewrite-target');
+  const isPath = text?.startsWith('/') ?? false;
+  if (text !== undefined && !isPath) annotations.refuse('rewrite-target', `must be a path, not "${text}"`);
+  const replacement = isPath ? text : undefined;
+  if (!hasRegex && replacement === undefined) return {};
+  return {
+    ownPaths: { hasRegex, ...(replacement !== undefined && { replacement }) },
+    ...(hasRegex && replacement !== undefined && { requestRewriter: [['path', 'expand', replacement]] }),
+  };
+}

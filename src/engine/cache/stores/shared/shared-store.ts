@@ -1,4 +1,5 @@
 import type { StoredResponse } from '../../stored-response.js';
+import { inBatches, runsOf } from '../batches.js';
 import { type CacheKey, hashOf } from '../cache-key.js';
 import type {
   BodyWriter,
@@ -10,13 +11,15 @@ import type {
 } from '../cache-store.js';
 import { MAX_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
-import type { Purge } from '../purge.js';
-import { inBatches, runsOf } from '../batches.js';
+import { isMeant, type Purge } from '../purge.js';
 import { copyBytes } from './copy-bytes.js';
-import { descriptionBytesOf, DescriptionReader, EncodedDescription } from './description-codec.js';
+import {
+  descriptionBytesOf,
+  DescriptionReader,
+  EncodedDescription,
+  expiryPositionOf,
+} from './description-codec.js';
 import { GuardedIndex } from './guarded-index.js';
-import { purgeSlots } from './purge-slots.js';
-import { RecentViews } from './recent-views.js';
 import { SharedObject } from './shared-object.js';
 import { type PendingBody, SharedWriter, type WriterHost } from './shared-writer.js';
 import type { StoreIndex } from './store-index.js';
@@ -261,5 +264,74 @@ export class SharedStore implements CacheStore {
     if (last?.slot === slot && last.stamp === stamp && last.key.text === key.text) return last;
     const response = new DescriptionReader(this.#memory, slot).response(key.text);
     return response && new SharedObject(key, response, slot, stamp);
+  }
+}
+
+/**
+ * Removes or expires the objects in some slots that a purge matches, and returns their number. The caller
+ * must hold the lock.
+ */
+function purgeSlots(
+  memory: StoreMemory,
+  index: StoreIndex,
+  { slots, purge }: { readonly slots: readonly number[]; readonly purge: Purge },
+): number {
+  let purged = 0;
+  for (const slot of slots) {
+    if (index.stateOf(slot) !== LIVE) continue;
+    const facts = new DescriptionReader(memory, slot).facts();
+    if (!isMeant(facts, purge)) continue;
+    if (!purge.isSoft) index.remove(slot);
+    else if (facts.freshUntilMs <= purge.atMs || !expire(memory, index, { slot, atMs: purge.atMs })) continue;
+    purged++;
+  }
+  return purged;
+}
+
+/** Returns false if an earlier purge has already ended the lifetime. */
+function expire(
+  memory: StoreMemory,
+  index: StoreIndex,
+  { slot, atMs }: { readonly slot: number; readonly atMs: number },
+): boolean {
+  const at = expiryPositionOf(memory, slot);
+  if (memory.floats[at] !== 0) return false;
+  index.alter(slot, () => (memory.floats[at] = atMs));
+  return true;
+}
+
+/** The objects that a thread found under a key, and the version at the time of that lookup. */
+interface KeyView {
+  readonly version: number;
+  readonly objects: readonly SharedObject[];
+}
+
+/** The number of keys in each of the cache's two generations. */
+const HALF = 8192;
+
+/** Caches a thread's recent lookups in a shared store, so that they need not be decoded again. */
+class RecentViews {
+  #recent = new Map<string, KeyView>();
+  #before = new Map<string, KeyView>();
+
+  get(key: string): KeyView | undefined {
+    const view = this.#recent.get(key);
+    if (view) return view;
+    const old = this.#before.get(key);
+    if (old) this.set(key, old);
+    return old;
+  }
+
+  set(key: string, view: KeyView): void {
+    if (this.#recent.size >= HALF) {
+      this.#before = this.#recent;
+      this.#recent = new Map();
+    }
+    this.#recent.set(key, view);
+  }
+
+  delete(key: string): void {
+    this.#recent.delete(key);
+    this.#before.delete(key);
   }
 }

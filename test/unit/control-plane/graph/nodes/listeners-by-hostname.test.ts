@@ -2,8 +2,11 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import type { ListenerNode } from '../../../../../src/control-plane/graph/nodes/listener-node.js';
-import { listenersFor } from '../../../../../src/control-plane/graph/nodes/listeners-by-hostname.js';
-import { intersectHostnames, normalizeHostname } from '../../../../../src/control-plane/graph/references/hostname.js';
+import { listenersFor } from '../../../../../src/control-plane/graph/nodes/attachment.js';
+import {
+  intersectHostnames,
+  normalizeHostname,
+} from '../../../../../src/control-plane/graph/references/hostname.js';
 
 describe('listenersFor', () => {
   it('leaves out none of many listeners that has a host in common with the route', () => {

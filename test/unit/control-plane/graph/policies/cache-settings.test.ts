@@ -1,7 +1,10 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { mergeCacheSettings, type CacheSettings } from '../../../../../src/control-plane/graph/policies/cache-settings.js';
+import {
+  mergeCacheSettings,
+  type CacheSettings,
+} from '../../../../../src/control-plane/graph/policies/cache-settings.js';
 import type { HeaderEdit } from '../../../../../src/control-plane/graph/policies/header-edits.js';
 import { parseCacheSettings } from '../../../../../src/control-plane/graph/policies/parse-cache-settings.js';
 import { toCachePolicy } from '../../../../../src/control-plane/translation/cache-policies.js';

@@ -1,7 +1,10 @@
 import { expect } from 'chai';
 
 import { resolveHost } from '../../../../../src/engine/transport/resolve-host.js';
-import { findDestinationFault, namedEndpoint } from '../../../../../src/control-plane/graph/references/destination.js';
+import {
+  findDestinationFault,
+  namedEndpoint,
+} from '../../../../../src/control-plane/graph/references/destination.js';
 
 const IN_CLUSTER = { allowedLocalNetworks: [] };
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { LineSplitter } from '../../../../../src/control-plane/kube/client/line-splitter.js';
+import { LineSplitter } from '../../../../../src/control-plane/kube/client/http-kube-client.js';
 
 describe('kube/line-splitter', () => {
   it('finds the same lines wherever the stream is cut, also inside a character', () => {

@@ -1,12 +1,14 @@
 import { expect } from 'chai';
 
-import { EventRecorder } from '../../../../../src/control-plane/kube/events/event-recorder.js';
-import { KubeApiError, refusal } from '../../../../../src/control-plane/kube/client/kube-api-error.js';
 import { valueAt } from '../../../../../src/control-plane/kube/client/json.js';
+import { KubeApiError, refusal } from '../../../../../src/control-plane/kube/client/kube-api-error.js';
 import type { LeadershipTerm } from '../../../../../src/control-plane/kube/election/leadership.js';
-import type { ObjectEvent } from '../../../../../src/control-plane/kube/events/object-event.js';
+import {
+  EventRecorder,
+  type ObjectEvent,
+} from '../../../../../src/control-plane/kube/events/event-recorder.js';
 import { MemoryApi } from '../../../../support/kube/memory-api.js';
-import { recordingLogger, type LogLine } from '../../../../support/kube/objects.js';
+import { type LogLine, recordingLogger } from '../../../../support/kube/objects.js';
 import { ManualClock } from '../../../../support/manual-clock.js';
 
 const gateway = {

@@ -4,7 +4,10 @@ import { lastValueFrom, of } from 'rxjs';
 
 import type { KubernetesObject } from '../../../../../src/control-plane/apis/meta.js';
 import { parseObject } from '../../../../../src/control-plane/apis/validate.js';
-import { withUnknownValues, withoutCrdDefaults } from '../../../../../src/control-plane/kube/watch/crd-defaults.js';
+import {
+  withUnknownValues,
+  withoutCrdDefaults,
+} from '../../../../../src/control-plane/kube/watch/crd-defaults.js';
 import { recordingLogger } from '../../../../support/kube/objects.js';
 
 const SERVED = { group: 'gateway.networking.k8s.io', version: 'v1', plural: 'gateways', namespaced: true };

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { Nonces } from '../../../../../src/controls/authentication/digest/digest-nonces.js';
+import { Nonces } from '../../../../../src/controls/authentication/digest/step.js';
 import { createCountMemory } from '../../../../../src/controls/rate-limit/count-memory.js';
 import { Signer } from '../../../../../src/engine/filters/signer.js';
 

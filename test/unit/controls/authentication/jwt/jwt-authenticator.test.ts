@@ -1,7 +1,9 @@
 import { expect } from 'chai';
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
+
 import type { Verdict } from '../../../../../src/controls/authentication/authenticator.js';
 import {
+  BEARER,
   JwtAuthenticator,
   type JwtOptions,
 } from '../../../../../src/controls/authentication/jwt/jwt-authenticator.js';
@@ -10,7 +12,6 @@ import {
   RemoteKeys,
   type SigningKeys,
 } from '../../../../../src/controls/authentication/jwt/signing-keys.js';
-import { BEARER } from '../../../../../src/controls/authentication/jwt/token-locations.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 const NOW_MS = 1_800_000_000_000;
@@ -148,8 +149,12 @@ describe('bearer tokens', () => {
         'Bearer realm="shop", error="insufficient_scope", error_description="the token lacks a required scope", scope="read write"',
       ],
     });
-    expect(await sendRequest(scoped, await first.sign({ scope: 'write read' }))).to.include({ allowed: true });
-    expect(await sendRequest(scoped, await first.sign({ scp: ['read', 'write'] }))).to.include({ allowed: true });
+    expect(await sendRequest(scoped, await first.sign({ scope: 'write read' }))).to.include({
+      allowed: true,
+    });
+    expect(await sendRequest(scoped, await first.sign({ scp: ['read', 'write'] }))).to.include({
+      allowed: true,
+    });
     const claimed = authenticator({
       requiredClaims: [
         { claim: 'groups', values: ['ops', 'dev'] },
@@ -230,7 +235,9 @@ describe('bearer tokens', () => {
       expect(await sendRequest(tested, await first.sign({}))).to.include({ allowed: true });
       isDown = true;
       nowMs += 40 * 60_000;
-      expect(await sendRequest(tested, await first.sign({ exp: nowMs / 1000 + 60 }))).to.include({ allowed: true });
+      expect(await sendRequest(tested, await first.sign({ exp: nowMs / 1000 + 60 }))).to.include({
+        allowed: true,
+      });
       expect(faults).to.deep.equal(['ECONNREFUSED', 'ECONNREFUSED']);
     });
 

@@ -34,7 +34,8 @@ describe('the report of storing', () => {
   it('names the reason that was seen most over all workers', () => {
     const { report, workers, counts } = setup();
     const [one, two] = workers;
-    for (let i = 0; i < 4; i++) one.sendRequest({ target: `/${i}` }, { headers: { 'cache-control': 'private' } });
+    for (let i = 0; i < 4; i++)
+      one.sendRequest({ target: `/${i}` }, { headers: { 'cache-control': 'private' } });
     expect(refusals(report), 'too few answers to say anything').to.deep.equal([]);
     for (let i = 0; i < 16; i++) two.sendRequest({ target: `/${i}` });
     expect(refusals(report)).to.deep.equal(['no-lifetime']);

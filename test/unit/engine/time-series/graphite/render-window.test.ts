@@ -1,7 +1,9 @@
 import { expect } from 'chai';
 
-import { looksBack } from '../../../../../src/engine/time-series/graphite/graphite-target.js';
-import { readRenderRequest } from '../../../../../src/engine/time-series/graphite/render-request.js';
+import {
+  looksBack,
+  readRenderRequest,
+} from '../../../../../src/engine/time-series/graphite/render-request.js';
 import { parametersFor, renderWindow } from '../../../../../src/engine/time-series/graphite/render-window.js';
 import { NotSplittable } from '../../../../../src/engine/time-series/syntax/statement-tokens.js';
 

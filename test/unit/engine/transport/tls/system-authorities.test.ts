@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { TestAuthority } from '../../../../support/certificates.js';
 import { TemporaryDirectory } from '../../../../support/temporary-directory.js';
 
-const MODULE = new URL('../../../../../src/engine/transport/tls/system-authorities.ts', import.meta.url).href;
+const MODULE = new URL('../../../../../src/engine/transport/tls/secure-contexts.ts', import.meta.url).href;
 
 describe('systemAuthorities', () => {
   const directory = new TemporaryDirectory();

@@ -28,7 +28,10 @@ describe('a long list', () => {
           }
         }
         expect(JSON.stringify(list)).to.equal(JSON.stringify(array));
-        expect(numbers(list.length + 1).map((position) => list.at(position))).to.deep.equal([...array, undefined]);
+        expect(numbers(list.length + 1).map((position) => list.at(position))).to.deep.equal([
+          ...array,
+          undefined,
+        ]);
         expect([
           list.at(-1),
           list.find(isOdd),

@@ -6,7 +6,7 @@ import { HEAP_FLAGS } from '../../../../../src/shared/util/process/heap.js';
 function megabytes(program: string): number[] {
   const whole = `
     import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
-    import { compactHeap, limitHeaps } from './src/util/process/heap.ts';
+    import { compactHeap, limitHeaps } from './src/shared/util/process/heap.ts';
     const many = () => Array.from({ length: 2e6 }, (_, n) => ({ n }));
     const young = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size;
     ${program}`;

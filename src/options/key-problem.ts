@@ -1,4 +1,0 @@
-export interface KeyProblem {
-  readonly key: string;
-  readonly problem: string;
-}
