@@ -26,4 +26,4 @@ const tools = await runTools([
   ...onFiles('format', ['prettier', '--check', '--ignore-unknown', '--log-level', 'warn'], changed),
 ]);
 const tests = relatedTests(changed);
-summarize(tools, await runMocha(tests.length > 0 ? [tests] : []));
+summarize([...tools, ...(await runMocha(tests.length > 0 ? [tests] : []))]);

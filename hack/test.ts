@@ -36,10 +36,10 @@ const batches = [
 if (process.env['COVERAGE'] === '1') {
   rmSync('coverage', { recursive: true, force: true });
   const tests = await runMocha(batches, { NODE_V8_COVERAGE: path.resolve('coverage/tmp') });
-  const isCovered = await runTool({
+  const coverage = await runTool({
     name: 'coverage',
     command: ['c8', 'report', '--merge-async'],
     isShown: true,
   });
-  summarize([...tools, isCovered], tests);
-} else summarize(tools, await runMocha(batches));
+  summarize([...tools, coverage, ...tests]);
+} else summarize([...tools, ...(await runMocha(batches))]);

@@ -1,16 +1,11 @@
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 
-import { inParallel, runTool } from './run-tool.js';
+import { inParallel, type Outcome, runTool } from './run-tool.js';
 
 /** Each job starts threads and processes of its own, so more jobs than this gain little. */
 const MAX_JOBS = 4;
-const OPTIONS = ['--forbid-only', '--forbid-pending', '--reporter', 'hack/testing/counting-reporter.cjs'];
-
-export interface Counts {
-  readonly passed: number;
-  readonly failed: number;
-}
+const OPTIONS = ['--forbid-only', '--forbid-pending', '--reporter', 'hack/testing/outcome-reporter.cjs'];
 
 /** Test files in batches of one size. Each batch gets a new process, which returns the address space of its caches. */
 export function batchesOf(pattern: string, size: number): readonly (readonly string[])[] {
@@ -24,40 +19,43 @@ export function batchesOf(pattern: string, size: number): readonly (readonly str
 export async function runMocha(
   batches: readonly (readonly string[])[],
   environment: NodeJS.ProcessEnv = {},
-): Promise<Counts> {
+): Promise<readonly Outcome[]> {
   rmSync('build/test', { recursive: true, force: true });
   mkdirSync('build/test', { recursive: true });
-  const counts = await inParallel(
+  return inParallel(
     [...batches.entries()],
     Math.min(MAX_JOBS, availableParallelism()),
     async ([index, files]) => {
-      const COUNTS_FILE = `build/test/counts-${index}.json`;
+      const OUTCOME_FILE = `build/test/outcome-${index}.json`;
       const name = `tests ${index + 1}/${batches.length}`;
-      const ok = await runTool(
+      const mocha = await runTool(
         { name, command: ['mocha', ...OPTIONS, ...files] },
-        { ...environment, COUNTS_FILE },
+        { ...environment, OUTCOME_FILE },
       );
-      const { passed, failed } = readCounts(COUNTS_FILE);
-      return { passed, failed: ok ? failed : Math.max(failed, 1) };
+      const { passed, failures, running } = readReport(OUTCOME_FILE);
+      if (running !== undefined)
+        return { passed, failures: [...failures, `${running}: the test process crashed`] };
+      const isUnexplained = mocha.failures.length > 0 && failures.length === 0;
+      return {
+        passed,
+        failures: isUnexplained ? [`${name}: mocha failed outside a test, in ${files.join(' ')}`] : failures,
+      };
     },
   );
-  return counts.reduce((a, b) => ({ passed: a.passed + b.passed, failed: a.failed + b.failed }), {
-    passed: 0,
-    failed: 0,
-  });
 }
 
-/** Prints the closing line and sets the exit code. Each tool counts as one test. */
-export function summarize(tools: readonly boolean[], tests: Counts): void {
-  const passed = tests.passed + tools.filter((ok) => ok).length;
-  const failed = tests.failed + tools.filter((ok) => !ok).length;
-  console.log(`${String(passed)} passed, ${String(failed)} failed`);
-  process.exitCode = failed === 0 ? 0 : 1;
+/** Names every failure, prints the closing line and sets the exit code. */
+export function summarize(outcomes: readonly Outcome[]): void {
+  const passed = outcomes.reduce((sum, outcome) => sum + outcome.passed, 0);
+  const failures = outcomes.flatMap((outcome) => outcome.failures);
+  for (const failure of failures) console.log(`FAILED ${failure}`);
+  console.log(`${String(passed)} passed, ${String(failures.length)} failed`);
+  process.exitCode = failures.length === 0 ? 0 : 1;
 }
 
-function readCounts(file: string): Counts {
-  // The reporter writes this file last. If it is missing, mocha did not finish.
-  if (!existsSync(file)) return { passed: 0, failed: 1 };
-  const counts = JSON.parse(readFileSync(file, 'utf8')) as Record<'passes' | 'failures' | 'pending', number>;
-  return { passed: counts.passes, failed: counts.failures + counts.pending };
+/** What the reporter writes. `running` names the test or suite that has not finished. */
+type Report = Outcome & { readonly running?: string };
+
+function readReport(file: string): Report {
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Report) : { passed: 0, failures: [] };
 }

@@ -7,6 +7,12 @@ export interface Tool {
   readonly isShown?: boolean;
 }
 
+export interface Outcome {
+  readonly passed: number;
+  /** The name of each failed test or tool. */
+  readonly failures: readonly string[];
+}
+
 export const TYPES: Tool = {
   name: 'types',
   command: ['node', 'node_modules/typescript-native/bin/tsc', '--noEmit', '-p', 'tsconfig.json'],
@@ -14,12 +20,12 @@ export const TYPES: Tool = {
 
 /**
  * Runs a program of the project's packages, and prints one line with its result. The program's own output is printed if it
- * fails or `isShown` is set. Resolves to true if it succeeded.
+ * fails or `isShown` is set. The program counts as one test.
  */
 export async function runTool(
   { name, command: [program = '', ...words], isShown }: Tool,
   environment: NodeJS.ProcessEnv = {},
-): Promise<boolean> {
+): Promise<Outcome> {
   const started = performance.now();
   const env = {
     ...process.env,
@@ -37,10 +43,10 @@ export async function runTool(
   });
   if (!ok || isShown) process.stdout.write(Buffer.concat(output));
   console.log(`${ok ? 'ok  ' : 'FAIL'} ${name} (${((performance.now() - started) / 1000).toFixed(1)} s)`);
-  return ok;
+  return ok ? { passed: 1, failures: [] } : { passed: 0, failures: [name] };
 }
 
-export function runTools(tools: readonly Tool[]): Promise<readonly boolean[]> {
+export function runTools(tools: readonly Tool[]): Promise<readonly Outcome[]> {
   return inParallel(tools, 2, (tool) => runTool(tool));
 }
 

@@ -1,0 +1,23 @@
+/**
+ * Prints dots, and keeps the outcome so far in the file that OUTCOME_FILE names. The file is written before each test, so
+ * it names the test during which the process crashed.
+ */
+const { writeFileSync } = require('node:fs');
+const path = require('node:path');
+const { reporters } = require('mocha');
+
+const nameOf = (test) => `${path.relative('', test.file ?? test.parent?.file ?? '')}: ${test.fullTitle()}`;
+
+module.exports = class OutcomeReporter extends reporters.Dot {
+  constructor(runner, options) {
+    super(runner, options);
+    const file = process.env.OUTCOME_FILE;
+    if (!file) return;
+    const failures = [];
+    const write = (running) =>
+      writeFileSync(file, JSON.stringify({ passed: this.stats.passes, failures, running }));
+    for (const event of ['suite', 'test']) runner.on(event, (started) => write(nameOf(started)));
+    for (const event of ['fail', 'pending']) runner.on(event, (test) => failures.push(nameOf(test)));
+    runner.once('end', () => write());
+  }
+};
