@@ -9,7 +9,7 @@
  * attempts → tap → response steps (backend's, then rule's) → client.
  */
 import type { ContentCoding, Compression, RetryPolicy } from '../../shared/ir/http.js';
-import type { WriteOutcome } from '../transport/transport.js';
+import type { FileSpan, WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
@@ -95,6 +95,12 @@ export interface Exchange extends ExchangeRecord {
   /** Like `respondHead`, with a head that other exchanges share. Response steps get a copy of it. */
   respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
   respondData(chunk: BodyChunk): WriteOutcome;
+  /** See `DownstreamStream.sendFile`. After undefined, the caller reads the bytes and uses `respondData`. */
+  respondFile(span: FileSpan): WriteOutcome | undefined;
+  /** During `ResponseTap.onData`: this chunk and the later ones go to the tap alone, and `source` continues the response. */
+  divert(source: ResponseSource): void;
+  /** The tap is no longer behind, so the backend's response may flow again. */
+  resumeBackend(): void;
   respondTrailers(fields: Fields): void;
   /** The response cannot be completed: the client must notice. */
   respondAbort(detail: string): void;
@@ -242,7 +248,9 @@ export interface ResponseTap {
    * head.
    */
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict;
-  /** Must copy the bytes that it keeps, and cannot delay the response. `chunk.last` is followed by `onEnd`. */
+  /** If true after `onData`, the backend's response pauses until the tap calls `Exchange.resumeBackend`. */
+  readonly isBehind?: boolean;
+  /** Must copy the bytes that it keeps. `chunk.last` is followed by `onEnd`. */
   onData(chunk: BodyChunk): void;
   /** The response is complete. */
   onEnd(trailers: Fields | undefined): void;

@@ -349,6 +349,10 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.#upstream?.resume();
   }
 
+  protected override resumeUpstream(): void {
+    this.#upstream?.resume();
+  }
+
   protected override abortUpstream(isLate = false): void {
     this.#upstream?.abort(isLate);
     this.#upstream = undefined;

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 import type { Compression, ContentCoding } from '../../shared/ir/http.js';
 import * as counter from '../../shared/telemetry/engine-counters.js';
 import { MemoryLease } from '../../shared/util/memory-budget.js';
-import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
+import { FAILED, PENDING, WRITTEN, type FileSpan, type WriteOutcome } from '../transport/transport.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { CompressedStream } from './body/compressed-stream.js';
 import { alignNotModified, CompressibleHead } from './compression/compressible-head.js';
@@ -76,6 +76,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   /** Called when the client disconnects. */
   abstract onRequestAbort(detail: string): void;
   abstract onResponseDrain(): void;
+  protected abstract resumeUpstream(): void;
   /** Abandons the backend request. */
   protected abstract abortUpstream(): void;
 
@@ -191,6 +192,26 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     return this.closed ? FAILED : this.#send(chunk);
   }
 
+  respondFile(span: FileSpan): WriteOutcome | undefined {
+    if (this.closed) return FAILED;
+    const { length } = span;
+    const outcome = this.stream.sendFile?.(span);
+    this.responseBytes += length - span.length;
+    this.isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) this.onRequestAbort('the client disconnected');
+    return outcome;
+  }
+
+  divert(source: ResponseSource): void {
+    this.#swallowing = true;
+    this.source = source;
+  }
+
+  resumeBackend(): void {
+    // A client that has not taken a relayed chunk still uses the backend's buffer.
+    if (this.#swallowing || !this.isHeldUp) this.resumeUpstream();
+  }
+
   respondTrailers(trailers: Fields): void {
     if (this.closed) return;
     this.stream.sendTrailers(trailers);
@@ -213,7 +234,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   protected relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const isSwallowed = this.tap !== undefined && this.#swallows(this.tap, head, chunk);
     if (chunk.last) this.#endTap(undefined);
-    if (isSwallowed) return WRITTEN;
+    if (isSwallowed) return this.tap?.isBehind === true ? PENDING : WRITTEN;
     this.responded = true;
     return this.#relay(head, chunk, this.upstreamHeadAt);
   }
@@ -230,7 +251,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
    */
   protected relayData(chunk: BodyChunk): WriteOutcome {
     if (chunk.last && !this.tunnel) this.#endTap(undefined);
-    return this.#swallowing ? WRITTEN : this.#send(chunk);
+    const outcome = this.#swallowing ? WRITTEN : this.#send(chunk);
+    return outcome === WRITTEN && this.tap?.isBehind === true ? PENDING : outcome;
   }
 
   protected relayTrailers(trailers: Fields): void {

@@ -4,7 +4,7 @@ import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { TunnelEnd } from '../exchange/tunnel.js';
-import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
+import { FAILED, PENDING, type FileSpan, type WriteOutcome } from '../transport/transport.js';
 import type { Http1Worker } from './http1-worker.js';
 import type { RawRequestHead } from './raw-heads.js';
 import { SERVING, type RequestReader } from './request-reader.js';
@@ -137,6 +137,12 @@ export class Http1DownstreamStream implements DownstreamStream {
     const outcome = this.#response.data(chunk);
     if (chunk.last && this.#response.framing === FRAMING_TUNNEL) this.#connection.onTunnelOutputEnd();
     return this.#written(outcome);
+  }
+
+  sendFile(span: FileSpan): WriteOutcome | undefined {
+    if (this.#requests.phase !== SERVING) return FAILED;
+    const outcome = this.#response.file(span);
+    return outcome === undefined ? undefined : this.#written(outcome);
   }
 
   sendTrailers(fields: Fields): void {

@@ -4,7 +4,14 @@ import { gatewayResponse } from '../exchange/responses/gateway-response.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { PooledBuffer } from '../transport/buffer-pool.js';
-import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../transport/transport.js';
+import {
+  FAILED,
+  PENDING,
+  WRITTEN,
+  type Connection,
+  type FileSpan,
+  type WriteOutcome,
+} from '../transport/transport.js';
 import {
   CHUNK_END_BYTES,
   CHUNK_SIZE_BYTES,
@@ -198,6 +205,16 @@ export class ResponseWriter {
         this.done = chunk.last;
         return length === 0 ? WRITTEN : this.write(chunk.view());
     }
+  }
+
+  /** Only a body with a length needs no framing around the bytes of a file. */
+  file(span: FileSpan): WriteOutcome | undefined {
+    const { length } = span;
+    if (this.framing !== FRAMING_LENGTH || length > this.#left) return undefined;
+    const outcome = this.#transport.sendFile?.(span);
+    this.#left -= length - span.length;
+    if (outcome === PENDING) this.pending = true;
+    return outcome;
   }
 
   trailers(fields: Fields): WriteOutcome {

@@ -40,6 +40,13 @@ export type WriteOutcome = typeof WRITTEN | typeof PENDING | typeof FAILED;
  */
 export const PROBE_AFTER_MS = 60_000;
 
+/** A part of an open file. Sending it advances `offset` and reduces `length` by the bytes that were sent. */
+export interface FileSpan {
+  fd: number;
+  offset: number;
+  length: number;
+}
+
 export interface Transport {
   readonly name: 'net' | 'handle' | 'epoll';
   /** The transport's connections process a handshake only after {@link Connection.secure} has returned. */
@@ -189,6 +196,12 @@ export interface Connection {
    * false.
    */
   writeCopy?(buffer: Buffer, start: number, end: number): boolean;
+  /**
+   * Sends as much of the span as the kernel accepts now, with `sendfile`. After `PENDING`, offer the rest again on `onDrain`.
+   * The descriptor is not kept, but the kernel may read the sent pages later, so they must never be overwritten. Returns
+   * undefined, and does nothing, on a connection with TLS. A file that ends early fails the connection.
+   */
+  sendFile?(span: FileSpan): WriteOutcome | undefined;
   /** Sends FIN (and the TLS close alert) after everything written. Reading continues. */
   end(): void;
   /**

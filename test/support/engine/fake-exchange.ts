@@ -167,6 +167,18 @@ export class FakeExchange implements Exchange {
     this.#end();
   }
 
+  respondFile(): undefined {
+    return undefined;
+  }
+
+  divert(): void {
+    throw new Error('a fake exchange has no backend to divert');
+  }
+
+  resumeBackend(): void {
+    // Its backend is never paused.
+  }
+
   respondAbort(detail: string): void {
     this.aborted = detail;
     this.onSettled();

@@ -1,5 +1,5 @@
 import type { ListenerSettings } from '../../../shared/ir/listener.js';
-import type { PeerCertificate, WriteOutcome } from '../../transport/transport.js';
+import type { FileSpan, PeerCertificate, WriteOutcome } from '../../transport/transport.js';
 import type { Fields } from '../message/fields.js';
 import type { ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
@@ -52,6 +52,8 @@ export interface DownstreamStream {
    */
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
   sendData(chunk: BodyChunk): WriteOutcome;
+  /** See `Connection.sendFile`. It never ends the response. A stream that has to see the bytes omits it or returns undefined. */
+  sendFile?(span: FileSpan): WriteOutcome | undefined;
   /** Ends the response. If the client does not support trailers, they are dropped and the response ends normally. */
   sendTrailers(fields: Fields): void;
   /** The response cannot be completed: the client must notice (connection closed, RST_STREAM). */

@@ -3,6 +3,7 @@ import { CONNECT_TIMEOUT, toSystemError } from '../transport-faults.js';
 import type {
   Connection,
   ConnectionHandler,
+  FileSpan,
   PeerCertificate,
   ServerTlsOptions,
   TlsSession,
@@ -116,6 +117,10 @@ export class EpollConnection extends EpollStream implements Connection {
 
   override writeConstant(bytes: Buffer): WriteOutcome {
     return this.#secured ? this.#secured.write(bytes) : super.writeConstant(bytes);
+  }
+
+  override sendFile(span: FileSpan): WriteOutcome | undefined {
+    return this.#secured ? undefined : super.sendFile(span);
   }
 
   override end(): void {

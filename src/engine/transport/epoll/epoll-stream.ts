@@ -5,13 +5,14 @@ import {
   PENDING,
   WRITTEN,
   type ConnectionHandler,
+  type FileSpan,
   type TransportError,
   type WriteOutcome,
 } from '../transport.js';
 import type { BatchedWriter } from '../write-batch.js';
 import { EPOLLERR, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLPRI, EPOLLRDHUP, STREAM_EVENTS } from './reactor.js';
 import type { Reactor, Watcher } from './reactor.js';
-import { sendQueue } from './send-queue.js';
+import { sendQueue, sendSpan } from './send-queue.js';
 import { WOULD_BLOCK } from './system-calls.js';
 import { JOINT_BYTES, type JointSender } from './joint-sends.js';
 import { AHEAD_BYTES, type PreliminaryReader, type ReadAhead } from './read-ahead.js';
@@ -63,6 +64,8 @@ export abstract class EpollStream
   #batched = 0;
   /** The data that the kernel has not accepted yet. */
   #queue: Buffer[] | undefined = undefined;
+  /** Bytes of a file follow the batched writes at once, and may share a segment with them. */
+  #isFileNext = false;
   #isEnding = false;
   #hasPeerEnded = false;
   #isDeferred = false;
@@ -265,10 +268,25 @@ export abstract class EpollStream
     return WRITTEN;
   }
 
+  sendFile(span: FileSpan): WriteOutcome | undefined {
+    this.#isFileNext = true;
+    if (this.#batched > 0) this.reactor.batch.flush();
+    this.#isFileNext = false;
+    if (this.isClosed || this.#isEnding) return FAILED;
+    if (this.#isFree()) {
+      const status = sendSpan(this.reactor.system, this.fd, span);
+      if (status !== 0) this.fail(status);
+      if (status !== 0 || span.length === 0) return status === 0 ? WRITTEN : FAILED;
+      this.#awaitRoom([]);
+    }
+    this.#owesDrain = true;
+    return PENDING;
+  }
+
   writeBatched(buffer: Buffer, start: number, end: number): boolean {
     this.#batched -= end - start;
     if (this.isClosed) return true;
-    if (this.#batched === 0 && this.#isFree() && end - start <= JOINT_BYTES)
+    if (this.#batched === 0 && this.#isFree() && !this.#isFileNext && end - start <= JOINT_BYTES)
       this.reactor.sends.add(this, buffer, start, end);
     else this.#send(buffer, start, end, end - start <= JOINT_BYTES);
     if (this.#isEnding) this.#shutWhenIdle();
@@ -302,7 +320,7 @@ export abstract class EpollStream
   /** With `isLent`, the buffer is borrowed, so bytes that have to be queued are copied. */
   #send(buffer: Buffer, start: number, end: number, isLent: boolean): void {
     // A short response and the FIN are sent in one segment.
-    const isFollowed = this.#isEnding || this.#batched > 0;
+    const isFollowed = this.#isEnding || this.#batched > 0 || this.#isFileNext;
     const sent = this.#queue ? 0 : this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed });
     if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), isLent);
   }

@@ -1,3 +1,5 @@
+import { constants } from 'node:os';
+import type { FileSpan } from '../transport.js';
 import { MAX_VECTORS, WOULD_BLOCK, type SystemCalls } from './system-calls.js';
 
 /**
@@ -20,6 +22,19 @@ export function sendQueue(system: SystemCalls, fd: number, queue: Buffer[]): num
     }
     queue.splice(0, whole);
     if (whole < offered) break;
+  }
+  return 0;
+}
+
+/** Sends the span until it is empty or the kernel has no room. Returns 0 or a negative errno. */
+export function sendSpan(system: SystemCalls, fd: number, span: FileSpan): number {
+  // A short count may also mean that the file ends there, which only another call reveals.
+  while (span.length > 0) {
+    const sent = system.sendFile(fd, span);
+    if (sent === 0) return -constants.errno.EIO;
+    if (sent < 0) return sent === WOULD_BLOCK ? 0 : sent;
+    span.offset += sent;
+    span.length -= sent;
   }
   return 0;
 }

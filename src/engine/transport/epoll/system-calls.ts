@@ -9,6 +9,7 @@
 import { constants } from 'node:os';
 import type Koffi from 'koffi';
 import { loadKoffi } from '../load-koffi.js';
+import type { FileSpan } from '../transport.js';
 
 export const AF_INET = 2;
 export const AF_INET6 = 10;
@@ -79,6 +80,7 @@ const PROTOTYPES = {
   sendAt: 'int send(int, uintptr_t, size_t, int)',
   sendto: 'int sendto(int, void *, size_t, int, void *, uint32_t)',
   writev: 'int writev(int, void *, int)',
+  sendfile: 'int sendfile(int, int, uintptr_t, size_t)',
   shutdown: 'int shutdown(int, int)',
   close: 'int close(int)',
   fcntl: 'int fcntl(int, int, long)',
@@ -129,6 +131,8 @@ export class SystemCalls {
   /** The second word stays 0: it is the time of `SO_LINGER`, and other options do not read it. */
   readonly #option = new Int32Array(2);
   readonly #event: Pinned<Int32Array>;
+  /** A 64-bit file offset, low word first. */
+  readonly #offset: Pinned<Uint32Array>;
   readonly #vectors = new BigUint64Array(2 * MAX_VECTORS);
   /** The buffer whose address was read last, usually that of a batch. */
   #addressed: Pinned<Buffer> | undefined = undefined;
@@ -139,6 +143,7 @@ export class SystemCalls {
     this.#koffi = koffi;
     this.#c = { ...(Object.fromEntries(functions) as Library) };
     this.#length = this.pin(new Uint32Array(1));
+    this.#offset = this.pin(new Uint32Array(2));
     this.#event = this.pin(new Int32Array(EVENT_WORDS));
   }
 
@@ -225,6 +230,13 @@ export class SystemCalls {
       if (++count === MAX_VECTORS) break;
     }
     return this.#result(this.#c.writev(fd, this.#vectors, count));
+  }
+
+  sendFile(fd: number, file: FileSpan): number {
+    const { view, address } = this.#offset;
+    view[0] = file.offset;
+    view[1] = file.offset / 2 ** 32;
+    return this.#result(this.#c.sendfile(fd, file.fd, address, file.length));
   }
 
   shutdown(fd: number): number {
