@@ -1,0 +1,164 @@
+import { hash, X509Certificate } from 'node:crypto';
+import { renameSync } from 'node:fs';
+import path from 'node:path';
+
+import { type Browser, chromium } from 'playwright-core';
+import { stringify } from 'yaml';
+
+import { TestAuthority } from '../../../test/support/certificates.js';
+import { merged } from '../../../test/support/docs/example-state.js';
+import { freePort } from '../../../test/support/free-port.js';
+import { until } from '../../../test/support/until.js';
+import { fromManual, type Manifest, sampleManifests, service } from './manifests.js';
+import { installDebian, ROOT } from './packages.js';
+import type { Server, TestRun } from './test-run.js';
+
+/** Chromium resolves every name under example.com to loopback. Other clients use `localhost`. */
+const CERTIFICATE_NAMES = ['localhost', '*.example.com'];
+
+export interface GatewaySetup {
+  /** The loopback port behind the sample's Service `shop`. */
+  readonly backendPort?: number;
+  /** Like `kubectl apply`, each object replaces an earlier one with the same kind and name. */
+  readonly objects?: readonly Manifest[];
+  /** Merged into the configuration file. */
+  readonly configuration?: object;
+}
+
+type Ports = Readonly<Record<'http' | 'https' | 'management' | 'metrics', number>>;
+
+/**
+ * The built gateway with two workers and default settings. It serves the sample application without its cache
+ * policy, on the Gateway of the HTTP/3 guide. The route `shop` also matches `localhost`.
+ */
+export class Gateway {
+  readonly ports: Ports;
+  /** The PEM file of the CA that clients must trust. */
+  readonly caFile: string;
+  /** The bearer token for actions on the management port. */
+  readonly managementToken = 'management-token-of-the-tests';
+  readonly #run: TestRun;
+  readonly #folder: string;
+  readonly #authority = new TestAuthority();
+  readonly #certificate = this.#authority.server(CERTIFICATE_NAMES);
+  #server: Server | undefined;
+
+  private constructor(run: TestRun, ports: Ports) {
+    this.#run = run;
+    this.ports = ports;
+    this.#folder = `gateway-${ports.http}`;
+    this.caFile = this.#write('ca/ca.crt', this.#authority.certificate);
+  }
+
+  /** Chooses the ports, for applications that must know their public URL before the gateway starts. */
+  static async create(run: TestRun): Promise<Gateway> {
+    const [http, https] = [await freePort(), await freePort()];
+    return new Gateway(run, { http, https, management: await freePort(), metrics: await freePort() });
+  }
+
+  static async start(run: TestRun, setup: GatewaySetup): Promise<Gateway> {
+    const gateway = await Gateway.create(run);
+    await gateway.start(setup);
+    return gateway;
+  }
+
+  get managementUrl(): string {
+    return `http://127.0.0.1:${this.ports.management}`;
+  }
+
+  /** The origin of a listener, without a trailing slash. */
+  url(scheme: 'http' | 'https' = 'https', host = 'localhost'): string {
+    return `${scheme}://${host}:${this.ports[scheme]}`;
+  }
+
+  log(): string {
+    return this.#server?.output() ?? '';
+  }
+
+  /** Resolves when the gateway is ready. A gateway that is running is restarted. */
+  async start(setup: GatewaySetup): Promise<void> {
+    await this.stop();
+    this.#writeObjects(setup);
+    const defaults = {
+      kubernetes: { defaults: { addressing: 'pool' } },
+      engine: { workers: 2 },
+      mgmt: { listen_port: this.ports.management, token_file: this.#write('token', this.managementToken) },
+      metrics: { listen_address: '127.0.0.1', listen_port: this.ports.metrics },
+    };
+    const config = this.#write('config.yaml', stringify(merged(defaults, setup.configuration ?? {})));
+    const args = [path.join(ROOT, 'dist/src/main.js'), 'run', '--config', config, '--source', this.#at('objects')];
+    this.#server = await this.#run.start(process.execPath, args, {
+      port: this.ports.management,
+      isReady: async () => (await fetch(`${this.managementUrl}/trickster/ready`)).ok,
+    });
+  }
+
+  /** Replaces the objects without a restart, and resolves when the change is served. */
+  async apply(setup: Omit<GatewaySetup, 'configuration'>): Promise<void> {
+    const applied = (): number => this.log().split('configuration applied').length;
+    const before = applied();
+    this.#writeObjects(setup);
+    await until(() => applied() > before, 50, 60_000);
+  }
+
+  async stop(): Promise<void> {
+    await this.#server?.stop();
+  }
+
+  /** Starts a Chromium that trusts this gateway and can reach only loopback. It is closed with the test run. */
+  async launchChromium(protocol: 'h2' | 'h3' = 'h2'): Promise<Browser> {
+    const executablePath = process.env['CHROMIUM'];
+    if (executablePath === undefined) installDebian('chromium');
+    const { publicKey } = new X509Certificate(this.#certificate.certificate);
+    const keyHash = hash('sha256', publicKey.export({ type: 'spki', format: 'der' }), 'base64');
+    const browser = await chromium.launch({
+      executablePath: executablePath ?? '/usr/bin/chromium',
+      args: [
+        '--host-resolver-rules=MAP *.example.com 127.0.0.1, MAP localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+        '--no-proxy-server',
+        `--ignore-certificate-errors-spki-list=${keyHash}`,
+        // Unless it is forced, Chromium uses QUIC only with certificates of public CAs.
+        protocol === 'h3' ? `--origin-to-force-quic-on=shop.example.com:${this.ports.https}` : '--disable-quic',
+      ],
+    });
+    this.#run.onClose(() => browser.close());
+    return browser;
+  }
+
+  #writeObjects({ backendPort, objects = [] }: GatewaySetup): void {
+    const { certificate, privateKey } = this.#certificate;
+    const all: Manifest[] = [
+      ...sampleManifests().filter(({ kind }) => kind !== 'TricksterCachePolicy' && kind !== 'Service'),
+      ...fromManual('guides/http3.md', 'Turn it on', {
+        'port: 80,': `port: ${this.ports.http},`,
+        'port: 443': `port: ${this.ports.https}`,
+      }),
+      {
+        apiVersion: 'v1',
+        kind: 'Secret',
+        metadata: { name: 'shop-tls', namespace: 'shop' },
+        type: 'kubernetes.io/tls',
+        stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
+      },
+      ...(backendPort === undefined ? [] : [service('shop', backendPort)]),
+      ...objects,
+    ];
+    const byName = new Map(all.map((one) => [`${one.kind}/${one.metadata.namespace}/${one.metadata.name}`, one]));
+    const yaml = [...byName.values()].map((object) => stringify(withLocalhost(object))).join('---\n');
+    this.#write('objects/.keep', '');
+    renameSync(this.#write('next.yaml', yaml), this.#at('objects/all.yaml'));
+  }
+
+  #at(name: string): string {
+    return this.#run.directory.at(path.join(this.#folder, name));
+  }
+
+  #write(name: string, text: string): string {
+    return this.#run.directory.write(path.join(this.#folder, name), text);
+  }
+}
+
+function withLocalhost(object: Manifest): unknown {
+  const isSampleRoute = object.kind.endsWith('Route') && object.metadata.name === 'shop';
+  return isSampleRoute ? merged(object, { spec: { hostnames: ['shop.example.com', 'localhost'] } }) : object;
+}

@@ -1,0 +1,68 @@
+/** Kubernetes objects for the applications: those of the manual, and the few that the manual leaves to the reader. */
+import { globSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+
+import { parseAllDocuments } from 'yaml';
+
+import { ROOT } from './packages.js';
+
+export interface Manifest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: string; readonly annotations?: object };
+  readonly [field: string]: unknown;
+}
+
+/** Parses YAML with any number of objects. */
+export function parseManifests(yaml: string): Manifest[] {
+  return parseAllDocuments(yaml).map((document) => {
+    const [error] = document.errors;
+    if (error) throw error;
+    return document.toJS() as Manifest;
+  });
+}
+
+/** The sample application, on which the guides build. */
+export function sampleManifests(): Manifest[] {
+  const files = globSync(path.join(ROOT, 'examples/shop/*.yaml'));
+  return files.flatMap((file) => parseManifests(readFileSync(file, 'utf8')));
+}
+
+/**
+ * Returns the objects in the first manifest after a heading of a page in docs/.
+ *
+ * @param replacements the text that a reader would change, such as a URL. Each key must occur in the manifest.
+ */
+export function fromManual(
+  page: string,
+  heading: string,
+  replacements: Readonly<Record<string, string>> = {},
+): Manifest[] {
+  const text = readFileSync(path.join(ROOT, 'docs', page), 'utf8');
+  const start = text.indexOf(`# ${heading}\n`);
+  const blocks = [...text.slice(start).matchAll(/^```yaml\n([\s\S]*?)^```$/gm)];
+  let yaml = blocks.map(([, block = '']) => block).find((block) => /^apiVersion:/m.test(block));
+  if (start < 0 || yaml === undefined) throw new Error(`docs/${page} has no manifest under "${heading}"`);
+  for (const [before, after] of Object.entries(replacements)) {
+    if (!yaml.includes(before)) throw new Error(`docs/${page}, "${heading}": the manifest lacks "${before}"`);
+    yaml = yaml.replaceAll(before, () => after);
+  }
+  return parseManifests(yaml);
+}
+
+export interface ServiceOptions {
+  /** The port that routes refer to. Default: 80. */
+  readonly port?: number;
+  readonly appProtocol?: string;
+}
+
+/** A Service in the sample's namespace whose endpoint is a loopback port. */
+export function service(name: string, endpointPort: number, options: ServiceOptions = {}): Manifest {
+  const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${endpointPort}` };
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name, namespace: 'shop', annotations },
+    spec: { ports: [{ name: 'http', port: 80, ...options }] },
+  };
+}

@@ -1,0 +1,5 @@
+# Real applications and their own clients, through the built gateway. Needs Debian, root, pip and micromamba.
+
+.PHONY: apps
+apps: build ## test real applications through the gateway; APPS=git,s3
+	@APPS='$(APPS)' $(RUN_TYPESCRIPT) hack/apps/main.ts
