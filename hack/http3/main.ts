@@ -41,7 +41,6 @@ writeFileSync(
   stringify({
     kubernetes: { defaults: { addressing: 'pool', http3: true } },
     engine: { workers: 2 },
-    listeners: { default: { max_request_body_size_bytes: -1 } },
     mgmt: { listen_port: management },
     metrics: { listen_address: '127.0.0.1', listen_port: metrics },
     logging: { log_level: 'warn' },

@@ -19,6 +19,7 @@ import { configuredNames } from '../../options/configured-names.js';
 import type { Options } from '../../options/options.js';
 
 const POLL_MS = 1_000;
+const NGINX_BODY_BYTES = 10 * 1024 * 1024;
 
 /**
  * Emits new settings when an option that affects translation changes. Translation then starts without cached
@@ -74,7 +75,8 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     replica: replicaOf(kubernetes),
     sharedServices: kubernetes.sharedServices,
     allowsExternalNames: kubernetes.allowsExternalNames,
-    ingress: ingressSettings(options),
+    ingress: { ...ingressSettings(options), ...ingressBodyLimits(options) },
+    bodyLimits: new Map(Object.entries(options.listeners).map(([key, one]) => [key, one.maxRequestBodyBytes ?? -1])),
     listenerSettings: withHealthz(settingsByPort(options.listeners), kubernetes.ingress),
     ...(servesNginx(kubernetes.ingress) &&
       kubernetes.ingress.hasFallbackCertificate &&
@@ -94,6 +96,18 @@ export function ingressSettings({ kubernetes, listeners }: Options): Translation
     controllers: new Set([controllerName, ...ingress.controllers]),
     ...(ingressClass !== undefined && { className: ingressClass }),
   };
+}
+
+/** An operator's own limit, including -1, replaces the default of ingress-nginx classes. */
+function ingressBodyLimits({
+  kubernetes: { ingress },
+  listeners,
+}: Options): Pick<TranslationSettings['ingress'], 'nginxBodyBytes' | 'maxBodyBytes'> {
+  const ports = [ingress.httpPort, ingress.httpsPort].map(settingsByPort(listeners));
+  const limits = ports.flatMap(({ maxRequestBodyBytes }) => maxRequestBodyBytes ?? []);
+  if (limits.length === 0) return { nginxBodyBytes: NGINX_BODY_BYTES };
+  const caps = limits.filter((bytes) => bytes >= 0);
+  return caps.length > 0 ? { maxBodyBytes: Math.min(...caps) } : {};
 }
 
 function servesNginx({ controllers, nginxAnnotations }: IngressOptions): boolean {

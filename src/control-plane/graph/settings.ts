@@ -13,6 +13,8 @@ export interface GraphSettings {
   readonly names: ConfiguredNames;
   /** The `listeners` section of the configuration file, by port. */
   readonly listenerSettings?: (port: number) => { readonly proxyProtocol: boolean };
+  /** `max_request_body_size_bytes` by key of the `listeners` section: `default` or a port. Negative means no limit. */
+  readonly bodyLimits?: ReadonlyMap<string, number>;
   /** The loopback and link-local networks that objects may point at. Absent when objects come from files: all. */
   readonly allowedLocalNetworks?: readonly string[];
   /** Services (`namespace/name`) that a `url` of any namespace may name without a ReferenceGrant. */

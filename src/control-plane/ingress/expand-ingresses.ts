@@ -29,7 +29,7 @@ import { withClientValidation, authoritiesOf, authorityGrants } from './implied-
 import { impliedClass, impliedGateway } from './implied-listeners.js';
 import { type ImpliedObject, ImpliedObjects } from './implied-objects.js';
 import { impliedPassthrough } from './implied-passthrough.js';
-import { impliedHeaders } from './implied-policies.js';
+import { impliedBodyLimit, impliedHeaders } from './implied-policies.js';
 import { hostUses } from './ingress-routes.js';
 import { withMissingCertificates } from './missing-certificates.js';
 import { NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
@@ -164,6 +164,8 @@ export class IngressExpander {
         gateway,
       );
       if (first.supportsNginx) others.push(impliedHeaders(gateway, nginx));
+      const { nginxBodyBytes } = this.#settings;
+      if (first.supportsNginx && nginxBodyBytes !== undefined) others.push(impliedBodyLimit(gateway, nginxBodyBytes));
       for (const expanded of this.#expandNamespaces(ofClass, first.className, services)) {
         const { listenerSet } = expanded;
         namespaces.push(expanded);

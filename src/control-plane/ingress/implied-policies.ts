@@ -90,6 +90,20 @@ export function impliedHeaders(
   };
 }
 
+/** The body limit for the Ingresses of a class that have no `proxy-body-size`. */
+export function impliedBodyLimit({ metadata }: Gateway, bytes: number): TricksterTrafficPolicy {
+  const { name } = metadata;
+  return {
+    apiVersion: POLICY_API_VERSION,
+    kind: 'TricksterTrafficPolicy',
+    metadata: { ...metadata, name: `${name}:body-size` },
+    spec: {
+      targetRefs: [{ group: GATEWAY_GROUP, kind: 'Gateway', name }],
+      requestBody: { maxSize: String(bytes) },
+    },
+  };
+}
+
 export function targetOf({ metadata }: Ingress) {
   return { group: 'networking.k8s.io', kind: 'Ingress', name: metadata.name };
 }

@@ -22,6 +22,10 @@ export interface IngressSettings {
   readonly fallbackCertificate?: string;
   /** The HTTP port has trusted proxies, which may have terminated TLS. */
   readonly isBehindProxy?: boolean;
+  /** The body limit of Ingresses without `proxy-body-size`, in classes of ingress-nginx. */
+  readonly nginxBodyBytes?: number;
+  /** The lowest `max_request_body_size_bytes` of the two ports, which no annotation can raise. */
+  readonly maxBodyBytes?: number;
   readonly httpPort: number;
   readonly httpsPort: number;
 }

@@ -10,7 +10,7 @@ const NEGATIVE: ReadonlySet<string> = new Set([
 
 /** A warning is no fault: the object is served as written. */
 export function isWarning({ type }: Condition): boolean {
-  return type === 'UnrestrictedAudience';
+  return type === 'UnrestrictedAudience' || type === 'BodyLimitCapped';
 }
 
 export function isBad({ type, status }: Condition): boolean {

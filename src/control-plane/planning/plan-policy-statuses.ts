@@ -175,7 +175,9 @@ function tricksterTrafficAncestors(
       (absence === undefined
         ? tricksterTrafficConditions.accepted()
         : tricksterTrafficConditions.targetNotFound(absence));
-    return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs, ...node.warnings];
+    const cap = node.bodyCaps.find(({ key }) => reach.find('reached', key));
+    const warnings = cap ? [...node.warnings, cap.warning] : node.warnings;
+    return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs, ...warnings];
   });
 }
 

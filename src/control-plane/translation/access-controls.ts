@@ -7,7 +7,7 @@ import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { Compression, HttpRule } from '../../shared/ir/http.js';
 import { type Stage, STAGES } from '../../shared/ir/request-order.js';
 import { parseSize } from '../../shared/util/text/size.js';
-import { shownName } from '../apis/ingress/implied-names.js';
+import { GATEWAY_NAMESPACE, shownName } from '../apis/ingress/implied-names.js';
 import { CLASS_CONTROLS } from '../graph/nodes/class-controls.js';
 import type { TrafficSettings } from '../graph/policies/trickster-traffic/traffic-settings.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
@@ -51,7 +51,7 @@ export function guardRules(
   const policiesOf = new Map(ofPolicies.map(({ index, policies }) => [index, policies]));
   const guarded = rules.map((rule): HttpRule => {
     if (rule.refusal) return rule;
-    const policies = policiesOf.get(rule.index) ?? [];
+    const policies = withoutOverriddenBodyLimit(policiesOf.get(rule.index) ?? []);
     const closing = policies.find(({ closes }) => closes);
     if (closing) return closeRule(rule, closing);
     // A redirect requires no authentication, least of all one to https: the password would be sent in clear
@@ -78,6 +78,13 @@ export function guardRules(
     return accessControls.length === 0 ? set : { ...set, accessControls };
   });
   return { rules: guarded, controls, requests: upstreams.requests };
+}
+
+/** The body limit of an ingress-nginx class is only a default, which any other `requestBody` replaces. */
+function withoutOverriddenBodyLimit(policies: readonly TricksterTrafficNode[]): readonly TricksterTrafficNode[] {
+  const limiting = policies.filter(({ settings }) => settings.requestBody);
+  if (limiting.length < 2) return policies;
+  return policies.filter((policy) => policy.ref.namespace !== GATEWAY_NAMESPACE || !limiting.includes(policy));
 }
 
 const STAGE_OF_SECTION = new Map(CLASS_CONTROLS.map(({ section, stage }) => [section, stage]));

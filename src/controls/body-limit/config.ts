@@ -10,4 +10,6 @@ declare module '../../shared/ir/access-control.js' {
 export interface BodyLimit extends KeyedControl {
   readonly type: 'body-limit';
   readonly maxBytes: number;
+  /** The name that users change the limit by. Default: the policy field `requestBody.maxSize`. */
+  readonly setting?: string;
 }

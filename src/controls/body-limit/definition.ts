@@ -1,6 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
 import { parseSize } from '../../shared/util/text/size.js';
+import { isImplied } from '../../control-plane/apis/ingress/implied-names.js';
 import { size } from '../../control-plane/apis/policy/cache-policy-parts.js';
 import { defineControl, policyField } from '../control-definition.js';
 
@@ -20,7 +21,10 @@ export const bodyLimit = defineControl({
     schema: policySchema,
     build: ({ maxSize = '' }, { id }) => {
       const maxBytes = parseSize(maxSize);
-      return maxBytes === undefined ? [] : [{ key: `body-limit/${id}`, type: 'body-limit', maxBytes }];
+      if (maxBytes === undefined) return [];
+      const [namespace = '', name = ''] = id.split('/');
+      const setting = isImplied({ namespace, name }) && { setting: 'proxy-body-size' };
+      return [{ key: `body-limit/${id}`, type: 'body-limit', maxBytes, ...setting }];
     },
   }),
 });

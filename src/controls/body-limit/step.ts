@@ -6,13 +6,15 @@ import type { BodyLimit } from './config.js';
 /** Rejects oversized bodies: immediately if the length is known, and otherwise once the limit is exceeded. */
 export class BodyGuard implements CompiledControl {
   readonly #maxBytes: number;
+  readonly #setting: string;
 
-  constructor({ maxBytes }: BodyLimit) {
+  constructor({ maxBytes, setting = 'requestBody.maxSize' }: BodyLimit) {
     this.#maxBytes = maxBytes;
+    this.#setting = setting;
   }
 
   admit(exchange: Exchange): StepOutcome {
-    return exchange.limitBody(this.#maxBytes) ? CONTINUE : RESPONDED;
+    return exchange.limitBody(this.#maxBytes, this.#setting) ? CONTINUE : RESPONDED;
   }
 }
 

@@ -57,9 +57,9 @@ export interface Exchange extends ExchangeRecord {
   errorPages: ErrorPages | undefined;
   /**
    * Lowers the body limit, and never raises it. Returns false if the body is too large and the request was
-   * rejected. The body may still exceed the limit later.
+   * rejected. The body may still exceed the limit later. The error names `setting`.
    */
-  limitBody(maxBytes: number): boolean;
+  limitBody(maxBytes: number, setting: string): boolean;
   /**
    * Limits the bandwidth of the response. If there are several limits, all apply. Call it before the response
    * starts.

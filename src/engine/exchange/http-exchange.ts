@@ -172,7 +172,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (this.tunnel) return this.#sendIntoTunnel(chunk);
     this.body.receive(chunk, this.#retention());
     if (this.maxBodyBytes >= 0 && this.body.bytes > this.maxBodyBytes) {
-      this.#tooLarge();
+      this.refuseBody();
       return WRITTEN;
     }
     if (!upstream) {
@@ -212,11 +212,6 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   collectBody(limit: number, done: (body: Buffer | undefined) => void): void {
     if (this.body.collect(limit, done)) this.#letFlow();
-  }
-
-  #tooLarge(): void {
-    if (this.responded) this.breakOff('the request body is too large', 'gateway');
-    else this.refuse(413, 'the request body is too large');
   }
 
   #sendIntoTunnel(chunk: BodyChunk): WriteOutcome {

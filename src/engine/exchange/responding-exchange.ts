@@ -20,7 +20,7 @@ import type {
 import type { Fields } from './message/fields.js';
 import type { ErrorResponse, PageCause } from './responses/error-pages.js';
 import { gatewayResponse } from './responses/gateway-response.js';
-import { grpcResponse, isGrpc } from './responses/grpc-response.js';
+import { grpcResponse, grpcTrailers, isGrpc } from './responses/grpc-response.js';
 import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from './message/heads.js';
 import { addResponseFields, dateNow } from './message/own-fields.js';
 import { PacedStream } from './body/paced-stream.js';
@@ -67,7 +67,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   #onEnd: (() => void) | undefined = undefined;
   #bodyFilter: BodyFilter | undefined = undefined;
 
-  abstract limitBody(maxBytes: number): boolean;
+  abstract limitBody(maxBytes: number, setting: string): boolean;
   abstract proceed(): void;
   abstract reroute(): boolean;
   abstract forward(): void;
@@ -111,7 +111,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     const cause = { status, isUnavailable: this.isUnavailable };
     const page: ErrorResponse = isGrpc(this.request)
       ? { head: grpcResponse(status, detail), body: EMPTY }
-      : (this.errorPages?.pageFor(cause) ?? gatewayResponse(status));
+      : (this.errorPages?.pageFor(cause) ?? gatewayResponse(status, detail));
     const send = ({ head, body }: ErrorResponse): void => {
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
       if (status >= 400 && !fields.includes(PROXY_STATUS))
@@ -415,13 +415,19 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   // — ends —
 
   /** The response cannot be completed, and the client must see that. */
-  protected breakOff(detail: string, termination: Termination = 'upstream'): void {
-    this.abandon();
+  protected breakOff(
+    detail: string,
+    termination: Termination = 'upstream',
+    status = termination === 'timeout' ? 504 : 502,
+  ): void {
     if (!this.responded) {
-      this.refuse(termination === 'timeout' ? 504 : 502, detail);
+      this.abandon();
+      this.refuse(status, detail);
       return;
     }
-    this.stream.abort();
+    // The stream copies the chunk that it still sends, so its producer must not have released it yet.
+    this.stream.abort(this.status === 200 && !this.isSent ? grpcTrailers(this.request, status, detail) : undefined);
+    this.abandon();
     this.finish(termination, detail);
   }
 

@@ -25,6 +25,8 @@ export abstract class StagedExchange extends RespondingExchange {
   /** A step is running, so the methods that it calls must not advance the exchange re-entrantly. */
   #stepping = false;
   #proceeded = false;
+  /** The setting that `maxBodyBytes` comes from. */
+  #bodySetting = 'max_request_body_size_bytes';
 
   /** Pauses the request body. */
   protected abstract hold(): void;
@@ -81,16 +83,23 @@ export abstract class StagedExchange extends RespondingExchange {
     return true;
   }
 
-  limitBody(maxBytes: number): boolean {
+  limitBody(maxBytes: number, setting: string): boolean {
     if (this.maxBodyBytes >= 0 && this.maxBodyBytes <= maxBytes) return true;
     this.maxBodyBytes = maxBytes;
+    this.#bodySetting = setting;
     return this.#fits(maxBytes);
   }
 
   #fits(maxBytes: number): boolean {
     if (this.request.contentLength <= maxBytes && this.body.bytes <= maxBytes) return true;
-    this.refuse(413, 'the request body is too large');
+    this.refuseBody();
     return false;
+  }
+
+  protected refuseBody(): void {
+    const detail = `the request body exceeds ${this.#bodySetting} (${this.maxBodyBytes} bytes)`;
+    if (this.responded) this.breakOff(detail, 'gateway', 413);
+    else this.refuse(413, detail);
   }
 
   /** Steps and cache are bypassed. */

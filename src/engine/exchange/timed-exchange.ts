@@ -71,7 +71,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.originalMethod = request.method;
     this.originalAuthority = request.authority;
     this.originalPath = request.path;
-    this.maxBodyBytes = stream.context.settings.maxRequestBodyBytes;
+    this.maxBodyBytes = stream.context.settings.maxRequestBodyBytes ?? -1;
     this.startedAt = performance.now();
     // The bytes after an upgrade are counted as the body.
     const hasNone = first.last && first.length === 0 && request.upgrade === '';

@@ -90,8 +90,13 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     this.sendEnd(fields);
   }
 
-  abort(): void {
-    this.end(INTERNAL_ERROR);
+  abort(errorTrailers?: Fields): void {
+    if (!errorTrailers || this.#isBodyless) {
+      this.end(INTERNAL_ERROR);
+      return;
+    }
+    this.detachOutput();
+    this.sendEnd(errorTrailers);
   }
 
   resumeBody(): void {

@@ -148,7 +148,12 @@ export class Http3RequestStream implements DownstreamStream {
     this.#send(section.length > 2 ? section : undefined, undefined, true);
   }
 
-  abort(): void {
+  abort(errorTrailers?: Fields): void {
+    if (errorTrailers && !this.#output.isEnded) {
+      this.#output.detach();
+      this.sendTrailers(errorTrailers);
+      return;
+    }
     this.#stream.reset(ERROR.internal);
     this.#close(false);
   }

@@ -45,6 +45,11 @@ export class StreamOutput {
     return this.#outcome();
   }
 
+  /** Copies what still waits, so that it no longer depends on its producer's buffer. */
+  detach(): void {
+    for (const [index, bytes] of this.#waiting.entries()) this.#waiting[index] = Buffer.from(bytes);
+  }
+
   flush(): WriteOutcome {
     const waiting = this.#waiting;
     for (let bytes = waiting[0]; bytes; bytes = waiting[0]) {

@@ -49,10 +49,13 @@ const listenerSection = section(
       default: '60s',
       meaning: 'The idle timeout of a UDP session; `0s` means no limit. A few seconds are enough for DNS.',
     }),
-    max_request_body_size_bytes: value(sizeFrom(-1), {
-      default: 10_485_760,
-      meaning: 'Requests with a larger body get 413; -1 means no limit.',
-    }),
+    max_request_body_size_bytes: Type.Optional(
+      value(sizeFrom(-1), {
+        meaning:
+          'Requests with a larger body get 413, whatever their [route allows](../guides/rate-limits.md#limit-the-request-body-size); -1 means no limit.',
+        otherwise: 'no limit, or 10 MiB for ingress-nginx classes',
+      }),
+    ),
     proxy_protocol: value(readFlag, {
       default: false,
       meaning: 'Expects a PROXY protocol header (v1 or v2) on every connection.',
@@ -75,7 +78,7 @@ const listenerSection = section(
     streamIdleTimeoutMs: given.stream_idle_timeout,
     udpSessionsLimit: given.udp_sessions_limit,
     udpIdleTimeoutMs: given.udp_idle_timeout,
-    maxRequestBodyBytes: given.max_request_body_size_bytes,
+    ...(given.max_request_body_size_bytes !== undefined && { maxRequestBodyBytes: given.max_request_body_size_bytes }),
     proxyProtocol: given.proxy_protocol,
     trustedProxies: given.trusted_proxies,
     ...(given.client_address_header !== undefined && { clientAddressHeader: given.client_address_header }),

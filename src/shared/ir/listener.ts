@@ -41,8 +41,8 @@ export interface ListenerSettings {
   readonly udpSessionsLimit: number;
   /** A UDP client session expires after this long without a datagram, in ms. */
   readonly udpIdleTimeoutMs: number;
-  /** Largest request body in bytes; negative is no limit. */
-  readonly maxRequestBodyBytes: number;
+  /** The largest request body in bytes, which no route can raise. Negative or absent means no limit. */
+  readonly maxRequestBodyBytes?: number;
   /** The peer must send a PROXY protocol v1 or v2 header first. */
   readonly proxyProtocol: boolean;
   /** `/healthz` gets 200 where no route matches it, for the probes of cloud load balancers. */
@@ -60,7 +60,6 @@ export const DEFAULT_LISTENER_SETTINGS: ListenerSettings = {
   streamIdleTimeoutMs: 0,
   udpSessionsLimit: 1024,
   udpIdleTimeoutMs: 60_000,
-  maxRequestBodyBytes: 10 * 1024 * 1024,
   proxyProtocol: false,
   trustedProxies: [],
 };

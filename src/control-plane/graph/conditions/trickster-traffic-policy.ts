@@ -24,6 +24,14 @@ export const tricksterTrafficConditions = {
       'NoAudienceOrClaim',
       `${field} checks neither audiences nor requiredClaims, so it accepts tokens that were issued for other applications`,
     ),
+  /** A warning: the operator's limit is lower, and applies. */
+  bodyLimitCapped: (setting: string, bytes: number): Condition =>
+    condition(
+      'BodyLimitCapped',
+      'True',
+      'ListenerLimit',
+      `spec.requestBody.maxSize allows more than the operator's ${setting}, which limits requests to ${bytes} bytes`,
+    ),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   closed: (target: string): Condition =>
     condition(

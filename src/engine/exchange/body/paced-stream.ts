@@ -130,9 +130,9 @@ export class PacedStream extends Timer implements DownstreamStream {
     this.#stream.sendInformational(head);
   }
 
-  abort(): void {
+  abort(errorTrailers?: Fields): void {
     this.#wheel.remove(this);
-    this.#stream.abort();
+    this.#stream.abort(errorTrailers);
   }
 
   resumeBody(): void {

@@ -56,8 +56,11 @@ export interface DownstreamStream {
   sendFile?(span: FileSpan): WriteOutcome | undefined;
   /** Ends the response. If the client does not support trailers, they are dropped and the response ends normally. */
   sendTrailers(fields: Fields): void;
-  /** The response cannot be completed: the client must notice (connection closed, RST_STREAM). */
-  abort(): void;
+  /**
+   * The response cannot be completed: the client must notice (connection closed, RST_STREAM). A codec may instead end
+   * the response with `errorTrailers`, which report the failure in the client's own protocol.
+   */
+  abort(errorTrailers?: Fields): void;
   /** Lets the request body flow (again); sends `100 Continue` when the client waits for it. */
   resumeBody(): void;
   /** Pauses the request body. Chunks that were already read may still arrive. */

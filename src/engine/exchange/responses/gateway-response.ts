@@ -14,14 +14,18 @@ interface Prepared {
 
 const prepared: (Prepared | undefined)[] = [];
 
-/** The gateway's own error response: the status text as plain text, identical for every cause, and never cached. */
-export function gatewayResponse(status: number): GatewayResponse {
-  const { block, body } = (prepared[status] ??= prepare(status));
+/**
+ * The gateway's own error response: the status text as plain text, and never cached. Only a 413 reveals its cause,
+ * which names the setting to change.
+ */
+export function gatewayResponse(status: number, cause = ''): GatewayResponse {
+  const { block, body } =
+    status === 413 && cause !== '' ? prepare(status, `${cause}\n`) : (prepared[status] ??= prepare(status));
   return { head: new PlainResponseHead(status, new FieldList([], block), body.length), body };
 }
 
-function prepare(status: number): Prepared {
-  const body = Buffer.from(`${status} ${STATUS_CODES[status] ?? 'Error'}\n`, 'latin1');
+function prepare(status: number, more = ''): Prepared {
+  const body = Buffer.from(`${status} ${STATUS_CODES[status] ?? 'Error'}\n${more}`, 'latin1');
   const block = new FieldBlock([
     'content-type',
     'text/plain; charset=utf-8',

@@ -21,13 +21,20 @@ export function isGrpc(head: RequestHead): boolean {
 
 /** The gateway's own error in the form of gRPC: a head that is also the trailers (Trailers-Only), without a body. */
 export function grpcResponse(status: number, text: string): PlainResponseHead {
-  const fields = new FieldList([
-    'content-type',
-    'application/grpc',
-    'grpc-status',
-    String(GRPC_STATUS.get(status) ?? 2),
-    'grpc-message',
-    text,
-  ]);
-  return new PlainResponseHead(200, fields);
+  return new PlainResponseHead(200, new FieldList(['content-type', 'application/grpc', ...statusFields(status, text)]));
+}
+
+/**
+ * The trailers that fail a call whose response has begun. Clients report a reset stream as INTERNAL, and do not retry it.
+ * Undefined for other requests, including gRPC-Web: their clients would take the response for complete.
+ */
+export function grpcTrailers(request: RequestHead, status: number, text: string): FieldList | undefined {
+  const isCall = request.method === 'POST' && request.acceptsTrailers;
+  return isCall && /^application\/grpc(?:$|[+;])/.test(request.fields.get('content-type') ?? '')
+    ? new FieldList(statusFields(status, text))
+    : undefined;
+}
+
+function statusFields(status: number, text: string): string[] {
+  return ['grpc-status', String(GRPC_STATUS.get(status) ?? 2), 'grpc-message', text];
 }

@@ -7,6 +7,7 @@ import type { Aged } from '../../conflicts/aged.js';
 import type { Scope } from '../../context.js';
 import type { PolicyTarget } from '../policy-target.js';
 import { audienceWarnings } from './audience-warnings.js';
+import { type BodyCap, findBodyCaps } from './body-limit-warnings.js';
 import { readTrafficSettings, type TrafficSettings } from './traffic-settings.js';
 import type { Checked } from '../../checks/checked.js';
 import {
@@ -26,6 +27,7 @@ export interface TricksterTrafficNode extends Aged {
   readonly resolvedRefs: Condition;
   /** The policy is valid, but probably allows more than its author intends. */
   readonly warnings: readonly Condition[];
+  readonly bodyCaps: readonly BodyCap[];
   /**
    * The policy restricts access and cannot be supported, so it fails closed: its targets respond with 500
    * (invariant 6).
@@ -61,6 +63,7 @@ export function resolveTricksterTraffic(
         : tricksterTrafficConditions.refNotFound(unresolved),
     restricts,
     warnings: audienceWarnings(policy.spec),
+    bodyCaps: findBodyCaps(policy, scope.settings),
     closes: restricts && fault !== undefined,
   };
 }

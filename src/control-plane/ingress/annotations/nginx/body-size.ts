@@ -20,7 +20,17 @@ export function readBodySize(
     annotations.refuse('proxy-body-size', `"${text}" is not a size such as 8m or 512k, so the limit is 1m`);
     return limitTo(DEFAULT_BYTES);
   }
-  return bytes === 0 ? {} : limitTo(bytes);
+  const { maxBodyBytes = Infinity, nginxBodyBytes } = settings;
+  if ((bytes === 0 ? Infinity : bytes) > maxBodyBytes)
+    annotations.report({
+      ...annotations.originOf('proxy-body-size'),
+      type: 'unsupported',
+      message: `is "${text}", but the operator's max_request_body_size_bytes limits requests to ${maxBodyBytes} bytes`,
+      isGuard: false,
+    });
+  if (bytes > 0) return limitTo(bytes);
+  // An empty `requestBody` replaces the default of the class.
+  return nginxBodyBytes === undefined ? {} : { traffic: { requestBody: {} } };
 }
 
 function limitTo(bytes: number): IngressFeatures {
