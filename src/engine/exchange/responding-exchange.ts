@@ -328,6 +328,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     const heads = CompressibleHead.of(compression, head);
     const coding = heads && codingFor(compression, this.request);
     if (!coding) return this.#sendHead(heads?.plain ?? head, chunk);
+    // RFC 9110 §9.3.2: HEAD gets the headers of GET, without a length that only compressing would tell.
+    if (this.originalMethod === 'HEAD') return this.#sendHead(heads.encoded(coding, -1), chunk);
     // A stored compressed copy has the unfiltered body.
     const stored = this.#bodyFilter ? undefined : this.source?.stored;
     if (!stored) return this.#compress(heads, coding, chunk);

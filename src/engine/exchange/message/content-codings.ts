@@ -24,9 +24,9 @@ const LONGEST_KEPT = 128;
 /** The coding in which a request gets a compressible response. */
 export function codingFor(
   compression: Compression,
-  { method, fields }: RequestHead,
+  { fields }: RequestHead,
 ): ContentCoding | undefined {
-  if (method === 'HEAD' || !fields.has('accept-encoding')) return undefined;
+  if (!fields.has('accept-encoding')) return undefined;
   const lines = fields.getAll('accept-encoding');
   const header = lines.length === 1 ? (lines[0] ?? '') : lines.join();
   let known = choices.get(compression);
