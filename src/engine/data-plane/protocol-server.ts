@@ -1,6 +1,5 @@
 import { Http1Server, type Http1ServerOptions } from '../http1/http1-server.js';
 import {
-  DEFAULT_MAX_CONCURRENT_STREAMS,
   Http2DownstreamConnection,
   type Http2DownstreamOptions,
 } from '../http2/downstream-connection.js';
@@ -26,7 +25,6 @@ export class ProtocolServer implements ProtocolServers {
     this.#http2Options = {
       runner: options.runner,
       wheel: options.wheel,
-      maxConcurrentStreams: DEFAULT_MAX_CONCURRENT_STREAMS,
       writeMs: WRITE_MS,
       quietMs: QUIET_MS,
     };

@@ -30,15 +30,12 @@ import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js'
 export interface Http2DownstreamOptions {
   readonly runner: ExchangeRunner;
   readonly wheel: TimerWheel;
-  /** Streams that a client may have open at a time. */
-  readonly maxConcurrentStreams: number;
   /** The time in ms within which a client must accept some of the pending DATA. */
   readonly writeMs: number;
   /** How long a client with open streams may be silent, in ms, before it is probed with a PING. */
   readonly quietMs: number;
 }
 
-export const DEFAULT_MAX_CONCURRENT_STREAMS = 100;
 /** RFC 9113 §10.5.1: an oversized head gets a response. */
 const FIELDS_TOO_LARGE = 431;
 const PING_PAYLOAD = Buffer.from('draining', 'latin1');
@@ -53,6 +50,8 @@ export class Http2DownstreamConnection extends Http2Connection<
   readonly #options: Http2DownstreamOptions;
   readonly #onClose: () => void;
   readonly #watch: ConnectionWatch;
+  /** The limit that was announced. It outlasts a change of the listener's settings. */
+  readonly #maxStreams: number;
   #prefaceLength = 0;
   /** `announced`: new streams may still be in transit. `final`: the client has been told the last stream ID. */
   #draining: 'no' | 'announced' | 'final' = 'no';
@@ -68,6 +67,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.#context = context;
     this.#options = options;
     this.#onClose = onClose;
+    this.#maxStreams = context.settings.maxConcurrentStreams;
     this.#watch = new ConnectionWatch(this, options.wheel, {
       headMs: context.settings.readHeaderTimeoutMs,
       idleMs: context.settings.keepAliveTimeoutMs,
@@ -81,7 +81,7 @@ export class Http2DownstreamConnection extends Http2Connection<
     this.transport.handler = this;
     this.sendPreface([
       SETTINGS_MAX_CONCURRENT_STREAMS,
-      this.#options.maxConcurrentStreams,
+      this.#maxStreams,
       SETTINGS_MAX_HEADER_LIST_SIZE,
       MAX_HEADER_LENGTH,
       SETTINGS_ENABLE_CONNECT_PROTOCOL,
@@ -156,7 +156,7 @@ export class Http2DownstreamConnection extends Http2Connection<
       this.refuse(id, REFUSED_STREAM);
       return;
     }
-    if (this.streams.size >= this.#options.maxConcurrentStreams) {
+    if (this.streams.size >= this.#maxStreams) {
       this.failStream(id, REFUSED_STREAM, 'too many streams');
       return;
     }

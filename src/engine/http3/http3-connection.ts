@@ -13,7 +13,6 @@ import { decodeSection } from './qpack/section-decoder.js';
 import type { Section } from './request-input.js';
 import { Http3RequestStream, type RequestHost } from './request-stream.js';
 
-const MAX_REQUESTS = 100;
 /** Cancelled and invalid requests that a client may be ahead of its completed ones (CVE-2023-44487). */
 export const MAX_WASTED_REQUESTS = 1000;
 /** Time after GOAWAY and the last response, for the client to read them and close the connection itself. */
@@ -127,7 +126,7 @@ export class Http3Connection implements QuicHandler, RequestHost {
 
   /** Streams beyond the limit wait in the transport, which gives the client no credit for more. */
   #acceptStreams(): void {
-    while (!this.#isClosed && this.#requests.size < MAX_REQUESTS) {
+    while (!this.#isClosed && this.#requests.size < this.context.settings.maxConcurrentStreams) {
       const stream = this.#quic.acceptStream();
       if (!stream) return;
       if (stream.id % 4 !== 0) this.#peerStreams.add(stream);

@@ -56,6 +56,11 @@ const listenerSection = section(
         otherwise: 'no limit, or 10 MiB for ingress-nginx classes',
       }),
     ),
+    max_concurrent_streams: value(integerWithin(1, 10_000), {
+      default: 100,
+      meaning:
+        'The maximum number of open requests on one HTTP/2 or HTTP/3 connection. Raise it for gRPC clients with many long-lived streams.',
+    }),
     proxy_protocol: value(readFlag, {
       default: false,
       meaning: 'Expects a PROXY protocol header (v1 or v2) on every connection.',
@@ -79,6 +84,7 @@ const listenerSection = section(
     udpSessionsLimit: given.udp_sessions_limit,
     udpIdleTimeoutMs: given.udp_idle_timeout,
     ...(given.max_request_body_size_bytes !== undefined && { maxRequestBodyBytes: given.max_request_body_size_bytes }),
+    maxConcurrentStreams: given.max_concurrent_streams,
     proxyProtocol: given.proxy_protocol,
     trustedProxies: given.trusted_proxies,
     ...(given.client_address_header !== undefined && { clientAddressHeader: given.client_address_header }),

@@ -43,6 +43,8 @@ export interface ListenerSettings {
   readonly udpIdleTimeoutMs: number;
   /** The largest request body in bytes, which no route can raise. Negative or absent means no limit. */
   readonly maxRequestBodyBytes?: number;
+  /** The maximum number of open requests on one HTTP/2 or HTTP/3 connection. */
+  readonly maxConcurrentStreams: number;
   /** The peer must send a PROXY protocol v1 or v2 header first. */
   readonly proxyProtocol: boolean;
   /** `/healthz` gets 200 where no route matches it, for the probes of cloud load balancers. */
@@ -60,6 +62,7 @@ export const DEFAULT_LISTENER_SETTINGS: ListenerSettings = {
   streamIdleTimeoutMs: 0,
   udpSessionsLimit: 1024,
   udpIdleTimeoutMs: 60_000,
+  maxConcurrentStreams: 100,
   proxyProtocol: false,
   trustedProxies: [],
 };
