@@ -19,6 +19,8 @@ import {
 
 /** A peer that triggers responses without reading them is disconnected at this many queued bytes. */
 const MAX_QUEUED = 1_048_576;
+/** Leaves room below `MAX_QUEUED` for the trailers and control frames of the open streams. */
+const MAX_BACKLOG = MAX_QUEUED / 8;
 const NONE: Buffer = Buffer.alloc(0);
 
 /**
@@ -49,6 +51,11 @@ export class FrameWriter implements TurnEndTask {
   /** Whether no data is waiting to be written or to be accepted by the transport. */
   get idle(): boolean {
     return this.#length === 0 && this.#pending === NONE;
+  }
+
+  /** Whether so much waits for the transport that no new stream should begin before `onDrain`. */
+  get isBacklogged(): boolean {
+    return this.#length > MAX_BACKLOG && (this.corked || this.#pending !== NONE);
   }
 
   /** Bytes of payload that one DATA frame may have now; 0 means wait for `onDrain`. */

@@ -90,7 +90,16 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 
   get hasRoom(): boolean {
-    return this.streams.size < Math.min(MAX_STREAMS, this.peer.maxConcurrentStreams);
+    return this.streams.size + this.#waiting.length < this.#maxStreams;
+  }
+
+  get #maxStreams(): number {
+    return Math.min(MAX_STREAMS, this.peer.maxConcurrentStreams);
+  }
+
+  /** Flow control does not cover HEADERS, so new requests wait while the backend does not read. */
+  get #acceptsHead(): boolean {
+    return this.streams.size < this.#maxStreams && !this.writer.isBacklogged;
   }
 
   override get activity(): number {
@@ -150,7 +159,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 
   #mayStart(): boolean {
-    return this.hasRoom && this.#waiting.length === 0;
+    return this.#acceptsHead && this.#waiting.length === 0;
   }
 
   /** Takes over a stream that another connection has not served. */
@@ -170,7 +179,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 
   #startWaiting(): void {
-    while (this.#waiting.length > 0 && this.hasRoom && !this.stopped) {
+    while (this.#waiting.length > 0 && this.#acceptsHead && !this.stopped) {
       const next = this.#waiting.shift();
       if (next && !next.stream.gone) this.#start(next.stream, next.head);
     }
@@ -210,6 +219,13 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     this.startReading();
     this.#owner.onConnected(this);
     this.writer.flush();
+    this.#startWaiting();
+  }
+
+  override onDrain(): void {
+    super.onDrain();
+    this.#startWaiting();
+    this.#closeIfDone();
   }
 
   protected override isIdle(id: number): boolean {
