@@ -3,11 +3,13 @@ import { messageOf } from '../../src/shared/util/errors.js';
 import { Checklist } from '../testing/checklist.js';
 import { git } from './git.js';
 import { type Application, TestRun } from './support/test-run.js';
+import { uploads } from './uploads.js';
 
 /** To add an application, write one file beside this one and list it here. */
 const APPLICATIONS: readonly Application[] = [
   // One on each line, in the order in which they run.
   git,
+  uploads,
 ];
 
 function select(names: readonly string[]): readonly Application[] {

@@ -29,6 +29,8 @@ export interface RequestHost {
 const READ_BUFFER_BYTES = 64 * 1024;
 /** Time for a client to acknowledge any of what waits for it. */
 const WRITE_TIMEOUT_MS = 60_000;
+/** How long an upload may pause while it is discarded. */
+const LINGER_TIMEOUT_MS = 10_000;
 const FIELDS_TOO_LARGE = 431;
 const chunk = new BodyChunk();
 /** Replaced when an exchange keeps it. */
@@ -71,6 +73,8 @@ export class Http3RequestStream implements DownstreamStream {
 
   #acknowledged = 0;
   #progressAt: number | undefined = undefined;
+  /** When the clock first ticked after the last discarded bytes. */
+  #quietSince: number | undefined = undefined;
 
   constructor(host: RequestHost, stream: QuicStream) {
     this.context = host.context;
@@ -84,6 +88,7 @@ export class Http3RequestStream implements DownstreamStream {
 
   advance(): void {
     const output = this.#output;
+    this.#discardUpload();
     if (this.#isDone()) {
       this.#close(this.#isInvalid);
       return;
@@ -99,6 +104,7 @@ export class Http3RequestStream implements DownstreamStream {
   }
 
   onClock(now: number): void {
+    this.#limitLingering(now);
     const { written, isEnded } = this.#output;
     const hasHead = this.#request !== undefined || isEnded;
     const acknowledged = written - this.#stream.unacknowledged;
@@ -208,6 +214,29 @@ export class Http3RequestStream implements DownstreamStream {
   /** RFC 9114 section 4.1: after a complete response the rest of the request is of no interest. */
   #wantsInput(): boolean {
     return !this.#isGone && !this.#isInputOver && (this.#isTunnel || !this.#output.isEnded);
+  }
+
+  /**
+   * The response is complete and the upload is not. RFC 9114 section 4.1 allows STOP_SENDING here, but if that arrives
+   * while flow control blocks Chromium, it never reports the response, even with H3_NO_ERROR. It then repeats the request
+   * when the connection closes. OpenSSL would also lose the connection's credit for the unread bytes.
+   */
+  #isLingering(): boolean {
+    return this.#output.isEnded && !this.#isFinished && !this.#isTunnel && !this.#isInvalid;
+  }
+
+  #discardUpload(): void {
+    if (!this.#isLingering()) return;
+    let result = this.#stream.read(readBuffer);
+    if (result > 0) this.#quietSince = undefined;
+    while (result > 0) result = this.#stream.read(readBuffer);
+    this.#isFinished = result !== NOTHING_YET;
+  }
+
+  #limitLingering(now: number): void {
+    if (!this.#isLingering() || now - (this.#quietSince ??= now) <= LINGER_TIMEOUT_MS) return;
+    this.#isFinished = true;
+    this.#host.wake(this);
   }
 
   /** Returns whether there may be more to read. */
@@ -343,9 +372,8 @@ export class Http3RequestStream implements DownstreamStream {
   /** The stream is kept until its bytes are acknowledged, so that it counts towards the limits while they take memory. */
   #isDone(): boolean {
     const { isEnded, isWaiting } = this.#output;
-    return (
-      isEnded && !isWaiting && !this.#awaitsDrain && !this.#wantsInput() && this.#stream.unacknowledged === 0
-    );
+    if (!isEnded || isWaiting || this.#awaitsDrain) return false;
+    return !this.#wantsInput() && !this.#isLingering() && this.#stream.unacknowledged === 0;
   }
 
   #lose(code: number, detail: string): void {

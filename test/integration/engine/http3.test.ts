@@ -233,8 +233,17 @@ describe('HTTP/3 through a data plane', function () {
     }
   });
 
-  it('sends GOAWAY before refused uploads have used up the flow control window', async () => {
+  it('discards refused uploads, so that their connection stays usable', async () => {
     await serve(undefined, { maxRequestBodyBytes: 1000 });
+    const client = await connect();
+    const body = Buffer.alloc(2_000_000);
+    for (let count = 0; count < 10; count++) {
+      const { status } = await client.request('/', { ...POST, 'content-length': String(body.length) }, body);
+      expect(status).to.equal(413);
+    }
+  });
+
+  it('sends GOAWAY before invalid uploads have used up the flow control window', async () => {
     const client = await connect();
     const control = await client.until(() => client.acceptStream());
     const bytes = Buffer.alloc(64);
@@ -242,15 +251,15 @@ describe('HTTP/3 through a data plane', function () {
     const goAway = client.until(() => control.read(bytes) > 0 && bytes[0]);
     const upload = async (): Promise<number> => {
       const body = Buffer.alloc(400_000);
-      const { status } = await client.request('/', { ...POST, 'content-length': String(body.length) }, body);
+      const { status } = await client.request('/', { ...POST, cookie: 'x'.repeat(70_000) }, body);
       // Only a request that crosses GOAWAY has no response.
       return status === 0 ? goAway : status;
     };
     const outcomes: number[] = [];
     while (outcomes.length < 40 && !outcomes.includes(GOAWAY))
       outcomes.push(await Promise.race([goAway, upload()]));
-    expect(outcomes[0]).to.equal(413);
-    expect(outcomes.filter((outcome) => outcome !== 413 && outcome !== GOAWAY)).to.eql([]);
+    expect(outcomes[0]).to.equal(431);
+    expect(outcomes.filter((outcome) => outcome !== 431 && outcome !== GOAWAY)).to.eql([]);
   });
 
   it('still serves responses, but no new connection, while the memory budget is used up', async () => {

@@ -59,7 +59,6 @@ export class Http2Bench {
     const options: Http2DownstreamOptions = {
       runner,
       wheel: this.wheel,
-      maxConcurrentStreams: 100,
       writeMs: 60_000,
       quietMs: 60_000,
       ...settings,

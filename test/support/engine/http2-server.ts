@@ -10,7 +10,7 @@ class Http2Server {
   port = 0;
 
   async start(): Promise<void> {
-    const settings = { maxConcurrentStreams: 50, writeMs: 400, quietMs: 10_000 };
+    const settings = { writeMs: 400, quietMs: 10_000 };
     this.port = await this.bench.serve(this.runner, settings, IMPATIENT);
   }
 
