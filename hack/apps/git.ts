@@ -15,7 +15,11 @@ export const git: Application = {
   async test(run) {
     installDebian('git');
     const gateway = await Gateway.create(run);
-    const env = { GIT_CONFIG_GLOBAL: run.directory.at('gitconfig'), GIT_CONFIG_NOSYSTEM: '1', GIT_SSL_CAINFO: gateway.caFile };
+    const env = {
+      GIT_CONFIG_GLOBAL: run.directory.at('gitconfig'),
+      GIT_CONFIG_NOSYSTEM: '1',
+      GIT_SSL_CAINFO: gateway.caFile,
+    };
     const exec = (...args: readonly string[]): Promise<string> => run.exec('git', args, { env });
     const repositoryOf = (version: string): string => `${version.replace('/', '')}.git`;
 

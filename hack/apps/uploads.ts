@@ -15,7 +15,8 @@ import type { Application, TestRun } from './support/test-run.js';
 const MIB = 2 ** 20;
 /** Whether Chromium is still sending when the response arrives depends on timing, so each refusal is repeated. */
 const REFUSALS = 8;
-const FORM = '<form method=post enctype=multipart/form-data action=/form><input type=file name=file><button>Send';
+const FORM =
+  '<form method=post enctype=multipart/form-data action=/form><input type=file name=file><button>Send';
 
 /** Responds with the protocol of the client and the digest of what was uploaded. */
 class Backend {
@@ -42,7 +43,9 @@ class Backend {
     } else {
       const body = await buffer(request);
       const file = url === '/form' ? onlyPartOf(body) : body;
-      response.setHeader('content-type', 'text/plain').end(`${headers.via?.slice(0, 3)} ${hash('sha256', file)}`);
+      response
+        .setHeader('content-type', 'text/plain')
+        .end(`${headers.via?.slice(0, 3)} ${hash('sha256', file)}`);
     }
   }
 }
@@ -101,11 +104,20 @@ export const uploads: Application = {
       pages.set(version, page);
     }
 
-    await gateway.apply({ backendPort, objects: fromManual('guides/rate-limits.md', 'Limit the request body size') });
+    await gateway.apply({
+      backendPort,
+      objects: fromManual('guides/rate-limits.md', 'Limit the request body size'),
+    });
     for (const [version, page] of pages)
-      await run.check(`an upload over the limit gets a 413 that names the setting over HTTP/${version}`, async () => {
-        for (let count = 0; count < REFUSALS; count++)
-          assert.match(await upload(page, '/large', 360, count % 2 === 0), /^413 .*\n.*requestBody\.maxSize/);
-      });
+      await run.check(
+        `an upload over the limit gets a 413 that names the setting over HTTP/${version}`,
+        async () => {
+          for (let count = 0; count < REFUSALS; count++)
+            assert.match(
+              await upload(page, '/large', 360, count % 2 === 0),
+              /^413 .*\n.*requestBody\.maxSize/,
+            );
+        },
+      );
   },
 };

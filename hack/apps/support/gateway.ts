@@ -86,7 +86,14 @@ export class Gateway {
       metrics: { listen_address: '127.0.0.1', listen_port: this.ports.metrics },
     };
     const config = this.#write('config.yaml', stringify(merged(defaults, setup.configuration ?? {})));
-    const args = [path.join(ROOT, 'dist/src/main.js'), 'run', '--config', config, '--source', this.#at('objects')];
+    const args = [
+      path.join(ROOT, 'dist/src/main.js'),
+      'run',
+      '--config',
+      config,
+      '--source',
+      this.#at('objects'),
+    ];
     this.#server = await this.#run.start(process.execPath, args, {
       port: this.ports.management,
       isReady: async () => (await fetch(`${this.managementUrl}/trickster/ready`)).ok,
@@ -118,7 +125,9 @@ export class Gateway {
         '--no-proxy-server',
         `--ignore-certificate-errors-spki-list=${keyHash}`,
         // Unless it is forced, Chromium uses QUIC only with certificates of public CAs.
-        protocol === 'h3' ? `--origin-to-force-quic-on=shop.example.com:${this.ports.https}` : '--disable-quic',
+        protocol === 'h3'
+          ? `--origin-to-force-quic-on=shop.example.com:${this.ports.https}`
+          : '--disable-quic',
       ],
     });
     this.#run.onClose(() => browser.close());
@@ -143,7 +152,9 @@ export class Gateway {
       ...(backendPort === undefined ? [] : [service('shop', backendPort)]),
       ...objects,
     ];
-    const byName = new Map(all.map((one) => [`${one.kind}/${one.metadata.namespace}/${one.metadata.name}`, one]));
+    const byName = new Map(
+      all.map((one) => [`${one.kind}/${one.metadata.namespace}/${one.metadata.name}`, one]),
+    );
     const yaml = [...byName.values()].map((object) => stringify(withLocalhost(object))).join('---\n');
     this.#write('objects/.keep', '');
     renameSync(this.#write('next.yaml', yaml), this.#at('objects/all.yaml'));

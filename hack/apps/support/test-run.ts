@@ -68,7 +68,8 @@ export class TestRun {
     return new Promise((resolve, reject) => {
       execFile(program, args, { ...defaults, ...options, env, encoding: 'utf8' }, (error, stdout, stderr) => {
         const output = (stdout + stderr).slice(-REPORTED_CHARACTERS);
-        if (error) reject(new Error(`${program} ${args.join(' ')}: ${error.signal ?? error.code}\n${output}`));
+        if (error)
+          reject(new Error(`${program} ${args.join(' ')}: ${error.signal ?? error.code}\n${output}`));
         else resolve(stdout);
       });
     });

@@ -76,7 +76,9 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     sharedServices: kubernetes.sharedServices,
     allowsExternalNames: kubernetes.allowsExternalNames,
     ingress: { ...ingressSettings(options), ...ingressBodyLimits(options) },
-    bodyLimits: new Map(Object.entries(options.listeners).map(([key, one]) => [key, one.maxRequestBodyBytes ?? -1])),
+    bodyLimits: new Map(
+      Object.entries(options.listeners).map(([key, one]) => [key, one.maxRequestBodyBytes ?? -1]),
+    ),
     listenerSettings: withHealthz(settingsByPort(options.listeners), kubernetes.ingress),
     ...(servesNginx(kubernetes.ingress) &&
       kubernetes.ingress.hasFallbackCertificate &&

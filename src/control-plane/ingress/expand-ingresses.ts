@@ -165,7 +165,8 @@ export class IngressExpander {
       );
       if (first.supportsNginx) others.push(impliedHeaders(gateway, nginx));
       const { nginxBodyBytes } = this.#settings;
-      if (first.supportsNginx && nginxBodyBytes !== undefined) others.push(impliedBodyLimit(gateway, nginxBodyBytes));
+      if (first.supportsNginx && nginxBodyBytes !== undefined)
+        others.push(impliedBodyLimit(gateway, nginxBodyBytes));
       for (const expanded of this.#expandNamespaces(ofClass, first.className, services)) {
         const { listenerSet } = expanded;
         namespaces.push(expanded);

@@ -81,10 +81,14 @@ export function guardRules(
 }
 
 /** The body limit of an ingress-nginx class is only a default, which any other `requestBody` replaces. */
-function withoutOverriddenBodyLimit(policies: readonly TricksterTrafficNode[]): readonly TricksterTrafficNode[] {
+function withoutOverriddenBodyLimit(
+  policies: readonly TricksterTrafficNode[],
+): readonly TricksterTrafficNode[] {
   const limiting = policies.filter(({ settings }) => settings.requestBody);
   if (limiting.length < 2) return policies;
-  return policies.filter((policy) => policy.ref.namespace !== GATEWAY_NAMESPACE || !limiting.includes(policy));
+  return policies.filter(
+    (policy) => policy.ref.namespace !== GATEWAY_NAMESPACE || !limiting.includes(policy),
+  );
 }
 
 const STAGE_OF_SECTION = new Map(CLASS_CONTROLS.map(({ section, stage }) => [section, stage]));

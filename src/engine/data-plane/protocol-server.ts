@@ -1,8 +1,5 @@
 import { Http1Server, type Http1ServerOptions } from '../http1/http1-server.js';
-import {
-  Http2DownstreamConnection,
-  type Http2DownstreamOptions,
-} from '../http2/downstream-connection.js';
+import { Http2DownstreamConnection, type Http2DownstreamOptions } from '../http2/downstream-connection.js';
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ConnectionCounts, ProtocolServers } from '../listeners/connection-acceptor.js';
 import type { Connection } from '../transport/transport.js';

@@ -428,7 +428,9 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
       return;
     }
     // The stream copies the chunk that it still sends, so its producer must not have released it yet.
-    this.stream.abort(this.status === 200 && !this.isSent ? grpcTrailers(this.request, status, detail) : undefined);
+    this.stream.abort(
+      this.status === 200 && !this.isSent ? grpcTrailers(this.request, status, detail) : undefined,
+    );
     this.abandon();
     this.finish(termination, detail);
   }

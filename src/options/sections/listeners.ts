@@ -83,7 +83,9 @@ const listenerSection = section(
     streamIdleTimeoutMs: given.stream_idle_timeout,
     udpSessionsLimit: given.udp_sessions_limit,
     udpIdleTimeoutMs: given.udp_idle_timeout,
-    ...(given.max_request_body_size_bytes !== undefined && { maxRequestBodyBytes: given.max_request_body_size_bytes }),
+    ...(given.max_request_body_size_bytes !== undefined && {
+      maxRequestBodyBytes: given.max_request_body_size_bytes,
+    }),
     maxConcurrentStreams: given.max_concurrent_streams,
     proxyProtocol: given.proxy_protocol,
     trustedProxies: given.trusted_proxies,

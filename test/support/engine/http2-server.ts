@@ -11,7 +11,9 @@ class Http2Server {
 
   async start(): Promise<void> {
     const settings = { writeMs: 400, quietMs: 10_000 };
-    this.port = await this.bench.serve(this.runner, settings, IMPATIENT);
+    this.port = await this.bench.serve(this.runner, settings, {
+      settings: { ...IMPATIENT.settings, maxConcurrentStreams: 50 },
+    });
   }
 
   /** A client that has said hello. */

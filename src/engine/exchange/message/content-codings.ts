@@ -22,10 +22,7 @@ const MAX_CHOICES = 64;
 const LONGEST_KEPT = 128;
 
 /** The coding in which a request gets a compressible response. */
-export function codingFor(
-  compression: Compression,
-  { fields }: RequestHead,
-): ContentCoding | undefined {
+export function codingFor(compression: Compression, { fields }: RequestHead): ContentCoding | undefined {
   if (!fields.has('accept-encoding')) return undefined;
   const lines = fields.getAll('accept-encoding');
   const header = lines.length === 1 ? (lines[0] ?? '') : lines.join();

@@ -21,7 +21,10 @@ export function isGrpc(head: RequestHead): boolean {
 
 /** The gateway's own error in the form of gRPC: a head that is also the trailers (Trailers-Only), without a body. */
 export function grpcResponse(status: number, text: string): PlainResponseHead {
-  return new PlainResponseHead(200, new FieldList(['content-type', 'application/grpc', ...statusFields(status, text)]));
+  return new PlainResponseHead(
+    200,
+    new FieldList(['content-type', 'application/grpc', ...statusFields(status, text)]),
+  );
 }
 
 /**

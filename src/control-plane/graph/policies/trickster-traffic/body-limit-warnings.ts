@@ -29,6 +29,9 @@ export function findBodyCaps(
     .map(([entry, bytes]) => ({
       key: `body-cap/${metadata.namespace}/${metadata.name}/${entry}`,
       appliesTo: (port) => entry === (bodyLimits.has(String(port)) ? String(port) : 'default'),
-      warning: tricksterTrafficConditions.bodyLimitCapped(`listeners.${entry}.max_request_body_size_bytes`, bytes),
+      warning: tricksterTrafficConditions.bodyLimitCapped(
+        `listeners.${entry}.max_request_body_size_bytes`,
+        bytes,
+      ),
     }));
 }

@@ -125,7 +125,9 @@ function applyToRoute(
   const rules = [...applyTo(), ...targeted.flatMap(applyTo)];
   for (const { section, policies } of rules)
     for (const { key, appliesTo } of policies.flatMap(({ bodyCaps }) => bodyCaps)) {
-      const serving = [...listeners].filter((one) => one.gateway === gateway && (section ?? sectionOf(one)) === sectionOf(one));
+      const serving = [...listeners].filter(
+        (one) => one.gateway === gateway && (section ?? sectionOf(one)) === sectionOf(one),
+      );
       if (serving.some(({ port }) => appliesTo(port))) reached.add(key);
     }
   return reached.size === 0 ? undefined : { rules, reached: [...reached] };
