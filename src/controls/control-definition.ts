@@ -153,7 +153,8 @@ export function settingsOf<Spec, Settings>(
   policy: PolicyField<Spec, Settings>,
 ): Settings | undefined;
 export function settingsOf({ settings }: Pick<PolicyContext, 'settings'>, { field }: PolicyField): unknown {
-  return Reflect.get(settings, field);
+  const value: unknown = Reflect.get(settings, field);
+  return value;
 }
 
 /** The resolved settings of these policy fields, by field name. */

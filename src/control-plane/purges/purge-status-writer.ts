@@ -2,7 +2,7 @@ import type { Observable, Subscription } from 'rxjs';
 
 import type { CachePurge } from '../apis/infra/cache-purge.js';
 import { keyOf } from '../apis/meta.js';
-import { backoffMs } from '../kube/queue/backoff.js';
+import { backoffMs } from '../../shared/util/async/backoff.js';
 import type { EventRecorder } from '../kube/events/event-recorder.js';
 import { textAt } from '../kube/client/json.js';
 import { isStatus } from '../kube/client/kube-api-error.js';

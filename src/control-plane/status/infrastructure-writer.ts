@@ -1,7 +1,7 @@
 import type { Observable, Subscription } from 'rxjs';
 
 import type { PlannedService } from '../planning/status-plan.js';
-import { backoffMs } from '../kube/queue/backoff.js';
+import { backoffMs } from '../../shared/util/async/backoff.js';
 import { isStatus } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
 import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';

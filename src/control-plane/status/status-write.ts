@@ -1,12 +1,12 @@
 import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus } from '../planning/status-plan.js';
-import { backoffMs } from '../kube/queue/backoff.js';
+import { backoffMs } from '../../shared/util/async/backoff.js';
 import { isJsonObject, type JsonObject, valueAt } from '../kube/client/json.js';
 import { isStatus, KubeApiError } from '../kube/client/kube-api-error.js';
 import type { LeadershipTerm } from '../kube/election/leadership.js';
 import { objectPath, type ServedKind } from '../kube/client/resource-path.js';
 import { textOf, type ObservedStatus, type StatusKey } from '../kube/watch/status-cache.js';
-import type { TokenBucket } from '../kube/client/token-bucket.js';
+import type { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { mergeStatus } from './merge-status.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
@@ -73,7 +73,7 @@ export class StatusWrite {
     if (status === undefined) return { result: 'synced', stored: current.status, wrote: false };
 
     const metadata = WITH_METADATA.has(key.kind) ? await this.#metadataAt(path, term) : undefined;
-    await this.#limiter.take(term.signal);
+    await this.#waitForToken(term.signal);
     // Last check before the write: a replica that has lost the Lease meanwhile must not write.
     if (!term.isCurrent()) return DROPPED;
     const body = toBody(planned, current, { status, metadata });
@@ -83,7 +83,7 @@ export class StatusWrite {
   }
 
   async #metadataAt(path: string, term: LeadershipTerm): Promise<unknown> {
-    await this.#limiter.take(term.signal);
+    await this.#waitForToken(term.signal);
     return valueAt(await this.#options.client.get(path, term.signal), 'metadata');
   }
 
@@ -100,7 +100,7 @@ export class StatusWrite {
     const known = statuses.get(key);
     const failed = this.#failures.has(textOf(key));
     if (known !== undefined && known.generation >= planned.generation && !failed) return known;
-    await this.#limiter.take(term.signal);
+    await this.#waitForToken(term.signal);
     return statuses.learn(key, client.get(path, term.signal));
   }
 
@@ -130,6 +130,11 @@ export class StatusWrite {
     logger.warn(fields, 'status update failed');
     const wanted = error instanceof KubeApiError ? (error.retryAfterMs ?? 0) : 0;
     return { result: 'retry', afterMs: Math.max(wanted, backoffMs(failures, ERROR_BACKOFF, random)) };
+  }
+
+  async #waitForToken(signal: AbortSignal): Promise<void> {
+    const delayMs = this.#limiter.reserveMs();
+    if (delayMs > 0) await this.#options.clock.sleep(delayMs, signal);
   }
 }
 

@@ -5,7 +5,7 @@ import type { KubeClient } from '../kube/client/kube-client.js';
 import type { Leadership } from '../kube/election/leadership.js';
 import type { ServedKind } from '../kube/client/resource-path.js';
 import type { StatusCache } from '../kube/watch/status-cache.js';
-import type { RateLimit } from '../kube/client/token-bucket.js';
+import type { RateLimit } from '../../shared/util/async/token-bucket.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import type { StatusMetrics } from './status-metrics.js';

@@ -1,7 +1,7 @@
 import type { Subscription } from 'rxjs';
 
 import { isJsonObject } from '../kube/client/json.js';
-import { type RateLimit, TokenBucket } from '../kube/client/token-bucket.js';
+import { type RateLimit, TokenBucket } from '../../shared/util/async/token-bucket.js';
 import type { LeadershipTerm } from '../kube/election/leadership.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import { sameValue } from '../kube/watch/same-value.js';

@@ -1,8 +1,9 @@
-import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
 import type { SessionPersistence } from '../../shared/ir/http.js';
 import type * as ir from '../../shared/ir/upstream.js';
+import { fnv1a } from '../../shared/util/hash.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
-import { hash, sessionName } from './session-name.js';
+import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
+import { sessionName } from './session-name.js';
 
 /** Health checks of the configuration file. */
 export interface ConfiguredHealthChecks {
@@ -97,7 +98,7 @@ export function balancingOf({
 /** The suffix that identifies the settings in the key of an upstream, or `''` without settings. */
 export function suffixOf(settings: ir.BackendSettings): string {
   if (Object.keys(settings).length === 0) return '';
-  return `~${hash(JSON.stringify(settings)).toString(36)}`;
+  return `~${fnv1a(JSON.stringify(settings)).toString(36)}`;
 }
 
 /** Splits a key such as `header:X-User` into its parts. Invalid keys were rejected earlier. */

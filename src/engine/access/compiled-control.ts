@@ -6,8 +6,8 @@ import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { MirrorSender } from '../filters/mirror.js';
-import { Signer } from '../filters/signer.js';
-import { TimerWheel } from '../time/timer-wheel.js';
+import type { Signer } from '../filters/signer.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
 
 /**
  * A compiled access control. One object serves all rules that refer to it while its content is unchanged. It

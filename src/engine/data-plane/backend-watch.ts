@@ -1,7 +1,8 @@
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import { BoundedMap } from '../../shared/util/collections/bounded-map.js';
 import type { UpstreamFailure } from '../exchange/contracts/upstream.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
-import { Topic, type MessageBus } from '../threads/message-bus.js';
+import { type MessageBus, Topic } from '../threads/message-bus.js';
 
 export interface EndpointFailure {
   /** `status`: the endpoint responds, but only with 5xx. */
@@ -47,7 +48,7 @@ export class BackendWatch {
   readonly #bus: MessageBus;
   readonly #now: () => number;
   /** By upstream key, then by endpoint. */
-  readonly #suspects = new Map<string, Map<string, Suspect>>();
+  readonly #suspects = new BoundedMap<BoundedMap<Suspect>>(MAX_BACKENDS);
   #second = 0;
   #reports = 0;
 
@@ -101,8 +102,8 @@ export class BackendWatch {
   }
 
   #suspect(backend: string, endpoint: string): Suspect {
-    const endpoints = getOrAdd(this.#suspects, backend, MAX_BACKENDS, new Map<string, Suspect>());
-    return getOrAdd(endpoints, endpoint, MAX_ENDPOINTS, { serverErrors: 0, reportedAtMs: 0 });
+    const endpoints = this.#suspects.getOrAdd(backend, new BoundedMap(MAX_ENDPOINTS));
+    return endpoints.getOrAdd(endpoint, { serverErrors: 0, reportedAtMs: 0 });
   }
 
   /** Returns true if the endpoint had been reported. */
@@ -124,14 +125,4 @@ export class BackendWatch {
 
 function textOf({ address, port }: UpstreamEndpoint): string {
   return `${address}:${port}`;
-}
-
-/** Evicts the oldest entry of a full map. */
-function getOrAdd<T>(map: Map<string, T>, key: string, maxSize: number, initial: T): T {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const [oldest] = map.keys();
-  if (map.size >= maxSize && oldest !== undefined) map.delete(oldest);
-  map.set(key, initial);
-  return initial;
 }

@@ -9,9 +9,9 @@
  * Limits: a header block is at most 64 KiB, encoded or decoded. Unconsumed input is at most 8 MiB, the sum of
  * the receive windows. Output is one 64 KiB buffer, plus at most 1 MiB of responses to control frames.
  */
+import { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import type { Connection } from '../transport/transport.js';
 import { DataReceiver, type DataReceiverHost } from './data-receiver.js';
-import { FloodAllowance } from './flood-allowance.js';
 import { FrameDispatcher, type FrameListener, type HeaderForm } from './frame-dispatcher.js';
 import type { Payload } from './frame-reader.js';
 import {
@@ -52,7 +52,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   readonly #mayGo = (): boolean => this.sendWindow > 0 && this.writer.dataRoom() > 0;
 
   /** Streams reset before they ended, by the peer or by its fault (CVE-2023-44487, CVE-2025-8671). */
-  readonly #resets = new FloodAllowance(1000, 100);
+  readonly #resets = new TokenBucket({ burst: 1000, perSecond: 100 });
 
   constructor(transport: Connection, isServer: boolean, connected: boolean) {
     super(transport, connected);

@@ -1,7 +1,7 @@
+import { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import type { Connection, ConnectionHandler, TransportError } from '../transport/transport.js';
-import { FloodAllowance } from './flood-allowance.js';
-import { ENHANCE_YOUR_CALM } from './frame.js';
 import { FrameWriter } from './frame-writer.js';
+import { ENHANCE_YOUR_CALM } from './frame.js';
 
 /** Bytes that are read and dropped after a fatal error, so that the GOAWAY is not lost to a reset. */
 const MAX_DROPPED = 1_048_576;
@@ -23,7 +23,7 @@ export abstract class Http2Link implements ConnectionHandler {
   /** The highest stream that the peer has begun. */
   protected lastStreamId = 0;
   /** The allowance for frames that cost work without carrying data. Streams and DATA replenish it. */
-  protected readonly control = new FloodAllowance(1000, 100);
+  protected readonly control = new TokenBucket({ burst: 1000, perSecond: 100 });
 
   /** Counts streams. A change indicates activity. */
   get activity(): number {

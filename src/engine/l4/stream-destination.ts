@@ -1,7 +1,7 @@
 import type { WeightedBackend } from '../../shared/ir/http.js';
 import type { StreamApplication } from '../../shared/ir/listener.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
-import { hashText } from '../upstream/hash.js';
+import { hashText } from '../../shared/util/hash.js';
 import { MaglevTable } from '../upstream/maglev.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 

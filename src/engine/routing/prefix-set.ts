@@ -1,3 +1,5 @@
+import { BoundedMap } from '../../shared/util/collections/bounded-map.js';
+
 /**
  * Up to this many prefixes are compared one by one. That takes fewer memory accesses than a trie, and most
  * hosts have only a few.
@@ -48,14 +50,13 @@ const MAX_KEPT = 1024;
  * cleared when it grows large, which only costs memory.
  */
 export class PrefixSets {
-  readonly #kept = new Map<string, PrefixSet>();
+  readonly #kept = new BoundedMap<PrefixSet>(MAX_KEPT);
 
   /** Prefixes as {@link PrefixSet} takes them. */
   of(prefixes: readonly string[]): PrefixSet {
     const key = JSON.stringify(prefixes);
     let set = this.#kept.get(key);
     if (!set) {
-      if (this.#kept.size >= MAX_KEPT) this.#kept.clear();
       set = new PrefixSet(prefixes);
       this.#kept.set(key, set);
     }

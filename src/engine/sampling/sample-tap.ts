@@ -12,7 +12,7 @@ import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange, ResponseTap } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { hashText } from '../upstream/hash.js';
+import { hashText } from '../../shared/util/hash.js';
 
 type ResponseFacts = Pick<
   TrafficSample,

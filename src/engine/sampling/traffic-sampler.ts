@@ -8,7 +8,7 @@ import {
 import type { ExchangeSampler } from '../exchange/exchange-services.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { type MessageBus, Topic } from '../threads/message-bus.js';
-import { combine, hashText } from '../upstream/hash.js';
+import { combine, hashText } from '../../shared/util/hash.js';
 import { SampleTap } from './sample-tap.js';
 
 /** Undefined ends the observation. */

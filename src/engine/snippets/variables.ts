@@ -1,7 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
+
 import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../shared/ir/snippet.js';
 import type { Exchange } from '../exchange/exchange.js';
+import { cookiePairsOf } from '../exchange/message/cookies.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { hostnameOf } from '../exchange/message/heads.js';
 import { newRequestId } from '../exchange/message/request-id.js';
@@ -142,9 +144,7 @@ function headerIn(fields: Fields, variable: string): string | undefined {
 
 /** Variable names are not case-sensitive, so cookie names are not either. */
 function cookieIn(lines: readonly string[], name: string): string | undefined {
-  return lines
-    .flatMap((line) => line.split(';'))
-    .map((pair) => pair.trim())
+  return cookiePairsOf(lines)
     .find((pair) => pair.toLowerCase().startsWith(`${name}=`))
     ?.slice(name.length + 1);
 }

@@ -2,6 +2,7 @@ import type { TracePolicy } from '../../shared/ir/http-filter.js';
 import { RETRYABLE_STATUSES, retryAfterMsOf } from '../../shared/telemetry/tracing/otlp-client.js';
 import { toOtlpJson } from '../../shared/telemetry/tracing/otlp-json.js';
 import type { Span } from '../../shared/telemetry/tracing/span.js';
+import { doubledMs } from '../../shared/util/async/backoff.js';
 import { BufferedCall, type ServiceFault, type ServiceResponse } from '../exchange/attempts/service-call.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import {
@@ -166,7 +167,7 @@ function isRetryable(outcome: ServiceResponse | ServiceFault): boolean {
 function pauseMsOf(outcome: ServiceResponse | ServiceFault, attempts: number): number {
   const retryAfterMs =
     'fields' in outcome ? retryAfterMsOf(outcome.fields.get('retry-after') ?? '') : undefined;
-  return Math.min(retryAfterMs ?? PAUSE.firstMs * 2 ** (attempts - 1), PAUSE.maxMs);
+  return Math.min(retryAfterMs ?? doubledMs(attempts - 1, PAUSE.firstMs), PAUSE.maxMs);
 }
 
 const KINDS = { internal: 1, server: 2, client: 3 } as const;

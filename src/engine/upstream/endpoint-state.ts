@@ -1,4 +1,5 @@
 import type { Ejection } from '../../shared/ir/upstream.js';
+import { doubledMs } from '../../shared/util/async/backoff.js';
 import {
   EJECTED,
   EJECTED_UNTIL,
@@ -188,5 +189,5 @@ export class EndpointState {
 
 /** Returns the duration in ms of the `streak`th consecutive ejection. */
 function timeOut({ baseMs, maxMs }: Ejection, streak: number): number {
-  return Math.min(maxMs, baseMs * 2 ** (streak - 1));
+  return doubledMs(streak - 1, baseMs, maxMs);
 }

@@ -1,7 +1,7 @@
 import { backendNameOf, type RequestKey } from '../../shared/ir/upstream.js';
 import type { BackendChoice, BackendEntry } from '../exchange/exchange.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
-import { hashText } from './hash.js';
+import { hashText } from '../../shared/util/hash.js';
 import { highestByWeight } from './rendezvous.js';
 import { hashOf } from './request-key.js';
 

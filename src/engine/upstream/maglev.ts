@@ -3,7 +3,7 @@
  * removing a member moves no keys between the others. A lookup takes the same time for two members as for a
  * thousand.
  */
-import { hashText } from './hash.js';
+import { hashText } from '../../shared/util/hash.js';
 
 /**
  * Prime, so that every member visits every slot, and large enough for a thousand members to get fair shares.

@@ -2,7 +2,7 @@
  * Rendezvous hashing (highest random weight). Every key ranks all members independently, so removing a member
  * moves only its own keys, and a new member takes its share from all others.
  */
-import { combine } from './hash.js';
+import { combine } from '../../shared/util/hash.js';
 
 /** A member that keys are assigned to. */
 export interface Ranked {

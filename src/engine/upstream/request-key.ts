@@ -3,7 +3,7 @@ import { cookieOf } from '../exchange/message/cookies.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { queryParam } from '../routing/query-string.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
-import { hashText } from './hash.js';
+import { hashText } from '../../shared/util/hash.js';
 
 const BY_ADDRESS: RequestKey = { source: 'client-ip' };
 

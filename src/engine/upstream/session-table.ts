@@ -2,7 +2,7 @@
  * Maps clients to endpoints in a fixed-size, lock-free table that all workers share. Concurrent writes to one
  * entry may corrupt it. The endpoint is then not found, and the client is assigned a new one.
  */
-import { hashText } from './hash.js';
+import { hashText } from '../../shared/util/hash.js';
 
 /** Cells of an entry, 32 bits each; the endpoint's text follows. */
 const TAG = 0;

@@ -1,7 +1,7 @@
 import type { TablePersistence } from '../../shared/ir/http.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
 import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
-import { hashText } from './hash.js';
+import { hashText } from '../../shared/util/hash.js';
 import { requestKeyOf } from './request-key.js';
 import type { SessionTable, TableEntry } from './session-table.js';
 

@@ -3,7 +3,7 @@ import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
-import { hashText } from './hash.js';
+import { hashText } from '../../shared/util/hash.js';
 import { monotonicMs } from './monotonic.js';
 
 const IN_TURN: Balancing = { method: 'rr' };

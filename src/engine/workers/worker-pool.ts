@@ -1,5 +1,3 @@
-import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import type { ApplyResult, ListenerOutcome, ProxyEngine } from '../../shared/ir/proxy-engine.js';
 import type {
   AddressReport,
   CacheInspector,
@@ -7,31 +5,34 @@ import type {
   MissCount,
   SurveyRequest,
 } from '../../shared/ir/cache-survey.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import type { ApplyResult, ListenerOutcome, ProxyEngine } from '../../shared/ir/proxy-engine.js';
 import type { CachePurger, PurgeRequest, PurgeResult } from '../../shared/ir/purge-request.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import type { CountedKind, TrafficSource } from '../../shared/telemetry/traffic-metrics.js';
+import { doubledMs } from '../../shared/util/async/backoff.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
-import { configurationDelta, isEmptyDelta } from '../data-plane/configuration-delta.js';
 import { SharedCaches } from '../cache/stores/shared/shared-caches.js';
 import { LowerTiers } from '../cache/tiers/lower-tiers.js';
+import type { RedisOptions } from '../cache/tiers/tier-options.js';
 import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
+import { configurationDelta, isEmptyDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
+import { logHttp3Problems } from '../data-plane/http3-problems.js';
 import { BusNode, type MessageBus } from '../threads/message-bus.js';
 import type { ThreadMethod } from '../threads/thread-channel.js';
-import { INSPECT, MISSES, type Outcomes, PURGE, SURVEY, type WorkerStart } from './protocol.js';
-import { CounterRows } from './counter-rows.js';
 import { SessionTable } from '../upstream/session-table.js';
 import { connectTiers } from './connect-tiers.js';
+import { CounterRows } from './counter-rows.js';
 import { EndpointWatch } from './endpoint-watch.js';
-import type { RedisOptions } from '../cache/tiers/tier-options.js';
+import { INSPECT, MISSES, type Outcomes, PURGE, SURVEY, type WorkerStart } from './protocol.js';
 import { ReplicaCounts } from './replica-counts.js';
 import { routeHitsOf } from './route-hits.js';
 import { SharedBuffers } from './shared-buffers.js';
-import { WorkerHandle } from './worker-handle.js';
 import { Watchdog, WATCHDOG_TICK_MS } from './watchdog.js';
-import { logHttp3Problems } from '../data-plane/http3-problems.js';
+import { WorkerHandle } from './worker-handle.js';
 
 /** A worker that dies within this time of its start is restarted with increasing backoff, up to the maximum below. */
 const SHORT_LIFE_MS = 5_000;
@@ -314,7 +315,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     const isShortLived = Date.now() - slot.startedAt < SHORT_LIFE_MS;
     slot.shortLives = isShortLived ? slot.shortLives + 1 : 0;
     const { initialMs, maxMs } = RESTART_PAUSE;
-    const pause = slot.shortLives === 0 ? 0 : Math.min(maxMs, initialMs * 2 ** (slot.shortLives - 1));
+    const pause = slot.shortLives === 0 ? 0 : doubledMs(slot.shortLives - 1, initialMs, maxMs);
     if (this.#closing) return;
     slot.restart = setTimeout(() => {
       this.#start(slot);

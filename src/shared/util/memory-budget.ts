@@ -5,6 +5,7 @@
  * die at any instruction: clearing its row returns exactly what it held.
  */
 import { isWithinFairShare } from './fair-share.js';
+import { fnv1a } from './hash.js';
 
 /** The purposes of a copy, which are the values of the `use` label in the metrics. */
 export const MEMORY_USES = [
@@ -188,9 +189,6 @@ function unitsOf(bytes: number): number {
   return Math.ceil(bytes / UNIT);
 }
 
-/** FNV-1a. */
 function cellOf(namespace: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < namespace.length; i++) hash = Math.imul(hash ^ namespace.charCodeAt(i), 0x01000193);
-  return (hash >>> 0) % NAMESPACE_CELLS;
+  return fnv1a(namespace) % NAMESPACE_CELLS;
 }

@@ -42,6 +42,7 @@ function responseSummary({ summary, entrances, rule, backends = [] }: ExplainedR
     ...(rule && {
       matches: rule.matches,
       policies: policyNames(rule.policies),
+      controls: unlessEmpty(rule.controls ?? []),
       filters: unlessEmpty(rule.filters),
       error: rule.refusal,
       backends: unlessEmpty(rule.backends.map((backend, i) => backendSummary(backend, backends[i]))),

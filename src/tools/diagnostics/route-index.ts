@@ -1,17 +1,18 @@
+import { descriptionOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Refusal, Upstream } from '../../shared/ir/upstream.js';
-import { MAX_ENDPOINTS } from '../management/api/routes.js';
-import type {
-  BackendView,
-  ListenerView,
-  PolicyView,
-  RouteAttachment,
-  RouteDetail,
-  RouteSummary,
-  RuleView,
+import {
+  type BackendView,
+  type ListenerView,
+  MAX_ENDPOINTS,
+  type PolicyView,
+  type RouteAttachment,
+  type RouteDetail,
+  type RouteSummary,
+  type RuleView,
 } from '../management/api/routes.js';
 import type { EndpointStates } from './endpoint-states.js';
 import { backendId, listenerName, routeId } from './object-ids.js';
@@ -38,6 +39,8 @@ export class RouteIndex {
   /** Cache names by policy key. */
   readonly #caches: ReadonlyMap<string, string>;
   readonly #closedControls: ReadonlySet<string>;
+  /** By control key. */
+  readonly #controlTitles: ReadonlyMap<string, string>;
   #refusals: readonly { readonly id: string; readonly text: string }[] | undefined;
   #summaries: readonly RouteSummary[] | undefined;
 
@@ -45,6 +48,9 @@ export class RouteIndex {
     const { routes, virtualHosts, upstreams } = configuration;
     this.#policies = policies;
     this.#closedControls = new Set(configuration.accessControls.filter(isClosed).map(({ key }) => key));
+    this.#controlTitles = new Map(
+      configuration.accessControls.map((control) => [control.key, descriptionOf(control).title] as const),
+    );
     this.#configuration = configuration;
     this.#routes = Map.groupBy(routes, ({ key }) => routeId(key));
     const streams = this.#locations().filter(({ server }) => streamRouteOf(server) !== '');
@@ -93,6 +99,9 @@ export class RouteIndex {
       matches: matches.map(matchText),
       filters: filters.map(({ type }) => type),
       policies: this.#rulePolicies(route, rule),
+      ...(rule.accessControls && {
+        controls: rule.accessControls.flatMap((key) => this.#controlTitles.get(key) ?? []),
+      }),
       ...(refusal && { refusal: `Responds with ${refusal.status}: ${refusal.reason}` }),
       backends: this.#backends(backends, policy, states),
     };

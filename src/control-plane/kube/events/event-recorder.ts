@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
 
 import type { Logger } from '../../../shared/telemetry/logger.js';
+import { backoffMs } from '../../../shared/util/async/backoff.js';
 import type { Clock } from '../../../shared/util/async/clock.js';
+import { TokenBucket } from '../../../shared/util/async/token-bucket.js';
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { cutText } from '../../../shared/util/text/cut-text.js';
 import { trimEnd } from '../../../shared/util/text/trim-end.js';
@@ -10,9 +13,7 @@ import { isStatus, KubeApiError } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { isUnreached } from '../client/reachability.js';
 import { collectionPath, objectPath } from '../client/resource-path.js';
-import { TokenBucket } from '../client/token-bucket.js';
 import type { LeadershipTerm } from '../election/leadership.js';
-import { backoffMs } from '../queue/backoff.js';
 import { WorkQueue } from '../queue/work-queue.js';
 
 interface InvolvedObject {
@@ -214,8 +215,8 @@ interface Similar {
 /** Keeps an object that is in trouble from flooding the API server with Events. */
 class EventCorrelator {
   readonly #clock: Clock;
-  readonly #similar = new Map<string, Similar>();
-  readonly #buckets = new Map<string, TokenBucket>();
+  readonly #similar = new BoundedMap<Similar>(MAX_REMEMBERED);
+  readonly #buckets = new BoundedMap<TokenBucket>(MAX_REMEMBERED);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -232,7 +233,7 @@ class EventCorrelator {
 
   #bucketOf(uid: string): TokenBucket {
     const bucket = this.#buckets.get(uid) ?? new TokenBucket(PER_OBJECT, this.#clock);
-    remember(this.#buckets, uid, bucket);
+    this.#buckets.set(uid, bucket);
     return bucket;
   }
 
@@ -244,18 +245,7 @@ class EventCorrelator {
       known !== undefined && now - known.since < WINDOW_MS
         ? known
         : { since: now, messages: new Set<string>() };
-    remember(this.#similar, key, similar);
+    this.#similar.set(key, similar);
     return similar;
-  }
-}
-
-/** Evicts the oldest entry when the map is full. */
-function remember<V>(values: Map<string, V>, key: string, value: V): void {
-  values.delete(key);
-  values.set(key, value);
-  if (values.size <= MAX_REMEMBERED) return;
-  for (const oldest of values.keys()) {
-    values.delete(oldest);
-    return;
   }
 }

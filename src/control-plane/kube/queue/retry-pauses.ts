@@ -1,6 +1,6 @@
 import { NEVER, race, tap, timer, type Observable, type SchedulerLike } from 'rxjs';
 
-import { backoffMs, DEFAULT_BACKOFF, type BackoffLimits } from './backoff.js';
+import { backoffMs, DEFAULT_BACKOFF, type BackoffLimits } from '../../../shared/util/async/backoff.js';
 import { isStatus, KubeApiError } from '../client/kube-api-error.js';
 import { isUnreached } from '../client/reachability.js';
 

@@ -16,7 +16,7 @@ import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP } from '../../apis/groups.js'
 import { KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
-import type { BackoffLimits } from '../queue/backoff.js';
+import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import type { Discovery } from '../discovery/discovery.js';
 import { withUnknownValues, withoutCrdDefaults } from './crd-defaults.js';
 import { narrowToNamespaces } from './filter-objects.js';

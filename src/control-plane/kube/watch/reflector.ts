@@ -25,7 +25,7 @@ import type { Kind } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import type { BackoffLimits } from '../queue/backoff.js';
+import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import { isStatus, KubeApiError, WatchBrokenError } from '../client/kube-api-error.js';
 import type { KubeMetrics, RelistReason } from '../client/kube-metrics.js';
 import type { ListWatch } from './list-watch.js';

@@ -1,6 +1,6 @@
 import type { ServiceAddress } from '../../../shared/ir/access-control.js';
 import type { Block } from '../../../shared/ir/snippet.js';
-import { SecretBytes } from '../../../shared/util/secret-bytes.js';
+import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
 
 declare module '../config.js' {
   interface AuthenticationMethodTypes {

@@ -19,7 +19,7 @@ import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
 import { ANONYMOUS, type Authenticator, denial, type MethodStep, type Verdict } from '../authenticator.js';
 import { callService } from '../call-service.js';
-import { ExpiringMap } from '../expiring-map.js';
+import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import type { AuthRequest } from './config.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';

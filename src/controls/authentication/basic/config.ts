@@ -1,4 +1,4 @@
-import { SecretBytes } from '../../../shared/util/secret-bytes.js';
+import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
 
 declare module '../config.js' {
   interface AuthenticationMethodTypes {

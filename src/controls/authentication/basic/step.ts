@@ -12,7 +12,7 @@ import {
   usersOf,
   type Verdict,
 } from '../authenticator.js';
-import { ExpiringMap } from '../expiring-map.js';
+import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { fieldValueOf, IdentityFields } from '../identity-fields.js';
 import { onlyValue } from '../only-value.js';
 import type { BasicAuth } from './config.js';

@@ -6,7 +6,7 @@ import { cookieOf, withoutCookie } from '../../../engine/exchange/message/cookie
 import type { RequestHead } from '../../../engine/exchange/message/heads.js';
 import { queryParam } from '../../../engine/routing/query-string.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
-import { ExpiringMap } from '../expiring-map.js';
+import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import { onlyValue } from '../only-value.js';
 import { type ClaimRules, claimText, exactClaimsOf, hasClaim, identityOf, missingScopes } from './claims.js';

@@ -1,5 +1,5 @@
 import type { ServiceAddress } from '../../../shared/ir/access-control.js';
-import { SecretBytes } from '../../../shared/util/secret-bytes.js';
+import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import type { RequiredClaim } from '../jwt/config.js';
 
 declare module '../config.js' {

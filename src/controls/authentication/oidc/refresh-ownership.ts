@@ -1,4 +1,4 @@
-import { ExpiringMap } from '../expiring-map.js';
+import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import type { Sealer, Session } from './session.js';
 
 /** Names the replica that will refresh a session, in place of the one that issued it. */

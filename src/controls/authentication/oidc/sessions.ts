@@ -1,7 +1,7 @@
 import { messageOf } from '../../../shared/util/errors.js';
 import type { Exchange } from '../../../engine/exchange/exchange.js';
 import type { Admission } from '../authenticator.js';
-import { ExpiringMap } from '../expiring-map.js';
+import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { type ClaimRules, claimText, exactClaimsOf, hasClaim, identityOf } from '../jwt/claims.js';
 import { ProviderFailure } from './provider-failure.js';
 import type { Provider, Tokens } from './provider.js';

@@ -1,7 +1,7 @@
 import { hash, randomBytes } from 'node:crypto';
 
 import { type MessageBus, Topic } from '../../../engine/threads/message-bus.js';
-import { ExpiringMap } from '../expiring-map.js';
+import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { PROVIDER_TIMEOUT_MS } from './provider-fetch.js';
 
 export type RefreshOutcome =

@@ -1,4 +1,5 @@
 import type { StoringState } from '../../../shared/ir/storing-state.js';
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { MessageBus } from '../../threads/message-bus.js';
 import { STORING, type StoringUpdate } from './storing-record.js';
 
@@ -14,7 +15,7 @@ interface Tally {
 
 /** Aggregates the workers' reports on whether responses are stored. `onChange` is called when the result changes. */
 export class StoringReport {
-  readonly #tallies = new Map<string, Tally>();
+  readonly #tallies = new BoundedMap<Tally>(MAX_BACKENDS);
   onChange: () => void = () => undefined;
 
   constructor(bus: MessageBus) {
@@ -36,16 +37,9 @@ export class StoringReport {
     const wasStored = before !== undefined && before.state.refusal === undefined;
     const refusal = isStored || wasStored ? undefined : mostSeen(refusals);
     const tally = { state: { ...location, refusal }, refusals };
-    this.#tallies.delete(key);
     this.#tallies.set(key, tally);
-    if (this.#tallies.size > MAX_BACKENDS) this.#evictOldest();
     const text = before && isPublishing(before) ? before.state.refusal : 'nothing';
     if ((isPublishing(tally) ? refusal : 'nothing') !== text) this.onChange();
-  }
-
-  #evictOldest(): void {
-    const [oldest] = this.#tallies.keys();
-    if (oldest !== undefined) this.#tallies.delete(oldest);
   }
 }
 

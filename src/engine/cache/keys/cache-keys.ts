@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
+
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Exchange } from '../../exchange/exchange.js';
+import { cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
+import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
-import { cookiesOf } from './request-cookies.js';
-import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 
 /** The number of hosts whose key prefixes are cached. */
 const KEPT_HOSTS = 1024;

@@ -1,20 +1,18 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+
 const MAX_KEYS = 4096;
 
 /** Remembers keys for a limited time. When it is full, the oldest are evicted. */
 export class RecentKeys {
   readonly #ttlMs: number;
-  readonly #expiryByKey = new Map<string, number>();
+  readonly #expiryByKey = new BoundedMap<number>(MAX_KEYS);
 
   constructor(ttlMs: number) {
     this.#ttlMs = ttlMs;
   }
 
   add(key: string, nowMs: number, ttlMs = this.#ttlMs): void {
-    this.#expiryByKey.delete(key);
     this.#expiryByKey.set(key, nowMs + ttlMs);
-    if (this.#expiryByKey.size <= MAX_KEYS) return;
-    const [oldest] = this.#expiryByKey.keys();
-    if (oldest !== undefined) this.#expiryByKey.delete(oldest);
   }
 
   has(key: string, nowMs: number): boolean {

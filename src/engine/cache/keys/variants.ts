@@ -1,9 +1,10 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { Fields } from '../../exchange/message/fields.js';
-import { keyPart } from './cache-keys.js';
 import type { CacheRequest } from '../cache-request.js';
 import { fieldOf, isGzip, type Selector, type StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
+import { keyPart } from './cache-keys.js';
 import { selectorsOf } from './vary.js';
 
 /** No real response has this status. */
@@ -51,7 +52,7 @@ class VariantIndex {
   readonly #uriKey: CacheKey;
   readonly #names: readonly string[];
   readonly #single: string | undefined;
-  readonly #keys = new Map<string, CacheKey>();
+  readonly #keys = new BoundedMap<CacheKey>(KEPT_KEYS);
   #absent: CacheKey | undefined;
   /** The last header line is compared first, which is cheaper than reading the field. */
   #lastLine = '';
@@ -77,7 +78,6 @@ class VariantIndex {
     let key = this.#keys.get(line);
     if (!key) {
       key = this.#make(request);
-      if (this.#keys.size >= KEPT_KEYS) this.#keys.clear();
       this.#keys.set(line, key);
     }
     this.#lastLine = line;

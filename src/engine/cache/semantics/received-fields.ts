@@ -1,10 +1,11 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { FieldBlock, type Fields } from '../../exchange/message/fields.js';
+import { explanationOf } from '../admin/explanation.js';
 import type { CachePlan } from '../cache-plan.js';
 import { type CacheResult, resultFields } from '../cache-result.js';
-import { explanationOf } from '../admin/explanation.js';
-import { tagsOf } from './response-tags.js';
 import type { CacheKey } from '../stores/cache-key.js';
+import { tagsOf } from './response-tags.js';
 
 /** Applies the policy's header changes to a backend response, before the cache examines it. */
 export function applyPolicy({ responseOperations }: CachePlan, fields: Fields): void {
@@ -36,12 +37,13 @@ export function addResult(
   fields.addBlock(resultBlockOf({ status, cacheStatus, explanation }, plan.policy.resultHeader));
 }
 
-/** Misses have few different results, so their fields are encoded once. */
-const blocks = new Map<
-  string,
-  { readonly result: CacheResult; readonly isExposed: boolean; readonly block: FieldBlock }
->();
 const MAX_BLOCKS = 256;
+/** Misses have few different results, so their fields are encoded once. */
+const blocks = new BoundedMap<{
+  readonly result: CacheResult;
+  readonly isExposed: boolean;
+  readonly block: FieldBlock;
+}>(MAX_BLOCKS);
 
 function resultBlockOf(result: CacheResult, resultHeader: 'expose' | 'hide'): FieldBlock {
   const known = blocks.get(result.cacheStatus);
@@ -49,7 +51,6 @@ function resultBlockOf(result: CacheResult, resultHeader: 'expose' | 'hide'): Fi
   const isSame = known?.result.status === result.status && known.result.explanation === result.explanation;
   if (isSame && known.isExposed === isExposed) return known.block;
   const block = new FieldBlock(resultFields(result, resultHeader));
-  if (blocks.size >= MAX_BLOCKS) blocks.clear();
   blocks.set(result.cacheStatus, { result, isExposed, block });
   return block;
 }

@@ -1,9 +1,9 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { TrustedProxies } from '../../exchange/client/trusted-proxies.js';
 import type { Exchange } from '../../exchange/exchange.js';
+import { cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { type NameTest, nameTest } from '../keys/name-test.js';
-import { cookiesOf } from '../keys/request-cookies.js';
 
 /** Matches the requests that bypass the cache under a policy. */
 export class Bypass {

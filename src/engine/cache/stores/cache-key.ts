@@ -1,3 +1,5 @@
+import { fnv1a } from '../../../shared/util/hash.js';
+
 /** The key of a stored response. It has its own hash, so that all threads compute the same slot for it. */
 export interface CacheKey {
   readonly text: string;
@@ -6,12 +8,5 @@ export interface CacheKey {
 }
 
 export function cacheKeyOf(text: string): CacheKey {
-  return { text, hash: hashOf(text) };
-}
-
-/** FNV-1a, 32 bits. */
-export function hashOf(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
+  return { text, hash: fnv1a(text) };
 }

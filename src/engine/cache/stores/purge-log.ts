@@ -1,4 +1,4 @@
-import { hashOf } from './cache-key.js';
+import { fnv1a } from '../../../shared/util/hash.js';
 import type { Cells } from './cells.js';
 import type { Purge } from './purge.js';
 
@@ -36,7 +36,7 @@ export class PurgeLog {
   /** Calls must not run concurrently. */
   record(purge: Purge): void {
     const moment = this.#cells.get(MOMENT) + 1;
-    if (purge.by === 'uri') this.#recordUri(hashOf(purge.value), moment);
+    if (purge.by === 'uri') this.#recordUri(fnv1a(purge.value), moment);
     else this.#cells.store(LAST_OF_ALL, moment);
     this.#cells.store(MOMENT, moment);
   }
@@ -45,7 +45,7 @@ export class PurgeLog {
   hasPurged(uri: string, since: number): boolean {
     const cells = this.#cells;
     if (cells.get(MOMENT) === since) return false;
-    const hash = hashOf(uri);
+    const hash = fnv1a(uri);
     const at = positionOf(hash);
     if (cells.get(LAST_OF_ALL) > since || cells.get(at + OTHER) > since) return true;
     return cells.get(at + URI) === (hash | 0) && cells.get(at + LAST) > since;

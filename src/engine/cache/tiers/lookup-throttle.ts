@@ -1,3 +1,5 @@
+import { doubledMs } from '../../../shared/util/async/backoff.js';
+
 /** After this many consecutive late responses, the next one is expected to be late too. */
 const MAX_LATE = 3;
 const FIRST_PAUSE_MS = 1_000;
@@ -22,7 +24,6 @@ export class LookupThrottle {
   }
 
   #pause(nowMs: number): void {
-    this.#pausedUntilMs =
-      nowMs + Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** Math.max(0, this.#late - MAX_LATE));
+    this.#pausedUntilMs = nowMs + doubledMs(this.#late - MAX_LATE, FIRST_PAUSE_MS, LONGEST_PAUSE_MS);
   }
 }

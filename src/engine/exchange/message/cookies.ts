@@ -1,22 +1,43 @@
+import type { Fields } from './fields.js';
+
+/** The `name=value` pairs of the `Cookie` headers (RFC 6265 section 4.2.1), in order. */
+export function cookiePairsOf(lines: readonly string[]): readonly string[] {
+  return lines
+    .flatMap((line) => line.split(';'))
+    .map((pair) => pair.trim())
+    .filter((pair) => pair !== '');
+}
+
+/** The name and value of each cookie, in order. A pair without `=` is no cookie. */
+export function cookiesOf(
+  fields: Pick<Fields, 'getAll'>,
+): readonly (readonly [name: string, value: string])[] {
+  return cookiePairsOf(fields.getAll('cookie'))
+    .filter((pair) => pair.includes('='))
+    .map((pair) => [nameOf(pair), valueOf(pair)] as const);
+}
+
 /** The value of the first cookie with this name in the `Cookie` headers. */
 export function cookieOf(lines: readonly string[], name: string): string | undefined {
-  for (const pair of lines.join(';').split(';')) {
-    if (isNamed(pair, name)) return pair.slice(pair.indexOf('=') + 1).trim();
-  }
-  return undefined;
+  const pair = cookiePairsOf(lines).find((one) => isNamed(one, name));
+  return pair === undefined ? undefined : valueOf(pair);
 }
 
 /** Joins the headers into one, without the cookies of that name. Returns `''` if nothing is left. */
 export function withoutCookie(lines: readonly string[], name: string): string {
-  return lines
-    .join(';')
-    .split(';')
-    .filter((pair) => pair.trim() !== '' && !isNamed(pair, name))
-    .map((pair) => pair.trim())
+  return cookiePairsOf(lines)
+    .filter((pair) => !isNamed(pair, name))
     .join('; ');
 }
 
 function isNamed(pair: string, name: string): boolean {
-  const equals = pair.indexOf('=');
-  return equals > 0 && pair.slice(0, equals).trim() === name;
+  return pair.indexOf('=') > 0 && nameOf(pair) === name;
+}
+
+function nameOf(pair: string): string {
+  return pair.slice(0, pair.indexOf('=')).trimEnd();
+}
+
+function valueOf(pair: string): string {
+  return pair.slice(pair.indexOf('=') + 1).trimStart();
 }

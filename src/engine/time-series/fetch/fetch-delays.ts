@@ -1,3 +1,5 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+
 /**
  * How long a fetch may take before a second one starts, in ms: the default without history, the minimum and the
  * maximum.
@@ -13,8 +15,7 @@ const MAX_QUERIES = 4096;
 
 /** Learns how long the fetches of each query take, so that a query that is always slow is not sent twice. */
 export class FetchDelays {
-  /** Ordered from least to most recently used. */
-  readonly #usualMs = new Map<string, number>();
+  readonly #usualMs = new BoundedMap<number>(MAX_QUERIES);
 
   /** @param fetches the number of fetches started so far. */
   delayMs(key: string, fetches: number): number {
@@ -25,10 +26,6 @@ export class FetchDelays {
 
   record(key: string, durationMs: number): void {
     const beforeMs = this.#usualMs.get(key) ?? 0;
-    this.#usualMs.delete(key);
     this.#usualMs.set(key, Math.max(durationMs, DECAY * beforeMs));
-    if (this.#usualMs.size <= MAX_QUERIES) return;
-    const [oldest = ''] = this.#usualMs.keys();
-    this.#usualMs.delete(oldest);
   }
 }

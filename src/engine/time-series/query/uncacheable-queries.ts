@@ -1,3 +1,5 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+
 /** How long such a query is not split again. */
 const HOLDS_MS = 60_000;
 const MAX_QUERIES = 1000;
@@ -14,7 +16,7 @@ interface Uncacheable {
  * attempt doubles the load on the database, so for a while only the client's own request is sent.
  */
 export class UncacheableQueries {
-  readonly #queries = new Map<string, Uncacheable>();
+  readonly #queries = new BoundedMap<Uncacheable>(MAX_QUERIES);
 
   /** Returns why a query is passed to the backend uncached, or undefined if it is not. */
   find(key: string, nowMs: number): string | undefined {
@@ -24,7 +26,6 @@ export class UncacheableQueries {
 
   add(key: string, reason: string, nowMs: number): void {
     const isRepeated = this.#queries.has(key);
-    if (this.#queries.size >= MAX_QUERIES) this.#queries.clear();
     this.#queries.set(key, { reason, endMs: nowMs + HOLDS_MS, isRepeated });
   }
 

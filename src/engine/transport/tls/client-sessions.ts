@@ -1,4 +1,6 @@
 import type { SecureContext } from 'node:tls';
+
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { PeerCertificate } from '../transport.js';
 
 /** The maximum number of sessions kept for one context. The oldest is evicted first. */
@@ -27,17 +29,10 @@ export class ClientSessions {
   put(context: SecureContext, key: string, session: ClientSession): void {
     let sessions = this.#byContext.get(context);
     if (sessions === undefined) {
-      sessions = new Map();
+      sessions = new BoundedMap(LIMIT);
       this.#byContext.set(context, sessions);
     }
-    sessions.delete(key);
     sessions.set(key, session);
-    if (sessions.size <= LIMIT) return;
-
-    for (const oldest of sessions.keys()) {
-      sessions.delete(oldest);
-      return;
-    }
   }
 
   /** Removes a session that the peer has rejected. */

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 
+import { doubledMs } from '../../util/async/backoff.js';
 import type { Logger } from '../logger.js';
 import { type ExportOutcome, postSpans } from './otlp-client.js';
 import { toOtlpJson } from './otlp-json.js';
@@ -144,7 +145,7 @@ function resourceOf(service: string, version: string): Span['attributes'] {
 
 /** Exponential backoff with jitter, so that replicas do not retry together. */
 function pauseMsOf(attempts: number, retryAfterMs: number | undefined): number {
-  const backoffMs = INTERVAL_MS * 2 ** (attempts - 1) * (0.8 + 0.4 * Math.random());
+  const backoffMs = doubledMs(attempts - 1, INTERVAL_MS) * (0.8 + 0.4 * Math.random());
   return Math.min(retryAfterMs ?? backoffMs, MAX_PAUSE_MS);
 }
 

@@ -35,6 +35,8 @@ export interface RuleView {
   readonly index: number;
   readonly name?: string;
   readonly matches: readonly string[];
+  /** The titles of its access controls, in the order in which they run. */
+  readonly controls?: readonly string[];
   readonly filters: readonly string[];
   /** Least specific first. */
   readonly policies: readonly PolicyView[];

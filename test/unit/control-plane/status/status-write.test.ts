@@ -3,7 +3,7 @@ import { NEVER } from 'rxjs';
 
 import { valueAt } from '../../../../src/control-plane/kube/client/json.js';
 import { StatusCache } from '../../../../src/control-plane/kube/watch/status-cache.js';
-import { TokenBucket } from '../../../../src/control-plane/kube/client/token-bucket.js';
+import { TokenBucket } from '../../../../src/shared/util/async/token-bucket.js';
 import { StatusWrite, type StatusWriteOutcome } from '../../../../src/control-plane/status/status-write.js';
 import { MemoryApi } from '../../../support/kube/memory-api.js';
 import { recordingLogger } from '../../../support/kube/objects.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { hashText } from '../../../../src/engine/upstream/hash.js';
+import { hashText } from '../../../../src/shared/util/hash.js';
 import { MaglevTable } from '../../../../src/engine/upstream/maglev.js';
 import { highest, highestByWeight } from '../../../../src/engine/upstream/rendezvous.js';
 

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js';
 import { createPicker, type Member } from '../../../../src/engine/upstream/endpoint-picker.js';
 import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js';
-import { hashText } from '../../../../src/engine/upstream/hash.js';
+import { hashText } from '../../../../src/shared/util/hash.js';
 import type { Balancing } from '../../../../src/shared/ir/upstream.js';
 import { seededRandom } from '../../../support/seeded-random.js';
 

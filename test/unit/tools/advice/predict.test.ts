@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { predict } from '../../../../src/tools/advice/predict.js';
 import { SampleStore } from '../../../../src/tools/advice/sample-store.js';
 import { sharingRisk } from '../../../../src/tools/advice/sharing-risk.js';
-import { hashText } from '../../../../src/engine/upstream/hash.js';
+import { hashText } from '../../../../src/shared/util/hash.js';
 import type { TrafficSample } from '../../../../src/shared/ir/traffic-sample.js';
 import { seeded, zipf } from '../../../support/advice-workloads.js';
 

@@ -7,8 +7,9 @@
  * 3. The length of each string, as a 32-bit integer. -1 stands for undefined.
  * 4. All strings, concatenated, in UTF-8.
  */
+import { fnv1a } from '../../../../shared/util/hash.js';
 import type { Selector, StoredResponse } from '../../stored-response.js';
-import { type CacheKey, hashOf } from '../cache-key.js';
+import type { CacheKey } from '../cache-key.js';
 import { expiredAt, type Purgeable } from '../purge.js';
 import { QUERY_FIELD } from '../series-key.js';
 import { type StoreMemory, UNIT } from './store-memory.js';
@@ -62,7 +63,7 @@ export class EncodedDescription {
     this.bytes = this.#textAt + Buffer.byteLength(this.#text);
     this.key = key.hash | 0;
     this.variant = variantHashOf(selectors);
-    this.uri = hashOf(uri) | 0;
+    this.uri = fnv1a(uri) | 0;
   }
 
   /** The slot must have room for {@link bytes}. */
@@ -75,7 +76,7 @@ export class EncodedDescription {
     floats[start / 2 + EXPIRED_AT] = 0;
     let at = start + NODE_CELLS;
     for (const tag of tags) {
-      words.set(at, hashOf(tag) | 0);
+      words.set(at, fnv1a(tag) | 0);
       at += NODE_CELLS;
     }
     writeNumbers(floats, at / 2, this.#response);
@@ -110,7 +111,7 @@ function textOffsetOf(tags: number, strings: number): number {
 function variantHashOf(selectors: readonly Selector[]): number {
   let hash = 0;
   for (const { name, value } of selectors)
-    hash = Math.imul(hash, 31) ^ hashOf(value === undefined ? name : `${name}:${value}`);
+    hash = Math.imul(hash, 31) ^ fnv1a(value === undefined ? name : `${name}:${value}`);
   return hash;
 }
 

@@ -1,6 +1,7 @@
+import { fnv1a } from '../../../../shared/util/hash.js';
 import type { StoredResponse } from '../../stored-response.js';
 import { inBatches, runsOf } from '../batches.js';
-import { type CacheKey, hashOf } from '../cache-key.js';
+import type { CacheKey } from '../cache-key.js';
 import type {
   BodyWriter,
   CacheStore,
@@ -169,8 +170,8 @@ export class SharedStore implements CacheStore {
   async purge(purge: Purge): Promise<number> {
     const slots = this.#index.change((index) => {
       this.#purges.record(purge);
-      if (purge.by === 'uri') return index.uris.inBucket(hashOf(purge.value));
-      return purge.by === 'tag' ? index.tags.find(hashOf(purge.value) | 0, MAX_BY_TAG) : undefined;
+      if (purge.by === 'uri') return index.uris.inBucket(fnv1a(purge.value));
+      return purge.by === 'tag' ? index.tags.find(fnv1a(purge.value) | 0, MAX_BY_TAG) : undefined;
     });
     // A purge by URI runs in one batch, before this method returns.
     const runs = slots && purge.by === 'uri' ? [slots] : runsOf(slots ?? this.#usedSlots());
@@ -193,7 +194,7 @@ export class SharedStore implements CacheStore {
   variantsOf(uri: string): readonly StoredResponse[] {
     const responses = this.#index.change((index) =>
       index.uris
-        .inBucket(hashOf(uri))
+        .inBucket(fnv1a(uri))
         .flatMap((slot) => new DescriptionReader(this.#memory, slot).response() ?? []),
     );
     return responses.filter((response) => response.uri === uri);

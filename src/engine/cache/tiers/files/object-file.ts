@@ -13,7 +13,7 @@ import { chmodSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 
-import { hashOf } from '../../stores/cache-key.js';
+import { fnv1a } from '../../../../shared/util/hash.js';
 import type { Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
 import { makeFolder } from './make-folder.js';
@@ -148,7 +148,7 @@ export class ObjectFile {
     this.#makeRoom(Math.ceil(record.length / PAGE_BYTES));
     const isNew = !this.#get('has', key);
     this.#atOnce(() => {
-      const id = Number(this.#get('put', key, hashOf(uri), nowMs)?.['id']);
+      const id = Number(this.#get('put', key, fnv1a(uri), nowMs)?.['id']);
       this.#run('fill', id, record);
     });
     if (isNew) this.objects++;
@@ -174,7 +174,7 @@ export class ObjectFile {
   /** A purge by `uri` deletes its objects, so it need not be remembered. */
   purge(purge: Purge): void {
     if (purge.by === 'uri') {
-      const deleted = this.#run('deleteUri', hashOf(purge.value));
+      const deleted = this.#run('deleteUri', fnv1a(purge.value));
       this.objects -= deleted;
       if (deleted === 0) return;
     } else {

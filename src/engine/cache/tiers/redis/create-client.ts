@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-
 import { Cluster, Redis, type RedisOptions as ClientOptions } from 'ioredis';
 
+import { doubledMs } from '../../../../shared/util/async/backoff.js';
 import type { RedisOptions, RedisPassword, RedisTls } from '../tier-options.js';
 
 export type RedisClient = Redis | Cluster;
@@ -199,5 +199,5 @@ function reread(password: RedisPassword | undefined): string | undefined {
 }
 
 function pauseOf({ retry }: RedisOptions, times: number): number {
-  return Math.min(retry.maxMs, retry.minMs * 2 ** Math.min(times - 1, 20));
+  return doubledMs(times - 1, retry.minMs, retry.maxMs);
 }

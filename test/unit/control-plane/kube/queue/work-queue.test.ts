@@ -1,7 +1,6 @@
 import { expect } from 'chai';
 import { Subject } from 'rxjs';
 
-import { TokenBucket } from '../../../../../src/control-plane/kube/client/token-bucket.js';
 import { WorkQueue } from '../../../../../src/control-plane/kube/queue/work-queue.js';
 import { ManualClock, settled } from '../../../../support/manual-clock.js';
 
@@ -133,25 +132,5 @@ describe('kube/work-queue', () => {
     expect(done).to.deep.equal(['a=1', 'b=1', 'c=1']);
     expect(clock.sleeping).to.equal(0);
     await queue.idle();
-  });
-});
-
-describe('kube/token-bucket', () => {
-  it('lets a burst go at once and then so many in a second, in order', async () => {
-    const clock = new ManualClock();
-    const bucket = new TokenBucket({ perSecond: 2, burst: 3 }, clock);
-    const gone: number[] = [];
-    for (let index = 0; index < 6; index += 1) {
-      void bucket.take(new AbortController().signal).then(() => gone.push(index));
-    }
-    await settled();
-    expect(gone).to.deep.equal([0, 1, 2]);
-    await clock.advance(500);
-    expect(gone).to.deep.equal([0, 1, 2, 3]);
-    await clock.advance(1000);
-    expect(gone).to.deep.equal([0, 1, 2, 3, 4, 5]);
-    expect(bucket.tryTake()).to.equal(false);
-    await clock.advance(60_000);
-    expect([1, 2, 3, 4].map(() => bucket.tryTake())).to.deep.equal([true, true, true, false]);
   });
 });

@@ -1,10 +1,15 @@
-/** FNV-1a over the characters, then mixed: every bit of the result depends on every character. */
-export function hashText(text: string, seed = 0): number {
+/** FNV-1a, 32 bits. It is not secure. Session names and keys of upstreams depend on its values. */
+export function fnv1a(text: string, seed = 0): number {
   let value = 0x811c9dc5 ^ seed;
   for (let index = 0; index < text.length; index++) {
     value = Math.imul(value ^ text.charCodeAt(index), 0x01000193);
   }
-  return mix(value);
+  return value >>> 0;
+}
+
+/** {@link fnv1a}, then mixed: every bit of the result depends on every character. */
+export function hashText(text: string, seed = 0): number {
+  return mix(fnv1a(text, seed));
 }
 
 /** Combines two 32-bit values into one that is as good as a hash of both. */
