@@ -83,7 +83,7 @@ const TOKEN = await new SignJWT({ sub: 'alice', scope: 'orders' })
   .setProtectedHeader({ alg: 'ES256' })
   .setExpirationTime('1h')
   .sign(privateKey);
-const COOKIE = await sessionCookie();
+const COOKIE = sessionCookie('a.test');
 
 /** Networks of 256 addresses, side by side; the client is in none of them. */
 const networks = (count: number): readonly string[] =>

@@ -1,13 +1,7 @@
 /** An OpenID Connect policy and the cookie of a logged-in user, for `make bench-engine`. No provider is contacted. */
 import { hash, randomBytes } from 'node:crypto';
-import { generateKeyPair, SignJWT } from 'jose';
 
-import {
-  randomId,
-  Sealer,
-  type Session,
-  splitIdToken,
-} from '../../src/controls/authentication/oidc/session.js';
+import { randomId, Sealer, type Session } from '../../src/controls/authentication/oidc/session.js';
 import { SESSION_KEYS } from '../../src/engine/data-plane/process-keys.js';
 import { Signer } from '../../src/engine/filters/signer.js';
 import type { BusNode } from '../../src/engine/threads/message-bus.js';
@@ -39,18 +33,16 @@ export function sendSessionKey(bus: BusNode): void {
   });
 }
 
-/** A `Cookie` value with an RS256 ID token and a refresh token. No refresh is due for an hour. */
-export async function sessionCookie(): Promise<string> {
-  const { privateKey } = await generateKeyPair('RS256');
-  const idToken = await new SignJWT({ iss: ISSUER, aud: CLIENT_ID, sub: 'alice', nonce: randomId() })
-    .setProtectedHeader({ alg: 'RS256' })
-    .setExpirationTime('1h')
-    .sign(privateKey);
+/** A `Cookie` value with a refresh token. No refresh is due for an hour. */
+export function sessionCookie(host: string): string {
   const inAnHourMs = Date.now() + 3_600_000;
-  const purpose = JSON.stringify(['oidc session 1', POLICY, ISSUER, CLIENT_ID]);
+  const purpose = JSON.stringify(['oidc session 2', POLICY, ISSUER, CLIENT_ID]);
   const sealed = new Sealer<Session>(new Signer(KEY), purpose).seal({
     id: randomId(),
-    idToken: splitIdToken(idToken),
+    host,
+    claims: JSON.stringify({ iss: ISSUER, aud: CLIENT_ID, sub: 'alice' }),
+    createdAtMs: Date.now(),
+    issuedAtMs: Date.now(),
     refreshToken: randomBytes(32).toString('base64url'),
     refreshAtMs: inAnHourMs,
     expiresAtMs: inAnHourMs,

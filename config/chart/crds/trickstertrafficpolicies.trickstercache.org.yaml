@@ -815,6 +815,9 @@ spec:
                         forwardToken:
                           description: Whether the token is forwarded to the backend. Defaults to true.
                           type: boolean
+                        allowIDTokens:
+                          description: Whether OpenID Connect ID tokens are accepted as bearer tokens. Defaults to false.
+                          type: boolean
                         realm:
                           description: The realm in the WWW-Authenticate header. Defaults to "Restricted".
                           minLength: 1
@@ -894,7 +897,7 @@ spec:
                           maxLength: 1024
                           type: string
                         clientSecret:
-                          description: The client secret, from a Secret in the same namespace.
+                          description: The client secret, from a Secret in the same namespace. A public client has none.
                           type: object
                           properties:
                             name:
@@ -908,6 +911,21 @@ spec:
                               type: string
                           required:
                             - name
+                        clientAuthMethod:
+                          description: How the client authenticates at the token endpoint. Defaults to none without clientSecret, to
+                            client_secret_post if the provider lists it, and otherwise to client_secret_basic.
+                          type: string
+                          enum:
+                            - client_secret_basic
+                            - client_secret_post
+                            - none
+                        authorizationParameters:
+                          description: Additional query parameters of the authorization request, such as audience.
+                          maxProperties: 16
+                          type: object
+                          additionalProperties:
+                            maxLength: 1024
+                            type: string
                         scopes:
                           description: The scopes to request in addition to openid. Defaults to profile and email.
                           maxItems: 64
@@ -930,6 +948,18 @@ spec:
                           maxLength: 1024
                           pattern: ^/[A-Za-z0-9._~/-]*$
                           type: string
+                        backChannelLogoutPath:
+                          description: The path that receives the provider's logout tokens. By default, back-channel logout is off.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^/[A-Za-z0-9._~/-]*$
+                          type: string
+                        logoutURL:
+                          description: The URL that a logout redirects to, unchanged, instead of the provider's end-session endpoint.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[!-~]*)?$
+                          type: string
                         postLogoutURL:
                           description: Where users go after logout. It must be registered at the provider.
                           minLength: 1
@@ -951,7 +981,7 @@ spec:
                           pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
                           type: string
                         requiredClaims:
-                          description: Claims that the ID token must have, such as groups.
+                          description: Claims that the ID token or UserInfo must have, such as groups.
                           maxItems: 16
                           x-kubernetes-list-type: atomic
                           type: array
@@ -975,7 +1005,7 @@ spec:
                             required:
                               - claim
                         claimHeaders:
-                          description: Maps claims of the ID token to request headers for the backend.
+                          description: Maps claims of the ID token or UserInfo to request headers for the backend.
                           maxProperties: 64
                           type: object
                           additionalProperties:
@@ -993,6 +1023,12 @@ spec:
                           type: boolean
                         tokenOrigin:
                           description: The origin of the token endpoint, if it is not the issuer's.
+                          minLength: 1
+                          maxLength: 1024
+                          pattern: ^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?$
+                          type: string
+                        userInfoOrigin:
+                          description: The origin of the UserInfo endpoint, if it is neither the issuer's nor tokenOrigin.
                           minLength: 1
                           maxLength: 1024
                           pattern: ^https://[A-Za-z0-9.-]+(:[0-9]{1,5})?$
@@ -1040,7 +1076,6 @@ spec:
                             - name
                       required:
                         - clientID
-                        - clientSecret
                         - issuer
                     service:
                       description: External authentication, like auth_request in nginx. A 2xx response from the service allows the

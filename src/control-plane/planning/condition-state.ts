@@ -8,9 +8,17 @@ const NEGATIVE: ReadonlySet<string> = new Set([
   'InsecureFrontendValidationMode',
 ]);
 
+const WARNINGS: ReadonlySet<string> = new Set([
+  'UnrestrictedAudience',
+  'UnrestrictedClaim',
+  'UnrestrictedTenant',
+  'LoginConflict',
+  'BodyLimitCapped',
+]);
+
 /** A warning is no fault: the object is served as written. */
 export function isWarning({ type }: Condition): boolean {
-  return type === 'UnrestrictedAudience' || type === 'BodyLimitCapped';
+  return WARNINGS.has(type);
 }
 
 export function isBad({ type, status }: Condition): boolean {

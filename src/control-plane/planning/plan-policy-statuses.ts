@@ -35,6 +35,11 @@ import type { AncestorStatus, PlannedStatus } from './status-plan.js';
 /** The API server takes no more of them. */
 const MAX_ANCESTORS = 16;
 
+interface TrafficRows extends ReachRows {
+  /** By policy ID. */
+  readonly loginConflicts: string;
+}
+
 interface PlannedPolicy {
   readonly status: PlannedStatus;
   readonly events: readonly PlannedEvent[];
@@ -52,7 +57,7 @@ export class PolicyStatusPlanner {
   readonly #cache = new DerivedMap<CacheReachRows, AttachedPolicy<CachePolicyNode>, PlannedPolicy>(
     (policy, reach) => planPolicy(policy.node, cachePolicyAncestors(policy, reach, this.#controllerName)),
   );
-  readonly #traffic = new DerivedMap<ReachRows, AttachedPolicy<TricksterTrafficNode>, PlannedPolicy>(
+  readonly #traffic = new DerivedMap<TrafficRows, AttachedPolicy<TricksterTrafficNode>, PlannedPolicy>(
     (policy, reach) =>
       planPolicy(policy.node, tricksterTrafficAncestors(policy, reach, this.#controllerName)),
   );
@@ -77,7 +82,13 @@ export class PolicyStatusPlanner {
       this.#lists.cache.of(
         this.#cache.of(cache.policies, { ...cacheReach, backends, byTarget: cache.byTarget }),
       ),
-      this.#lists.traffic.of(this.#traffic.of(traffic.policies, { reached: traffic.reached, backends })),
+      this.#lists.traffic.of(
+        this.#traffic.of(traffic.policies, {
+          reached: traffic.reached,
+          backends,
+          loginConflicts: traffic.loginConflicts,
+        }),
+      ),
       this.#lists.backends.of(this.#planBackends(xbackends, policies)),
       this.#lists.telemetry.of(this.#planTelemetry(policies)),
     ];
@@ -165,9 +176,14 @@ class PolicyList {
 /** An entry for each target, in their order. */
 function tricksterTrafficAncestors(
   { node, missing, placements }: AttachedPolicy<TricksterTrafficNode>,
-  reach: Lookup<ReachRows>,
+  reach: Lookup<TrafficRows>,
   controllerName: string,
 ): readonly AncestorStatus[] {
+  const conflict = reach.find('loginConflicts', node.id);
+  const general =
+    conflict === undefined
+      ? node.warnings
+      : [...node.warnings, tricksterTrafficConditions.loginConflict(conflict)];
   return entryForEach(node.targets, controllerName, (target, index) => {
     const absence = missing[index];
     const verdict =
@@ -176,7 +192,7 @@ function tricksterTrafficAncestors(
         ? tricksterTrafficConditions.accepted()
         : tricksterTrafficConditions.targetNotFound(absence));
     const cap = node.bodyCaps.find(({ key }) => reach.find('reached', key));
-    const warnings = cap ? [...node.warnings, cap.warning] : node.warnings;
+    const warnings = cap ? [...general, cap.warning] : general;
     return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs, ...warnings];
   });
 }

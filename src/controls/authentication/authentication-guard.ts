@@ -49,6 +49,10 @@ export class AuthenticationGuard implements CompiledControl {
     addAll(head.fields, this.#responseFields.get(exchange) ?? NOTHING);
   }
 
+  close(): void {
+    this.#authenticator.close?.();
+  }
+
   /** Returns whether the request may continue. */
   #settle(exchange: Exchange, verdict: Verdict): boolean {
     if (!verdict.allowed && !this.#isObserver) {

@@ -21,6 +21,8 @@ export interface Authenticator {
   authenticate(exchange: Exchange): Verdict | Promise<Verdict>;
   /** Removes the credentials once no method needs them any more. If absent, the backend receives them. */
   readonly strip?: ((request: RequestHead) => void) | undefined;
+  /** Called when the authenticator is no longer used. */
+  close?(): void;
 }
 
 export type Verdict = Admission | Denial;
@@ -63,7 +65,7 @@ export interface MethodStep<M extends Identification | IpAcl> {
   /** Throws if the method cannot be used. */
   compile(method: Revealed<M>, context: MethodServices): Authenticator;
   /** Memory that all workers share. A control has at most one method that needs it. */
-  createMemory?(): SharedArrayBuffer;
+  createMemory?(previous?: SharedArrayBuffer): SharedArrayBuffer;
 }
 
 export interface MethodServices extends ControlServices {

@@ -35,6 +35,10 @@ export class Combined implements Authenticator {
     return this.#from(0, exchange, []);
   }
 
+  close(): void {
+    for (const way of this.#ways) way.close?.();
+  }
+
   #from(first: number, exchange: Exchange, before: readonly Verdict[]): Verdict | Promise<Verdict> {
     const verdicts = [...before];
     for (let index = first; index < this.#ways.length; index++) {

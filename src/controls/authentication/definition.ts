@@ -28,7 +28,7 @@ import type { Authentication, Identification } from './config.js';
 import { digestMethod, digestSchema } from './digest/definition.js';
 import { jwtKeys, jwtMethod, jwtSchema } from './jwt/definition.js';
 import type { MethodDefinition } from './method-definition.js';
-import { oidcKeys, oidcMethod, oidcSchema } from './oidc/definition.js';
+import { oidcKeys, oidcMethod, oidcSchema, type OidcSettings } from './oidc/definition.js';
 import { commonKeys, defined } from './options.js';
 
 /** The methods, in the order in which they are tried: the cheapest first. */
@@ -197,6 +197,11 @@ function toAuthentication(
     ...methodsOf(methods).map(([method, settings]) => method.build(settings, { ...context, key, snippet })),
   ];
   return { key, type: 'authentication', satisfy, ways };
+}
+
+/** The OpenID Connect settings of a policy. Only `oidcMethod.resolve` writes that field. */
+export function loginOf(settings: AuthenticationSettings | undefined): OidcSettings | undefined {
+  return settings?.methods[oidcMethod.field] as OidcSettings | undefined;
 }
 
 /** Also drops the addresses that `satisfy: any` accepts instead of credentials. */

@@ -67,11 +67,11 @@ export const authenticationStep: ControlStep<Authentication> = {
     const [only] = all;
     return new AuthenticationGuard(only && all.length === 1 ? only : new Combined(satisfy, all), observeOnly);
   },
-  createMemory: ({ ways }) =>
+  createMemory: ({ ways }, previous) =>
     ways
       .map(stepOf)
       .find((step) => 'createMemory' in step)
-      ?.createMemory?.(),
+      ?.createMemory?.(previous),
 };
 
 export const identityRemovalStep: ControlStep<IdentityRemoval> = {

@@ -66,8 +66,8 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
   readonly mayDefer?: boolean;
   /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */
   compile(control: PlainControl<C>, services: ControlServices, memory: SharedArrayBuffer): CompiledControl;
-  /** Runs on the main thread when a control is added or changed. */
-  createMemory?(control: PlainControl<C>): SharedArrayBuffer | undefined;
+  /** Runs on the main thread when a control is added or changed. It may keep the `previous` memory. */
+  createMemory?(control: PlainControl<C>, previous?: SharedArrayBuffer): SharedArrayBuffer | undefined;
   /** Runs on the main thread when a worker has died with requests in progress. */
   onWorkerLost?(memory: SharedArrayBuffer): void;
 }

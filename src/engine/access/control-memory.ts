@@ -8,8 +8,11 @@ import type { PlainControl } from './compiled-control.js';
 const joined = new WeakMap<PlainControl, SharedArrayBuffer>();
 
 /** Undefined for a control that counts nothing. */
-export function createControlMemory(control: PlainControl): SharedArrayBuffer | undefined {
-  return stepOfControl(control).createMemory?.(control);
+export function createControlMemory(
+  control: PlainControl,
+  previous?: SharedArrayBuffer,
+): SharedArrayBuffer | undefined {
+  return stepOfControl(control).createMemory?.(control, previous);
 }
 
 /** Makes this thread keep the control's counts in `memory`. */

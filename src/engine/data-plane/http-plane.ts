@@ -133,6 +133,7 @@ export class HttpPlane {
       signer: this.#tokens,
       passwords: this.#passwords,
       refreshes: new SharedRefreshes(bus),
+      oidcPolicies: new Map(),
       mirror: this.#mirror,
       onFault: (control, problem) => {
         logger.error({ control, problem }, 'access control is invalid, failing closed');

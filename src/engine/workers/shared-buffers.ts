@@ -18,8 +18,11 @@ export class SharedBuffers {
   readonly #steps = new Map<string, ControlStep>();
 
   /** Allocates memory for the routes and controls of a revision that is about to be served. */
-  static of({ routes, accessControls }: ConfigurationDelta): CounterBuffers {
-    return [...create(routes, memoryOfCounts), ...create(accessControls, createControlMemory)];
+  allocate({ routes, accessControls }: ConfigurationDelta): CounterBuffers {
+    return [
+      ...create(routes, memoryOfCounts),
+      ...create(accessControls, (control) => createControlMemory(control, this.ofControl(control.key))),
+    ];
   }
 
   /** Called once the revision is served. */

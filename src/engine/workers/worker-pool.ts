@@ -212,7 +212,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     if (isEmptyDelta(delta) && this.#isServed()) return this.#result;
     const revision = this.#revision + 1;
     const rows = this.#rows.assign(delta, this.blocks());
-    const counts = SharedBuffers.of(delta);
+    const counts = this.#buffers.allocate(delta);
     const endpoints = this.endpoints.rows.assign(delta);
     const workers = this.#liveWorkers();
     const prepared = await Promise.allSettled(

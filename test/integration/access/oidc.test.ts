@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { expect } from 'chai';
+import { generateKeyPair } from 'jose';
 
 import { type FixtureResponse, TestIssuer } from '../../support/access/access-fixture.js';
 import { OidcFixture } from '../../support/access/oidc-fixture.js';
@@ -23,8 +24,25 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     return one;
   };
 
-  fixture.application('app');
-  fixture.application('other');
+  fixture.application('app', { claimHeaders: { sub: 'X-User', groups: 'X-Groups' } });
+  fixture.application('other', {}, { hosts: ['other.test', 'sibling.test'] });
+  fixture.application('spa', {
+    clientID: 'public',
+    clientSecret: undefined,
+    authorizationParameters: { ui_locales: 'de' },
+    logoutURL: 'https://login.test/bye?client_id=public',
+  });
+  fixture.application('basic', {
+    clientAuthMethod: 'client_secret_basic',
+    clientSecret: { name: 'client', key: 'wrong' },
+  });
+  fixture.application('notified', { backChannelLogoutPath: '/oauth2/notify' });
+  const stricter = {
+    requiredClaims: [{ claim: 'groups', values: ['staff'] }],
+    claimHeaders: { sub: 'X-Staff' },
+  };
+  fixture.application('both');
+  fixture.application('both/admin', stricter);
   fixture.application('staff', { requiredClaims: [{ claim: 'groups', values: ['staff'] }] });
   fixture.application('short', { clientID: 'short', forwardAccessToken: true });
   fixture.application(
@@ -73,8 +91,10 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     expect(new URL(headers.location ?? '').searchParams.get('redirect_uri')).to.equal(
       'https://app.test/oauth2/callback',
     );
-    expect(headers['set-cookie']?.[0]).to.match(/; HttpOnly; SameSite=Lax; Secure$/);
-    await signedIn('https://app.test/');
+    expect(headers['set-cookie']?.[0]).to.match(/^__Host-.*; HttpOnly; SameSite=Lax; Secure$/);
+    expect(seenIn(await browser().visit('https://app.test/')))
+      .to.include({ 'x-user': 'ann' })
+      .and.not.have.property('cookie');
   });
 
   it('responds 401 to scripts, forms and WebSockets without a session', async () => {
@@ -141,7 +161,95 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
 
   it('requires claims and groups', async () => {
     await signedIn('http://staff.test/');
-    expect((await browser('bob').visit('http://staff.test/')).status).to.equal(403);
+    const { status, body } = await browser('bob').visit('http://staff.test/');
+    expect([status, body.includes('the claim groups has none of the required values')]).to.deep.equal([
+      403,
+      true,
+    ]);
+  });
+
+  it('rejects a session on another host of its policy', async () => {
+    const cookie = (await signedIn('http://other.test/')).cookiesFor('other.test').join('; ');
+    expect((await first.send({ host: 'sibling.test', headers: { cookie } })).status).to.equal(401);
+  });
+
+  it('signs in a public client, with its own authorization parameters and logout URL', async () => {
+    expect((await browser().open('http://spa.test/')).headers.location).to.include('ui_locales=de');
+    const { headers } = await (await signedIn('http://spa.test/')).open('http://spa.test/oauth2/logout');
+    expect(headers.location).to.equal('https://login.test/bye?client_id=public');
+  });
+
+  it('completes the logins of two policies with one callback, and ends both with one logout', async () => {
+    const ann = browser();
+    expect(seenIn(await ann.visit('http://both.test/admin'))).to.include({
+      'x-user': 'ann',
+      'x-staff': 'ann',
+    });
+    expect((await browser('bob').visit('http://both.test/admin')).status).to.equal(403);
+    await ann.open('http://both.test/oauth2/logout');
+    expect(ann.cookiesFor('both.test').filter((pair) => !pair.includes('-logout='))).to.deep.equal([]);
+  });
+
+  it('sends a failed login on to its page if another tab has signed in, or if the login page had expired', async () => {
+    const ann = browser();
+    const state = new URL((await ann.open('http://app.test/old')).headers.location ?? '').searchParams.get(
+      'state',
+    );
+    const callback = `http://app.test/oauth2/callback?state=${state}&iss=http://login.test&error=temporarily_unavailable`;
+    expect((await ann.open(callback)).status).to.equal(502);
+    const restarted = await ann.open(`${callback}&error_description=authentication_expired`);
+    await ann.visit('http://app.test/');
+    const locations = [restarted, await ann.open(callback)].map(({ headers }) => headers.location);
+    expect(locations).to.deep.equal(['http://app.test/old', 'http://app.test/old']);
+  });
+
+  it('starts a login for a service worker, and with the port of a trusted proxy', async () => {
+    for (const [port, origin] of [
+      ['8443', 'https://app.test:8443'],
+      ['80', 'https://app.test'],
+    ] as const) {
+      const headers = { accept: 'text/html', 'sec-fetch-mode': 'same-origin', 'x-forwarded-port': port };
+      const { location = '' } = (await browser().send('https://app.test/', { headers })).headers;
+      expect(new URL(location).searchParams.get('redirect_uri')).to.equal(`${origin}/oauth2/callback`);
+    }
+  });
+
+  it('ends sessions by a valid back-channel logout only, and on other replicas through the browser', async () => {
+    const [ann, eve] = [
+      await signedIn('http://notified.test/'),
+      await signedIn('http://notified.test/', 'eve'),
+    ];
+    const notify = async (token: string): Promise<number> =>
+      (
+        await first.send({
+          host: 'notified.test',
+          path: '/oauth2/notify',
+          method: 'POST',
+          body: `logout_token=${token}`,
+        })
+      ).status;
+    const wrongClaims = [
+      { aud: 'short' },
+      { iss: 'http://else.test' },
+      { nonce: '1' },
+      { events: {} },
+      { iat: 1 },
+    ];
+    const invalid = await Promise.all([
+      ...wrongClaims.map((claims) => fixture.logoutToken({ sub: 'ann', ...claims })),
+      fixture.logoutToken({}),
+      fixture.logoutToken({ sub: 'ann' }, (await generateKeyPair('RS256')).privateKey),
+    ]);
+    for (const token of [...invalid, 'text', 'x'.repeat(20_000)]) expect(await notify(token)).to.equal(400);
+    expect(await notify(await fixture.logoutToken({ sub: 'eve' }))).to.equal(200);
+    const statuses = [];
+    for (const [user, replica] of [
+      [ann, first],
+      [eve, first],
+      [eve, second],
+    ] as const)
+      statuses.push((await user.send('http://notified.test/', {}, replica)).status);
+    expect(statuses).to.deep.equal([200, 401, 401]);
   });
 
   it('covers several subdomains with one login', async () => {
@@ -204,12 +312,13 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
       '/session/end',
       true,
     ]);
-    expect(bob.cookiesFor('app.test')).to.deep.equal([]);
+    expect(bob.cookiesFor('app.test', '/oauth2/logout').join()).to.match(/^trickster-oidc-\w+-logout=\d+$/);
     expect((await bob.send(location.href)).status).to.equal(200);
   });
 
   for (const [name, status, advice] of [
     ['wrong-secret', 502, 'Check the client ID and the client secret'],
+    ['basic', 502, 'The client authentication method was client_secret_basic'],
     ['wrong-issuer', 503, 'Set the issuer to'],
     ['no-secret', 500, ''],
   ] as const)

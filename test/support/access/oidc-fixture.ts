@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
-import { exportJWK, generateKeyPair } from 'jose';
+import { type CryptoKey, exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 import Provider, { type Configuration } from 'oidc-provider';
 
 import type { ClientProtocol } from '../client-protocols.js';
@@ -22,20 +22,22 @@ export class OidcFixture {
   readonly counts = { refreshes: 0, rejections: 0 };
   isProviderDown = false;
   readonly #hosts: string[] = [];
-  readonly #directory = mkdtempSync(join(tmpdir(), 'oidc-lab-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'oidc-fixture-'));
+  readonly #keys = generateKeyPair('RS256', { extractable: true });
   #provider: Provider | undefined;
 
   constructor(protocol: ClientProtocol = 'TCP') {
     this.replicas = [new AccessFixture(protocol), new AccessFixture(protocol)];
   }
 
-  /** The client `short` gets access tokens that expire after a second. */
+  /** `name` is a route, or `route/admin` for a rule of an earlier one. The client `short` gets access tokens that expire after a second. */
   application(
     name: string,
     oidc: object = {},
     { hosts = [`${name}.test`], policy = {}, authentication = {} } = {},
   ): void {
-    this.#hosts.push(...hosts);
+    const isRoute = !name.includes('/');
+    if (isRoute) this.#hosts.push(...hosts);
     const backendRef = { name: 'login', port: 80 };
     const usual = {
       issuer: ISSUER,
@@ -45,7 +47,12 @@ export class OidcFixture {
       claimHeaders: { sub: 'X-User' },
     };
     for (const fixture of this.replicas) {
-      fixture.route(name, [{ matches: [{ path: { value: '/public' } }] }, {}], hosts);
+      const rules = [
+        { matches: [{ path: { value: '/public' } }] },
+        { name: 'admin', matches: [{ path: { value: '/admin' } }] },
+        {},
+      ];
+      if (isRoute) fixture.route(name, rules, hosts);
       fixture.traffic(name, {
         ...policy,
         authentication: { exceptPaths: ['/public'], ...authentication, oidc: { ...usual, ...oidc } },
@@ -54,7 +61,7 @@ export class OidcFixture {
   }
 
   async start(): Promise<void> {
-    const provider = new Provider(ISSUER, await configurationOf(this.#hosts));
+    const provider = new Provider(ISSUER, await configurationOf(this.#hosts, (await this.#keys).privateKey));
     provider.on('grant.success', ({ oidc }) => {
       if (oidc.params?.['grant_type'] === 'refresh_token') this.counts.refreshes++;
     });
@@ -74,6 +81,21 @@ export class OidcFixture {
       fixture.route('login', [{ backendRefs: [{ name: 'login', port: 80 }] }]);
       await fixture.start(2, { defaults: { sticky_secret_file: keyFile } });
     }
+  }
+
+  /** Signs a logout token for the client `long`, by default with the provider's key. */
+  async logoutToken(claims: JWTPayload, key?: CryptoKey): Promise<string> {
+    const events = { 'http://schemas.openid.net/event/backchannel-logout': {} };
+    return new SignJWT({
+      iss: ISSUER,
+      aud: 'long',
+      iat: Math.floor(Date.now() / 1000),
+      jti: randomUUID(),
+      events,
+      ...claims,
+    })
+      .setProtectedHeader({ alg: 'RS256' })
+      .sign(key ?? (await this.#keys).privateKey);
   }
 
   async stop(): Promise<void> {
@@ -101,22 +123,21 @@ export class OidcFixture {
   }
 }
 
-async function configurationOf(hosts: readonly string[]): Promise<Configuration> {
-  const { privateKey } = await generateKeyPair('RS256', { extractable: true });
+async function configurationOf(hosts: readonly string[], privateKey: CryptoKey): Promise<Configuration> {
   return {
-    clients: ['long', 'short'].map((id) => ({
+    clients: ['long', 'short', 'public'].map((id) => ({
       client_id: id,
-      client_secret: SECRET,
+      ...(id === 'public' ? { token_endpoint_auth_method: 'none' } : { client_secret: SECRET }),
       grant_types: ['authorization_code', 'refresh_token'],
       redirect_uris: hosts.flatMap((host) => [
         `http://${host}/oauth2/callback`,
         `https://${host}/oauth2/callback`,
+        `https://${host}:8443/oauth2/callback`,
       ]),
     })),
     jwks: { keys: [await exportJWK(privateKey)] },
     cookies: { keys: ['for the provider'] },
     claims: { openid: ['sub'], profile: ['groups'], email: ['email'] },
-    conformIdTokenClaims: false,
     findAccount: (_context, sub) => ({
       accountId: sub,
       claims: () => ({ sub, groups: sub === 'ann' ? ['staff', ...MANY_GROUPS] : [] }),

@@ -6,6 +6,7 @@ const NAVIGATION = { accept: 'text/html', 'sec-fetch-mode': 'navigate' };
 export class TestBrowser {
   /** By `domain name`. */
   readonly cookies = new Map<string, string>();
+  readonly #paths = new Map<string, string>();
   readonly #fixture: AccessFixture;
   readonly #user: string;
 
@@ -40,7 +41,7 @@ export class TestBrowser {
     fixture = this.#fixture,
   ): Promise<FixtureResponse> {
     const { host, pathname, search, protocol } = new URL(address);
-    const cookie = this.cookiesFor(host).join('; ');
+    const cookie = this.cookiesFor(host, pathname).join('; ');
     const headers = {
       ...(cookie !== '' && { cookie }),
       'x-forwarded-proto': protocol.slice(0, -1),
@@ -51,8 +52,9 @@ export class TestBrowser {
     return response;
   }
 
-  cookiesFor(host: string): readonly string[] {
+  cookiesFor(host: string, path = '/'): readonly string[] {
     return [...this.cookies].flatMap(([key, pair]) => {
+      if (!path.startsWith(this.#paths.get(key) ?? '/')) return [];
       const [domain = ''] = key.split(' ');
       return domain === host || (domain.startsWith('.') && host.endsWith(domain)) ? [pair] : [];
     });
@@ -63,6 +65,8 @@ export class TestBrowser {
     if (pair.length > 4096) throw new Error('browsers drop such a long cookie');
     const domain = /; Domain=([^;]+)/.exec(line)?.[1];
     const key = `${domain === undefined ? host : `.${domain}`} ${pair.slice(0, pair.indexOf('='))}`;
+    const path = /; Path=([^;]+)/.exec(line)?.[1] ?? '/';
+    this.#paths.set(key, path);
     if (pair.endsWith('=')) this.cookies.delete(key);
     else this.cookies.set(key, pair);
   }

@@ -30,6 +30,7 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
     wheel: new TimerWheel(),
     signer: new Signer(),
     refreshes: new SharedRefreshes(new BusNode()),
+    oidcPolicies: new Map(),
     passwords: { verify: (password, stored) => Promise.resolve(verifyPassword(password, stored)) },
     mirror: { send: () => undefined },
     onFault: () => undefined,

@@ -32,6 +32,22 @@ export const tricksterTrafficConditions = {
       'ListenerLimit',
       `spec.requestBody.maxSize allows more than the operator's ${setting}, which limits requests to ${bytes} bytes`,
     ),
+  unrestrictedClaim: (claims: readonly { readonly field: string; readonly claim: string }[]): Condition =>
+    condition(
+      'UnrestrictedClaim',
+      'True',
+      'NoValues',
+      `${claims.map(({ field, claim }) => `${field} lists no values for ${claim}`).join(', and ')}; almost every account has such a claim`,
+    ),
+  unrestrictedTenant: (): Condition =>
+    condition(
+      'UnrestrictedTenant',
+      'True',
+      'NoIssuerOrTenant',
+      'spec.authentication.jwt checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant',
+    ),
+  loginConflict: (problem: string): Condition =>
+    condition('LoginConflict', 'True', 'ConflictingPolicy', problem),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
   closed: (target: string): Condition =>
     condition(

@@ -17,7 +17,9 @@ export interface SignIn {
  */
 export function isNavigation({ request }: Exchange): boolean {
   const mode = request.fields.get('sec-fetch-mode');
-  return mode === undefined || mode === 'navigate';
+  if (mode === undefined || mode === 'navigate') return true;
+  // A service worker that passes options to `fetch` turns the mode of a navigation into `same-origin`.
+  return mode === 'same-origin' && request.fields.get('accept')?.startsWith('text/html') === true;
 }
 
 /** The redirect location for a client that must sign in. */

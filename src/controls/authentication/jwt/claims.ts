@@ -28,9 +28,14 @@ declare global {
 /** The claims of a verified token, with each number as it is written. As a double, an ID above 2^53 equals its neighbours. */
 export function exactClaimsOf(token: string): JWTPayload {
   const [, payload = ''] = token.split('.');
+  return parseClaims(Buffer.from(payload, 'base64url').toString());
+}
+
+/** Parses a JSON object of claims, and keeps each number as it is written. */
+export function parseClaims(json: string): JWTPayload {
   const keepSource = (_name: string, value: unknown, context?: { readonly source?: string }): unknown =>
     typeof value === 'number' && context?.source !== undefined ? JSON.rawJSON(context.source) : value;
-  const claims: unknown = JSON.parse(Buffer.from(payload, 'base64url').toString(), keepSource);
+  const claims: unknown = JSON.parse(json, keepSource);
   return isRecord(claims) ? claims : {};
 }
 
@@ -45,10 +50,25 @@ export function claimOf(claims: JWTPayload, name: ClaimName): unknown {
   return value;
 }
 
-export function hasClaim(claims: JWTPayload, { claim, values }: RequiredClaim): boolean {
-  const found = claimOf(claims, claim);
-  if (found === undefined || found === null) return false;
-  return values.length === 0 || textsOf(found).some((text) => values.includes(text));
+/** Says which required claim is not met, without revealing the accepted values. Undefined if all are met. */
+export function unmetRequirement(claims: JWTPayload, required: readonly RequiredClaim[]): string | undefined {
+  for (const { claim, values } of required) {
+    const found = claimOf(claims, claim);
+    if (found === undefined || found === null) return `the claim ${claim} is missing`;
+    if (values.length > 0 && !textsOf(found).some((text) => values.includes(text)))
+      return `the claim ${claim} has none of the required values`;
+  }
+  // At many providers, users can enter any address. Cognito sends the status as a string.
+  const isUnverified = needsVerifiedEmail(required) && claimText(claims, 'email_verified') === 'false';
+  return isUnverified ? 'the claim email is not verified (email_verified is false)' : undefined;
+}
+
+/** A policy that lists values for `email_verified` makes that decision itself. */
+export function needsVerifiedEmail(required: readonly RequiredClaim[]): boolean {
+  return (
+    required.some(({ claim }) => claim === 'email') &&
+    !required.some(({ claim, values }) => claim === 'email_verified' && values.length > 0)
+  );
 }
 
 /** Scopes of OAuth 2.0 (RFC 8693 section 4.2), also as the list that some issuers write. */

@@ -24,6 +24,7 @@ export interface JwtAuth {
   readonly claimHeaders: readonly { readonly claim: string; readonly header: string }[];
   readonly userClaim: string;
   readonly forwardToken: boolean;
+  readonly allowIdTokens?: boolean;
 }
 
 export interface AdditionalIssuer {

@@ -2,6 +2,7 @@ import { Type } from '@sinclair/typebox';
 
 import { atomicList, type Described, duration, oneOf } from '../../../control-plane/apis/schema.js';
 import { type FieldProblem, itemPath } from '../../../control-plane/apis/validation/field-problem.js';
+import { toRequirements } from '../../../shared/formats/credentials/claim-checks.js';
 import { publicKeysOf } from '../../../shared/formats/credentials/public-keys.js';
 import { list, named, section, value } from '../../../shared/formats/options/fields.js';
 import { oneOf as readOneOf, readName, readText } from '../../../shared/formats/options/readers.js';
@@ -30,6 +31,7 @@ import {
   caOf,
   defined,
   durationOption,
+  flagOption,
   type MethodOptions,
   nameOption,
   namesOption,
@@ -121,6 +123,9 @@ export const jwtSchema = Type.Optional(
       ),
       userClaim: text('The claim that identifies the user. Defaults to sub.', 253),
       forwardToken: flag('Whether the token is forwarded to the backend. Defaults to true.'),
+      allowIDTokens: flag(
+        'Whether OpenID Connect ID tokens are accepted as bearer tokens. Defaults to false.',
+      ),
       realm: text('The realm in the WWW-Authenticate header. Defaults to "Restricted".', 256),
     },
     { description: 'Authentication with JSON Web Tokens as bearer tokens (RFC 7519, RFC 6750).' },
@@ -171,6 +176,7 @@ const jwtSection = section(
     user_claim: Type.Optional(
       value(readName, { meaning: 'The claim that identifies the user.', otherwise: '`sub`' }),
     ),
+    allow_id_tokens: flagOption('Accepts OpenID Connect ID tokens as bearer tokens.', '`false`'),
   },
   (given) => given,
   {},
@@ -253,7 +259,7 @@ function usableKeys(text: string, source: string): string {
   return JSON.stringify({ keys });
 }
 
-const JWT_DEFAULTS: Required<Omit<JwtSettings, 'issuer' | 'keys' | 'additionalIssuers'>> = {
+const JWT_DEFAULTS: Required<Omit<JwtSettings, 'issuer' | 'keys' | 'additionalIssuers' | 'allowIDTokens'>> = {
   realm: DEFAULT_REALM,
   audiences: [],
   algorithms: JWT_ALGORITHMS,
@@ -275,6 +281,7 @@ function toJwt(settings: JwtSettings, context: MethodContext): JwtAuth {
     requiredClaims,
     requiredScopes,
     claimHeaders,
+    allowIDTokens,
     ...rest
   } = {
     ...JWT_DEFAULTS,
@@ -286,6 +293,7 @@ function toJwt(settings: JwtSettings, context: MethodContext): JwtAuth {
     type: 'jwt',
     ...rest,
     ...(issuer !== undefined && { issuer }),
+    ...(allowIDTokens === true && { allowIdTokens: true }),
     keys: toKeys(keys, 'keys'),
     ...(additionalIssuers && {
       additionalIssuers: additionalIssuers.map((other, index) => ({
@@ -326,8 +334,8 @@ function jwtOf({ jwt, proxy_preserve: forwardToken, config }: Options, readFile:
       claimHeaders,
       userClaim,
     }),
-    ...defined({ forwardToken, realm: config?.realm }),
-    requiredClaims: Object.entries(jwt.required_claims ?? {}).map(([claim, values]) => ({ claim, values })),
+    ...defined({ forwardToken, realm: config?.realm, allowIDTokens: jwt.allow_id_tokens }),
+    requiredClaims: toRequirements(jwt.required_claims),
   };
 }
 

@@ -9,7 +9,14 @@ import { type Authenticator, type Denial, denial, quoted, type Verdict } from '.
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import { onlyValue } from '../only-value.js';
-import { type ClaimRules, claimText, exactClaimsOf, hasClaim, identityOf, missingScopes } from './claims.js';
+import {
+  claimText,
+  exactClaimsOf,
+  identityOf,
+  type ClaimRules,
+  missingScopes,
+  unmetRequirement,
+} from './claims.js';
 import { KeysUnavailable, type SigningKeys } from './signing-keys.js';
 
 export interface TrustedIssuer {
@@ -29,6 +36,7 @@ export interface JwtOptions extends TrustedIssuer, ClaimRules {
   readonly places: readonly TokenLocation[];
   readonly scopes: readonly string[];
   readonly forwardToken: boolean;
+  readonly allowIdTokens?: boolean | undefined;
   /** In ms since 1970. */
   readonly now: () => number;
 }
@@ -112,10 +120,14 @@ export class JwtAuthenticator implements Authenticator {
   }
 
   async #verify(token: string, key: string, location: TokenLocation): Promise<Verdict> {
-    const { leewaySeconds, now } = this.#options;
+    const { leewaySeconds, allowIdTokens = false, now } = this.#options;
     try {
-      const { payload } = await this.#verified(token);
-      const verdict = this.#evaluate(token, location);
+      const result = await this.#verified(token);
+      const { payload } = result;
+      const verdict =
+        !allowIdTokens && isIdToken(result)
+          ? this.#refusal(401, 'invalid_token', 'the token is an ID token, not an access token')
+          : this.#evaluate(token, location);
       const expiresAt = ((payload.exp ?? Infinity) + leewaySeconds) * 1000;
       // If the keys changed meanwhile, either the new keys verified the token or the next request clears the cache.
       this.#known.set(key, verdict, Math.min(expiresAt, now() + LONGEST_MS));
@@ -133,8 +145,9 @@ export class JwtAuthenticator implements Authenticator {
       const wanted = `scope=${quoted(scopes.join(' '))}`;
       return this.#refusal(403, 'insufficient_scope', 'the token lacks a required scope', wanted);
     }
-    if (!requiredClaims.every((required) => hasClaim(claims, required)))
-      return this.#refusal(403, 'insufficient_scope', 'a required claim is missing or has the wrong value');
+    const unmet = unmetRequirement(claims, requiredClaims);
+    // RFC 6750 section 3 allows only printable ASCII in a description.
+    if (unmet !== undefined) return this.#refusal(403, 'insufficient_scope', unmet.replace(/[^ -~]/g, '?'));
     const identity = identityOf(claims, claimHeaders);
     const user = claimText(claims, userClaim) ?? '';
     return {
@@ -151,6 +164,19 @@ export class JwtAuthenticator implements Authenticator {
     const parts = [this.#challenge, `error="${code}"`, `error_description=${quoted(description)}`, ...more];
     return denial(status, description, parts.join(', '));
   }
+}
+
+/**
+ * An ID token has the client as its audience and proves a login, not access to an API (RFC 8725 section 3.12). Keycloak
+ * and Cognito label their tokens. Otherwise, claims of a login mark one, unless it has the type or scopes of an access token.
+ */
+function isIdToken({ payload, protectedHeader }: JWTVerifyResult): boolean {
+  const { typ, token_use: use } = payload;
+  if (typ === 'ID' || use === 'id') return true;
+  if (typ === 'Bearer' || use === 'access' || /^(application\/)?at\+jwt$/i.test(protectedHeader.typ ?? ''))
+    return false;
+  const has = (name: string): boolean => payload[name] !== undefined;
+  return ['nonce', 'at_hash', 'c_hash'].some(has) && !['scope', 'scp'].some(has);
 }
 
 /**
@@ -239,7 +265,9 @@ function withoutPrefix(value: string | undefined, prefix: string): string | unde
   if (value === undefined || value.length <= prefix.length) return undefined;
   const { length } = prefix;
   const isThere = value.startsWith(prefix) || value.slice(0, length).toLowerCase() === prefix.toLowerCase();
-  return isThere ? value.slice(length) : undefined;
+  if (!isThere) return undefined;
+  // RFC 6750 section 2.1 allows several spaces after the scheme.
+  return value.charAt(length) === ' ' ? value.slice(length).trimStart() : value.slice(length);
 }
 
 /** Removes a token from the forwarded request. */

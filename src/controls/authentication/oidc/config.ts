@@ -15,11 +15,18 @@ export interface OidcAuth {
   /** The only origins that the gateway calls. */
   readonly origins: readonly ProviderOrigin[];
   readonly clientId: string;
-  readonly clientSecret: SecretBytes;
+  /** A public client has none. */
+  readonly clientSecret?: SecretBytes;
+  /** If absent, it is chosen from the methods that the provider lists. */
+  readonly clientAuthMethod?: ClientAuthMethod;
+  readonly authorizationParameters?: Readonly<Record<string, string>>;
   readonly scopes: readonly string[];
   /** A path on the request's host, or an absolute URL. */
   readonly redirectUrl: string;
   readonly logoutPath: string;
+  readonly backChannelLogoutPath?: string;
+  /** Replaces the provider's end-session URL. */
+  readonly logoutUrl?: string;
   readonly postLogoutUrl?: string;
   readonly cookieDomain?: string;
   readonly sessionLifetimeMs: number;
@@ -29,6 +36,9 @@ export interface OidcAuth {
   readonly userClaim: string;
   readonly forwardAccessToken: boolean;
 }
+
+/** OpenID Connect Core section 9. */
+export type ClientAuthMethod = 'client_secret_basic' | 'client_secret_post' | 'none';
 
 /** Where the gateway connects for the URLs of one origin, such as `https://login.example.com`. */
 export interface ProviderOrigin {

@@ -1,10 +1,24 @@
 import { Type } from '@sinclair/typebox';
 
 import { problemWhen } from '../../../control-plane/apis/rules/rule.js';
-import { atomicList, type Described, duration, objectName } from '../../../control-plane/apis/schema.js';
+import {
+  atomicList,
+  type Described,
+  duration,
+  mapOf,
+  objectName,
+  oneOf,
+} from '../../../control-plane/apis/schema.js';
+import type { FieldProblem } from '../../../control-plane/apis/validation/field-problem.js';
+import { isOpenToAllTenants, toRequirements } from '../../../shared/formats/credentials/claim-checks.js';
 import { providerOrigins } from '../../../shared/formats/credentials/provider-origins.js';
 import { list, named, section, value } from '../../../shared/formats/options/fields.js';
-import { type Reader, readName, readText } from '../../../shared/formats/options/readers.js';
+import {
+  oneOf as readOneOf,
+  type Reader,
+  readName,
+  readText,
+} from '../../../shared/formats/options/readers.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { type References, type ServiceSettings, Unresolved } from '../../control-definition.js';
@@ -29,6 +43,17 @@ const patterned = (pattern: string, form: string, description: string) =>
 
 const HOST = '[A-Za-z0-9.-]+(:[0-9]{1,5})?';
 const PATH = '/[A-Za-z0-9._~/-]*';
+const CLIENT_AUTH_METHODS = ['client_secret_basic', 'client_secret_post', 'none'] as const;
+/** The gateway sets these parameters, or they would change the flow. */
+const RESERVED_PARAMETERS = new Set([
+  ...['client_id', 'redirect_uri', 'scope', 'state', 'nonce', 'code_challenge', 'code_challenge_method'],
+  ...['response_type', 'response_mode', 'request', 'request_uri'],
+]);
+
+const originField = (description: string) =>
+  Type.Optional(patterned(`^https://${HOST}$`, 'an origin such as "https://auth.example.com"', description));
+const urlField = (description: string) =>
+  Type.Optional(patterned(`^https?://${HOST}(/[!-~]*)?$`, 'a URL', description));
 
 /** Single sign-on with OpenID Connect. */
 export const oidcSchema = Type.Optional(
@@ -40,9 +65,28 @@ export const oidcSchema = Type.Optional(
         'The issuer URL, from which the endpoints are discovered. http needs backendRef.',
       ),
       clientID: Type.String({ minLength: 1, maxLength: 1024, description: 'The client ID at the provider.' }),
-      clientSecret: Type.Object(
-        { name: objectName(), key: Type.String({ default: 'client-secret', minLength: 1, maxLength: 253 }) },
-        { description: 'The client secret, from a Secret in the same namespace.' },
+      clientSecret: Type.Optional(
+        Type.Object(
+          {
+            name: objectName(),
+            key: Type.String({ default: 'client-secret', minLength: 1, maxLength: 253 }),
+          },
+          {
+            description: 'The client secret, from a Secret in the same namespace. A public client has none.',
+          },
+        ),
+      ),
+      clientAuthMethod: Type.Optional(
+        oneOf(CLIENT_AUTH_METHODS, {
+          description:
+            'How the client authenticates at the token endpoint. Defaults to none without clientSecret, to client_secret_post if the provider lists it, and otherwise to client_secret_basic.',
+        }),
+      ),
+      authorizationParameters: Type.Optional(
+        mapOf(Type.String({ maxLength: 1024 }), {
+          maxProperties: 16,
+          description: 'Additional query parameters of the authorization request, such as audience.',
+        }),
       ),
       scopes: texts('The scopes to request in addition to openid. Defaults to profile and email.'),
       redirectURL: Type.Optional(
@@ -55,13 +99,17 @@ export const oidcSchema = Type.Optional(
       logoutPath: Type.Optional(
         patterned(`^${PATH}$`, 'a path', 'The path that ends the session. Defaults to /oauth2/logout.'),
       ),
-      postLogoutURL: Type.Optional(
+      backChannelLogoutPath: Type.Optional(
         patterned(
-          `^https?://${HOST}(/[!-~]*)?$`,
-          'a URL',
-          'Where users go after logout. It must be registered at the provider.',
+          `^${PATH}$`,
+          'a path',
+          "The path that receives the provider's logout tokens. By default, back-channel logout is off.",
         ),
       ),
+      logoutURL: urlField(
+        "The URL that a logout redirects to, unchanged, instead of the provider's end-session endpoint.",
+      ),
+      postLogoutURL: urlField('Where users go after logout. It must be registered at the provider.'),
       cookieDomain: Type.Optional(
         patterned(
           '^[a-z0-9][a-z0-9.-]*$',
@@ -77,20 +125,17 @@ export const oidcSchema = Type.Optional(
       requiredClaims: Type.Optional(
         atomicList(requiredClaim, {
           maxItems: 16,
-          description: 'Claims that the ID token must have, such as groups.',
+          description: 'Claims that the ID token or UserInfo must have, such as groups.',
         }),
       ),
-      claimHeaders: headersFor('Maps claims of the ID token to request headers for the backend.'),
+      claimHeaders: headersFor('Maps claims of the ID token or UserInfo to request headers for the backend.'),
       userClaim: text('The claim with the username. Defaults to sub.', 253),
       forwardAccessToken: flag(
         'Whether the backend gets the access token as a bearer token. Defaults to false.',
       ),
-      tokenOrigin: Type.Optional(
-        patterned(
-          `^https://${HOST}$`,
-          'an origin such as "https://auth.example.com"',
-          "The origin of the token endpoint, if it is not the issuer's.",
-        ),
+      tokenOrigin: originField("The origin of the token endpoint, if it is not the issuer's."),
+      userInfoOrigin: originField(
+        "The origin of the UserInfo endpoint, if it is neither the issuer's nor tokenOrigin.",
       ),
       backendRef: {
         ...serviceAddress.backendRef,
@@ -126,9 +171,22 @@ const oidcSection = section(
   {
     issuer: value(readAddress, { meaning: 'The issuer URL, from which the endpoints are discovered.' }),
     client_id: value(readName, { meaning: 'The client ID at the provider.' }),
-    client_secret_file: value(readName, {
-      meaning: 'A file with the client secret. Reloaded when it changes.',
-    }),
+    client_secret_file: nameOption(
+      'A file with the client secret. Reloaded when it changes. A public client has none.',
+    ),
+    client_auth_method: Type.Optional(
+      value(readOneOf(CLIENT_AUTH_METHODS), {
+        meaning:
+          'How the client authenticates at the token endpoint: `client_secret_basic`, `client_secret_post` or `none`.',
+        otherwise: '`client_secret_post` if the provider lists it',
+      }),
+    ),
+    authorization_parameters: Type.Optional(
+      named(value(readText, { meaning: '' }), {
+        named: 'parameter',
+        meaning: 'An additional query parameter of the authorization request.',
+      }),
+    ),
     scopes: Type.Optional(
       list(value(readName, { meaning: '' }), {
         meaning: 'The scopes to request in addition to `openid`.',
@@ -144,6 +202,12 @@ const oidcSection = section(
     logout_path: Type.Optional(
       value(readPath, { meaning: 'The path that ends the session.', otherwise: '`/oauth2/logout`' }),
     ),
+    back_channel_logout_path: Type.Optional(
+      value(readPath, { meaning: "The path that receives the provider's logout tokens." }),
+    ),
+    logout_url: addressOption(
+      "The URL that a logout redirects to instead of the provider's end-session endpoint.",
+    ),
     post_logout_url: addressOption('Where users go after logout.'),
     cookie_domain: nameOption('Shares the session among all hosts in this domain.'),
     session_lifetime: durationOption('The time after which a user must sign in again.', '`24h`'),
@@ -151,7 +215,7 @@ const oidcSection = section(
     required_claims: Type.Optional(
       named(list(value(readText, { meaning: '' }), { meaning: '' }), {
         named: 'claim',
-        meaning: 'The ID token must have this claim, with one of the listed values.',
+        meaning: 'The ID token or UserInfo must have this claim, with one of the listed values.',
       }),
     ),
     claim_headers: Type.Optional(
@@ -165,6 +229,9 @@ const oidcSection = section(
     ),
     forward_access_token: flagOption('Sends the access token to the backend as a bearer token.', '`false`'),
     token_origin: addressOption("The origin of the token endpoint, if it is not the issuer's."),
+    user_info_origin: addressOption(
+      "The origin of the UserInfo endpoint, if it is neither the issuer's nor `token_origin`.",
+    ),
     ca_file: nameOption("CA certificates that verify the provider's certificate."),
   },
   (given) => given,
@@ -176,13 +243,20 @@ export const oidcKeys = { oidc: Type.Optional(oidcSection) };
 type Options = MethodOptions<typeof oidcKeys>;
 type Spec = Described<typeof oidcSchema>;
 
-interface OidcSettings extends Omit<
+export interface OidcSettings extends Omit<
   Spec,
-  'clientID' | 'clientSecret' | 'backendRef' | 'caFrom' | 'tokenOrigin' | 'sessionLifetime' | 'leeway'
+  | 'clientID'
+  | 'clientSecret'
+  | 'backendRef'
+  | 'caFrom'
+  | 'tokenOrigin'
+  | 'userInfoOrigin'
+  | 'sessionLifetime'
+  | 'leeway'
 > {
   readonly origins: readonly { readonly origin: string; readonly address: ServiceSettings }[];
   readonly clientId: string;
-  readonly clientSecret: SecretBytes;
+  readonly clientSecret?: SecretBytes;
   readonly sessionLifetimeMs?: number;
   readonly leewayMs?: number;
 }
@@ -190,13 +264,8 @@ interface OidcSettings extends Omit<
 export const oidcMethod: MethodDefinition<Spec, OidcSettings, OidcAuth, Options> = {
   field: 'oidc',
   type: 'oidc',
-  problems: ({ issuer, backendRef }) =>
-    problemWhen(
-      !issuer.startsWith('https:') && !backendRef,
-      'spec.authentication.oidc.issuer',
-      'must be an https URL unless backendRef is set',
-    ),
-  secrets: ({ clientSecret }) => [clientSecret.name],
+  problems: oidcProblems,
+  secrets: ({ clientSecret }) => [clientSecret?.name],
   resolve: resolveOidc,
   build: toOidc,
   identityHeaders: ({ claimHeaders }) => claimHeaders.map(({ header }) => header),
@@ -204,23 +273,85 @@ export const oidcMethod: MethodDefinition<Spec, OidcSettings, OidcAuth, Options>
   config: { provider: 'oidc', files: ({ oidc }) => [oidc?.client_secret_file, oidc?.ca_file], read: oidcOf },
 };
 
+function* oidcProblems(spec: Spec): Generator<FieldProblem> {
+  const path = 'spec.authentication.oidc';
+  const isInsecure = !spec.issuer.startsWith('https:') && !spec.backendRef;
+  yield* problemWhen(isInsecure, `${path}.issuer`, 'must be an https URL unless backendRef is set');
+  for (const [field, message] of contradictionsOf(spec))
+    yield* problemWhen(true, `${path}.${field}`, message);
+}
+
+/** The checks that a policy and the configuration file share. Each result is a field of the policy and its problem. */
+function* contradictionsOf(
+  settings: Spec | OidcSettings,
+): Generator<readonly [field: string, message: string]> {
+  const {
+    clientAuthMethod: method,
+    authorizationParameters = {},
+    redirectURL = DEFAULTS.redirectURL,
+  } = settings;
+  if (isOpenToAllTenants(settings.issuer, settings.requiredClaims))
+    yield [
+      'issuer',
+      "accepts the accounts of every Entra ID tenant: use your tenant's issuer, or require the claim tid with values",
+    ];
+  if (method !== undefined && (method === 'none') !== (settings.clientSecret === undefined))
+    yield [
+      'clientAuthMethod',
+      method === 'none' ? 'must not be none if a client secret is set' : 'requires a client secret',
+    ];
+  for (const name of Object.keys(authorizationParameters))
+    if (RESERVED_PARAMETERS.has(name))
+      yield ['authorizationParameters', `must not set ${name}, which the gateway controls`];
+  if (settings.backChannelLogoutPath === callbackPathOf(redirectURL))
+    yield ['backChannelLogoutPath', 'must differ from the callback path'];
+}
+
+/** The paths that a policy handles itself, by their purpose. */
+export function pathsOf(settings: OidcSettings): ReadonlyMap<string, string> {
+  const { redirectURL, logoutPath, backChannelLogoutPath } = { ...DEFAULTS, ...settings };
+  const paths = new Map([
+    ['callback', callbackPathOf(redirectURL)],
+    ['logout', logoutPath],
+  ]);
+  return backChannelLogoutPath === undefined
+    ? paths
+    : paths.set('back-channel logout', backChannelLogoutPath);
+}
+
+function callbackPathOf(redirectUrl: string): string {
+  return URL.parse(redirectUrl, 'http://localhost')?.pathname ?? redirectUrl;
+}
+
 function resolveOidc(spec: Spec, references: References): OidcSettings {
   const field = 'spec.authentication.oidc';
-  const { clientID, clientSecret, backendRef, caFrom, tokenOrigin, sessionLifetime, leeway, ...same } = spec;
-  const invalid = [spec.issuer, tokenOrigin].find((url) => url !== undefined && !URL.canParse(url));
+  const {
+    clientID,
+    clientSecret,
+    backendRef,
+    caFrom,
+    tokenOrigin,
+    userInfoOrigin,
+    sessionLifetime,
+    leeway,
+    ...same
+  } = spec;
+  const invalid = [spec.issuer, tokenOrigin, userInfoOrigin].find(
+    (url) => url !== undefined && !URL.canParse(url),
+  );
   if (invalid !== undefined) throw new Unresolved(`${field}: "${invalid}" is not a valid URL`);
-  const secret = references.value('Secret', clientSecret, `${field}.clientSecret`);
+  const secret = clientSecret && references.value('Secret', clientSecret, `${field}.clientSecret`);
   const addressOf = (url: string, isIssuer: boolean): ServiceSettings =>
     references.service(backendRef && isIssuer ? { backendRef } : { url, ...(caFrom && { caFrom }) }, field);
   return {
     ...same,
-    origins: providerOrigins(spec.issuer, tokenOrigin).map((origin, index) => ({
+    origins: providerOrigins(spec.issuer, tokenOrigin, userInfoOrigin).map((origin, index) => ({
       origin,
       address: addressOf(origin, index === 0),
     })),
     clientId: clientID,
     // A Secret that was made from a file often ends with a line break.
-    clientSecret: new SecretBytes(secret.trim()),
+    ...(secret !== undefined && { clientSecret: new SecretBytes(secret.trim()) }),
     ...(sessionLifetime !== undefined && { sessionLifetimeMs: parseDuration(sessionLifetime) ?? 0 }),
     ...(leeway !== undefined && { leewayMs: parseDuration(leeway) ?? 0 }),
   };
@@ -239,7 +370,7 @@ const DEFAULTS = {
 } satisfies Partial<OidcSettings>;
 
 function toOidc(settings: OidcSettings, context: MethodContext): OidcAuth {
-  const { origins, scopes, redirectURL, postLogoutURL, requiredClaims, claimHeaders, ...same } = {
+  const { origins, scopes, redirectURL, logoutURL, postLogoutURL, requiredClaims, claimHeaders, ...same } = {
     ...DEFAULTS,
     ...settings,
   };
@@ -252,7 +383,7 @@ function toOidc(settings: OidcSettings, context: MethodContext): OidcAuth {
     })),
     scopes: [...new Set(['openid', ...scopes])],
     redirectUrl: redirectURL,
-    ...(postLogoutURL !== undefined && { postLogoutUrl: postLogoutURL }),
+    ...defined({ logoutUrl: logoutURL, postLogoutUrl: postLogoutURL }),
     requiredClaims: requiredClaims.map(({ claim, values = [] }) => ({ claim, values })),
     claimHeaders: Object.entries<string>(claimHeaders).map(([claim, header]) => ({ claim, header })),
   };
@@ -260,18 +391,22 @@ function toOidc(settings: OidcSettings, context: MethodContext): OidcAuth {
 
 function oidcOf({ oidc }: Options, readFile: ReadFile): OidcSettings {
   if (!oidc) throw new Error('the provider oidc requires an oidc section');
-  const { issuer, scopes, client_id: clientId } = oidc;
-  return {
+  const { issuer, scopes, client_id: clientId, client_secret_file: secretFile } = oidc;
+  const settings: OidcSettings = {
     issuer,
     clientId,
-    clientSecret: new SecretBytes(readFile(oidc.client_secret_file).trim()),
-    origins: providerOrigins(issuer, oidc.token_origin).map((origin) => ({
+    ...(secretFile !== undefined && { clientSecret: new SecretBytes(readFile(secretFile).trim()) }),
+    origins: providerOrigins(issuer, oidc.token_origin, oidc.user_info_origin).map((origin) => ({
       origin,
       address: { url: origin, ...caOf(oidc.ca_file, readFile) },
     })),
-    requiredClaims: Object.entries(oidc.required_claims ?? {}).map(([claim, values]) => ({ claim, values })),
+    requiredClaims: toRequirements(oidc.required_claims),
     ...defined({
       scopes,
+      clientAuthMethod: oidc.client_auth_method,
+      authorizationParameters: oidc.authorization_parameters,
+      backChannelLogoutPath: oidc.back_channel_logout_path,
+      logoutURL: oidc.logout_url,
       redirectURL: oidc.redirect_url,
       logoutPath: oidc.logout_path,
       postLogoutURL: oidc.post_logout_url,
@@ -283,4 +418,7 @@ function oidcOf({ oidc }: Options, readFile: ReadFile): OidcSettings {
       forwardAccessToken: oidc.forward_access_token,
     }),
   };
+  const [problem] = contradictionsOf(settings);
+  if (problem) throw new Error(`oidc.${problem[0].replace(/[A-Z]/g, '_$&').toLowerCase()} ${problem[1]}`);
+  return settings;
 }

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Exchange } from '../../../engine/exchange/exchange.js';
 import { hostnameOf } from '../../../engine/exchange/message/heads.js';
 import type { LoginProof } from './provider.js';
-import type { OwnCookies, SessionCookies } from './session-cookies.js';
+import { isInDomain, type OwnCookies, type SessionCookies } from './session-cookies.js';
 import { randomId, type Sealer } from './session.js';
 
 /** A login in progress. It travels encrypted in the `state` parameter, so any number of tabs can sign in at once. */
@@ -11,6 +11,8 @@ export interface Login extends Omit<LoginProof, 'state'> {
   /** The login cookie that the browser must show. It stops an attacker from completing their login in another browser. */
   readonly cookie: string;
   readonly secret: string;
+  /** The cookie has the `__Host-` prefix. */
+  readonly hasHostPrefix?: boolean;
   readonly returnUrl: string;
   /** In ms since 1970. */
   readonly expiresAtMs: number;
@@ -18,7 +20,7 @@ export interface Login extends Omit<LoginProof, 'state'> {
 
 export interface LoginOptions {
   readonly redirectUrl: string;
-  readonly cookieDomain: string | undefined;
+  readonly cookieDomain?: string | undefined;
   readonly cookies: SessionCookies;
   readonly sealer: Sealer<Login>;
   readonly now: () => number;
@@ -45,12 +47,15 @@ export class Logins {
     own: OwnCookies,
   ): { readonly proof: LoginProof; readonly cookies: readonly string[] } {
     const { cookies, sealer, now } = this.#options;
-    const known = [...own].filter(([name, value]) => /^login-\w{8}$/.test(name) && /^[\w-]{22}$/.test(value));
+    const known = [...own.current].filter(
+      ([name, value]) => /^login-\w{8}$/.test(name) && /^[\w-]{22}$/.test(value),
+    );
     const [cookie, secret] = known.at(-1) ?? [LOGIN_COOKIE + randomBytes(4).toString('hex'), randomId()];
-    const redirectUri = this.redirectUriOf(exchange);
+    const redirectUri = this.#redirectUriOf(exchange);
     const login = {
       cookie,
       secret,
+      hasHostPrefix: cookies.usesHostPrefix(exchange),
       redirectUri,
       nonce: randomId(),
       verifier: randomId() + randomId(),
@@ -64,28 +69,44 @@ export class Logins {
     };
   }
 
-  /** Undefined unless this browser started the login recently. */
-  find(state: string, own: OwnCookies): Login | undefined {
-    const login = this.#options.sealer.open(state);
-    return login && login.expiresAtMs > this.#options.now() && own.get(login.cookie) === login.secret
-      ? login
-      : undefined;
+  /** Undefined unless this policy made the `state`. */
+  open(state: string): Login | undefined {
+    return this.#options.sealer.open(state);
   }
 
-  redirectUriOf({ client }: Exchange): string {
+  hasExpired({ expiresAtMs }: Login): boolean {
+    return expiresAtMs <= this.#options.now();
+  }
+
+  isOfBrowser({ cookie, secret, hasHostPrefix = false }: Login, own: OwnCookies): boolean {
+    return (hasHostPrefix ? own.current : own.unprefixed).get(cookie) === secret;
+  }
+
+  /** For a login that someone else may have begun, with any `Host`. The callback must not become an open redirect. */
+  safeReturnUrlOf({ returnUrl }: Login, { client }: Exchange): string {
+    const host = hostnameOf(URL.parse(returnUrl)?.host ?? '');
+    const isOwn = host === hostnameOf(client.authority) || isInDomain(host, this.#options.cookieDomain);
+    return isOwn ? returnUrl : '/';
+  }
+
+  #redirectUriOf({ client }: Exchange): string {
     const { redirectUrl } = this.#options;
-    return redirectUrl.startsWith('/') ? `${client.scheme}://${client.authority}${redirectUrl}` : redirectUrl;
+    return redirectUrl.startsWith('/') ? originOf(client) + redirectUrl : redirectUrl;
   }
 
   /** Absolute, so that a path such as `//other.example` stays a path, and only to a host that gets the session cookie. */
   #returnUrlOf({ client, originalPath }: Exchange, redirectUri: string): string {
-    const { cookieDomain } = this.#options;
     const callback = new URL(redirectUri);
     const host = hostnameOf(client.authority);
-    const isOwn =
-      host === callback.hostname || (cookieDomain !== undefined && `.${host}`.endsWith(`.${cookieDomain}`));
-    if (!isOwn) return `${callback.origin}/`;
+    if (host !== callback.hostname && !isInDomain(host, this.#options.cookieDomain))
+      return `${callback.origin}/`;
     const isUsable = originalPath.startsWith('/') && originalPath.length <= MAX_RETURN_PATH_LENGTH;
-    return `${client.scheme}://${client.authority}${isUsable ? originalPath : '/'}`;
+    return originOf(client) + (isUsable ? originalPath : '/');
   }
+}
+
+/** Behind a second proxy, `X-Forwarded-Port` is often 80 although the scheme is https, so neither default port is added. */
+function originOf({ scheme, authority, port, isPortForwarded }: Exchange['client']): string {
+  const addsPort = isPortForwarded === true && port !== 80 && port !== 443 && !/:\d+$/.test(authority);
+  return `${scheme}://${authority}${addsPort ? `:${port}` : ''}`;
 }

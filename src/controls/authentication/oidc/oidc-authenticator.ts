@@ -3,61 +3,65 @@ import { queryParam } from '../../../engine/routing/query-string.js';
 import { isNavigation } from '../auth-request/sign-in.js';
 import { type Authenticator, denial, type Denial, type Verdict } from '../authenticator.js';
 import { IdentityFields } from '../identity-fields.js';
-import type { Logins } from './logins.js';
-import { ProviderFailure } from './provider-failure.js';
-import type { Provider } from './provider.js';
+import type { OidcPolicies, OidcPolicy } from './oidc-policy.js';
+import type { Login } from './logins.js';
+import { backChannelLogout, logOut } from './logout.js';
 import { page, redirect } from './responses.js';
-import { type OwnCookies, type SessionCookies, stripSessionCookies } from './session-cookies.js';
-import { joinIdToken } from './session.js';
-import type { OpenSession, Sessions } from './sessions.js';
-
-export interface OidcOptions {
-  readonly callbackPath: string;
-  readonly logoutPath: string;
-  readonly postLogoutUrl?: string | undefined;
-  readonly claimHeaders: readonly { readonly header: string }[];
-  readonly provider: Provider;
-  readonly cookies: SessionCookies;
-  readonly logins: Logins;
-  readonly sessions: Sessions;
-  readonly onWarning: (problem: string) => void;
-}
-
-/** A longer `id_token_hint` would exceed the URL limits of providers. The client ID identifies the request instead. */
-const MAX_HINT_LENGTH = 4_096;
+import { policyIdsOf, stripSessionCookies } from './session-cookies.js';
+import type { OpenSession, SessionRequest, Sessions } from './sessions.js';
 
 /** Single sign-on with the authorization code flow of OpenID Connect Core, section 3.1. */
 export class OidcAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip = stripSessionCookies;
-  readonly #options: OidcOptions;
+  readonly #policy: OidcPolicy;
+  readonly #policies: OidcPolicies;
 
-  constructor(options: OidcOptions) {
-    this.#options = options;
-    this.identityFields = new IdentityFields(options.claimHeaders.map(({ header }) => header));
+  constructor(policy: OidcPolicy, policies: OidcPolicies) {
+    this.#policy = policy;
+    this.#policies = policies.set(policy.cookies.id, policy);
+    this.identityFields = new IdentityFields(policy.claimHeaders.map(({ header }) => header));
   }
 
   authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
-    const { callbackPath, logoutPath, cookies, sessions } = this.#options;
-    const { request } = exchange;
-    const own = cookies.read(request);
-    const path = request.path.slice(0, request.queryStart);
-    if (path === callbackPath) return this.#complete(exchange, own).then(final);
-    if (path === logoutPath) return this.#logOut(exchange, own).then(final);
-    const found = sessions.find(own);
-    const current = found && sessions.current(exchange, own, found);
+    const { callbackPath, logoutPath, backChannelLogoutPath, cookies, sessions } = this.#policy;
+    const path = exchange.request.path.slice(0, exchange.request.queryStart);
+    if (path === callbackPath) return this.#callback(exchange).then(final);
+    if (path === backChannelLogoutPath && (path !== logoutPath || exchange.request.method === 'POST'))
+      return backChannelLogout(exchange, this.#policies).then(final);
+    if (path === logoutPath) return logOut(exchange, this.#sharing('logoutPath', exchange)).then(final);
+    const request = { exchange, own: cookies.read(exchange) };
+    const found = sessions.find(request);
+    if (found && sessions.isLoggedOut(found))
+      return this.#signIn(request, [sessions.logoutCookieOf(exchange, found)]);
+    const current = found && sessions.current(request, found);
     return current instanceof Promise
-      ? current.then((later) => this.#decide(exchange, own, later))
-      : this.#decide(exchange, own, current);
+      ? current.then((later) => this.#decide(request, later))
+      : this.#decide(request, current);
   }
 
-  #decide(exchange: Exchange, own: OwnCookies, open: OpenSession | undefined): Verdict | Promise<Verdict> {
-    if (!open) return !exchange.closed && canSignIn(exchange) ? this.#begin(exchange, own) : NO_SESSION;
+  close(): void {
+    const { id } = this.#policy.cookies;
+    if (this.#policies.get(id) === this.#policy) this.#policies.delete(id);
+  }
+
+  /** This policy, then the others that use the same path and have cookies in the request. */
+  #sharing(
+    path: 'callbackPath' | 'logoutPath',
+    { request }: Exchange,
+  ): readonly [OidcPolicy, ...OidcPolicy[]] {
+    const own = this.#policy;
+    const others = [...policyIdsOf(request)].flatMap((id) => this.#policies.get(id) ?? []);
+    return [own, ...others.filter((other) => other !== own && other[path] === own[path])];
+  }
+
+  #decide(request: SessionRequest, open: OpenSession | undefined): Verdict | Promise<Verdict> {
+    if (!open) return this.#signIn(request, []);
     const { admission, cookies } = open;
-    if (!admission)
+    if (typeof admission === 'string')
       return page(
         403,
-        `Your account lacks a required claim or group. To use another account, sign out at ${this.#options.logoutPath}.`,
+        `Your account is not allowed: ${admission}.\nTo use another account, sign out at ${this.#policy.logoutPath}.`,
         cookies,
       );
     if (!cookies) return admission;
@@ -68,70 +72,72 @@ export class OidcAuthenticator implements Authenticator {
     };
   }
 
-  async #begin(exchange: Exchange, own: OwnCookies): Promise<Denial> {
-    const { logins, provider } = this.#options;
+  #signIn({ exchange, own }: SessionRequest, more: readonly string[]): Denial | Promise<Denial> {
+    if (exchange.closed) return NO_SESSION;
+    if (!canSignIn(exchange)) return more.length === 0 ? NO_SESSION : page(401, 'You are signed out.', more);
+    const { logins, provider, report } = this.#policy;
     const { proof, cookies } = logins.begin(exchange, own);
-    try {
-      return redirect(await provider.loginUrl(proof), cookies);
-    } catch (error) {
-      const { status, message } = this.#report(error);
-      return final(page(status, message));
-    }
+    return provider.loginUrl(proof).then(
+      (location) => redirect(location, [...cookies, ...more]),
+      (error: unknown) => {
+        const { status, message } = report(error);
+        return final(page(status, message, more));
+      },
+    );
   }
 
-  async #complete(exchange: Exchange, own: OwnCookies): Promise<Denial> {
-    const { logins, provider, sessions } = this.#options;
+  #callback(exchange: Exchange): Promise<Denial> {
     const { path, queryStart } = exchange.request;
     // The access log must not contain the authorization code.
     exchange.originalPath = path.slice(0, queryStart);
     const state = queryParam(path, 'state', queryStart + 1) ?? '';
-    const login = logins.find(state, own);
-    if (!login)
-      return page(
-        400,
-        'This login has expired, or its cookie is missing. Open the application again.\nIf the redirect URI is on another host than the application, set the cookie domain.',
-      );
-    try {
-      const tokens = await provider.redeem(path.slice(queryStart), { ...login, state });
-      return exchange.closed ? NO_SESSION : redirect(login.returnUrl, sessions.create(exchange, tokens));
-    } catch (error) {
-      const { status, message } = this.#report(error);
-      return page(status, `${message}\nThe redirect URI is ${login.redirectUri}`);
+    for (const policy of this.#sharing('callbackPath', exchange)) {
+      const login = policy.logins.open(state);
+      if (login)
+        return finishLogin(policy, { exchange, own: policy.cookies.read(exchange) }, { ...login, state });
     }
-  }
-
-  async #logOut(exchange: Exchange, own: OwnCookies): Promise<Denial> {
-    const { cookies, postLogoutUrl, provider, sessions } = this.#options;
-    const removals = cookies.remove(exchange, own.keys());
-    const session = sessions.find(own)?.session;
-    const hint = session ? joinIdToken(session.idToken) : '';
-    try {
-      const location =
-        (await provider.logoutUrl({
-          ...(hint !== '' && hint.length <= MAX_HINT_LENGTH && { id_token_hint: hint }),
-          ...(postLogoutUrl !== undefined && { post_logout_redirect_uri: postLogoutUrl }),
-        })) ?? postLogoutUrl;
-      return location === undefined
-        ? page(200, 'You are signed out.', removals)
-        : redirect(location, removals);
-    } catch (error) {
-      const { status, message } = this.#report(error);
-      return page(
-        status,
-        `You are signed out of this application, but not of the identity provider.\n${message}`,
-        removals,
-      );
-    }
-  }
-
-  #report(error: unknown): ProviderFailure {
-    const failure = ProviderFailure.of(error);
-    if (failure.status >= 500) this.#options.onWarning(failure.message);
-    return failure;
+    return Promise.resolve(unknownLogin());
   }
 }
 
+async function finishLogin(
+  policy: OidcPolicy,
+  request: SessionRequest,
+  login: Login & { readonly state: string },
+): Promise<Denial> {
+  const { logins, provider, sessions, report } = policy;
+  const { exchange, own } = request;
+  const query = exchange.request.path.slice(exchange.request.queryStart);
+  const returnUrl = logins.safeReturnUrlOf(login, exchange);
+  // The page starts a new login unless another tab has completed one. Keycloak reports the expiry of its login page.
+  if (logins.hasExpired(login) || queryParam(query, 'error_description', 1) === 'authentication_expired')
+    return redirect(returnUrl, []);
+  if (!logins.isOfBrowser(login, own)) return (await resume(sessions, request, returnUrl)) ?? unknownLogin();
+  try {
+    const tokens = await provider.redeem(query, login);
+    return exchange.closed ? NO_SESSION : redirect(login.returnUrl, await sessions.create(request, tokens));
+  } catch (error) {
+    const { status, message } = report(error);
+    const resumed = await resume(sessions, request, returnUrl);
+    return resumed ?? page(status, `${message}\nThe redirect URI is ${login.redirectUri}`);
+  }
+}
+
+/** A login that fails does not matter if the browser has a session from another tab. */
+async function resume(sessions: Sessions, request: SessionRequest, url: string): Promise<Denial | undefined> {
+  const found = request.exchange.closed ? undefined : sessions.find(request);
+  const open = found && !sessions.isLoggedOut(found) ? await sessions.current(request, found) : undefined;
+  return open && redirect(url, open.cookies ?? []);
+}
+
 const NO_SESSION = denial(401, 'there is no valid session');
+
+function unknownLogin(): Denial {
+  return page(
+    400,
+    'This login is unknown, or its cookie is missing. Open the application again.\nIf the redirect URI is on another host than the application, set the cookie domain.',
+  );
+}
 
 /** Scripts, WebSockets and API clients cannot follow a login, and a redirect would lose the body of a POST. */
 function canSignIn(exchange: Exchange): boolean {

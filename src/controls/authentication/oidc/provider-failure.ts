@@ -44,6 +44,13 @@ export class ProviderFailure extends Error {
     return new ProviderFailure(code === 'access_denied' ? 403 : 502, message.trim(), code);
   }
 
+  /** Adds the client authentication method to an error that it may have caused. */
+  withClientAuthMethod(method: string): ProviderFailure {
+    if (this.code !== 'invalid_client' && this.code !== 'unauthorized_client') return this;
+    const advice = `The client authentication method was ${method}. It must be the one that is registered for the client.`;
+    return new ProviderFailure(this.status, `${this.message} ${advice}`, this.code);
+  }
+
   static ofDiscovery(error: unknown, issuer: string, problem: string): ProviderFailure {
     const fix = `Set the issuer to the value of "issuer" in the provider's /.well-known/openid-configuration.`;
     return (

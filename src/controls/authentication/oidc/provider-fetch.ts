@@ -1,17 +1,23 @@
-import type { CustomFetch } from 'openid-client';
+import type { CustomFetchOptions } from 'openid-client';
 
+import type { ProviderOrigin } from './config.js';
 import type { UpstreamTarget } from '../../../engine/exchange/contracts/upstream.js';
 import { FieldList } from '../../../engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../engine/exchange/message/heads.js';
+import { PSEUDONYM } from '../../../engine/exchange/message/own-fields.js';
 import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
 import { callService } from '../call-service.js';
-import type { ProviderOrigin } from './config.js';
 import { ProviderFailure } from './provider-failure.js';
 
 export interface ProviderServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   readonly wheel: TimerWheel;
 }
+
+type ProviderFetch = (
+  address: string,
+  request: Pick<CustomFetchOptions, 'method' | 'headers' | 'body'>,
+) => Promise<Response>;
 
 export const PROVIDER_TIMEOUT_MS = 5_000;
 const MAX_RESPONSE_BYTES = 256 * 1024;
@@ -23,19 +29,22 @@ const MAX_RESPONSE_BYTES = 256 * 1024;
 export function providerFetch(
   origins: readonly ProviderOrigin[],
   { upstream, wheel }: ProviderServices,
-): CustomFetch {
+  setting: 'token' | 'UserInfo' = 'token',
+): ProviderFetch {
   return async (address, { method, headers, body: form }) => {
     const url = new URL(address);
     const service = origins.find(({ origin }) => origin === url.origin)?.service;
     if (!service)
       throw new ProviderFailure(
         502,
-        `The token endpoint is not on the issuer's host. Set the token origin to ${url.origin}.`,
+        `The ${setting} endpoint is not on the issuer's host. Set the ${setting} origin to ${url.origin}.`,
       );
     const body = Buffer.from(form instanceof URLSearchParams ? form.toString() : '');
     const fields = new FieldList(
       Object.entries(headers).flatMap(([name, value]) => [name.toLowerCase(), value]),
     );
+    // Firewalls in front of providers reject requests without it.
+    if (!fields.has('user-agent')) fields.set('user-agent', PSEUDONYM);
     // A provider that is reached through its Service builds its URLs from this.
     fields.set('x-forwarded-proto', url.protocol.slice(0, -1));
     if (body.length > 0) fields.set('content-length', String(body.length));

@@ -1,4 +1,5 @@
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
+import type { PolicyMemory } from './policy-memory.js';
 import type { Sealer, Session } from './session.js';
 
 /** Names the replica that will refresh a session, in place of the one that issued it. */
@@ -23,6 +24,8 @@ const TIMEOUT_MS = 15_000;
 const MAX_DEFERRALS = 50;
 const MAX_DEFERRAL_MS = 60_000;
 const MAX_TRACKED = 10_000;
+/** In a rolling update, the old replica still issues sessions for a while after its successor has started. */
+const ROLLOUT_OVERLAP_MS = 120_000;
 
 /**
  * Replicas share nothing but keys, yet only one may use a rotating refresh token. The browser's cookie jar decides: a replica
@@ -30,12 +33,23 @@ const MAX_TRACKED = 10_000;
  */
 export class RefreshOwnership {
   readonly #replica: string;
+  readonly #startedAtMs: number;
   readonly #sealer: Sealer<Handover>;
   readonly #deferred = new ExpiringMap<{ readonly sinceMs: number; count: number }>(MAX_TRACKED);
 
-  constructor(replica: string, sealer: Sealer<Handover>) {
+  constructor(
+    { replica, createdAtMs }: Pick<PolicyMemory, 'replica' | 'createdAtMs'>,
+    sealer: Sealer<Handover>,
+  ) {
     this.#replica = replica;
+    this.#startedAtMs = createdAtMs;
     this.#sealer = sealer;
+  }
+
+  /** Whether the session dates from before this replica took over, so that its issuer has probably stopped. */
+  isOrphan({ issuedAtMs }: Session, nowMs: number): boolean {
+    const overlapEndMs = this.#startedAtMs + ROLLOUT_OVERLAP_MS;
+    return issuedAtMs < (nowMs < overlapEndMs ? this.#startedAtMs : overlapEndMs);
   }
 
   of(session: Session, cookie: string | undefined, nowMs: number): Ownership {

@@ -1,3 +1,5 @@
+import { hash } from 'node:crypto';
+
 import { STATUS_CODES } from '../../../shared/util/process/node-http.js';
 
 import { FieldList } from '../../../engine/exchange/message/fields.js';
@@ -19,6 +21,29 @@ export function page(status: number, message: string, cookies: readonly string[]
   const heading = status < 400 ? '' : `${status} ${STATUS_CODES[status] ?? 'Error'}\n\n`;
   const body = Buffer.from(`${heading}${message}\n`);
   return { ...denial(status, encodeDetail(message)), response: { fields, body } };
+}
+
+const SUBMIT = 'document.forms[0].submit()';
+
+/** Makes the browser send the query of a URL as a form. Without scripts, the user clicks the button. */
+export function formPost({ origin, pathname, searchParams }: URL, cookies: readonly string[]): Denial {
+  const inputs = Array.from(
+    searchParams,
+    ([name, value]) => `<input type="hidden" name="${escapeHtml(name)}" value="${escapeHtml(value)}">`,
+  );
+  const form = `<form method="post" action="${escapeHtml(origin + pathname)}">${inputs.join('')}<button>Sign out</button></form>`;
+  const body = Buffer.from(`<!doctype html><title>Signing out</title>${form}<script>${SUBMIT}</script>\n`);
+  const fields = fieldsWith(cookies, [
+    'content-type',
+    'text/html; charset=utf-8',
+    'content-security-policy',
+    `default-src 'none'; script-src 'sha256-${hash('sha256', SUBMIT, 'base64')}'`,
+  ]);
+  return { ...denial(200, 'redirected by OpenID Connect'), response: { fields, body } };
+}
+
+function escapeHtml(text: string): string {
+  return text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 }
 
 /** The detail may become a `grpc-message` header. */

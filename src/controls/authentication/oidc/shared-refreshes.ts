@@ -1,7 +1,6 @@
-import { hash, randomBytes } from 'node:crypto';
-
 import { type MessageBus, Topic } from '../../../engine/threads/message-bus.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
+import { CLAIM_SECONDS } from './policy-memory.js';
 import { PROVIDER_TIMEOUT_MS } from './provider-fetch.js';
 
 export type RefreshOutcome =
@@ -17,38 +16,11 @@ interface Announcement {
 
 const REFRESHES = new Topic<Announcement>('session refreshes');
 const UNAVAILABLE: RefreshOutcome = { type: 'unavailable' };
-const REPLICA_BYTES = 8;
-const CLAIM_SLOTS = 16_384;
-/** How long a claim holds, and so how soon a failed refresh is repeated. */
-const CLAIM_SECONDS = 30;
-/** Discovery and the token request. */
-const WAIT_MS = 2 * PROVIDER_TIMEOUT_MS + 1_000;
+/** Discovery, the token request and UserInfo. */
+const WAIT_MS = 3 * PROVIDER_TIMEOUT_MS + 1_000;
 /** A browser that missed the response with the new cookie gets it with a later one. */
 const OUTCOME_MS = 3_600_000;
 const MAX_OUTCOMES = 2_000;
-
-/** Shared by the workers of a process, for one policy. */
-export function createClaimMemory(): SharedArrayBuffer {
-  const memory = new SharedArrayBuffer(REPLICA_BYTES + CLAIM_SLOTS * BigUint64Array.BYTES_PER_ELEMENT);
-  new Uint8Array(memory).set(randomBytes(REPLICA_BYTES));
-  return memory;
-}
-
-/** Names the workers that share this memory, and so can agree on a refresh. */
-export function replicaOf(memory: SharedArrayBuffer): string {
-  return Buffer.from(memory, 0, REPLICA_BYTES).toString('base64url');
-}
-
-/** Whether this thread is the one to refresh a session. A slot holds a hash of the session and the time of its claim. */
-export function claimRefresh(memory: SharedArrayBuffer, session: string, nowMs: number): boolean {
-  const slots = new BigUint64Array(memory, REPLICA_BYTES);
-  const digest = hash('sha256', session, 'buffer');
-  const [slot, tag] = [digest.readUInt32BE(0) % slots.length, BigInt(digest.readUInt32BE(4))];
-  const seconds = BigInt(Math.floor(nowMs / 1000));
-  const held = Atomics.load(slots, slot);
-  if (held >> 32n === tag && seconds - BigInt.asUintN(32, held) < CLAIM_SECONDS) return false;
-  return Atomics.compareExchange(slots, slot, held, (tag << 32n) | seconds) === held;
-}
 
 /** The outcomes of the refreshes of all workers. A rotating refresh token must be used only once. */
 export class SharedRefreshes {

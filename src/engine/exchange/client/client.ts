@@ -11,6 +11,8 @@ export interface Client {
   readonly authority: string;
   /** The port that the client connected to. */
   readonly port: number;
+  /** A trusted proxy stated `port` in `X-Forwarded-Port`. */
+  readonly isPortForwarded?: boolean;
   /**
    * The origin information forwarded to the backend beyond the connection and `Host`, or `''`. A response may
    * depend on it, so it is part of cache keys.

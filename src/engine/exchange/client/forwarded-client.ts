@@ -4,7 +4,7 @@ import type { Client } from './client.js';
 import type { Fields } from '../message/fields.js';
 import type { TrustedProxies } from './trusted-proxies.js';
 
-type Origin = Pick<Client, 'scheme' | 'authority' | 'port'>;
+type Origin = Pick<Client, 'scheme' | 'authority' | 'port' | 'isPortForwarded'>;
 
 /** One element of `Forwarded` (RFC 7239 section 4): its parameters by lower-case name. */
 type ForwardedElement = ReadonlyMap<string, string>;
@@ -31,8 +31,7 @@ export function forwardedClient(peer: Client, fields: Fields, trust: ProxyTrust)
   const elements = forwardedElements(fields);
   const origin = originOf(peer, fields, elements[0]);
   const address = addressOf(peer.address, hopsOf(fields, elements, trust), trust.proxies);
-  const { scheme, authority, port } = origin;
-  return { address, scheme, authority, port, forwardedOrigin: describeOrigin(origin, peer, elements) };
+  return { address, ...origin, forwardedOrigin: describeOrigin(origin, peer, elements) };
 }
 
 /** Rewrites the proxy's headers to the resolved values, so that matches, filters and the backend all see one client. */
@@ -84,7 +83,7 @@ function originOf(peer: Client, fields: Fields, first: ForwardedElement | undefi
   const scheme = SCHEMES.get(proto.toLowerCase()) ?? peer.scheme;
   const authority = isAuthority(host) ? host : peer.authority;
   const port = portOf(firstOf(fields.get('x-forwarded-port')) ?? '');
-  if (port !== undefined) return { scheme, authority, port };
+  if (port !== undefined) return { scheme, authority, port, isPortForwarded: true };
   if (scheme === peer.scheme && authority === peer.authority) return { scheme, authority, port: peer.port };
   const colon = authority.lastIndexOf(':');
   const named = colon < 0 ? undefined : portOf(authority.slice(colon + 1));

@@ -6,8 +6,8 @@ import { createdAtOf } from '../../conflicts/precedence.js';
 import type { Aged } from '../../conflicts/aged.js';
 import type { Scope } from '../../context.js';
 import type { PolicyTarget } from '../policy-target.js';
-import { audienceWarnings } from './audience-warnings.js';
 import { type BodyCap, findBodyCaps } from './body-limit-warnings.js';
+import { authenticationWarnings } from './authentication-warnings.js';
 import { readTrafficSettings, type TrafficSettings } from './traffic-settings.js';
 import type { Checked } from '../../checks/checked.js';
 import {
@@ -62,8 +62,8 @@ export function resolveTricksterTraffic(
         ? tricksterTrafficConditions.resolvedRefs(warning)
         : tricksterTrafficConditions.refNotFound(unresolved),
     restricts,
-    warnings: audienceWarnings(policy.spec),
     bodyCaps: findBodyCaps(policy, scope.settings),
+    warnings: authenticationWarnings(policy.spec),
     closes: restricts && fault !== undefined,
   };
 }

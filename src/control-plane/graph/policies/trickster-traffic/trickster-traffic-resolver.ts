@@ -16,6 +16,7 @@ import {
   type Placement,
 } from '../attached-policies.js';
 import type { KeySet } from '../counted-keys.js';
+import { loginConflictKeys, loginConflictMessages } from './login-conflicts.js';
 import { resolveTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
@@ -35,6 +36,8 @@ export interface RuleTraffic {
 export interface TricksterTraffic extends PolicyAttachments<TricksterTrafficNode> {
   /** The keys of the targets that a served route reaches. */
   readonly reached: KeySet;
+  /** By policy ID: why its login conflicts with that of another policy. */
+  readonly loginConflicts: ReadonlyMap<string, string>;
   /** Rules that nothing governs are not there. */
   readonly rules: RulesByGateway<RuleTraffic>;
 }
@@ -51,7 +54,7 @@ type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>
 export class TricksterTrafficResolver {
   readonly #nodes: DerivedMap<Rows, TricksterTrafficPolicy, TricksterTrafficNode>;
   readonly #attached = new AttachedPolicies(placementsOf);
-  readonly #affected = new AffectedRoutes<RuleTraffic, 'reached'>('reached');
+  readonly #affected = new AffectedRoutes<RuleTraffic, 'reached' | 'conflicts'>('reached', 'conflicts');
 
   constructor(context: GraphContext) {
     this.#nodes = new DerivedMap((policy, lookup) => resolveTricksterTraffic(policy, { ...context, lookup }));
@@ -68,7 +71,12 @@ export class TricksterTrafficResolver {
           ? applyToRoute(route, gateway, policiesByTarget)
           : undefined,
     );
-    return { ...attached, rules, reached: reach.reached };
+    return {
+      ...attached,
+      rules,
+      reached: reach.reached,
+      loginConflicts: loginConflictMessages(reach.conflicts),
+    };
   }
 }
 
@@ -95,7 +103,7 @@ function applyToRoute(
   route: HttpCarryingRoute,
   gateway: string,
   applicable: TricksterTraffic['byTarget'],
-): Affected<RuleTraffic, 'reached'> | undefined {
+): Affected<RuleTraffic, 'reached' | 'conflicts'> | undefined {
   const reached = new Set<string>();
   const policiesAt = (key: string): readonly TricksterTrafficNode[] => {
     // A Service has no access controls. A policy that sets any fails closed for the rules that send to the
@@ -130,7 +138,8 @@ function applyToRoute(
       );
       if (serving.some(({ port }) => appliesTo(port))) reached.add(key);
     }
-  return reached.size === 0 ? undefined : { rules, reached: [...reached] };
+  const conflicts = rules.flatMap(({ policies }) => loginConflictKeys(policies));
+  return reached.size === 0 ? undefined : { rules, reached: [...reached], conflicts };
 }
 
 export function hasOwnPolicies(listener: ListenerNode, applicable: TricksterTraffic['byTarget']): boolean {

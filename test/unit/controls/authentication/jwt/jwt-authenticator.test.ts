@@ -77,6 +77,43 @@ describe('bearer tokens', () => {
     });
   });
 
+  it('may follow the scheme after several spaces', async () => {
+    expect(await sendRequest(authenticator(), `  ${await first.sign({})}`)).to.include({ user: 'alice' });
+  });
+
+  for (const [claims, isIdToken] of [
+    [{ typ: 'ID', scope: 'openid' }, true],
+    [{ token_use: 'id' }, true],
+    [{ nonce: '1' }, true],
+    [{ at_hash: '1' }, true],
+    [{ nonce: '1', typ: 'Bearer' }, false],
+    [{ nonce: '1', scp: 'orders' }, false],
+  ] as const)
+    it(`with ${JSON.stringify(claims)} count as ${isIdToken ? 'ID' : 'access'} tokens`, async () => {
+      const token = await first.sign(claims);
+      const verdicts = [
+        await sendRequest(authenticator(), token),
+        await sendRequest(authenticator({ allowIdTokens: true }), token),
+      ];
+      expect(verdicts.map(({ allowed }) => allowed)).to.deep.equal([!isIdToken, true]);
+    });
+
+  it('meet an email requirement unless the address is unverified, and name the claim otherwise', async () => {
+    const email = { claim: 'email', values: ['a@shop.test'] };
+    const resultOf = async (claims: JWTPayload, requiredClaims = [email]): Promise<string> => {
+      const verdict = await sendRequest(authenticator({ requiredClaims }), await first.sign(claims));
+      return verdict.allowed ? 'allowed' : verdict.detail;
+    };
+    expect(await resultOf({})).to.equal('the claim email is missing');
+    expect(await resultOf({ email: 'a@shop.test' })).to.equal('allowed');
+    const anyStatus = { claim: 'email_verified', values: ['true', 'false'] };
+    for (const status of [false, 'false']) {
+      const claims = { email: 'a@shop.test', email_verified: status };
+      expect(await resultOf(claims)).to.include('email_verified is false');
+      expect(await resultOf(claims, [email, anyStatus])).to.equal('allowed');
+    }
+  });
+
   it('say who it is, once verified without another verification until they expire', async () => {
     const tested = authenticator({
       claimHeaders: [

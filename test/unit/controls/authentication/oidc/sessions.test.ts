@@ -22,10 +22,13 @@ describe('a sealed session', () => {
 describe('the replica that refreshes a session', () => {
   const NOW = 1_800_000_000_000;
   const signer = new Signer();
-  const replica = (name: string): RefreshOwnership => new RefreshOwnership(name, new Sealer(signer, 'shop'));
+  const replica = (name: string): RefreshOwnership =>
+    new RefreshOwnership({ replica: name, createdAtMs: 0 }, new Sealer(signer, 'shop'));
   const session: Session = {
     id: '1',
-    idToken: ['', '', ''],
+    claims: '{}',
+    createdAtMs: 0,
+    issuedAtMs: 0,
     refreshAtMs: 0,
     expiresAtMs: 0,
     endsAtMs: Infinity,
