@@ -24,7 +24,7 @@ import {
   SERVING,
   type ReadEvent,
 } from './request-reader.js';
-import { FRAMING_CLOSE } from './response-encoder.js';
+import { FRAMING_CLOSE, FRAMING_TUNNEL } from './response-encoder.js';
 import { ResponseWriter } from './response-writer.js';
 import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../time/idle-connections.js';
 
@@ -48,6 +48,8 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   #final = false;
   /** The client sent FIN. */
   #ended = false;
+  /** The transport closes as soon as the kernel has all bytes. */
+  #closing = false;
 
   constructor(worker: Http1Worker, transport: Connection, context: DownstreamContext) {
     super();
@@ -79,7 +81,8 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   /** Closes the connection immediately. */
   destroy(): void {
-    if (this.#requests.phase !== CLOSED) this.#transport.destroy();
+    if (this.#requests.phase === SERVING || this.#response.pending) this.abort();
+    else if (this.#requests.phase !== CLOSED) this.#transport.destroy();
   }
 
   get evictableAfterMs(): number {
@@ -146,15 +149,17 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
       this.#lose(pending ? 'the client stopped reading' : 'the request body stalled', 408);
     } else if (phase === AWAITING_HEAD && buffer.ahead && !pending) {
       this.#refuse(408, 'timed out reading the request headers');
-    } else if (phase !== CLOSED) this.#transport.destroy();
+    } else if (pending || this.#closing) this.abort();
+    else if (phase !== CLOSED) this.#close();
   }
 
   // — the request in progress —
 
   abort(): void {
     if (this.#requests.phase === CLOSED) return;
-    // An orderly close would be mistaken for the end of a close-delimited body.
-    if (this.#response.framing === FRAMING_CLOSE) this.#transport.reset();
+    const { framing, done } = this.#response;
+    // An orderly close would be mistaken for the end of a close-delimited body or of a tunnel.
+    if (framing === FRAMING_CLOSE || (framing === FRAMING_TUNNEL && !done)) this.#transport.reset();
     else this.#transport.destroy();
   }
 
@@ -311,6 +316,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   /** Closes once the kernel has all bytes. Batched and TLS writes report `WRITTEN` before that. */
   #close(): void {
+    this.#closing = true;
     this.#requests.linger();
     this.#transport.close();
     this.#worker.wheel.arm(this, this.#worker.timeouts.writeMs);

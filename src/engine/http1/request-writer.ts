@@ -1,6 +1,6 @@
 import type { Fields } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
-import type { BodyChunk } from '../exchange/body/body-chunk.js';
+import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { FAILED, PENDING, WRITTEN, type Connection, type WriteOutcome } from '../transport/transport.js';
 import {
   CHUNK_END_BYTES,
@@ -65,11 +65,12 @@ export class RequestWriter {
     this.tunnel = false;
     this.#chunked = head.contentLength < 0;
     let end = encodeRequestHead(head, scratch, 0, this.connected ? undefined : this.#connectionField);
-    if (end < 0) return FAILED;
+    if (end < 0) return this.#fail();
     const { length } = chunk;
     if (end + CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES > scratch.length) {
       this.#writeScratch(scratch, end);
-      return this.data(chunk);
+      // The caller reuses the first chunk whatever the outcome, so a pending write needs a copy.
+      return this.data(this.connected ? new BodyChunk().set(chunk.copy(), 0, length, chunk.last) : chunk);
     }
     end = this.#chunked ? this.#putChunk(scratch, end, chunk) : end + copyChunk(chunk, scratch, end);
     return this.#writeScratch(scratch, end);
@@ -101,8 +102,14 @@ export class RequestWriter {
     if (!this.#chunked) return;
     const { scratch } = this.#worker;
     const end = fields.writeHttp1(scratch, writeBytes(scratch, 0, LAST_CHUNK) - CRLF.length);
-    if (end < 0 || end + CRLF.length > scratch.length) this.#write(LAST_CHUNK);
+    if (end < 0 || end + CRLF.length > scratch.length) this.#fail();
     else this.#writeScratch(scratch, writeBytes(scratch, end, CRLF));
+  }
+
+  /** A request that cannot be encoded whole fails with its connection. */
+  #fail(): typeof FAILED {
+    this.#transport?.destroy();
+    return FAILED;
   }
 
   #putChunk(scratch: Buffer, offset: number, chunk: BodyChunk): number {

@@ -42,6 +42,8 @@ const CLOSED = 2;
  * so busy connections keep theirs.
  */
 const WARM_MS = 2_000;
+/** How long a backend may take to accept the last bytes of a tunnel, in ms. */
+const FLUSH_MS = 60_000;
 
 /** An HTTP/1.1 connection to a backend. It carries one request at a time, and is idle in its pool between requests. */
 export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec, Evictable {
@@ -263,7 +265,10 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   }
 
   onClose(error: TransportError | undefined): void {
-    if (this.#state === CLOSED) return;
+    if (this.#state === CLOSED) {
+      this.#worker.wheel.remove(this);
+      return;
+    }
     const code = error?.code ?? 'closed';
     if (this.#state === CONNECTING) {
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
@@ -273,8 +278,9 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     else this.#fail('truncated', code);
   }
 
-  /** Called when the idle timeout expires. */
+  /** Called when the idle timeout expires, or the time for the last bytes of a tunnel. */
   override expire(): void {
+    if (this.#state === CLOSED) this.#transport?.reset();
     if (!this.#isIdle()) return;
     this.#owner.onKept(this.idleMs);
     if (this.#coldMs > 0) this.#cool();
@@ -347,11 +353,11 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   #closeTunnel(): void {
     if (!this.#ended || !this.#request.done) return;
     this.#handler = undefined;
-    if (this.#request.pending) return;
+    if (this.#request.pending || this.#state === CLOSED) return;
     // Batched and TLS writes report `WRITTEN` before the kernel has the bytes.
     this.#transport?.close();
-    this.#transport = undefined;
-    this.#destroy();
+    this.#leave();
+    this.#worker.wheel.arm(this, FLUSH_MS);
   }
 
   #reportDrain(): void {
@@ -364,10 +370,16 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   #destroy(): void {
     if (this.#state === CLOSED) return;
+    // An orderly close would be mistaken for the end of the client's data.
+    if (this.#response.phase === TUNNEL && !this.#request.done) this.#transport?.reset();
+    else this.#transport?.destroy();
+    this.#leave();
+  }
+
+  #leave(): void {
     if (this.#state === CONNECTED) this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
     this.#state = CLOSED;
     this.#worker.wheel.remove(this);
-    this.#transport?.destroy();
     this.#response.stop(!this.#calling && !this.#borrowed);
     this.#owner.onGone(this);
   }
