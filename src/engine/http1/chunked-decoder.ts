@@ -2,6 +2,7 @@ import type { FieldList } from '../exchange/message/fields.js';
 import { HEX, VALUE } from '../http/characters.js';
 import { FieldParser, INCOMPLETE } from './field-parser.js';
 import { RawFields } from './raw-fields.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 const CR = 13;
 const LF = 10;
@@ -93,7 +94,7 @@ export class ChunkedDecoder {
           if (to === from) {
             from = at;
             to = at;
-          } else if (to !== at) buffer.copyWithin(to, at, at + length);
+          } else if (to !== at) copyBytes(buffer, buffer, to, at, at + length);
           to += length;
           at += length;
           this.#left -= length;

@@ -3,6 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { writeLatin1 } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { RawRequestHead } from './raw-heads.js';
+import type { BodyChunk } from '../exchange/body/body-chunk.js';
+import { checkRoom, copyBytes } from '../transport/copy-bytes.js';
 
 const VERSION = Buffer.from(' HTTP/1.1\r\n', 'latin1');
 const CHUNKED = Buffer.from('transfer-encoding: chunked\r\n', 'latin1');
@@ -72,19 +74,15 @@ export function statusLine(status: number): Buffer {
   ));
 }
 
-/**
- * Writes bytes that are known to fit, and returns the offset after them. For so few, a loop is faster than a
- * call.
- */
+/** Writes all of `bytes`, and returns the offset after them. */
 export function writeBytes(target: Buffer, offset: number, bytes: Buffer): number {
-  const { length } = bytes;
-  for (let i = 0; i < length; i++) target[offset + i] = bytes[i] ?? 0;
-  return offset + length;
+  return copyBytes(bytes, target, offset, 0, bytes.length);
 }
 
 /** Writes text that the gateway generated, including its line endings. */
 export function writeText(target: Buffer, offset: number, text: string): number {
   const { length } = text;
+  checkRoom(target, offset, length);
   for (let i = 0; i < length; i++) target[offset + i] = text.charCodeAt(i);
   return offset + length;
 }
@@ -101,6 +99,16 @@ export function writeChunkSizeBefore(target: Buffer, end: number, size: number):
     rest >>>= 4;
   } while (rest > 0);
   return at;
+}
+
+/** Writes a chunk with its framing, followed by the last chunk if it ends the body. Returns the offset after it. */
+export function writeChunk(target: Buffer, offset: number, chunk: BodyChunk): number {
+  let at = offset;
+  if (chunk.length > 0) {
+    at = writeText(target, at, `${chunk.length.toString(16)}\r\n`);
+    at = writeText(target, at + chunk.copyTo(target, at), '\r\n');
+  }
+  return chunk.last ? writeText(target, at, '0\r\n\r\n') : at;
 }
 
 /** Bytes that {@link writeChunkSizeBefore} needs at most (sizes below 2^32). */

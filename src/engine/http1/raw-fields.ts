@@ -1,12 +1,7 @@
 import type { FieldBlock } from '../exchange/message/fields.js';
-import {
-  CALL_BYTES,
-  FieldList,
-  writeFieldLine,
-  type FieldNames,
-  type Fields,
-} from '../exchange/message/fields.js';
+import { FieldList, writeFieldLine, type FieldNames, type Fields } from '../exchange/message/fields.js';
 import { HOST, idOf, maskOf } from '../http/known-fields.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** Numbers per field: start and end of the name, start and end of the value, id. */
 const STRIDE = 5;
@@ -267,11 +262,7 @@ export class RawFields implements Fields {
   #copyRun(target: Buffer, at: number, start: number, end: number): number {
     if (end <= start) return at;
     if (at + end - start > target.length) return -1;
-    const length = end - start;
-    const source = this.#buffer;
-    if (length >= CALL_BYTES) source.copy(target, at, start, end);
-    else for (let i = 0; i < length; i++) target[at + i] = source[start + i] ?? 0;
-    return at + length;
+    return copyBytes(this.#buffer, target, at, start, end);
   }
 
   #id(index: number): number {

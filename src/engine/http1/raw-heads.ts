@@ -1,7 +1,7 @@
-import { CALL_BYTES } from '../exchange/message/fields.js';
 import { hostnameOf, type RequestHead, type ResponseHead } from '../exchange/message/heads.js';
 import { RawFields } from './raw-fields.js';
 import { TargetTexts } from './target-texts.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** The maximum size of a head, in bytes. */
 export const MAX_HEAD_BYTES = 64 * 1024;
@@ -132,13 +132,9 @@ export class RawRequestHead implements RequestHead {
     return !this.#pathChanged;
   }
 
-  /** Writes the target as received, which is known to fit. Returns the offset after it. */
+  /** Writes the target as received. Returns the offset after it. */
   writeTarget(target: Buffer, offset: number): number {
-    const { buffer, targetStart, targetEnd } = this;
-    const length = targetEnd - targetStart;
-    if (length >= CALL_BYTES) buffer.copy(target, offset, targetStart, targetEnd);
-    else for (let i = 0; i < length; i++) target[offset + i] = buffer[targetStart + i] ?? 0;
-    return offset + length;
+    return copyBytes(this.buffer, target, offset, this.targetStart, this.targetEnd);
   }
 
   /** Whether the received `Host` line is forwarded with the other header lines. */
@@ -154,7 +150,7 @@ export class RawRequestHead implements RequestHead {
       store = Buffer.allocUnsafeSlow(length <= KEPT_STORE_BYTES ? KEPT_STORE_BYTES : length);
       if (length <= KEPT_STORE_BYTES) this.#store = store;
     }
-    this.buffer.copy(store, 0, this.start, this.end);
+    copyBytes(this.buffer, store, 0, this.start, this.end);
     const shift = -this.start;
     this.fields.moveTo(store, shift);
     this.targetStart += shift;

@@ -7,6 +7,7 @@ import {
   CHUNK_SIZE_BYTES,
   encodeRequestHead,
   writeBytes,
+  writeChunk,
   writeChunkSizeBefore,
 } from './encode-head.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
@@ -72,7 +73,7 @@ export class RequestWriter {
       // The caller reuses the first chunk whatever the outcome, so a pending write needs a copy.
       return this.data(this.connected ? new BodyChunk().set(chunk.copy(), 0, length, chunk.last) : chunk);
     }
-    end = this.#chunked ? this.#putChunk(scratch, end, chunk) : end + copyChunk(chunk, scratch, end);
+    end = this.#chunked ? writeChunk(scratch, end, chunk) : end + chunk.copyTo(scratch, end);
     return this.#writeScratch(scratch, end);
   }
 
@@ -88,7 +89,7 @@ export class RequestWriter {
     }
     const { scratch } = this.#worker;
     if (CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES <= scratch.length) {
-      return this.#writeScratch(scratch, this.#putChunk(scratch, 0, chunk));
+      return this.#writeScratch(scratch, writeChunk(scratch, 0, chunk));
     }
     const size = Buffer.allocUnsafe(CHUNK_SIZE_BYTES);
     this.#write(size.subarray(writeChunkSizeBefore(size, CHUNK_SIZE_BYTES, length)));
@@ -112,19 +113,6 @@ export class RequestWriter {
     return FAILED;
   }
 
-  #putChunk(scratch: Buffer, offset: number, chunk: BodyChunk): number {
-    let at = offset;
-    if (chunk.length > 0) {
-      const sizeEnd = at + CHUNK_SIZE_BYTES;
-      const sizeStart = writeChunkSizeBefore(scratch, sizeEnd, chunk.length);
-      scratch.copyWithin(at, sizeStart, sizeEnd);
-      at += sizeEnd - sizeStart;
-      at += copyChunk(chunk, scratch, at);
-      at = writeBytes(scratch, at, CRLF);
-    }
-    return chunk.last ? writeBytes(scratch, at, LAST_CHUNK) : at;
-  }
-
   #writeScratch(scratch: Buffer, end: number): WriteOutcome {
     const { connected } = this;
     if (connected && this.#transport?.writeCopy?.(scratch, 0, end) === true) return WRITTEN;
@@ -143,8 +131,4 @@ export class RequestWriter {
     if (outcome === PENDING) this.pending = true;
     return outcome;
   }
-}
-
-function copyChunk(chunk: BodyChunk, target: Buffer, offset: number): number {
-  return chunk.length === 0 ? 0 : chunk.buffer.copy(target, offset, chunk.start, chunk.end);
 }

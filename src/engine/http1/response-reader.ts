@@ -7,6 +7,7 @@ import { ChunkedDecoder } from './chunked-decoder.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { parseResponseHead } from './parse-head.js';
 import { MAX_HEAD_BYTES, type RawResponseHead } from './raw-heads.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** No input is expected: no request was sent, or its response is complete or was abandoned. */
 export const COMPLETE = 0;
@@ -160,7 +161,7 @@ export class ResponseReader {
   #awaitMore(own: PooledBuffer, at: number, end: number): Progress {
     const length = end - at;
     if (length >= MAX_HEAD_BYTES) return this.#malformed(HEAD_TOO_LARGE);
-    if (at > HEADROOM) own.full.copyWithin(HEADROOM, at, end);
+    if (at > HEADROOM) copyBytes(own.full, own.full, HEADROOM, at, end);
     if (length === 0 && this.#filled === 0) return NOTHING;
     this.#filled = length;
     this.#transport?.readInto(length === 0 ? own.wideReadBuffer : own.wideReadBuffer.subarray(length));

@@ -17,6 +17,7 @@ import {
   CHUNK_SIZE_BYTES,
   statusLine,
   writeBytes,
+  writeChunk,
   writeChunkSizeBefore,
 } from './encode-head.js';
 import { LARGE_SCRATCH_BYTES, type Http1Worker } from './http1-worker.js';
@@ -30,6 +31,7 @@ import {
   FRAMING_TUNNEL,
   type Framing,
 } from './response-encoder.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 const CRLF = Buffer.from('\r\n', 'latin1');
 /** Larger bodies are written from where they are stored. */
@@ -271,7 +273,7 @@ export class ResponseWriter {
       const { length } = chunk;
       if (length > 0 && chunk.roomBefore >= end + CHUNK_SIZE_BYTES && chunk.roomAfter >= CHUNK_END_BYTES) {
         const start = this.#frameInPlace(chunk);
-        scratch.copy(chunk.buffer, start - end, 0, end);
+        copyBytes(scratch, chunk.buffer, start - end, 0, end);
         return this.#writeRange(chunk.buffer, start - end, this.#framedEnd);
       }
       if (end + CHUNK_SIZE_BYTES + length + CHUNK_END_BYTES <= scratch.length) {
@@ -288,7 +290,7 @@ export class ResponseWriter {
     this.done = chunk.last;
     if (length === 0) return this.#writeScratch(scratch, end);
     if (chunk.roomBefore >= end) {
-      scratch.copy(buffer, start - end, 0, end);
+      copyBytes(scratch, buffer, start - end, 0, end);
       return this.#writeRange(buffer, start - end, chunk.end);
     }
     if (length <= COPIED_BYTES && end + length <= scratch.length) {
@@ -299,16 +301,7 @@ export class ResponseWriter {
 
   #putChunk(scratch: Buffer, offset: number, chunk: BodyChunk): number {
     this.done = chunk.last;
-    let at = offset;
-    if (chunk.length > 0) {
-      const sizeEnd = at + CHUNK_SIZE_BYTES;
-      const sizeStart = writeChunkSizeBefore(scratch, sizeEnd, chunk.length);
-      scratch.copyWithin(at, sizeStart, sizeEnd);
-      at += sizeEnd - sizeStart;
-      at += chunk.copyTo(scratch, at);
-      at = writeBytes(scratch, at, CRLF);
-    }
-    return chunk.last ? writeBytes(scratch, at, LAST_CHUNK) : at;
+    return writeChunk(scratch, offset, chunk);
   }
 
   #chunk(chunk: BodyChunk): WriteOutcome {

@@ -1,4 +1,5 @@
 import { DATA, FLAG_END_STREAM, FLAG_PADDED, FRAME_HEADER_LENGTH, MAX_FRAME_LENGTH } from './frame.js';
+import { copyBytes, copyFitting } from '../transport/copy-bytes.js';
 
 /** Receives the frames of one connection, in order. */
 export interface FrameSink {
@@ -98,13 +99,13 @@ export class FrameReader {
 
   #hold(buffer: Buffer, start: number, end: number, needed: number): void {
     this.#held = Buffer.allocUnsafe(needed);
-    this.#heldLength = buffer.copy(this.#held, 0, start, end);
+    this.#heldLength = copyBytes(buffer, this.#held, 0, start, end);
   }
 
   #fillHeld(buffer: Buffer, start: number, end: number): number {
     let at = start;
     if (this.#heldLength < this.#held.length) {
-      const taken = buffer.copy(this.#held, this.#heldLength, at, end);
+      const taken = copyFitting(buffer, this.#held, this.#heldLength, at, end);
       this.#heldLength += taken;
       at += taken;
       if (this.#heldLength < this.#held.length) return at;

@@ -16,6 +16,7 @@ import {
   SETTINGS,
   WINDOW_UPDATE,
 } from './frame.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** A peer that triggers responses without reading them is disconnected at this many queued bytes. */
 const MAX_QUEUED = 1_048_576;
@@ -76,10 +77,7 @@ export class FrameWriter implements TurnEndTask {
 
   payload(source: Buffer, start: number, end: number): void {
     if (this.failed || start === end) return;
-    // The last byte is copied separately. See `Chunk.copyTo`.
-    source.copy(this.#buffer, this.#length, start, end - 1);
-    this.#length += end - start;
-    this.#buffer[this.#length - 1] = source[end - 1] ?? 0;
+    this.#length = copyBytes(source, this.#buffer, this.#length, start, end);
   }
 
   /** A header block of any length, cut into HEADERS and CONTINUATION. */
@@ -91,8 +89,7 @@ export class FrameWriter implements TurnEndTask {
       const end = Math.min(length, at + MAX_FRAME_LENGTH);
       if (end === length) flags |= FLAG_END_HEADERS;
       if (!this.#frame(end - at, type, flags, id)) return;
-      block.copy(this.#buffer, this.#length, at, end);
-      this.#length += end - at;
+      this.#length = copyBytes(block, this.#buffer, this.#length, at, end);
       at = end;
       type = CONTINUATION;
       flags = 0;
@@ -115,8 +112,7 @@ export class FrameWriter implements TurnEndTask {
   /** @param source holds the 8 bytes at `offset`. */
   ping(source: Buffer, offset: number, acknowledges: boolean): void {
     if (!this.#frame(8, PING, acknowledges ? FLAG_ACK : 0, 0)) return;
-    source.copy(this.#buffer, this.#length, offset, offset + 8);
-    this.#length += 8;
+    this.#length = copyBytes(source, this.#buffer, this.#length, offset, offset + 8);
   }
 
   resetStream(id: number, code: number): void {
@@ -135,7 +131,7 @@ export class FrameWriter implements TurnEndTask {
 
   bytes(bytes: Buffer): void {
     if (!this.#reserve(bytes.length)) return;
-    this.#length += bytes.copy(this.#buffer, this.#length);
+    this.#length = copyBytes(bytes, this.#buffer, this.#length);
   }
 
   atTurnEnd(): void {
@@ -214,7 +210,7 @@ export class FrameWriter implements TurnEndTask {
       return false;
     }
     const larger = Buffer.allocUnsafeSlow(Math.max(this.#buffer.length * 2, this.#length + length));
-    this.#buffer.copy(larger, 0, 0, this.#length);
+    copyBytes(this.#buffer, larger, 0, 0, this.#length);
     bufferPool.release(this.#buffer);
     this.#buffer = larger;
     return true;

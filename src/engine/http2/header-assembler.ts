@@ -9,6 +9,7 @@ import {
   PROTOCOL_ERROR,
 } from './frame.js';
 import type { Payload } from './frame-reader.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** The maximum size of a header block in bytes, both encoded and decoded. */
 export const MAX_HEADER_LENGTH = 65_536;
@@ -83,10 +84,10 @@ export class HeaderAssembler {
     if (length > MAX_HEADER_LENGTH || this.#frames > MAX_CONTINUATIONS) return ENHANCE_YOUR_CALM;
     if (length > this.#held.length) {
       const larger = Buffer.allocUnsafe(Math.max(length, this.#held.length * 2));
-      this.#held.copy(larger, 0, 0, this.#length);
+      copyBytes(this.#held, larger, 0, 0, this.#length);
       this.#held = larger;
     }
-    source.copy(this.#held, this.#length, start, end);
+    copyBytes(source, this.#held, this.#length, start, end);
     this.#length = length;
     return NO_ERROR;
   }

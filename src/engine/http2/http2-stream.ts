@@ -6,6 +6,7 @@ import { bufferPool } from './buffer-pool.js';
 import { DEFAULT_WINDOW } from './frame.js';
 import type { FrameWriter } from './frame-writer.js';
 import type { HeaderEncoder } from './hpack/header-encoder.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** What a stream needs of its connection. */
 export interface StreamHost {
@@ -272,7 +273,7 @@ export abstract class Http2Stream {
     const needed = this.#heldLength + chunk.length;
     if (needed > this.#held.length) {
       const larger = Buffer.allocUnsafe(Math.max(needed, this.#held.length * 2));
-      this.#held.copy(larger, 0, 0, this.#heldLength);
+      copyBytes(this.#held, larger, 0, 0, this.#heldLength);
       this.#held = larger;
     }
     chunk.copyTo(this.#held, this.#heldLength);

@@ -1,5 +1,6 @@
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { bufferPool } from './buffer-pool.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** Room before and after the payload: a codec puts a head or a chunk's framing there. */
 const ROOM = 1024;
@@ -18,8 +19,7 @@ class InboundGather {
   /** @returns the number of bytes of `[start, end)` that fit. */
   append(source: Buffer, start: number, end: number): number {
     const taken = Math.min(end - start, this.#buffer.length - ROOM_AFTER - this.#end);
-    source.copy(this.#buffer, this.#end, start, start + taken);
-    this.#end += taken;
+    this.#end = copyBytes(source, this.#buffer, this.#end, start, start + taken);
     return taken;
   }
 

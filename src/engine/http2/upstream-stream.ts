@@ -107,7 +107,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
       return;
     }
     const copy = Buffer.allocUnsafe(length);
-    chunk.buffer.copy(copy, 0, chunk.start, chunk.end);
+    chunk.copyTo(copy, 0);
     if (this.#sent) this.#sent.push(copy);
     else this.#sent = [copy];
   }

@@ -1,4 +1,5 @@
 import { FRAME_HEAD_BYTES, readVarint, varintLength } from './frames.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** What is done with the payload of a frame. `stop`: nothing more of the stream is read. */
 export type Treatment = 'collect' | 'pass' | 'skip' | 'stop';
@@ -61,7 +62,7 @@ export class FrameReader {
     let payload = part;
     if (this.#left > 0 || this.#collected) {
       payload = this.#collected ??= Buffer.allocUnsafe(part.length + this.#left);
-      part.copy(payload, payload.length - this.#left - part.length);
+      copyBytes(part, payload, payload.length - this.#left - part.length);
     }
     if (this.#left > 0) return;
     this.#collected = undefined;

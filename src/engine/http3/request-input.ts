@@ -5,6 +5,7 @@ import type { RequestTemplate } from '../http2/request-head.js';
 import { FrameReader, type FrameSink, type Treatment } from './frame-reader.js';
 import { DATA, ERROR, HEADERS, isDefinedFrame } from './frames.js';
 import { quicLease } from '../quic/quic-memory.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 export type Section = HeaderBlock<RequestTemplate | number>;
 
@@ -63,7 +64,7 @@ export class RequestInput implements FrameSink {
   }
 
   onPayload(buffer: Buffer, start: number, end: number): void {
-    if (start !== this.#bodyLength) buffer.copyWithin(this.#bodyLength, start, end);
+    if (start !== this.#bodyLength) copyBytes(buffer, buffer, this.#bodyLength, start, end);
     this.#bodyLength += end - start;
   }
 

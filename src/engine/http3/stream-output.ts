@@ -2,6 +2,7 @@ import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { BROKEN, type QuicStream } from '../quic/quic.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import { DATA, FRAME_HEAD_BYTES, frame, HEADERS, writeVarint } from './frames.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** Frames up to this size are joined, so that a small response costs one write. */
 const joined = Buffer.allocUnsafeSlow(16 * 1024);
@@ -31,7 +32,7 @@ export class StreamOutput {
       this.#write(frame(HEADERS, section), false);
     else if (section) {
       at = writeVarint(joined, writeVarint(joined, 0, HEADERS), section.length);
-      at += section.copy(joined, at);
+      at = copyBytes(section, joined, at);
     }
     let large: Buffer | undefined;
     if (chunk && chunk.length > 0) {

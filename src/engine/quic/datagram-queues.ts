@@ -1,5 +1,6 @@
 import { ADDRESS_BYTES } from '../transport/epoll/socket-addresses.js';
 import { NativeMemory, type QuicLibrary } from './library.js';
+import { copyBytes } from '../transport/copy-bytes.js';
 
 /** OpenSSL sends no larger datagram: it does not probe the path. Also the least size of a client's first one. */
 export const DATAGRAM_BYTES = 1200;
@@ -92,7 +93,7 @@ export class DatagramQueues {
         length = this.#lengthOf(next);
         if (length > size || !this.#isSameAddress(first, next)) break;
         // Full datagrams are often a few bytes shorter than their slots.
-        bytes.copyWithin(end, next * DATAGRAM_BYTES, next * DATAGRAM_BYTES + length);
+        copyBytes(bytes, bytes, end, next * DATAGRAM_BYTES, next * DATAGRAM_BYTES + length);
         end += length;
       }
       const address = this.#addressViews[first];

@@ -1,4 +1,5 @@
 import { atTurnEnd, isTurnEnding, type TurnEndTask } from './turn-end.js';
+import { copyBytes } from './copy-bytes.js';
 
 /** Longer writes are not worth a copy. */
 const MAX_BYTES = 4096;
@@ -64,7 +65,7 @@ export class WriteBatch implements TurnEndTask {
     }
     if (this.#used + length > ARENA_BYTES) this.flush();
     if (length === bytes.length) this.#arena.set(bytes, this.#used);
-    else bytes.copy(this.#arena, this.#used, start, end);
+    else copyBytes(bytes, this.#arena, this.#used, start, end);
     this.#push(writer, undefined, this.#used, (this.#used += length));
     return true;
   }

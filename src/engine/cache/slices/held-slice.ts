@@ -1,3 +1,5 @@
+import { copyBytes } from '../../transport/copy-bytes.js';
+
 /** A slice that a response reads from, until `release`. */
 export interface HeldSlice {
   /** The offset of the slice's first byte in the response. */
@@ -40,8 +42,7 @@ export class ArrivingSlice implements HeldSlice {
       this.break();
       return;
     }
-    bytes.copy(this.body, this.available);
-    this.available += bytes.length;
+    this.available = copyBytes(bytes, this.body, this.available);
     this.#notify();
   }
 

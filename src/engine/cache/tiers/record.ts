@@ -5,6 +5,7 @@
  */
 import { crc32 } from 'node:zlib';
 import type { StoredResponse } from '../stored-response.js';
+import { copyBytes } from '../../transport/copy-bytes.js';
 
 export const RECORD_VERSION = 1;
 
@@ -23,8 +24,7 @@ export function encodeRecord(key: string, { response, body }: StoredRecord): Buf
   const record = Buffer.allocUnsafeSlow(DESCRIPTION_AT + description.length + body.length);
   record.writeUInt32LE(RECORD_VERSION);
   record.writeUInt32LE(description.length, LENGTH_AT);
-  description.copy(record, DESCRIPTION_AT);
-  record.set(body, DESCRIPTION_AT + description.length);
+  copyBytes(body, record, copyBytes(description, record, DESCRIPTION_AT));
   record.writeUInt32LE(checksumOf(key, record), CHECKSUM_AT);
   return record;
 }

@@ -1,4 +1,5 @@
 import type { PooledBuffer } from '../../transport/buffer-pool.js';
+import { copyBytes } from '../../transport/copy-bytes.js';
 
 /**
  * A run of body bytes passing through an exchange. It is decoded payload, never chunk framing or DATA frame headers.
@@ -65,17 +66,9 @@ export class BodyChunk {
     return start === 0 && end === buffer.length ? buffer : buffer.subarray(start, end);
   }
 
-  /**
-   * Copies the bytes to the target and returns their number. The last byte is copied separately:
-   * `Buffer.copy` of a whole buffer uses `TypedArray.prototype.set`, which takes 40 times as long on memory
-   * shared between threads.
-   */
+  /** Copies the bytes to the target and returns their number. Throws if they do not fit. */
   copyTo(target: Buffer, at: number): number {
-    const { buffer, start, end } = this;
-    if (end === start) return 0;
-    buffer.copy(target, at, start, end - 1);
-    target[at + end - start - 1] = buffer[end - 1] ?? 0;
-    return end - start;
+    return copyBytes(this.buffer, target, at, this.start, this.end) - at;
   }
 
   /** A copy of the bytes, for callers that retain them. */

@@ -1,5 +1,6 @@
 import { MemoryLease, type MemoryUse } from '../../../shared/util/memory-budget.js';
 import type { BodyChunk } from './body-chunk.js';
+import { copyBytes } from '../../transport/copy-bytes.js';
 
 /** Smaller copies do not draw on the memory budget: they cost less than the buffers of their connection. */
 const FREE_BYTES = 16 * 1024;
@@ -23,7 +24,7 @@ export class BodyStore {
     if (chunk.length === 0) return true;
     const needed = this.bytes + chunk.length;
     const isGranted = needed <= this.#buffer.length || this.#grow(Math.max(needed, 2 * this.#buffer.length));
-    chunk.buffer.copy(this.#buffer, this.bytes, chunk.start, chunk.end);
+    chunk.copyTo(this.#buffer, this.bytes);
     this.bytes = needed;
     return isGranted;
   }
@@ -42,7 +43,7 @@ export class BodyStore {
 
   #grow(capacity: number): boolean {
     const larger = Buffer.allocUnsafe(capacity);
-    if (this.bytes > 0) this.#buffer.copy(larger, 0, 0, this.bytes);
+    if (this.bytes > 0) copyBytes(this.#buffer, larger, 0, 0, this.bytes);
     this.#buffer = larger;
     if (capacity <= FREE_BYTES) return true;
     const lease = (this.#lease ??= new MemoryLease(this.#use, this.#namespace));

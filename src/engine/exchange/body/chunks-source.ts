@@ -2,6 +2,7 @@ import { PENDING, WRITTEN } from '../../transport/transport.js';
 import type { Exchange, ResponseSource } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
+import { copyFitting } from '../../transport/copy-bytes.js';
 
 /** The bytes copied and sent at a time, few enough to stay in the CPU cache. */
 export const RUN_BYTES = 256 * 1024;
@@ -65,7 +66,7 @@ export class ChunksSource implements ResponseSource {
     while (at < run.length) {
       const chunk = this.#chunks[this.#index];
       if (!chunk) break;
-      const copied = chunk.copy(run, at, this.#offset);
+      const copied = copyFitting(chunk, run, at, this.#offset);
       at += copied;
       this.#offset += copied;
       if (this.#offset < chunk.length) break;

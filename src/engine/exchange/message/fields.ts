@@ -1,3 +1,5 @@
+import { checkRoom } from '../../transport/copy-bytes.js';
+
 /**
  * The header or trailer fields of a message, in order, independent of the codec that received them.
  *
@@ -58,8 +60,6 @@ export class FieldNames {
 const NO_BLOCKS: readonly never[] = [];
 
 const POOLED_BYTES = 256;
-/** Fewer bytes are copied by a loop: a call into the runtime costs more than they do. */
-export const CALL_BYTES = 40;
 
 /** Immutable fields with their HTTP/1.1 form: made once per configuration, connection or stored response. */
 export class FieldBlock {
@@ -295,6 +295,7 @@ export function writeFieldLine(target: Buffer, offset: number, name: string, val
  */
 export function writeLatin1(target: Buffer, offset: number, text: string): number {
   const { length } = text;
+  checkRoom(target, offset, length);
   for (let i = 0; i < length; i++) {
     const code = text.charCodeAt(i);
     target[offset + i] = code > 255 || code === 13 || code === 10 || code === 0 ? 0x3f : code;

@@ -5,6 +5,7 @@ import { encodeHuffman, huffmanLength } from './huffman.js';
 import { FieldLines } from './field-lines.js';
 import { ADAPTIVE, EAGER, headerName, NEVER, PLAIN, type HeaderName } from './header-names.js';
 import { ENTRY_OVERHEAD, STATIC_LENGTH } from './static-table.js';
+import { copyBytes } from '../../transport/copy-bytes.js';
 
 /** The maximum table size that the encoder uses, even if the peer allows more. */
 const MAX_TABLE_SIZE = 4096;
@@ -195,7 +196,7 @@ export class HeaderEncoder {
   #reserve(room: number): void {
     if (this.length + room <= scratch.length) return;
     const larger = Buffer.allocUnsafeSlow(Math.max(scratch.length * 2, this.length + room));
-    scratch.copy(larger, 0, 0, this.length);
+    copyBytes(scratch, larger, 0, 0, this.length);
     scratch = larger;
   }
 
@@ -232,7 +233,7 @@ export class HeaderEncoder {
       this.length = encodeHuffman(bytes, start, end, { target: scratch, offset: this.length });
     } else {
       this.#integer(0, 0x7f, length);
-      this.length += bytes.copy(scratch, this.length, start, end);
+      this.length = copyBytes(bytes, scratch, this.length, start, end);
     }
   }
 

@@ -1,6 +1,7 @@
 import { type FieldBlock, FieldList, type Fields } from '../../exchange/message/fields.js';
 import { latin1Write } from '../../text/latin1.js';
 import { STATIC_TABLE } from './static-table.js';
+import { copyBytes } from '../../transport/copy-bytes.js';
 
 /** By name: the index of each value in the static table. */
 const INDEXES = new Map<string, Map<string, number>>();
@@ -80,6 +81,6 @@ function writeInteger(flags: number, mask: number, value: number): void {
 function reserve(room: number): void {
   if (length + room <= target.length) return;
   const larger = Buffer.allocUnsafeSlow(2 * (length + room));
-  target.copy(larger, 0, 0, length);
+  copyBytes(target, larger, 0, 0, length);
   target = larger;
 }

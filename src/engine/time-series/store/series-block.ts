@@ -1,5 +1,6 @@
 import type { JoinedPart, SeriesPart } from './series-part.js';
 import type { StepRange } from '../step-grid.js';
+import { copyBytes } from '../../transport/copy-bytes.js';
 
 /**
  * The number of steps in a block. Longer blocks mean more copying for each new point, and shorter ones more lookups.
@@ -46,7 +47,7 @@ export function encodeBlock(parts: readonly JoinedPart[], separator: Buffer): Bu
   const text = Buffer.from(JSON.stringify(description));
   const target = Buffer.allocUnsafeSlow(LENGTH_BYTES + text.length + length);
   target.writeUInt32LE(text.length);
-  let at = LENGTH_BYTES + text.copy(target, LENGTH_BYTES);
+  let at = copyBytes(text, target, LENGTH_BYTES);
   for (const { series } of parts)
     for (const { chunks } of series) at = joinInto(target, at, { chunks, separator });
   return target;
@@ -58,9 +59,9 @@ function joinInto(
   { chunks, separator }: { readonly chunks: readonly Buffer[]; readonly separator: Buffer },
 ): number {
   let at = start;
-  for (const chunk of chunks) {
-    if (at > start) at += separator.copy(target, at);
-    at += chunk.copy(target, at);
+  for (const [index, chunk] of chunks.entries()) {
+    if (index > 0) at = copyBytes(separator, target, at);
+    at = copyBytes(chunk, target, at);
   }
   return at;
 }

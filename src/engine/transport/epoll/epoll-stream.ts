@@ -17,6 +17,7 @@ import { WOULD_BLOCK } from './system-calls.js';
 import { JOINT_BYTES, type JointSender } from './joint-sends.js';
 import { AHEAD_BYTES, type PreliminaryReader, type ReadAhead } from './read-ahead.js';
 import { NOT_DONE } from './transfers.js';
+import { copyBytes } from '../copy-bytes.js';
 
 const BROKEN = EPOLLERR | EPOLLHUP;
 /**
@@ -233,7 +234,7 @@ export abstract class EpollStream
 
   #receiveAhead(buffer: Buffer): number {
     const length = Math.min(this.#aheadResult, buffer.length);
-    if (length > 0) this.#ahead.copy(buffer, 0, this.#aheadStart, (this.#aheadStart += length));
+    if (length > 0) copyBytes(this.#ahead, buffer, 0, this.#aheadStart, (this.#aheadStart += length));
     this.#aheadResult -= length;
     if (this.#aheadResult === 0) this.#readable &= ~AHEAD;
     return length;

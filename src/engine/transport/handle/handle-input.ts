@@ -9,6 +9,7 @@ import {
 import { onRead } from './handle-callbacks.js';
 import type { TlsLayer } from './handle-tls.js';
 import { HANDSHAKE_CUT } from '../transport-faults.js';
+import { copyBytes, copyFitting } from '../copy-bytes.js';
 
 /**
  * The reading side of a connection: the read buffer, whether the handle is reading, and the input buffered
@@ -109,7 +110,7 @@ export class HandleInput implements StreamReader {
       this.#keep(readBuffer.subarray(0, length));
       return undefined;
     }
-    if (readBuffer !== buffer) readBuffer.copy(buffer, 0, 0, length);
+    if (readBuffer !== buffer) copyBytes(readBuffer, buffer, 0, 0, length);
     this.#inRead = true;
     this.#owner.received(buffer, length);
     this.#inRead = false;
@@ -129,7 +130,7 @@ export class HandleInput implements StreamReader {
     while (rest !== undefined && offset < rest.length && this.#wanted && !this.#owner.closed) {
       const buffer = this.#buffer;
       if (buffer === undefined) return;
-      const length = rest.copy(buffer, 0, offset);
+      const length = copyFitting(rest, buffer, 0, offset);
       offset += length;
       this.#rest = offset < rest.length ? rest.subarray(offset) : undefined;
       this.#owner.received(buffer, length);

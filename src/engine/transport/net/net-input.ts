@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { HANDSHAKE_CUT } from '../transport-faults.js';
 import type { TransportError } from '../transport.js';
+import { copyFitting } from '../copy-bytes.js';
 
 /** The callbacks through which the reading side notifies its connection. */
 export interface NetInputOwner {
@@ -116,7 +117,7 @@ export class NetInput {
         this.#rest = chunk.subarray(offset);
         return;
       }
-      const length = chunk.copy(buffer, 0, offset);
+      const length = copyFitting(chunk, buffer, 0, offset);
       offset += length;
       this.#owner.received(buffer, length);
     }

@@ -5,6 +5,7 @@ import type { OpenSsl } from './library.js';
 import { OpenSslContext } from './openssl-context.js';
 import { CHUNK_BYTES, RECORD_BYTES, type RecordQueues } from './record-queues.js';
 import { readPeerCertificate } from './peer-certificate.js';
+import { copyBytes } from '../copy-bytes.js';
 
 const VERIFY_PEER = 1;
 const FAIL_WITHOUT_CERTIFICATE = 2;
@@ -176,7 +177,7 @@ export class ServerSession {
     const { joined } = this.#queues;
     let length = 0;
     while (length < joined.length && queue.length > 0)
-      length += takeFront(queue, joined.length - length).copy(joined, length);
+      length = copyBytes(takeFront(queue, joined.length - length), joined, length);
     return length;
   }
 }

@@ -13,7 +13,7 @@ import type {
 import { MAX_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
 import { isMeant, type Purge } from '../purge.js';
-import { copyBytes } from './copy-bytes.js';
+import { copyBytes } from '../../../transport/copy-bytes.js';
 import {
   descriptionBytesOf,
   DescriptionReader,

@@ -1,7 +1,7 @@
 import type { StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';
 import type { BodyWriter, StoredObject } from '../cache-store.js';
-import { copyBytes } from './copy-bytes.js';
+import { copyBytes } from '../../../transport/copy-bytes.js';
 
 /** The store operations that writers use. */
 export interface WriterHost {

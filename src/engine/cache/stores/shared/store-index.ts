@@ -22,6 +22,7 @@ import {
   unitsFor,
   UNUSED_SLOT,
 } from './store-memory.js';
+import { copyBytes } from '../../../transport/copy-bytes.js';
 
 /** Keys with different hashes share a bucket. Clients must not be able to grow its chain without limit. */
 const MAX_IN_BUCKET = 8 * MAX_VARIANTS;
@@ -109,7 +110,7 @@ export class StoreIndex {
     }
     const at = this.#evictor.take(units, slot);
     if (at === NONE) return false;
-    slab.copy(slab, at * UNIT, before * UNIT, (before + had) * UNIT);
+    copyBytes(slab, slab, at * UNIT, before * UNIT, (before + had) * UNIT);
     this.#setBody(slot, at, units);
     header.add(PENDING_UNITS, units - had);
     this.space.give(before, had);
