@@ -18,7 +18,7 @@ import { ListenerManager } from '../listeners/listener-manager.js';
 import { evictIdle } from '../time/idle-connections.js';
 import { TimerWheel } from '../time/timer-wheel.js';
 import { RequestTracing } from '../tracing/request-tracing.js';
-import { BufferPool, debugBuffers } from '../transport/buffer-pool.js';
+import { BufferPool } from '../transport/buffer-pool.js';
 import { GuardedTransport } from '../transport/guarded-transport.js';
 import { HandshakeGate } from '../transport/tls/handshake-gate.js';
 import { SecureContexts } from '../transport/tls/secure-contexts.js';
@@ -74,7 +74,7 @@ export class DataPlane {
     });
     const shared = {
       wheel: this.#wheel,
-      buffers: new BufferPool({ debug: debugBuffers(process.env) }),
+      buffers: new BufferPool(),
       contexts,
       endpoints: new EndpointStates(init.endpoints),
       counts: connectionCounts([counters, ...(init.peers ?? [])], this.#observer),

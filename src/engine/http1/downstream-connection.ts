@@ -27,6 +27,7 @@ import {
 import { FRAMING_CLOSE, FRAMING_TUNNEL } from './response-encoder.js';
 import { ResponseWriter } from './response-writer.js';
 import { type Evictable, IDLE_GRACE_MS, OPENING_GRACE_MS } from '../time/idle-connections.js';
+import { expireBytes } from '../transport/pool.js';
 
 /**
  * A client's HTTP/1.1 connection. Requests are handled one after the other (RFC 9112 section 9.3.2), and each is handed
@@ -113,6 +114,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   onRead(buffer: Buffer, length: number): void {
     this.#requests.buffer.locate(buffer, length);
     this.#process();
+    if (buffer === this.#worker.readBuffer) expireBytes(buffer, 0, length);
     this.#requests.setReading();
   }
 

@@ -67,6 +67,7 @@ export class Http1DownstreamStream implements DownstreamStream {
   /** Starts the exchange with the part of the body received so far. Returns false if the exchange has already ended. */
   begin(head: RawRequestHead): boolean {
     const worker = this.#worker;
+    worker.heads.handOver(head, this.#requests, this);
     this.#head = head;
     this.#response.reset(head);
     this.#beginning = true;
@@ -111,7 +112,7 @@ export class Http1DownstreamStream implements DownstreamStream {
     const head = this.#head;
     if (!head) return;
     this.#head = undefined;
-    this.#worker.giveHead(head);
+    this.#worker.heads.release(head, this);
   }
 
   // — the exchange —

@@ -5,6 +5,7 @@ import type { Transport } from '../transport/transport.js';
 import type { BufferPool } from '../transport/buffer-pool.js';
 import { RawResponseHead } from './raw-heads.js';
 import { newScratch, nextScratch } from './scratch.js';
+import { CHECKS_OWNERSHIP, poison } from '../transport/pool.js';
 
 /** The buffer size for a request head followed by a small body. */
 const SCRATCH_BYTES = 128 * 1024;
@@ -20,7 +21,8 @@ export class Http1UpstreamWorker {
   readonly buffers: BufferPool;
   /** The buffer that heads are written to. */
   scratch = newScratch(SCRATCH_BYTES);
-  readonly head = new RawResponseHead();
+  /** Valid only during the call that it is passed to. */
+  head = new RawResponseHead();
   readonly chunk = new BodyChunk();
   /** The read buffer for idle connections that have no buffer. Any byte that arrives here is unsolicited. */
   readonly trap = Buffer.allocUnsafeSlow(64);
@@ -39,6 +41,14 @@ export class Http1UpstreamWorker {
 
   count(cell: number, by: number): void {
     this.counters[cell] = (this.counters[cell] ?? 0) + by;
+  }
+
+  /** Called after the head was delivered. */
+  expireHead(): void {
+    if (!CHECKS_OWNERSHIP) return;
+    poison(this.head.fields);
+    poison(this.head);
+    this.head = new RawResponseHead();
   }
 
   /** The transport keeps the first `end` bytes of the scratch until its write is done. */

@@ -4,7 +4,7 @@ import type { ExchangeRunner } from '../exchange/exchange-runner.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { Connection } from '../transport/transport.js';
 import { type BufferPool, READ_BYTES } from '../transport/buffer-pool.js';
-import { RawRequestHead } from './raw-heads.js';
+import { RequestHeadPool } from './raw-heads.js';
 import { ResponseForm } from './response-encoder.js';
 import { newScratch, nextScratch } from './scratch.js';
 
@@ -36,8 +36,6 @@ export const DEFAULT_DOWNSTREAM_TIMEOUTS: DownstreamTimeouts = {
 const SCRATCH_BYTES = 32 * 1024;
 /** Fits a head of the maximum size with the headers that are added to it. */
 export const LARGE_SCRATCH_BYTES = 192 * 1024;
-/** The number of pooled head objects. Each retains a few KiB. */
-const KEPT_HEADS = 256;
 
 /**
  * The state that a worker's client connections share. It is used within one call. Nothing is kept across returns to the
@@ -48,6 +46,7 @@ export class Http1Worker {
   readonly readBuffer = Buffer.allocUnsafeSlow(READ_BYTES);
   /** The buffer that heads are written to. */
   scratch = newScratch(SCRATCH_BYTES);
+  readonly heads = new RequestHeadPool();
   readonly chunk = new BodyChunk();
   readonly form = new ResponseForm();
   readonly runner: ExchangeRunner;
@@ -59,7 +58,6 @@ export class Http1Worker {
   readonly closed: (connection: ServedConnection) => void;
   /** Connections close after the response in progress. */
   draining = false;
-  readonly #heads: RawRequestHead[] = [];
 
   constructor(options: {
     readonly runner: ExchangeRunner;
@@ -75,14 +73,6 @@ export class Http1Worker {
     this.timeouts = options.timeouts;
     this.http2 = options.http2;
     this.closed = options.closed.bind(undefined);
-  }
-
-  takeHead(): RawRequestHead {
-    return this.#heads.pop() ?? new RawRequestHead();
-  }
-
-  giveHead(head: RawRequestHead): void {
-    if (this.#heads.length < KEPT_HEADS) this.#heads.push(head);
   }
 
   /** The transport keeps the first `end` bytes of the scratch until its write is done. */

@@ -100,7 +100,7 @@ export class InboundBuffer {
 
   take(): void {
     if (this.own) return;
-    this.own = this.#worker.buffers.acquire();
+    this.own = this.#worker.buffers.acquire(this);
     this.#transport.readInto(this.own.readBuffer);
   }
 
@@ -110,7 +110,7 @@ export class InboundBuffer {
     if (!own || this.borrowed) return;
     this.own = undefined;
     this.share();
-    this.#worker.buffers.release(own);
+    this.#worker.buffers.release(own, this);
   }
 
   /**

@@ -2,6 +2,7 @@ import { hostnameOf, type RequestHead, type ResponseHead } from '../exchange/mes
 import { RawFields } from './raw-fields.js';
 import { TargetTexts } from './target-texts.js';
 import { copyBytes } from '../transport/copy-bytes.js';
+import { Lease, poison, Pool, type Pooled } from '../transport/pool.js';
 
 /** The maximum size of a head, in bytes. */
 export const MAX_HEAD_BYTES = 64 * 1024;
@@ -17,7 +18,9 @@ const KEPT_STORE_BYTES = 4096;
  * A request head as received. The parser writes the public numbers, and strings are created on demand. The
  * worker reuses heads through {@link reset}.
  */
-export class RawRequestHead implements RequestHead {
+export class RawRequestHead implements RequestHead, Pooled {
+  owner: object | undefined = undefined;
+  leases = 0;
   buffer: Buffer = EMPTY;
   start = 0;
   end = 0;
@@ -48,10 +51,17 @@ export class RawRequestHead implements RequestHead {
   #lastHost = '';
   #lastHostname = '';
   #queryStart = -1;
+  #isRetained = false;
   #store: Buffer | undefined = undefined;
+  readonly #pool: RequestHeadPool | undefined;
+
+  constructor(pool?: RequestHeadPool) {
+    this.#pool = pool;
+  }
 
   reset(buffer: Buffer, start: number): void {
     this.buffer = buffer;
+    this.#isRetained = false;
     this.start = start;
     this.hostStart = 0;
     this.hostEnd = 0;
@@ -142,10 +152,17 @@ export class RawRequestHead implements RequestHead {
     return !this.#authorityChanged && this.hostEnd > 0;
   }
 
+  lease(): Lease<RequestHead> {
+    this.retain();
+    return this.#pool?.lease(this) ?? new Lease(this);
+  }
+
+  /** Makes the head independent of the buffer that it was read from. */
   retain(): void {
     const length = this.end - this.start;
     let store = this.#store;
-    if (this.buffer === store) return;
+    if (this.#isRetained) return;
+    this.#isRetained = true;
     if (!store || store.length < length) {
       store = Buffer.allocUnsafeSlow(length <= KEPT_STORE_BYTES ? KEPT_STORE_BYTES : length);
       if (length <= KEPT_STORE_BYTES) this.#store = store;
@@ -160,6 +177,24 @@ export class RawRequestHead implements RequestHead {
     this.start = 0;
     this.end = length;
     this.buffer = store;
+  }
+}
+
+/** The number of free heads that a worker keeps. Each retains a few KiB. */
+const KEPT_HEADS = 256;
+
+export class RequestHeadPool extends Pool<RawRequestHead> {
+  constructor(isChecking?: boolean) {
+    super(KEPT_HEADS, isChecking);
+  }
+
+  protected override create(): RawRequestHead {
+    return new RawRequestHead(this);
+  }
+
+  protected override retire(head: RawRequestHead): void {
+    poison(head.fields);
+    poison(head);
   }
 }
 

@@ -70,7 +70,7 @@ const PRI = 0x50524920;
  */
 export class RequestReader {
   phase = AWAITING_HEAD;
-  /** The last head that was read. */
+  /** The last head that was read. The reader owns it until it is handed over to the stream. */
   head: RawRequestHead | undefined = undefined;
   status = 0;
   problem = '';
@@ -203,15 +203,16 @@ export class RequestReader {
 
   #parseHead(): ReadEvent {
     const { bytes, from, to } = this.buffer;
-    const head = this.#worker.takeHead();
+    const head = this.#worker.heads.acquire(this);
     head.scheme = this.#context.secure ? 'https' : 'http';
     head.trusted = this.#context.trusted;
     const behind = parseRequestHead(bytes, from, to, head);
     if (behind > 0) return this.#begin(head, behind);
-    this.#worker.giveHead(head);
+    const { problem } = head;
+    this.#worker.heads.release(head, this);
     if (behind === 0) return this.#looks === 1 ? HEAD_BEGUN : NOTHING;
     const isForeign = this.#first && isForeignPreface(bytes, from, to);
-    return this.#refuse(isForeign ? NO_HTTP : BAD_REQUEST, -behind, head.problem);
+    return this.#refuse(isForeign ? NO_HTTP : BAD_REQUEST, -behind, problem);
   }
 
   #begin(head: RawRequestHead, behindHead: number): ReadEvent {
@@ -222,7 +223,7 @@ export class RequestReader {
     body.begin(head);
     const behind = body.read(buffer.bytes, behindHead, buffer.to, this.#worker.chunk);
     if (behind < 0) {
-      this.#worker.giveHead(head);
+      this.#worker.heads.release(head, this);
       return this.#refuse(BAD_REQUEST, 400, body.problem);
     }
     buffer.from = behind;

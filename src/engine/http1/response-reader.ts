@@ -97,23 +97,23 @@ export class ResponseReader {
     this.phase = COMPLETE;
     const own = this.#buffer;
     this.#buffer = undefined;
-    if (own && isBufferFree) this.#worker.buffers.release(own);
+    if (own && isBufferFree) this.#worker.buffers.release(own, this);
   }
 
   takeBuffer(): void {
     if (this.#buffer) return;
-    this.#buffer = this.#worker.buffers.acquire();
+    this.#buffer = this.#worker.buffers.acquire(this);
     this.#transport?.readInto(this.#buffer.wideReadBuffer);
   }
 
-  /** Hands the buffer over to the client side, which holds the bytes of the last chunk (`Chunk.pooled`). */
+  /** Hands the buffer over to the client side, which holds the bytes of the last chunk (`BodyChunk.pooled`). */
   leaveBuffer(): void {
     this.#buffer = undefined;
   }
 
   /** Returns the buffer to the pool, because no read is imminent. */
   giveBuffer(): void {
-    if (this.#buffer) this.#worker.buffers.release(this.#buffer);
+    if (this.#buffer) this.#worker.buffers.release(this.#buffer, this);
     this.#buffer = undefined;
     this.#transport?.readInto(this.#worker.trap);
   }

@@ -92,7 +92,7 @@ export class ResponseWriter {
     const kept = this.#kept;
     if (!kept) return;
     this.#kept = undefined;
-    this.#worker.buffers.release(kept);
+    this.#worker.buffers.release(kept, this);
   }
 
   /** Responds to input that is not a valid request. */
@@ -185,7 +185,10 @@ export class ResponseWriter {
 
   /** Takes ownership of the last chunk's buffer if the transport has not accepted all bytes. */
   #keep(chunk: BodyChunk, outcome: WriteOutcome): WriteOutcome {
-    if (outcome === PENDING && chunk.pooled) this.#kept = chunk.pooled;
+    const { pooled } = chunk;
+    if (outcome !== PENDING || !pooled?.owner) return outcome;
+    this.#worker.buffers.handOver(pooled, pooled.owner, this);
+    this.#kept = pooled;
     return outcome;
   }
 

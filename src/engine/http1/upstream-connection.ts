@@ -228,6 +228,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
       case HEAD:
         if (this.#response.phase === TUNNEL) this.#request.beginTunnel();
         this.#deliver(head, chunk);
+        this.#worker.expireHead();
         return;
       case BODY:
         this.#deliver(undefined, chunk);

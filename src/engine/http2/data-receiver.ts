@@ -16,8 +16,8 @@ interface ReceivingStream {
 
 /** What the receiver needs of its connection. */
 export interface DataReceiverHost<S extends ReceivingStream> {
-  /** Delivers the gathered data to a stream. @returns true if the stream took ownership of the buffer. */
-  takeGathered(stream: S, last: boolean): boolean;
+  /** Delivers the gathered data to a stream. */
+  takeGathered(stream: S, last: boolean): void;
   onStreamError(id: number, code: number, detail: string): void;
 }
 
@@ -86,7 +86,8 @@ export class DataReceiver<S extends ReceivingStream> {
     const stream = this.#gathering;
     if (stream === undefined) return;
     this.#gathering = undefined;
-    if (this.#host.takeGathered(stream, stream.remoteClosed)) inboundGather.giveAway();
+    this.#host.takeGathered(stream, stream.remoteClosed);
+    inboundGather.expire();
   }
 
   /** Discards the gathered data. */

@@ -243,11 +243,10 @@ export class Http2DownstreamConnection extends Http2Connection<
     if (!this.control.spend(4)) this.fail(ENHANCE_YOUR_CALM, 'too many bad requests');
   }
 
-  override takeGathered(stream: Http2DownstreamStream, last: boolean): boolean {
+  override takeGathered(stream: Http2DownstreamStream, last: boolean): void {
     const gathered = inboundGather.finish(last);
-    if (stream.begun) return stream.take(gathered);
-    if (!stream.gone) stream.begin(this.#options.runner, gathered);
-    return false;
+    if (stream.begun) stream.take(gathered);
+    else if (!stream.gone) stream.begin(this.#options.runner, gathered);
   }
 
   override onGoAway(): void {

@@ -1,5 +1,5 @@
 import { PENDING, WRITTEN, type Connection } from '../transport/transport.js';
-import { bufferPool, POOLED_LENGTH } from './buffer-pool.js';
+import { BufferPool, type PooledBuffer } from '../transport/buffer-pool.js';
 import { atTurnEnd, type TurnEndTask } from '../transport/turn-end.js';
 import {
   CONTINUATION,
@@ -23,6 +23,10 @@ const MAX_QUEUED = 1_048_576;
 /** Leaves room below `MAX_QUEUED` for the trailers and control frames of the open streams. */
 const MAX_BACKLOG = MAX_QUEUED / 8;
 const NONE: Buffer = Buffer.alloc(0);
+const POOLED_LENGTH = 65_536;
+
+/** The buffers of this thread's HTTP/2 connections, for frames to send and for received payload. */
+export const frameBuffers = new BufferPool({ bytes: POOLED_LENGTH, limit: 64 });
 
 /**
  * The output of one connection. Frames are appended to one buffer, which is written once per event-loop
@@ -42,6 +46,9 @@ export class FrameWriter implements TurnEndTask {
   #buffer = NONE;
   #length = 0;
   #pending = NONE;
+  /** The pooled memory of `#buffer` and `#pending`. A buffer that has grown has none. */
+  #pooled: PooledBuffer | undefined = undefined;
+  #pendingPooled: PooledBuffer | undefined = undefined;
   #scheduled = false;
 
   constructor(transport: Connection, corked: boolean) {
@@ -149,25 +156,37 @@ export class FrameWriter implements TurnEndTask {
     const outcome = this.#transport.write(buffer.subarray(0, this.#length));
     this.#length = 0;
     this.#buffer = NONE;
-    if (outcome === WRITTEN) bufferPool.release(buffer);
-    else if (outcome === PENDING) this.#pending = buffer;
+    if (outcome === PENDING) {
+      this.#pending = buffer;
+      this.#pendingPooled = this.#pooled;
+      this.#pooled = undefined;
+    } else if (outcome === WRITTEN) this.#releaseBuffer();
     else this.failed = true;
+  }
+
+  #releaseBuffer(): void {
+    if (this.#pooled) frameBuffers.release(this.#pooled, this);
+    this.#pooled = undefined;
+    this.#buffer = NONE;
+  }
+
+  #releasePending(): void {
+    if (this.#pendingPooled) frameBuffers.release(this.#pendingPooled, this);
+    this.#pendingPooled = undefined;
+    this.#pending = NONE;
   }
 
   /** Called when the transport has accepted the `PENDING` write. */
   onDrain(): void {
-    if (this.#pending !== NONE) bufferPool.release(this.#pending);
-    this.#pending = NONE;
+    this.#releasePending();
     this.#write();
   }
 
   /** Called when the connection has closed, so the transport no longer holds any buffer. */
   onClose(): void {
     this.failed = true;
-    if (this.#pending !== NONE) bufferPool.release(this.#pending);
-    if (this.#buffer !== NONE) bufferPool.release(this.#buffer);
-    this.#pending = NONE;
-    this.#buffer = NONE;
+    this.#releasePending();
+    this.#releaseBuffer();
     this.#length = 0;
   }
 
@@ -199,7 +218,10 @@ export class FrameWriter implements TurnEndTask {
       this.#scheduled = true;
       atTurnEnd(this);
     }
-    if (this.#buffer === NONE) this.#buffer = bufferPool.take();
+    if (this.#buffer === NONE) {
+      this.#pooled = frameBuffers.acquire(this);
+      this.#buffer = this.#pooled.full;
+    }
     if (this.#length + length <= this.#buffer.length) return true;
     if (this.#pending === NONE && !this.corked) {
       this.#write();
@@ -211,7 +233,7 @@ export class FrameWriter implements TurnEndTask {
     }
     const larger = Buffer.allocUnsafeSlow(Math.max(this.#buffer.length * 2, this.#length + length));
     copyBytes(this.#buffer, larger, 0, 0, this.#length);
-    bufferPool.release(this.#buffer);
+    this.#releaseBuffer();
     this.#buffer = larger;
     return true;
   }

@@ -63,7 +63,7 @@ export abstract class Http2Connection<S extends Http2Stream, T>
   protected abstract onHeaders(id: number, block: HeaderBlock<T>, ends: boolean): void;
   /** Whether neither side has ever used this stream. */
   protected abstract isIdle(id: number): boolean;
-  abstract takeGathered(stream: S, last: boolean): boolean;
+  abstract takeGathered(stream: S, last: boolean): void;
   abstract onGoAway(lastStreamId: number): void;
   /** The peer's settings have changed. */
   protected abstract onSettings(): void;

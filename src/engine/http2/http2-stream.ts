@@ -2,9 +2,10 @@ import type { FieldList } from '../exchange/message/fields.js';
 import { type Fields } from '../exchange/message/fields.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
-import { bufferPool } from './buffer-pool.js';
+import type { PooledBuffer } from '../transport/buffer-pool.js';
 import { DEFAULT_WINDOW } from './frame.js';
-import type { FrameWriter } from './frame-writer.js';
+import { frameBuffers, type FrameWriter } from './frame-writer.js';
+import { inboundGather } from './inbound-gather.js';
 import type { HeaderEncoder } from './hpack/header-encoder.js';
 import { copyBytes } from '../transport/copy-bytes.js';
 
@@ -74,7 +75,7 @@ export abstract class Http2Stream {
   #discards = false;
   #held = NONE;
   #heldLength = 0;
-  #pinned = NONE;
+  #pinned: PooledBuffer | undefined = undefined;
   #pinnedLength = 0;
   #credit = 0;
   #inTrailers: FieldList | undefined;
@@ -253,19 +254,12 @@ export abstract class Http2Stream {
     return this.expectedLength < 0 || this.receivedLength <= this.expectedLength;
   }
 
-  /**
-   * Delivers received bytes, or buffers a copy while the input is paused.
-   * @returns true if ownership of the chunk's buffer was transferred.
-   */
-  take(chunk: BodyChunk): boolean {
-    if (this.gone) return false;
-    if (this.#discards) {
-      this.consume(chunk.length);
-      return false;
-    }
-    if (!this.#paused && this.#heldLength === 0) return this.#offer(chunk);
-    if (chunk.length > 0) this.#hold(chunk);
-    return false;
+  /** Delivers received bytes, or buffers a copy while the input is paused. */
+  take(chunk: BodyChunk): void {
+    if (this.gone) return;
+    if (this.#discards) this.consume(chunk.length);
+    else if (!this.#paused && this.#heldLength === 0) this.#offer(chunk);
+    else if (chunk.length > 0) this.#hold(chunk);
   }
 
   /** Uses one buffer, however small the frames are. The receive window bounds its size. */
@@ -307,10 +301,8 @@ export abstract class Http2Stream {
 
   /** Called when all delivered data has been consumed. Delivers the data that arrived meanwhile. */
   protected resumeInput(): void {
-    if (this.#pinned !== NONE) {
-      bufferPool.release(this.#pinned);
-      this.#pinned = NONE;
-    }
+    if (this.#pinned) frameBuffers.release(this.#pinned, this);
+    this.#pinned = undefined;
     this.#paused = false;
     if (this.#pinnedLength > 0) {
       const length = this.#pinnedLength;
@@ -335,19 +327,18 @@ export abstract class Http2Stream {
     else this.deliver(new BodyChunk().clear(true));
   }
 
-  #offer(chunk: BodyChunk): boolean {
+  #offer(chunk: BodyChunk): void {
     const { length, last, buffer } = chunk;
     if (last) this.#ended = true;
     const outcome = this.deliver(chunk);
     if (outcome === PENDING) {
       this.#paused = true;
-      this.#pinned = buffer;
+      this.#pinned = inboundGather.handOver(buffer, this);
       this.#pinnedLength = length;
-      return true;
+      return;
     }
     if (outcome === FAILED) this.discardInput();
     this.consume(length);
-    return false;
   }
 
   /**

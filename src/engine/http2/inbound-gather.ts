@@ -1,6 +1,8 @@
 import { BodyChunk } from '../exchange/body/body-chunk.js';
-import { bufferPool } from './buffer-pool.js';
+import type { PooledBuffer } from '../transport/buffer-pool.js';
+import { frameBuffers } from './frame-writer.js';
 import { copyBytes } from '../transport/copy-bytes.js';
+import { expireBytes } from '../transport/pool.js';
 
 /** Room before and after the payload: a codec puts a head or a chunk's framing there. */
 const ROOM = 1024;
@@ -13,7 +15,8 @@ const ROOM_AFTER = 16;
  */
 class InboundGather {
   readonly #chunk = new BodyChunk();
-  #buffer = bufferPool.take();
+  #pooled = frameBuffers.acquire(this);
+  #buffer = this.#pooled.full;
   #end = ROOM;
 
   /** @returns the number of bytes of `[start, end)` that fit. */
@@ -37,9 +40,19 @@ class InboundGather {
     this.#end = ROOM;
   }
 
-  /** Transfers ownership of the last chunk's buffer to its consumer. */
-  giveAway(): void {
-    this.#buffer = bufferPool.take();
+  /** Makes `owner` the owner of a chunk's buffer. Returns undefined if the chunk was not gathered here. */
+  handOver(buffer: Buffer, owner: object): PooledBuffer | undefined {
+    if (buffer !== this.#buffer) return undefined;
+    const pooled = this.#pooled;
+    frameBuffers.handOver(pooled, this, owner);
+    this.#pooled = frameBuffers.acquire(this);
+    this.#buffer = this.#pooled.full;
+    return pooled;
+  }
+
+  /** Called when the last chunk has been delivered. */
+  expire(): void {
+    expireBytes(this.#buffer, 0, this.#buffer.length);
   }
 }
 

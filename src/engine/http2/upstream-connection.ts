@@ -275,8 +275,8 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     stream.takeTrailers(fields.length > 0 ? block.list(fields) : undefined);
   }
 
-  override takeGathered(stream: Http2UpstreamStream, last: boolean): boolean {
-    return stream.take(inboundGather.finish(last));
+  override takeGathered(stream: Http2UpstreamStream, last: boolean): void {
+    stream.take(inboundGather.finish(last));
   }
 
   override onGoAway(lastStreamId: number): void {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { FieldList, Fields } from '../exchange/message/fields.js';
-import { PlainRequestHead, PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
+import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type {
   OutboundRequest,
@@ -13,6 +13,7 @@ import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
 import { CANCEL, REFUSED_STREAM } from './frame.js';
 import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import type { ResponseTemplate } from './response-head.js';
+import type { Lease } from '../transport/pool.js';
 
 /** The connector that created a stream and queues it. */
 export interface UpstreamStreamOwner {
@@ -40,7 +41,8 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   readonly reused: boolean;
   readonly #owner: UpstreamStreamOwner;
   readonly #handler: UpstreamHandler;
-  readonly #head: RequestHead;
+  /** A restart can come after the client has left, when its codec would reuse the head. */
+  readonly #head: Lease<RequestHead>;
   /** Copies of all data sent so far. Undefined once that exceeds the replay limit. */
   #sent: Buffer[] | undefined;
   #sentLength = 0;
@@ -70,8 +72,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     this.#handler = init.handler;
     this.reused = init.reused;
     const { head, chunk } = request;
-    // A restart can come after the client has left and its codec has reused the head.
-    this.#head = head instanceof PlainRequestHead ? head : PlainRequestHead.of(head);
+    this.#head = head.lease();
     this.#isHead = head.method === 'HEAD';
     this.#upgrade = head.upgrade;
     this.#webSocketKey = head.upgrade === 'websocket' ? (head.fields.get('sec-websocket-key') ?? '') : '';
@@ -214,7 +215,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   }
 
   override onLost(detail: string, why: Loss): void {
-    if (why === 'unprocessed' && this.#mayRestart()) this.#owner.restart(this, this.#head);
+    if (why === 'unprocessed' && this.#mayRestart()) this.#owner.restart(this, this.#head.value);
     else if (why === 'unprocessed' && !this.#hasHead) this.#fail('connect', detail);
     else if (why === 'fault') this.#fail('protocol', detail);
     else if (this.remoteClosed) this.keepInput();
@@ -237,6 +238,7 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   #finish(): void {
     if (this.#over) return;
     this.#over = true;
+    this.#head.end();
     this.#owner.onStreamOver(this);
   }
 

@@ -13,6 +13,7 @@ import { ERROR } from './frames.js';
 import { encodeSection } from './qpack/section-encoder.js';
 import { RequestInput, type Section } from './request-input.js';
 import { StreamOutput } from './stream-output.js';
+import { expireBytes } from '../transport/pool.js';
 
 /** What a request stream needs of its connection. */
 export interface RequestHost {
@@ -264,6 +265,7 @@ export class Http3RequestStream implements DownstreamStream {
     const bodyLength = this.#input.read(buffer, length, this.#isFinished);
     this.#received += bodyLength;
     this.#onInput(chunk.set(buffer, 0, bodyLength, this.#isFinished && !this.#input.trailers));
+    if (buffer === readBuffer) expireBytes(buffer, 0, length);
     return length === buffer.length || this.#isFinished;
   }
 

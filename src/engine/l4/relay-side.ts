@@ -39,13 +39,13 @@ export class RelaySide extends Forwarder {
   /** Sets `other` as the destination. Bytes flow once the connection is resumed. */
   joinTo(other: Connection, buffers: BufferPool): void {
     this.forwardTo(other);
-    this.#buffer = buffers.acquire();
+    this.#buffer = buffers.acquire(this);
     this.connection.readInto(this.#buffer.readBuffer);
   }
 
   /** Both connections have closed. */
   release(buffers: BufferPool): void {
-    if (this.#buffer) buffers.release(this.#buffer);
+    if (this.#buffer) buffers.release(this.#buffer, this);
     this.#buffer = undefined;
   }
 

@@ -1,19 +1,15 @@
 /**
- * The ownership rules for the buffers that connections read into.
+ * The buffers that connections read into and that HTTP/2 writes frames from.
  *
- * - The pool owns a buffer until `acquire` hands it to a backend connection, or to a client connection that is reading
- *   a body or a tunnel.
- * - The connection owns the buffer while it reads into it and while the chunks that it has passed on are `WRITTEN`.
- * - A chunk whose write is `PENDING` pins the whole buffer, which then belongs to that write. If the chunk is not the
- *   last of its message, the connection waits for the write to finish and continues with the same buffer.
- * - If the chunk is the last (`Chunk.pooled`), the connection continues immediately with another buffer. The pinned
- *   buffer belongs to the writer, which returns it to the pool once drained. A writer that cannot detect the drain, or
- *   whose connection breaks first, leaves the buffer to the garbage collector.
- * - No code may keep a view of a buffer that it has released.
- *
- * In debug mode, released buffers are filled with 0xDB and checked before reuse. A retained view then shows as garbage
- * in a response, and a late write fails the test.
+ * - A connection owns its buffer while it reads into it and while the chunks that it has passed on are `WRITTEN`.
+ * - A chunk whose write is `PENDING` pins the whole buffer. If the chunk is not the last of its message, the connection
+ *   waits for the write to finish and continues with the same buffer.
+ * - If the chunk is the last (`BodyChunk.pooled`), the connection continues at once with another buffer. A writer that
+ *   can detect the drain becomes the owner until then. Otherwise the buffer is left to the garbage collector.
+ * - No code may keep a view of a buffer that it has released. In the checking mode, all such views become empty, and
+ *   copying from them throws.
  */
+import { poison, POISON_BYTE, Pool, type Pooled, violation } from './pool.js';
 
 /** The space before the bytes that are read, for a rewritten head or a chunk size line. */
 export const HEADROOM = 1024;
@@ -24,56 +20,54 @@ export const WIDE_READ_BYTES = 128 * 1024;
 /** The space after the bytes that are read, for the end of a chunk and the last chunk. */
 export const TAILROOM = 16;
 
-const FILL = 0xdb;
-/** Each thread keeps at most 16 MiB of free buffers. Further released buffers are left to the garbage collector. */
+/** Each thread keeps at most 16 MiB of free buffers. */
 const FREE_LIMIT = 128;
+const FULL_BYTES = HEADROOM + WIDE_READ_BYTES + TAILROOM;
 
-export class PooledBuffer {
+export class PooledBuffer implements Pooled {
+  owner: object | undefined = undefined;
+  leases = 0;
   /** The whole buffer, starting with the headroom. */
-  readonly full = Buffer.allocUnsafeSlow(HEADROOM + WIDE_READ_BYTES + TAILROOM);
+  readonly full: Buffer<ArrayBuffer>;
   /** The view that is passed to `readInto`. It starts after the headroom. */
-  readonly readBuffer = this.full.subarray(HEADROOM, HEADROOM + READ_BYTES);
+  readonly readBuffer: Buffer;
   /** The larger view for responses. Pages that are never read into take no memory. */
-  readonly wideReadBuffer = this.full.subarray(HEADROOM, HEADROOM + WIDE_READ_BYTES);
-  /** Maintained by the pool. */
-  isFree = false;
-}
+  readonly wideReadBuffer: Buffer;
 
-export class BufferPool {
-  readonly #debug: boolean;
-  readonly #free: PooledBuffer[] = [];
-
-  constructor(options: { readonly debug: boolean }) {
-    this.#debug = options.debug;
-  }
-
-  /** Returns the most recently released buffer, which is the most likely to be in the CPU cache. */
-  acquire(): PooledBuffer {
-    const buffer = this.#free.pop();
-    if (buffer === undefined) return new PooledBuffer();
-    if (this.#debug) checkUntouched(buffer);
-    buffer.isFree = false;
-    return buffer;
-  }
-
-  /** A second release is ignored. It would be a bug that gives one buffer to two connections. */
-  release(buffer: PooledBuffer): void {
-    if (buffer.isFree) {
-      if (this.#debug) throw new Error('a buffer was released twice');
-      return;
-    }
-    buffer.isFree = true;
-    if (this.#debug) buffer.full.fill(FILL);
-    if (this.#free.length < FREE_LIMIT) this.#free.push(buffer);
+  constructor(full: Buffer<ArrayBuffer>) {
+    this.full = full;
+    this.readBuffer = full.subarray(HEADROOM, HEADROOM + READ_BYTES);
+    this.wideReadBuffer = full.subarray(HEADROOM, HEADROOM + WIDE_READ_BYTES);
   }
 }
 
-/** `TRICKSTER_DEBUG_BUFFERS=1` turns debug mode on; it costs a fill of the buffer for each release. */
-export function debugBuffers(environment: Readonly<Record<string, string | undefined>>): boolean {
-  return environment['TRICKSTER_DEBUG_BUFFERS'] === '1';
+export interface BufferPoolOptions {
+  /** The size of `full`. The default fits a wide read with room on both sides. */
+  readonly bytes?: number;
+  readonly limit?: number;
+  readonly isChecking?: boolean;
 }
 
-function checkUntouched({ full }: PooledBuffer): void {
-  if (full[0] !== FILL || !full.subarray(1).equals(full.subarray(0, -1)))
-    throw new Error('a buffer was written to after its release');
+export class BufferPool extends Pool<PooledBuffer> {
+  readonly #bytes: number;
+  /** The memory of poisoned buffers. It is never freed, so that a late write by native code is detected. */
+  readonly #retired: Buffer<ArrayBuffer>[] = [];
+
+  constructor({ bytes = FULL_BYTES, limit = FREE_LIMIT, isChecking }: BufferPoolOptions = {}) {
+    super(limit, isChecking);
+    this.#bytes = bytes;
+  }
+
+  protected override create(): PooledBuffer {
+    const memory = this.#retired.pop();
+    if (memory && (memory[0] !== POISON_BYTE || !memory.subarray(1).equals(memory.subarray(0, -1))))
+      throw violation('a buffer was written to after its release');
+    return new PooledBuffer(memory ?? Buffer.allocUnsafeSlow(this.#bytes));
+  }
+
+  protected override retire(buffer: PooledBuffer): void {
+    // The transfer keeps the memory where it is, and detaches every view of it.
+    this.#retired.push(Buffer.from(buffer.full.buffer.transfer()).fill(POISON_BYTE));
+    poison(buffer);
+  }
 }

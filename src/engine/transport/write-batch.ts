@@ -1,5 +1,6 @@
 import { atTurnEnd, isTurnEnding, type TurnEndTask } from './turn-end.js';
 import { copyBytes } from './copy-bytes.js';
+import { expireBytes } from './pool.js';
 
 /** Longer writes are not worth a copy. */
 const MAX_BYTES = 4096;
@@ -9,7 +10,6 @@ const ARENA_BYTES = 64 * 1024;
 const WORTHWHILE_WRITES = 8;
 /** The number of unbatched writes after such an iteration, before batching is tried again. */
 const SINGLE_WRITES = 64;
-const FILL = 0xdb;
 
 /** A connection whose writes are batched. */
 export interface BatchedWriter {
@@ -33,7 +33,6 @@ export class WriteBatch implements TurnEndTask {
   joint: { flush(): void } | undefined = undefined;
   /** Bytes in this buffer stay unchanged until the next flush, so they are not copied. Writers must not retain them. */
   steady: Buffer | undefined = undefined;
-  readonly #debug: boolean;
   #arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
   #used = 0;
   #isCorked = false;
@@ -49,11 +48,6 @@ export class WriteBatch implements TurnEndTask {
   /** The start and end offset of each write. */
   readonly #ranges: number[] = [];
   #waiting = 0;
-
-  /** `debug` fills bytes that were written with 0xDB. */
-  constructor({ debug }: { readonly debug: boolean }) {
-    this.#debug = debug;
-  }
 
   /** Returns false if the writer must write the bytes itself. Its batched writes must be sent before them. */
   add(writer: BatchedWriter, bytes: Buffer, start = 0, end = bytes.length): boolean {
@@ -136,7 +130,7 @@ export class WriteBatch implements TurnEndTask {
     this.#waiting = 0;
     this.joint?.flush();
     if (!isFree) this.#arena = Buffer.allocUnsafeSlow(ARENA_BYTES);
-    else if (this.#debug) this.#arena.fill(FILL, 0, this.#used);
+    else expireBytes(this.#arena, 0, this.#used);
     this.#used = 0;
   }
 }

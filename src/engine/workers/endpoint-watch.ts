@@ -150,7 +150,7 @@ export class EndpointWatch implements WatchedBackends {
       transport,
       http: new UpstreamRegistry(
         contexts,
-        httpConnectors({ transport, wheel, counters, buffers: new BufferPool({ debug: false }) }),
+        httpConnectors({ transport, wheel, counters, buffers: new BufferPool() }),
       ),
       streams: new UpstreamRegistry<StreamEndpoint>(contexts, (...endpoint) =>
         streamEndpoints.create(...endpoint),

@@ -20,13 +20,10 @@ const seed = Number(process.env['STRESS_SEED'] ?? '1');
 describe('engine under stress', function () {
   this.timeout(30_000 + requests * 50);
 
-  const before = process.env['TRICKSTER_DEBUG_BUFFERS'];
   let pool: WorkerPool | undefined;
   let origin: PatternOrigin | undefined;
 
   afterEach(async () => {
-    if (before === undefined) delete process.env['TRICKSTER_DEBUG_BUFFERS'];
-    else process.env['TRICKSTER_DEBUG_BUFFERS'] = before;
     await pool?.close();
     origin?.close();
   });
@@ -34,8 +31,6 @@ describe('engine under stress', function () {
   for (const transport of TRANSPORT_NAMES) {
     for (const violence of [0, 10]) {
       it(`answers every client with its own bytes (${transport}, ${violence} % abandoned and cut)`, async () => {
-        // Workers have the environment of the moment in which they start: released buffers are filled there.
-        process.env['TRICKSTER_DEBUG_BUFFERS'] = '1';
         const faults: string[] = [];
         origin = await PatternOrigin.start(new Dice(seed + 1), (fault) => faults.push(fault));
         const [http = 0, https = 0] = await freePorts(2);

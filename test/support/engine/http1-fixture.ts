@@ -81,7 +81,7 @@ export class Http1Fixture {
       wheel: this.wheel,
       counters: this.counters,
     };
-    const buffers = new BufferPool({ debug: true });
+    const buffers = new BufferPool();
     const services: ExchangeServices = {
       router: this.#router(),
       cache: options.cache,

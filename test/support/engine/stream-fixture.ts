@@ -150,10 +150,7 @@ export function streamSuite(
       const faults: unknown[] = [];
 
       beforeEach(() => {
-        // Buffers that are released twice or written to afterwards end the test.
-        process.env['TRICKSTER_DEBUG_BUFFERS'] = '1';
         fixture = new StreamFixture(make((fault) => faults.push(fault)));
-        delete process.env['TRICKSTER_DEBUG_BUFFERS'];
       });
 
       afterEach(async () => {

@@ -13,7 +13,7 @@ export class StreamServices implements RelayServices {
   readonly transport = new NetTransport((fault) => this.faults.push(fault));
   nowMs = 0;
   readonly wheel = new TimerWheel(20, () => this.nowMs);
-  readonly buffers = new BufferPool({ debug: true });
+  readonly buffers = new BufferPool();
   readonly counters = new Float64Array(COUNTERS_LENGTH);
   readonly cells = new Float64Array(2);
   opened = 0;

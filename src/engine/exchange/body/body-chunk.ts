@@ -24,7 +24,7 @@ export class BodyChunk {
   last = false;
   /**
    * The pooled buffer that holds the bytes of a last chunk. A consumer that returns `PENDING` for the chunk
-   * owns the buffer, and may release it to the pool once the bytes are sent.
+   * may take the buffer over from its owner, and release it once the bytes are sent.
    */
   pooled: PooledBuffer | undefined = undefined;
 

@@ -1,4 +1,5 @@
 import { FieldList, type Fields } from './fields.js';
+import { Lease } from '../../transport/pool.js';
 
 /**
  * The head of a request, as routing, filters, the cache and upstream codecs see it.
@@ -7,7 +8,8 @@ import { FieldList, type Fields } from './fields.js';
  * headers that carried it are removed. The HTTP/2 codecs translate RFC 8441 extended CONNECT, and the
  * HTTP/1.1 codecs translate `Connection` and `Upgrade`. Success is status 101.
  *
- * A head is valid until its exchange ends. To retain it, copy it with {@link PlainRequestHead.of}.
+ * A head is valid until its exchange ends. To keep it longer, take a {@link RequestHead.lease}, or copy it
+ * with {@link PlainRequestHead.of}.
  */
 export interface RequestHead {
   /** Case matters; `GET`, `POST`, … */
@@ -37,8 +39,8 @@ export interface RequestHead {
   readonly acceptsTrailers: boolean;
   /** The uncompressed size of the head in bytes, or 0 if no client sent it. */
   readonly bytes: number;
-  /** Makes the head independent of the buffer that it was read from. Codecs do it before they read again. */
-  retain(): void;
+  /** Keeps the head from being reused for another request until the lease ends. */
+  lease(): Lease<RequestHead>;
 }
 
 /** The head of a response. Interim responses (1xx) are heads too. */
@@ -134,8 +136,8 @@ export class PlainRequestHead implements RequestHead {
     return at < 0 ? this.path.length : at;
   }
 
-  retain(): void {
-    // Strings are independent already.
+  lease(): Lease<RequestHead> {
+    return new Lease(this);
   }
 }
 

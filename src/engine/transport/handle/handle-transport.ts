@@ -6,7 +6,6 @@ import { loadBindings, type SocketName, type TcpHandle } from './handle-bindings
 import { newWriteRequest } from './handle-callbacks.js';
 import { HandleConnection, type HandleContext } from './handle-connection.js';
 import { HandleListener } from './handle-listener.js';
-import { debugBuffers } from '../buffer-pool.js';
 import { ClientSessions } from '../tls/client-sessions.js';
 import { NodeServerContext } from '../tls/secure-contexts.js';
 import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
@@ -25,7 +24,7 @@ import type {
 /** The transport on libuv's handles: no stream objects, no allocation for a read or a write that the kernel takes at once. */
 export class HandleTransport implements Transport {
   readonly name = 'handle';
-  readonly batch = new WriteBatch({ debug: debugBuffers(process.env) });
+  readonly batch = new WriteBatch();
   readonly #context: HandleContext;
 
   /** Throws if this Node version does not expose the handles. */

@@ -42,7 +42,7 @@ function setUp(fields = '') {
     },
     wheel,
     counters: new Float64Array(16),
-    buffers: new BufferPool({ debug: true }),
+    buffers: new BufferPool(),
   });
   const connector = new Http1Connector(worker, {
     endpoint: { address: '127.0.0.1', port: 1 },

@@ -27,7 +27,7 @@ function setUp() {
   const worker = new Http1Worker({
     runner: {} as never, // nothing is run here
     wheel: new TimerWheel(),
-    buffers: new BufferPool({ debug: true }),
+    buffers: new BufferPool(),
     timeouts: DEFAULT_DOWNSTREAM_TIMEOUTS,
     http2: () => undefined,
     closed: () => undefined,

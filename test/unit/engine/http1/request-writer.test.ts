@@ -18,7 +18,7 @@ function setUp() {
     },
     wheel: new TimerWheel(),
     counters: [] as never, // counts of these connections are not asked for
-    buffers: new BufferPool({ debug: true }),
+    buffers: new BufferPool(),
   });
   const transport = new FakeConnection();
   const writer = new RequestWriter(worker, false);
@@ -104,10 +104,9 @@ describe('RequestWriter', () => {
     expect(writer.done).to.equal(true);
   });
 
-  it('ends with trailers, which are left out when they are too large or have no place', () => {
+  it('ends with trailers, unless the body has a length', () => {
     for (const [length, value, ending] of [
       [-1, '1', '1\r\na\r\n0\r\nx-sum: 1\r\n\r\n'],
-      [-1, LARGE, '1\r\na\r\n0\r\n\r\n'],
       [1, '1', 'a'],
     ] as const) {
       const { transport, writer } = connected();
@@ -116,6 +115,40 @@ describe('RequestWriter', () => {
       expect(bodyOf(transport.text)).to.equal(ending);
       expect(writer.done).to.equal(true);
     }
+  });
+
+  it('closes the connection instead of omitting trailers that are too large', () => {
+    const { transport, writer } = connected();
+    writer.begin(head(-1), part('a'));
+    writer.trailers(new FieldList(['x-sum', LARGE]));
+    expect(bodyOf(transport.text)).to.equal('1\r\na\r\n');
+    expect(transport.calls).to.deep.equal(['destroy']);
+  });
+
+  it('sends a chunk whole that is larger than the scratch buffer', () => {
+    const text = '0123456789'.repeat(30_000);
+    const expected = `${text.length.toString(16)}\r\n${text}\r\n0\r\n\r\n`;
+    const [withHead, later] = [connected(), connected()];
+    withHead.writer.begin(head(-1), part(text, true));
+    later.writer.begin(head(-1), part(''));
+    later.writer.data(part(text, true));
+    expect([withHead, later].map(({ transport }) => bodyOf(transport.text) === expected)).to.eql([
+      true,
+      true,
+    ]);
+  });
+
+  it('does not leave the buffer of a large first chunk to a pending write', () => {
+    const { transport, writer } = connected();
+    const pending: Buffer[] = [];
+    transport.write = (bytes) => {
+      pending.push(bytes);
+      return PENDING;
+    };
+    const first = part('a'.repeat(140_000));
+    writer.begin(head(200_000), first);
+    first.buffer.fill('b');
+    expect(pending.at(-1)?.equals(Buffer.alloc(140_000, 'a'))).to.equal(true);
   });
 
   it('refuses a head that is beyond all measure', () => {

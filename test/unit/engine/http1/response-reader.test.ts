@@ -18,10 +18,11 @@ import {
 import { BufferPool, HEADROOM, type PooledBuffer } from '../../../../src/engine/transport/buffer-pool.js';
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
 import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js';
+import { RawRequestHead } from '../../../../src/engine/http1/raw-heads.js';
 
 function setUp({ method = 'GET', upgrade = '' } = {}) {
   const transport = new FakeConnection();
-  const buffers = new BufferPool({ debug: true });
+  const buffers = new BufferPool();
   const worker = new Http1UpstreamWorker({
     transport: {
       ...ONLY_CONNECTING,
@@ -165,20 +166,21 @@ describe('ResponseReader', () => {
   });
 
   it('gives its buffer back, or leaves it', () => {
-    const { reader, worker, buffers, read } = setUp();
+    const { reader, worker, read } = setUp();
     read(`${OK}content-length: 1\r\n\r\na`);
     const pinned: PooledBuffer | undefined = worker.chunk.pooled;
     reader.leaveBuffer();
     reader.takeBuffer();
-    expect(pinned?.isFree).to.equal(false);
     reader.giveBuffer();
-    const given = buffers.acquire();
-    expect(given, 'the second one').not.to.equal(pinned);
-    buffers.release(given);
+    expect(pinned?.full, 'not released').to.have.length.above(0);
+
     reader.takeBuffer();
+    reader.expect(new RawRequestHead());
+    read(`${OK}content-length: 1\r\n\r\na`);
+    const { buffer } = worker.chunk;
     reader.stop(true);
     expect(reader.phase).to.equal(COMPLETE);
-    expect(buffers.acquire()).to.equal(given);
+    expect(buffer, 'released').to.have.length(0);
     reader.stop(true);
   });
 

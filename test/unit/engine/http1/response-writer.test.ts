@@ -19,7 +19,7 @@ function setUp(request: Partial<Pick<RawRequestHead, 'method' | 'minor' | 'upgra
       reject: () => undefined,
     },
     wheel: new TimerWheel(),
-    buffers: new BufferPool({ debug: true }),
+    buffers: new BufferPool(),
     timeouts: DEFAULT_DOWNSTREAM_TIMEOUTS,
     closed: () => undefined,
   });
@@ -227,8 +227,8 @@ describe('ResponseWriter', () => {
 
   it('gives back what it kept when everything was taken', () => {
     const { worker, transport, writer } = setUp();
-    const pinned = worker.buffers.acquire();
-    const taken = worker.buffers.acquire();
+    const pinned = worker.buffers.acquire(worker);
+    const taken = worker.buffers.acquire(worker);
     writer.head(ok(3), new BodyChunk().setPooled(pinned, 100, 101, false));
     expect(writer.data(new BodyChunk().setPooled(taken, 100, 102, true))).to.equal(WRITTEN);
     transport.outcome = PENDING;
@@ -237,11 +237,13 @@ describe('ResponseWriter', () => {
     writer.drained();
     writer.data(new BodyChunk().setPooled(pinned, 100, 102, true));
     expect(writer.pending).to.equal(true);
+    expect(pinned.owner).to.equal(writer);
+    const { full } = pinned;
     writer.drained();
     writer.drained();
     expect(writer.pending).to.equal(false);
-    expect(worker.buffers.acquire()).to.equal(pinned);
-    expect(worker.buffers.acquire()).not.to.equal(pinned);
+    expect(full, 'released').to.have.length(0);
+    expect(taken.owner).to.equal(worker);
   });
 
   describe('interim responses', () => {

@@ -62,7 +62,7 @@ function setUp(request: RequestOptions = {}, connect = true) {
     transport: { ...ONLY_CONNECTING, connect: () => socket },
     wheel: new TimerWheel(),
     counters: new Float64Array(16),
-    buffers: new BufferPool({ debug: true }),
+    buffers: new BufferPool(),
   });
   const pool: string[] = [];
   const connection = new Http1UpstreamConnection(
@@ -330,20 +330,19 @@ describe('Http1UpstreamConnection', () => {
   });
 
   it('leaves its buffer to who has not sent the last chunk yet', () => {
-    const { socket, worker, pool, handler, begin } = setUp();
+    const { socket, pool, handler, begin } = setUp();
     socket.receive(`${OK}content-length: 4\r\n\r\nab`);
     expect(handler.pooled, 'not the last piece').to.equal(undefined);
     handler.outcome = PENDING;
     socket.receive('cd');
     const pinned = handler.pooled!;
     expect(pool).to.deep.equal(['idle']);
-    worker.buffers.release(pinned);
 
     const next = begin();
     socket.receive(`${OK}content-length: 2\r\n\r\nab`);
     expect(next.received.at(-1)).to.equal('data ab.');
     expect(next.pooled, 'reads elsewhere').not.to.equal(pinned);
-    expect(worker.buffers.acquire()).to.equal(pinned);
+    expect(pinned.readBuffer.toString('latin1', 0, 2)).to.equal('cd');
   });
 
   it('does not wake after it was closed while it was paused', () => {

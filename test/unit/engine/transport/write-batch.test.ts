@@ -19,7 +19,7 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 
 describe('WriteBatch', () => {
   it('writes at the end of the turn, in order, from copies', async () => {
-    const batch = new WriteBatch({ debug: false });
+    const batch = new WriteBatch();
     const [a, b] = [new Writer(), new Writer()];
     const bytes = Buffer.from('one');
     expect(batch.add(a, bytes)).to.equal(true);
@@ -35,7 +35,7 @@ describe('WriteBatch', () => {
   });
 
   it('does not copy what is constant', () => {
-    const batch = new WriteBatch({ debug: false });
+    const batch = new WriteBatch();
     const writer = new Writer();
     const bytes = Buffer.from('constant');
     batch.addConstant(writer, bytes);
@@ -44,7 +44,7 @@ describe('WriteBatch', () => {
   });
 
   it('leaves large and empty writes to the writer', () => {
-    const batch = new WriteBatch({ debug: false });
+    const batch = new WriteBatch();
     const writer = new Writer();
     expect(batch.add(writer, Buffer.alloc(4097))).to.equal(false);
     expect(batch.add(writer, Buffer.alloc(0))).to.equal(false);
@@ -54,7 +54,7 @@ describe('WriteBatch', () => {
   });
 
   it('leaves writes at the end of a turn to the writer', async () => {
-    const batch = new WriteBatch({ debug: false });
+    const batch = new WriteBatch();
     const responses: boolean[] = [];
     atTurnEnd({
       atTurnEnd: () => {
@@ -67,7 +67,7 @@ describe('WriteBatch', () => {
   });
 
   it('leaves writes to the writer for a while when there are few of them', async () => {
-    const batch = new WriteBatch({ debug: false });
+    const batch = new WriteBatch();
     const writer = new Writer();
     const bytes = Buffer.from('x');
     expect(batch.add(writer, bytes)).to.equal(true);
@@ -79,7 +79,7 @@ describe('WriteBatch', () => {
   });
 
   it('writes earlier when there is no more room', () => {
-    const batch = new WriteBatch({ debug: false });
+    const batch = new WriteBatch();
     const writer = new Writer();
     for (let i = 0; i < 16; i++) batch.add(writer, Buffer.alloc(4096, 65 + i));
     expect(writer.written).to.have.length(0);
@@ -90,7 +90,7 @@ describe('WriteBatch', () => {
   });
 
   it('gives bytes that are needed for longer away', () => {
-    const batch = new WriteBatch({ debug: true });
+    const batch = new WriteBatch();
     const [slow, fast] = [new Writer(), new Writer()];
     slow.isTaken = false;
     batch.add(slow, Buffer.from('slow'));
