@@ -29,7 +29,7 @@ run: build ## start the standalone sample of examples/standalone
 	@$(NODE) dist/src/main.js run --config examples/standalone.yaml --source examples/standalone
 
 .PHONY: test
-test: install ## lint, types, boundaries, dead code, all tests without a cluster; COVERAGE=1
+test: build ## lint, types, boundaries, dead code, all tests without a cluster; COVERAGE=1
 	@npx --no-install tsx hack/test.ts
 
 .PHONY: check

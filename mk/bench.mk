@@ -16,6 +16,8 @@ bench-engine: install ## JavaScript of one request, without a kernel; TARGETS=â€
 # receive into is small but not the smallest: there the kernel drops what it had promised to take, and a client that does
 # not read while it writes (HTTP/2 of Node) waits for minutes.
 TINY_SOCKETS := net.ipv4.tcp_wmem="4096 4096 8192" net.ipv4.tcp_rmem="4096 32768 65536"
+# With these, bodies of 100 kB meet backpressure, and bodies of several MB still pass quickly.
+SMALL_SOCKETS := net.ipv4.tcp_wmem="4096 16384 49152" net.ipv4.tcp_rmem="4096 98304 98304"
 
 .PHONY: stress
 stress: install ## the stress tests, long; STRESS_{REQUESTS,CONNECTIONS,DEATHS,CLUSTERS,SEED}=n ZERO_LOSS_SECONDS=n
@@ -23,8 +25,14 @@ stress: install ## the stress tests, long; STRESS_{REQUESTS,CONNECTIONS,DEATHS,C
 	@unshare --net sh -c 'ip link set lo up && sysctl -qw $(TINY_SOCKETS) && \
 	  STRESS_REQUESTS=$${STRESS_REQUESTS:-20000} STRESS_CONNECTIONS=$${STRESS_CONNECTIONS:-5000} STRESS_DEATHS=$${STRESS_DEATHS:-300} \
 	  npx --no-install mocha test/integration/engine/*-stress.test.ts'
-	@$(MAKE) --no-print-directory stress-isolation
+	@$(MAKE) --no-print-directory integrity stress-isolation
 	@ZERO_LOSS_SECONDS=$${ZERO_LOSS_SECONDS:-300} CASES=19-zero-loss $(MAKE) --no-print-directory e2e
+
+.PHONY: integrity
+integrity: build ## random traffic that must arrive byte for byte, with small socket buffers; STRESS_{SCENARIOS,SEED}=n
+	@unshare --net sh -c 'ip link set lo mtu 9000 up && sysctl -qw $(SMALL_SOCKETS) && \
+	  STRESS_SEED=$${STRESS_SEED:-'$$RANDOM'} STRESS_SCENARIOS=$${STRESS_SCENARIOS:-3000} \
+	  npx --no-install mocha --reporter spec test/integration/engine/integrity.test.ts'
 
 .PHONY: stress-isolation
 stress-isolation: build ## one hostile team beside another in 1 GiB (redis-server); ATTACK_SECONDS=40

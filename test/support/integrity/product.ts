@@ -1,0 +1,231 @@
+/** The built gateway as a process of its own, with a route for every feature that touches a body. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, renameSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { freePort } from '../free-port.js';
+import { TemporaryDirectory } from '../temporary-directory.js';
+import type { ServiceName } from './backends.js';
+import { HOSTNAME } from './clients.js';
+import { BACKENDS, isCached, type RouteName, ROUTES } from './plan.js';
+import { REPLACEMENT, SEARCH_TEXT } from './transfer.js';
+
+const GATEWAY_API = 'gateway.networking.k8s.io/v1';
+const OWN_API = 'trickstercache.org/v1alpha1';
+const MIB = 1024 * 1024;
+
+export type Ports = Readonly<Record<'http' | 'https' | 'tcp' | 'passthrough' | 'terminate' | 'mgmt', number>>;
+
+export interface ProductOptions {
+  readonly transport: string;
+  readonly checksOwnership: boolean;
+  readonly services: ReadonlyMap<ServiceName, number>;
+  readonly identity: { readonly cert: string; readonly key: string; readonly ca: string };
+}
+
+export class Product {
+  readonly ports: Ports;
+  readonly #options: ProductOptions;
+  readonly #directory = new TemporaryDirectory();
+  readonly #process: ChildProcess;
+  #output = '';
+  #revision = 0;
+
+  private constructor(options: ProductOptions, ports: Ports) {
+    this.#options = options;
+    this.ports = ports;
+    const main = resolve(process.env['INTEGRITY_DIST'] ?? 'dist', 'src/main.js');
+    if (!existsSync(main)) throw new Error(`${main} is missing: run make build`);
+    this.#directory.write('objects/all.yaml', this.#manifests());
+    const file = this.#directory.write('config.yaml', JSON.stringify(this.#configuration()));
+    this.#process = spawn(
+      process.execPath,
+      [main, 'run', '--config', file, '--source', this.#directory.at('objects')],
+      {
+        env: { ...process.env, TRICKSTER_DEBUG_BUFFERS: options.checksOwnership ? '1' : '0' },
+        stdio: ['ignore', 'pipe', 'pipe'],
+      },
+    );
+    for (const stream of [this.#process.stdout, this.#process.stderr])
+      stream?.on('data', (text: Buffer) => (this.#output += text.toString()));
+  }
+
+  static async start(options: ProductOptions): Promise<Product> {
+    const product = new Product(options, {
+      http: await freePort(),
+      https: await freePort(),
+      tcp: await freePort(),
+      passthrough: await freePort(),
+      terminate: await freePort(),
+      mgmt: await freePort(),
+    });
+    const url = `http://127.0.0.1:${product.ports.mgmt}/trickster/ready`;
+    while (!(await fetch(url).catch(() => undefined))?.ok) {
+      if (!product.#isRunning()) throw new Error(`the gateway did not start: ${product.#output}`);
+      await sleep(100);
+    }
+    return product;
+  }
+
+  /** Errors in the log, and an unexpected exit. */
+  get faults(): readonly string[] {
+    const errors = this.#output
+      .split('\n')
+      .filter((line) => /"level":(?:[56]0|"error"|"fatal")|OwnershipError/.test(line));
+    return [...errors, ...(this.#isRunning() ? [] : ['exited'])].map(
+      (line) => `gateway: ${line.slice(0, 1500)}`,
+    );
+  }
+
+  /** Changes every route that is not cached. */
+  reload(): void {
+    this.#revision++;
+    renameSync(this.#directory.write('next.yaml', this.#manifests()), this.#directory.at('objects/all.yaml'));
+  }
+
+  async stop(): Promise<void> {
+    if (this.#isRunning() && this.#process.kill('SIGKILL')) await once(this.#process, 'exit');
+    this.#directory.remove();
+  }
+
+  #isRunning(): boolean {
+    return this.#process.exitCode === null && this.#process.signalCode === null;
+  }
+
+  /** The caches are small, so that objects are evicted, read from disk and stored in slices. */
+  #configuration(): object {
+    const sizes = { memory: { max_size_bytes: 12 * MIB }, max_object_size_bytes: 2 * MIB };
+    const filesystem = { cache_path: this.#directory.at('cache'), max_size_bytes: 32 * MIB };
+    return {
+      kubernetes: { defaults: { addressing: 'pool' } },
+      mgmt: { listen_address: '127.0.0.1', listen_port: this.ports.mgmt },
+      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+      logging: { log_level: 'warn' },
+      engine: { workers: 2, transport: this.#options.transport },
+      caches: { default: sizes, disk: { ...sizes, provider: 'filesystem', filesystem } },
+    };
+  }
+
+  #manifests(): string {
+    return [
+      ...gatewayObjects(this.ports, this.#options.identity),
+      ...serviceObjects(this.#options.services),
+      ...ROUTES.flatMap((route) => [httpRoute(route, this.#revision), ...policies(route)]),
+    ]
+      .map((one) => JSON.stringify(one))
+      .join('\n---\n');
+  }
+}
+
+function object(apiVersion: string, kind: string, name: string, rest: object): object {
+  return { apiVersion, kind, metadata: { name }, ...rest };
+}
+
+const service = (name: ServiceName): object => ({ name, port: 80 });
+const listener = (sectionName: string): object => ({ name: 'integrity', sectionName });
+
+function gatewayObjects(ports: Ports, { cert, key, ca }: ProductOptions['identity']): readonly object[] {
+  const tls = { mode: 'Terminate', certificateRefs: [{ name: 'identity' }] };
+  const listeners = [
+    { name: 'http', port: ports.http, protocol: 'HTTP' },
+    { name: 'https', port: ports.https, protocol: 'HTTPS', tls },
+    { name: 'tcp', port: ports.tcp, protocol: 'TCP' },
+    { name: 'passthrough', port: ports.passthrough, protocol: 'TLS', tls: { mode: 'Passthrough' } },
+    { name: 'terminate', port: ports.terminate, protocol: 'TLS', tls },
+  ];
+  const relay = (name: string, to: ServiceName): object => ({
+    parentRefs: [listener(name)],
+    rules: [{ backendRefs: [service(to)] }],
+    ...(name !== 'tcp' && { hostnames: [HOSTNAME] }),
+  });
+  return [
+    object(GATEWAY_API, 'GatewayClass', 'integrity', {
+      spec: { controllerName: 'trickstercache.org/gateway-controller' },
+    }),
+    object(OWN_API, 'AddressPool', 'loopback', { spec: { addresses: ['127.0.0.1'] } }),
+    object('v1', 'Secret', 'identity', {
+      type: 'kubernetes.io/tls',
+      data: { 'tls.crt': btoa(cert), 'tls.key': btoa(key) },
+    }),
+    object('v1', 'ConfigMap', 'ca', { data: { 'ca.crt': ca } }),
+    object(GATEWAY_API, 'Gateway', 'integrity', { spec: { gatewayClassName: 'integrity', listeners } }),
+    object(`${GATEWAY_API}alpha2`, 'TCPRoute', 'tcp', { spec: relay('tcp', 'tcp') }),
+    object(GATEWAY_API, 'TLSRoute', 'passthrough', { spec: relay('passthrough', 'tls') }),
+    object(GATEWAY_API, 'TLSRoute', 'terminate', { spec: relay('terminate', 'tcp') }),
+  ];
+}
+
+function serviceObjects(services: ProductOptions['services']): readonly object[] {
+  const targetRefs = (name: string): object[] => [{ group: '', kind: 'Service', name }];
+  const validation = {
+    hostname: HOSTNAME,
+    caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }],
+  };
+  return [
+    ...[...services].map(([name, port]) =>
+      object('v1', 'Service', name, {
+        metadata: { name, annotations: { 'trickstercache.org/endpoint': `127.0.0.1:${port}` } },
+        spec: { ports: [{ port: 80, ...(name.includes('h2') && { appProtocol: 'kubernetes.io/h2c' }) }] },
+      }),
+    ),
+    ...['h1-tls', 'h2-tls'].map((name) =>
+      object(GATEWAY_API, 'BackendTLSPolicy', name, { spec: { targetRefs: targetRefs(name), validation } }),
+    ),
+    object(OWN_API, 'TricksterTrafficPolicy', 'fastcgi', {
+      spec: { targetRefs: [{ kind: 'Service', name: 'fastcgi' }], backends: { protocol: 'fastcgi' } },
+    }),
+  ];
+}
+
+function httpRoute(route: RouteName, revision: number): object {
+  const externalAuth = {
+    protocol: 'HTTP',
+    http: {},
+    backendRef: service('auth'),
+    forwardBody: { maxSize: 8 * MIB },
+  };
+  const responseHeaderModifier = { set: [{ name: 'x-revision', value: String(revision) }] };
+  const rules = BACKENDS.map((backend, index) => ({
+    matches: [{ path: { value: `/${route}/${backend}` } }],
+    backendRefs: [service(backend)],
+    ...(route.includes('retry') && { retry: { codes: [503], attempts: 2, backoff: '5ms' } }),
+    filters: [
+      route.includes('auth') && { type: 'ExternalAuth', externalAuth },
+      route.includes('mirror') && {
+        type: 'RequestMirror',
+        requestMirror: { backendRef: service(index % 2 === 0 ? 'mirror-h2' : 'mirror-h1') },
+      },
+      revision % 2 === 1 && !isCached(route) && { type: 'ResponseHeaderModifier', responseHeaderModifier },
+    ].filter(Boolean),
+  }));
+  return object(GATEWAY_API, 'HTTPRoute', route, {
+    spec: { parentRefs: ['http', 'https'].map(listener), rules },
+  });
+}
+
+function policies(route: RouteName): readonly object[] {
+  const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: route }];
+  const locationSnippet = `sub_filter '${SEARCH_TEXT}' '${REPLACEMENT}'; sub_filter_once off;`;
+  const traffic = {
+    ...(route.includes('compress') && {
+      compression: { codings: ['gzip', 'br', 'zstd'], contentTypes: ['text/html'] },
+    }),
+    ...(route.includes('rate') && { responseRate: { maxPerSecond: '512Ki', after: '4Ki' } }),
+    ...(route.includes('sub') && { nginx: { locationSnippet } }),
+  };
+  const cache = route.includes('disk') ? { cacheName: 'disk' } : { collapse: { mode: 'progressive' } };
+  return [
+    ...(Object.keys(traffic).length > 0
+      ? [object(OWN_API, 'TricksterTrafficPolicy', route, { spec: { targetRefs, ...traffic } })]
+      : []),
+    ...(isCached(route)
+      ? [
+          object(OWN_API, 'TricksterCachePolicy', route, {
+            spec: { targetRefs, handler: 'proxycache', ...cache },
+          }),
+        ]
+      : []),
+  ];
+}
