@@ -22,7 +22,7 @@ import { RoutingCompiler } from '../routing/routing-compiler.js';
 import { RoutingTables } from '../routing/routing-tables.js';
 import { TableRouter } from '../routing/table-router.js';
 import { TrafficSampler } from '../sampling/traffic-sampler.js';
-import { DeadlinePool } from '../time/deadlines.js';
+import { DeadlineTimers } from '../time/deadlines.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { CollectorServices } from '../tracing/policy-collector.js';
 import type { RequestTracing } from '../tracing/request-tracing.js';
@@ -182,7 +182,7 @@ export class HttpPlane {
       sampler: new TrafficSampler(bus),
       observer,
       counters: counters.cells,
-      deadlines: new DeadlinePool(wheel),
+      deadlines: new DeadlineTimers(wheel),
     };
     const runner = new HttpExchangeRunner(services);
     services.cache = caches.responses(runner, wheel, ({ context, originalAuthority }) =>

@@ -1,5 +1,5 @@
 import type { Counters } from '../../shared/telemetry/engine-counters.js';
-import type { DeadlinePool } from '../time/deadlines.js';
+import type { DeadlineTimers } from '../time/deadlines.js';
 import type { ExchangeObserver } from './exchange-record.js';
 import type { ResponseCache } from './contracts/response-cache.js';
 import type { Router } from './contracts/router.js';
@@ -17,7 +17,7 @@ export interface ExchangeServices {
   readonly sampler?: ExchangeSampler;
   readonly observer: ExchangeObserver;
   readonly counters: Counters;
-  readonly deadlines: DeadlinePool;
+  readonly deadlines: DeadlineTimers;
 }
 
 /** Samples traffic for `advise`. */

@@ -200,12 +200,12 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
 
   protected stopClock(): void {
     this.#idleWatch?.stop();
-    if (this.#deadlines) this.services.deadlines.give(this.#deadlines);
+    if (this.#deadlines) this.services.deadlines.cancel(this.#deadlines);
     this.#deadlines = undefined;
   }
 
   #awaited(): Deadlines {
-    return (this.#deadlines ??= this.services.deadlines.take(this));
+    return (this.#deadlines ??= this.services.deadlines.create(this));
   }
 
   onDeadline(deadlines: Deadlines, now: number): void {

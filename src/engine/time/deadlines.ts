@@ -18,38 +18,30 @@ export class Deadlines extends Timer {
   drain = 0;
   /** End of the pause before a retry. */
   retry = 0;
-  owner: DeadlineOwner | undefined = undefined;
+  readonly #owner: DeadlineOwner;
   readonly #now: () => number;
 
-  constructor(now: () => number) {
+  constructor(owner: DeadlineOwner, now: () => number) {
     super();
+    this.#owner = owner;
     this.#now = now;
   }
 
   override expire(): void {
-    this.owner?.onDeadline(this, this.#now());
+    this.#owner.onDeadline(this, this.#now());
   }
 }
 
-/** Only a burst has more deadlines than this pending at once. */
-const MAX_KEPT = 1024;
-
-/**
- * Lends deadline objects to one exchange after another. They stay in place in the wheel, so the next exchange arms them
- * by writing a number.
- */
-export class DeadlinePool {
+/** Puts the deadlines of exchanges on a worker's timer wheel. */
+export class DeadlineTimers {
   readonly wheel: TimerWheel;
-  readonly #free: Deadlines[] = [];
 
   constructor(wheel: TimerWheel) {
     this.wheel = wheel;
   }
 
-  take(owner: DeadlineOwner): Deadlines {
-    const deadlines = this.#free.pop() ?? new Deadlines(this.wheel.now);
-    deadlines.owner = owner;
-    return deadlines;
+  create(owner: DeadlineOwner): Deadlines {
+    return new Deadlines(owner, this.wheel.now);
   }
 
   /** Arms the timer for the earliest deadline. */
@@ -63,18 +55,8 @@ export class DeadlinePool {
     return new IdleWatch(carrier, this.wheel, idleMs);
   }
 
-  /** Clears all deadlines and returns the object to the pool. */
-  give(deadlines: Deadlines): void {
-    deadlines.owner = undefined;
-    deadlines.request = 0;
-    deadlines.attempt = 0;
-    deadlines.head = 0;
-    deadlines.drain = 0;
-    deadlines.retry = 0;
-    if (this.#free.length < MAX_KEPT) {
-      this.wheel.disarm(deadlines);
-      this.#free.push(deadlines);
-    } else this.wheel.remove(deadlines);
+  cancel(deadlines: Deadlines): void {
+    this.wheel.remove(deadlines);
   }
 }
 

@@ -7,7 +7,7 @@ import { HttpExchange } from '../../../src/engine/exchange/http-exchange.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import type { ResponseTap, BackendEntry, RuleEntry } from '../../../src/engine/exchange/exchange.js';
 import { RELAY, type SWALLOW } from '../../../src/engine/exchange/contracts/tap-verdict.js';
-import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
+import { DeadlineTimers } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type {
   EndpointConnector,
@@ -201,7 +201,7 @@ export function exchangeBetween(options: Options = {}) {
       onRequestRefused: () => undefined,
     },
     counters: new Float64Array(16),
-    deadlines: new DeadlinePool(wheel),
+    deadlines: new DeadlineTimers(wheel),
   };
   const request = new PlainRequestHead({
     method,

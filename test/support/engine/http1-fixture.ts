@@ -17,7 +17,7 @@ import type { ResponseCache } from '../../../src/engine/exchange/contracts/respo
 import type { Router } from '../../../src/engine/exchange/contracts/router.js';
 import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/exchange/exchange.js';
 import { NO_ROUTE } from '../../../src/engine/exchange/contracts/route-status.js';
-import { DeadlinePool } from '../../../src/engine/time/deadlines.js';
+import { DeadlineTimers } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { Http1Connector } from '../../../src/engine/http1/http1-connector.js';
@@ -87,7 +87,7 @@ export class Http1Fixture {
       cache: options.cache,
       observer: this.#observer(),
       counters,
-      deadlines: new DeadlinePool(wheel),
+      deadlines: new DeadlineTimers(wheel),
     };
     this.runner = new HttpExchangeRunner(services);
     this.server = new Http1Server({
