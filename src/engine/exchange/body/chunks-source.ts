@@ -3,12 +3,13 @@ import type { Exchange, ResponseSource } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
 import { BodyChunk } from './body-chunk.js';
 import { copyFitting } from '../../transport/copy-bytes.js';
+import { BufferPool, type PooledBuffer } from '../../transport/buffer-pool.js';
 
 /** The bytes copied and sent at a time, few enough to stay in the CPU cache. */
 export const RUN_BYTES = 256 * 1024;
 
-/** A spare buffer from a finished response. One is enough for consecutive responses. */
-let spare: Buffer | undefined;
+/** One free buffer is enough for consecutive responses. */
+const runs = new BufferPool({ bytes: RUN_BYTES, limit: 1 });
 
 /** Sends scattered chunks as one body, without ever concatenating all of them. */
 export class ChunksSource implements ResponseSource {
@@ -16,7 +17,7 @@ export class ChunksSource implements ResponseSource {
   readonly #release: () => void;
   #chunks: readonly Buffer[];
   readonly #chunk = new BodyChunk();
-  #run: Buffer | undefined;
+  #run: PooledBuffer | undefined;
   #left: number;
   /** The position of the next byte: its chunk, and its offset there. */
   #index = 0;
@@ -28,8 +29,7 @@ export class ChunksSource implements ResponseSource {
     this.#exchange = exchange;
     this.#chunks = chunks;
     this.#left = length;
-    this.#run = spare ?? Buffer.allocUnsafeSlow(RUN_BYTES);
-    spare = undefined;
+    this.#run = runs.acquire(this);
   }
 
   begin(head: ResponseHead): void {
@@ -56,12 +56,12 @@ export class ChunksSource implements ResponseSource {
   }
 
   #end(): void {
-    spare ??= this.#run;
+    if (this.#run) runs.release(this.#run, this);
     this.cancel();
   }
 
   #next(): BodyChunk {
-    const run = this.#run ?? Buffer.allocUnsafeSlow(RUN_BYTES);
+    const run = (this.#run ??= runs.acquire(this)).full;
     let at = 0;
     while (at < run.length) {
       const chunk = this.#chunks[this.#index];
