@@ -35,6 +35,11 @@ export default defineConfig(
           message:
             'A pattern that is built at run time cannot be checked. Use a constant, or compilePattern (RE2).',
         },
+        {
+          selector:
+            'CallExpression:matches([callee.property.name="copy"][arguments.length>1], [callee.property.name="copyWithin"])',
+          message: 'This copy drops what does not fit. Use copyBytes or copyFitting.',
+        },
       ],
     },
   },

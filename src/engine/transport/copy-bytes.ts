@@ -33,6 +33,7 @@ export function copyBytes(
     // Node copies a whole buffer with `TypedArray.prototype.set`, which takes 40 times as long on memory that threads
     // share. Leaving out the last byte avoids that.
     const last = source[end - 1] ?? 0;
+    // eslint-disable-next-line no-restricted-syntax -- Both ranges were checked.
     source.copy(target, at, start, end - 1);
     target[at + length - 1] = last;
   }

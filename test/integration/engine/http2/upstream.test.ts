@@ -138,6 +138,23 @@ describe('HTTP/2 backend connection', () => {
     expect(call.status).to.equal(200);
   });
 
+  it('delivers a complete early response although the backend then resets the stream', async () => {
+    const call = new UpstreamRecorder(connector, POST);
+    call.isSlow = true;
+    const peer = await requests(1);
+    peer.send(peer.headers(1, [':status', '200'], false), peer.data(1, 'one ', false));
+    await until(() => call.body === 'one ', 1);
+    peer.send(peer.data(1, 'two', false), peer.headers(1, ['x-sum', '1']));
+    peer.send(
+      frameOf(frame.RST_STREAM, 0, 1, uint32(frame.NO_ERROR)),
+      frameOf(frame.PING, 0, 0, Buffer.alloc(8)),
+    );
+    await until(() => peer.of(frame.PING, 0).some(({ flags }) => flags === frame.FLAG_ACK), 1);
+    call.isSlow = false;
+    call.stream.resume();
+    expect(call).to.deep.include({ body: 'one two', trailers: ['x-sum', '1'], failure: undefined });
+  });
+
   it('gives up a request that is refused again and again', async () => {
     const call = new UpstreamRecorder(connector);
     for (const id of [1, 3, 5]) {

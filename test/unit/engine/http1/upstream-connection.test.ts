@@ -439,6 +439,12 @@ describe('Http1UpstreamConnection', () => {
       expect(pool).to.deep.equal(['gone']);
     });
 
+    it('passes an abort on as a reset, which the backend cannot mistake for the end', () => {
+      const { socket, connection } = opened();
+      connection.abort();
+      expect(socket.calls).to.deep.equal(['resume', 'reset']);
+    });
+
     it('is truncated by a reset', () => {
       const { connection, handler } = opened();
       connection.onClose({ code: 'ECONNRESET', message: 'reset' });

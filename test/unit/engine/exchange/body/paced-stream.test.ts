@@ -54,6 +54,16 @@ describe('PacedStream', () => {
     expect(client.received.join('').match(/x/g)).to.have.length(100);
   });
 
+  it('keeps what it holds when a filter sends its last bytes ahead of the trailers', () => {
+    const { client, stream, pass } = paced({ bytesPerSecond: 100, afterBytes: 0 });
+    stream.sendHead(new PlainResponseHead(200), chunk(text(50)));
+    expect(stream.sendData(chunk('yy'))).to.equal(PENDING);
+    stream.sendTrailers(new FieldList(['sum', '1']));
+    pass(1000);
+    expect(client.received.join('').replaceAll(/[^xy]/g, '')).to.equal(`${text(50)}yy`);
+    expect(client.received.at(-1)).to.include('trailers');
+  });
+
   it('lets the first bytes go', () => {
     const { client, stream } = paced({ bytesPerSecond: 100, afterBytes: 90 });
     expect(stream.sendHead(new PlainResponseHead(200), chunk(text(50)))).to.equal(WRITTEN);
