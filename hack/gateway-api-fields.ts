@@ -17,7 +17,7 @@ import type { OpenApiSchema } from './crds/open-api.js';
  * the Gateway API (experimental channel), which `make test` compares our schemas with. Needs Go. `--check` writes
  * nothing and fails when the file differs from the module.
  */
-const VERSION = '1.7.0';
+const VERSION = '1.7.1';
 const target = fileURLToPath(new URL(`../test/support/gateway-api-${VERSION}.fields.json`, import.meta.url));
 
 const Definition = Type.Object({

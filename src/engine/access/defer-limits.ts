@@ -37,7 +37,7 @@ export function deferLimits(
   };
 }
 
-/** Without a list, the service may set any header. */
-function maySet({ allowedResponseHeaders: names }: ExternalAuth, name: string): boolean {
-  return names.length === 0 || names.some((one) => withHyphens(one.toLowerCase()) === withHyphens(name));
+/** A gRPC service may set any header. */
+function maySet({ protocol, allowedResponseHeaders: names }: ExternalAuth, name: string): boolean {
+  return protocol === 'grpc' || names.some((one) => withHyphens(one.toLowerCase()) === withHyphens(name));
 }

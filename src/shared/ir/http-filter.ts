@@ -107,6 +107,7 @@ export interface ExternalAuth {
   /** HTTP only: prepended to the request path. */
   readonly path: string;
   readonly allowedRequestHeaders: readonly string[];
+  /** HTTP only: the headers that are copied from the service's response. An empty list copies none. */
   readonly allowedResponseHeaders: readonly string[];
   /** The maximum number of body bytes to forward. 0 forwards no body. */
   readonly forwardBodyBytes: number;

@@ -3,6 +3,7 @@ import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { loadOptions } from '../../options/load-options.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
+import { externalAuthWarnings } from '../../control-plane/files/external-auth-warnings.js';
 import { formatProblem, sortProblems } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { inertPolicies } from '../../control-plane/files/inert-policies.js';
@@ -48,6 +49,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
   const problems = sortProblems([
     ...state.problems,
     ...authenticatorWarnings(loaded, options.config),
+    ...externalAuthWarnings(state),
     ...inertPolicies(state),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),

@@ -24,6 +24,30 @@ const FRAMING: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
+/** HTTPAuthConfig.AllowedResponseHeaders: copying one of these into a request could smuggle another request. */
+const CONTROL_HEADERS: ReadonlySet<string> = new Set([
+  ...FRAMING,
+  'authority',
+  'expect',
+  'host',
+  'http2-settings',
+  'proxy-authenticate',
+  'proxy-authorization',
+]);
+
+/** The names that the Gateway API's admission policy accepts. They exclude pseudo-headers such as `:authority`. */
+const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]{1,256}$/;
+
+/** Why the headers that an ExternalAuth filter copies from its service are rejected, on a route or a listener. */
+export function responseHeadersProblem(externalAuth: HttpRouteFilter['externalAuth']): string | undefined {
+  const rejected = (externalAuth?.http?.allowedResponseHeaders ?? [])
+    .filter((name) => !HEADER_NAME.test(name) || CONTROL_HEADERS.has(name.toLowerCase()))
+    .map((name) => JSON.stringify(name));
+  return rejected.length === 0
+    ? undefined
+    : `ExternalAuth: allowedResponseHeaders must not list control headers or invalid names: remove ${rejected.join(', ')}`;
+}
+
 /** The first unsupported part of a list of filters. */
 export function findFilterFault(
   filters: readonly HttpRouteFilter[],
@@ -100,7 +124,7 @@ function unsupportedPart(filter: HttpRouteFilter, prefixOnly: boolean): string |
     case 'ExtensionRef':
       return `ExtensionRef ${filter.extensionRef?.kind ?? ''} is not supported`;
     default:
-      return withoutSettings(filter);
+      return withoutSettings(filter) ?? responseHeadersProblem(filter.externalAuth);
   }
 }
 

@@ -15,6 +15,7 @@ import { normalizeHostname } from '../references/hostname.js';
 import { readTlsParameters } from '../references/tls-options.js';
 import { resolveClientValidation } from './client-validation.js';
 import type { GatewayScope } from './gateway-scope.js';
+import { responseHeadersProblem } from './filter-faults.js';
 import type { FilterNode } from './http-rule.js';
 import type { ListenerNode, ListenerOwner, PortProtocol, TerminationSpec } from './listener-node.js';
 
@@ -236,5 +237,5 @@ function findFault(
   if (!externalAuth) return 'type ExternalAuth needs externalAuth';
   return isUnsupported(externalAuth.protocol)
     ? `protocol "${writtenValue(externalAuth.protocol)}" is not supported`
-    : undefined;
+    : responseHeadersProblem(externalAuth);
 }

@@ -14,7 +14,7 @@ import {
 } from '../../exchange/attempts/service-call.js';
 import { AUTHORIZATION_TIMEOUT_MS, deny, recordAuthorized, refuse } from './authorization-outcome.js';
 import { checkWithBody } from './forwarded-body.js';
-import { isForwardable, forwardableNames } from './forwardable-fields.js';
+import { forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
 
 /** The maximum size of a denial's body that is sent to the client. */
@@ -60,8 +60,6 @@ export class HttpAuthorization implements RequestStep {
     writeCdnLoop(head.fields, exchange.cdnLoop);
     // The backend trusts these headers as coming from the service, so the client must not supply them.
     for (const name of this.#responseHeaders) removeEverySpelling(request.fields, name);
-    // HTTPAuthConfig.AllowedResponseHeaders: an empty list is all of them.
-    const isAll = this.#filter.allowedResponseHeaders.length === 0;
     const call = new BufferedCall({
       wheel: this.#wheel,
       timeoutMs: AUTHORIZATION_TIMEOUT_MS,
@@ -69,7 +67,7 @@ export class HttpAuthorization implements RequestStep {
       maxBytes: MAX_DENIAL_BYTES,
       needsBody: (status) => status !== 200,
       done: (outcome) => {
-        if (!exchange.closed) settle(exchange, outcome, isAll ? undefined : this.#responseHeaders);
+        if (!exchange.closed) settle(exchange, outcome, this.#responseHeaders);
       },
     });
     const chunk = new BodyChunk().clear(true);
@@ -87,11 +85,10 @@ export class HttpAuthorization implements RequestStep {
   }
 }
 
-/** If the names are undefined, every header of the response is copied. */
 function settle(
   exchange: Exchange,
   outcome: ServiceResponse | ServiceFault,
-  responseHeaders: readonly string[] | undefined,
+  names: readonly string[],
 ): void {
   if ('detail' in outcome) {
     refuse(exchange, outcome.status, outcome.detail);
@@ -103,22 +100,12 @@ function settle(
     return;
   }
   const { request } = exchange;
-  const names = responseHeaders ?? describing(fields);
   for (const name of names) {
     removeEverySpelling(request.fields, name);
     for (const value of fields.getAll(name)) request.fields.add(name, value);
   }
   recordAuthorized(exchange, names);
   exchange.proceed();
-}
-
-/** The header names of a response, except those that describe its body, which do not apply to the request. */
-function describing(fields: Fields): readonly string[] {
-  const names = new Set<string>();
-  fields.forEach((name) => {
-    if (isForwardable(name) && !name.startsWith('content-')) names.add(name);
-  });
-  return [...names];
 }
 
 /** A status that is not valid as a standalone response becomes a plain denial. */

@@ -13,7 +13,7 @@ import { compileUnsupportedFields } from '../../../../src/control-plane/apis/val
 const published = Value.Parse(
   Type.Record(Type.String(), Type.Record(Type.String(), Type.String())),
   JSON.parse(
-    readFileSync(new URL('../../../support/gateway-api-1.7.0.fields.json', import.meta.url), 'utf8'),
+    readFileSync(new URL('../../../support/gateway-api-1.7.1.fields.json', import.meta.url), 'utf8'),
   ),
 );
 
@@ -40,7 +40,7 @@ function withEmptyCaList(facts: Readonly<Record<string, string>> = {}): object {
 describe('schemas of the Gateway API', () => {
   for (const { kind, group } of KINDS) {
     if (!group.includes('gateway.networking')) continue;
-    it(`${kind} has the fields, types, bounds, enums and defaults of v1.7.0`, () => {
+    it(`${kind} has the fields, types, bounds, enums and defaults of v1.7.1`, () => {
       const schema: TSchema = DEFINITIONS[kind].schema;
       const spec = propertyOf(schema, 'spec');
       expect(spec && fieldFacts(toOpenApi(spec))).to.deep.equal(withEmptyCaList(published[kind]));

@@ -65,26 +65,11 @@ describe('external authorization over HTTP', () => {
     expect(fieldsOf(spoofed.request.fields)).to.deep.equal({});
   });
 
-  it('takes every header of the response when the list is empty, but for what speaks of the response itself', () => {
-    const exchange = new FakeExchange({ headers: { 'x-user': 'admin', 'content-type': 'text/plain' } });
+  it('copies no header of the response when the list is empty', () => {
+    const exchange = new FakeExchange({ headers: { 'content-type': 'text/plain' } });
     run(exchange, { allowedResponseHeaders: [] });
-    service.sendResponse(200, [
-      'x-user',
-      'alice',
-      'x-role',
-      'a',
-      'x-role',
-      'b',
-      'content-type',
-      'text/html',
-      'host',
-      'evil',
-    ]);
-    expect(fieldsOf(exchange.request.fields)).to.deep.equal({
-      'content-type': 'text/plain',
-      'x-user': 'alice',
-      'x-role': 'a | b',
-    });
+    service.sendResponse(200, ['x-user', 'alice', 'content-type', 'text/html', 'host', 'other']);
+    expect(fieldsOf(exchange.request.fields)).to.deep.equal({ 'content-type': 'text/plain' });
   });
 
   it('gives any other response to the client', () => {
