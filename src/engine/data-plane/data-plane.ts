@@ -235,7 +235,7 @@ export class DataPlane {
       streams: this.#streams,
       counts,
       handshakes: new HandshakeGate(transport),
-      altSvc: (listener) => this.#http3.altSvc(listener),
+      offersHttp3: (listener) => this.#http3.isOffered(listener),
       wheel: this.#wheel,
     });
     return new ListenerManager({

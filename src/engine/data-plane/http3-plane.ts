@@ -6,8 +6,6 @@ import { QuicEndpoint } from '../quic/quic-endpoint.js';
 import type { Transport } from '../transport/transport.js';
 import { Http3Listener, type Http3Server, type Http3Services } from './http3-listener.js';
 
-/** How long clients may remember `Alt-Svc`, in seconds. */
-const MAX_AGE = 86_400;
 const EVERYWHERE: ReadonlySet<string> = new Set(['::', '0.0.0.0']);
 
 interface Http3PlaneInit extends Http3Services {
@@ -27,7 +25,7 @@ interface Open {
 export class Http3Plane {
   readonly #init: Http3PlaneInit;
   readonly #open = new Map<string, Open>();
-  readonly #advertised = new Map<string, string>();
+  readonly #advertised = new Set<string>();
 
   constructor(init: Http3PlaneInit) {
     this.#init = init;
@@ -38,9 +36,9 @@ export class Http3Plane {
     return [...this.#open.values()].reduce((sum, { endpoint }) => sum + endpoint.size, 0);
   }
 
-  /** The value of `Alt-Svc`, while the listener accepts QUIC connections. */
-  altSvc(listener: string): string | undefined {
-    return this.#advertised.get(listener);
+  /** Whether the listener accepts QUIC connections. */
+  isOffered(listener: string): boolean {
+    return this.#advertised.has(listener);
   }
 
   /**
@@ -95,14 +93,14 @@ export class Http3Plane {
 
   /** Returns the problem if the UDP socket cannot be opened. */
   async #ensure(listener: Listener): Promise<string | undefined> {
-    const { key, port, publicPort = port } = listener;
+    const { key } = listener;
     try {
       const known = this.#open.get(key);
       const open =
         known && !known.endpoint.isClosed ? known : await openEverywhere(listener, (at) => this.#bind(at));
       open.endpoint.isAccepting = true;
       this.#open.set(key, open);
-      this.#advertised.set(key, `h3=":${publicPort}"; ma=${MAX_AGE}`);
+      this.#advertised.add(key);
       return undefined;
     } catch (error) {
       this.#init.report(key, messageOf(error));

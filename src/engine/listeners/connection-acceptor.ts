@@ -74,8 +74,8 @@ export interface AcceptorServices {
   readonly counts: ConnectionCounts;
   readonly handshakes: HandshakeGate;
   readonly wheel: TimerWheel;
-  /** The value of `Alt-Svc`, while the listener accepts QUIC connections. */
-  readonly altSvc?: (listener: string) => string | undefined;
+  /** Whether the listener accepts QUIC connections. */
+  readonly offersHttp3?: (listener: string) => boolean;
 }
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -176,7 +176,7 @@ function contextOf(
   { listener, trusted }: ListenerRuntime,
   connection: Connection,
   peer: Peer,
-  { server, altSvc }: { readonly server?: Server | undefined } & Pick<DownstreamContext, 'altSvc'>,
+  { server, offersHttp3 }: { readonly server?: Server | undefined } & Pick<DownstreamContext, 'offersHttp3'>,
 ): ConnectionContext {
   return new ConnectionContext({
     listener: listener.key,
@@ -192,7 +192,7 @@ function contextOf(
     forwarded: 'x',
     connection,
     isClientVerified: server?.tls?.clientValidation?.mode === 'require',
-    altSvc,
+    offersHttp3,
   });
 }
 
@@ -205,13 +205,13 @@ export function tlsServerFor(
 }
 
 /** A connection may outlive the revision that offered HTTP/3, so the current one is asked for each response. */
-function altSvcOf(
-  { runtime, altSvc }: AcceptorServices,
+function http3OfferOf(
+  { runtime, offersHttp3 }: AcceptorServices,
   listener: string,
   { hostname }: Server,
-): () => string | undefined {
+): () => boolean {
   return () =>
-    runtime(listener)?.tlsServers.find(hostname)?.server.tls?.http3 ? altSvc?.(listener) : undefined;
+    runtime(listener)?.tlsServers.find(hostname)?.server.tls?.http3 === true && offersHttp3?.(listener) === true;
 }
 
 /** A TLS connection until its handshake has ended. */
@@ -273,8 +273,8 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
       return;
     }
     const server = this.#chosen?.server;
-    const altSvc = server?.tls?.http3 && altSvcOf(this.#services, this.#runtime.listener.key, server);
-    const context = contextOf(this.#runtime, this.#connection, this.#peer, { server, altSvc });
+    const offersHttp3 = server?.tls?.http3 && http3OfferOf(this.#services, this.#runtime.listener.key, server);
+    const context = contextOf(this.#runtime, this.#connection, this.#peer, { server, offersHttp3 });
     if (this.#connection.alpn === 'h2') servers.http2(this.#connection, context, NOTHING);
     else servers.http1(this.#connection, context, NOTHING);
   }

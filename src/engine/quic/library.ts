@@ -1,4 +1,5 @@
 /** The QUIC functions of OpenSSL 3.5. They are bound when the first listener needs them. */
+import { compareVersions } from '../../shared/util/version.js';
 import { loadKoffi } from '../transport/load-koffi.js';
 import { loadOpenSsl, type OpenSsl } from '../transport/openssl/library.js';
 
@@ -88,8 +89,17 @@ export interface QuicLibrary {
 
 let loaded: QuicLibrary | undefined;
 
-/** Throws where Node's OpenSSL has no QUIC server. */
+/** Earlier versions have no QUIC server, or one that a client can crash or make exhaust its memory (CVE-2026-107494). */
+const OLDEST_OPENSSL = '3.5.10';
+
+/** Throws where Node's OpenSSL has no QUIC server that is safe to expose. */
 export function loadQuic(): QuicLibrary {
+  const version = process.versions.openssl;
+  if (compareVersions(version, OLDEST_OPENSSL) < 0)
+    throw new Error(
+      `QUIC needs the security fixes of OpenSSL ${OLDEST_OPENSSL}, and Node.js ${process.version} has OpenSSL ${version}. ` +
+        'Use the current image, or Node.js 24.24 or later.',
+    );
   if (loaded) return loaded;
   const openssl = loadOpenSsl();
   const library = loadKoffi().load(null);

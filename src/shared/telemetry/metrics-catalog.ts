@@ -26,7 +26,7 @@ export const METRICS = {
   buildInfo: metric(
     'gauge',
     'build_info',
-    ['version', 'nodeversion'],
+    ['version', 'nodeversion', 'opensslversion'],
     'Always 1; the labels identify the running version',
   ),
 

@@ -12,3 +12,11 @@ export function productVersion(): string {
   }
   return 'unknown';
 }
+
+/** Negative if `a` is older than `b`. Only major, minor and patch count, so `3.0.13+quic` equals `3.0.13`. */
+export function compareVersions(a: string, b: string): number {
+  const numbersOf = (version: string): readonly number[] =>
+    version.split('.', 3).map((part) => Number.parseInt(part, 10) || 0);
+  const [left, right] = [numbersOf(a), numbersOf(b)];
+  return [0, 1, 2].map((index) => (left[index] ?? 0) - (right[index] ?? 0)).find((step) => step !== 0) ?? 0;
+}

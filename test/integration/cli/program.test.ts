@@ -43,7 +43,7 @@ describe('trickster-gateway', function () {
 
   it('says its version', () => {
     expect(run('version')).to.include({ status: 0, error: '' });
-    expect(run('version').out).to.match(/^trickster-gateway \d+\.\d+\.\d+ \(Node v24/);
+    expect(run('version').out).to.match(/^trickster-gateway \d+\.\d+\.\d+ \(Node v24\S+, OpenSSL 3\./);
   });
 
   it('reads standard input, in the encoding of PowerShell too', () => {

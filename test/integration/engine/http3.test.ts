@@ -8,6 +8,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { ERROR, frame, GOAWAY, varints } from '../../../src/engine/http3/frames.js';
 import { VALIDATE_FROM } from '../../../src/engine/quic/quic-endpoint.js';
+import { loadQuic } from '../../../src/engine/quic/library.js';
 import { EpollTransport } from '../../../src/engine/transport/epoll/epoll-transport.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { memoryBudget } from '../../../src/shared/util/memory-budget.js';
@@ -50,13 +51,13 @@ describe('HTTP/3 through a data plane', function () {
     return client;
   }
 
-  function altSvcOf(host: string): Promise<unknown> {
+  function altSvcOf(host: string, authority = `${host}:${port}`): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const options = {
         host: '127.0.0.1',
         port,
         servername: host,
-        headers: { host },
+        headers: { host: authority },
         rejectUnauthorized: false,
         agent: false,
       };
@@ -387,6 +388,25 @@ describe('HTTP/3 through a data plane', function () {
     expect(await altSvc()).to.equal(undefined);
     session.destroy();
     await goAwayOf(client, 0);
+  });
+
+  it('advertises the port that the client used', async () => {
+    await serve();
+    expect(await altSvcOf('a.test', 'a.test:30443')).to.equal('h3=":30443"; ma=86400');
+    expect(await altSvcOf('a.test', 'a.test')).to.equal('h3=":443"; ma=86400');
+  });
+
+  it('serves only TCP with an OpenSSL whose QUIC server has known vulnerabilities', async () => {
+    const { openssl } = process.versions;
+    port = await freePort();
+    Object.defineProperty(process.versions, 'openssl', { value: '3.5.9' });
+    try {
+      expect(loadQuic).to.throw(/has OpenSSL 3\.5\.9\. Use .*Node\.js 24\.24/);
+      await serve();
+      expect(await altSvcOf('a.test')).to.equal(undefined);
+    } finally {
+      Object.defineProperty(process.versions, 'openssl', { value: openssl });
+    }
   });
 
   it('gives the port to a UDP listener', async () => {

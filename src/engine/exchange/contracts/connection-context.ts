@@ -24,7 +24,7 @@ export interface ConnectionContextInit {
   /** The source of the client certificate, which is read on demand. */
   readonly connection?: Pick<Connection, 'peerCertificate'>;
   readonly isClientVerified?: boolean;
-  readonly altSvc?: DownstreamContext['altSvc'];
+  readonly offersHttp3?: DownstreamContext['offersHttp3'];
 }
 
 /** The plain implementation of {@link DownstreamContext}. */
@@ -39,7 +39,7 @@ export class ConnectionContext implements DownstreamContext {
   readonly publicPort: number;
   readonly trusted: boolean;
   readonly isClientVerified: boolean;
-  readonly altSvc: DownstreamContext['altSvc'];
+  readonly offersHttp3: DownstreamContext['offersHttp3'];
   readonly #connection: Pick<Connection, 'peerCertificate'> | undefined;
   readonly #form: ForwardedForm;
   #lastAuthority: string | undefined = undefined;
@@ -58,7 +58,7 @@ export class ConnectionContext implements DownstreamContext {
     this.#form = init.forwarded;
     this.#connection = init.connection;
     this.isClientVerified = init.isClientVerified ?? false;
-    this.altSvc = init.altSvc;
+    this.offersHttp3 = init.offersHttp3;
   }
 
   get clientCertificate(): PeerCertificate | undefined {

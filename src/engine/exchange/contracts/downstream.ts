@@ -26,8 +26,8 @@ export interface DownstreamContext {
   readonly clientCertificate: PeerCertificate | undefined;
   /** Whether the handshake verified the certificate. An unverified certificate may be forged. */
   readonly isClientVerified: boolean;
-  /** On TCP connections of a server with HTTP/3: the value of `Alt-Svc`, while there is one. */
-  readonly altSvc?: (() => string | undefined) | undefined;
+  /** On TCP connections of a server with HTTP/3: whether its listener accepts QUIC connections now. */
+  readonly offersHttp3?: (() => boolean) | undefined;
   /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
   addForwarded(fields: Fields, authority: string): void;
 }
