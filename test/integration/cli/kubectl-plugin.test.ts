@@ -4,10 +4,11 @@ import { createServer, get, type IncomingMessage, type Server } from 'node:http'
 
 import { expect } from 'chai';
 
+import { productVersion } from '../../../src/shared/util/version.js';
 import { runCommandLine } from '../../../src/tools/cli/command-line.js';
 import { serveMerged } from '../../../src/tools/cli/plugin/merged-server.js';
 import { createPlugin } from '../../../src/tools/cli/plugin/plugin-program.js';
-import type { Replica } from '../../../src/tools/cli/plugin/pod-forwards.js';
+import { olderVersionWarnings, type Replica } from '../../../src/tools/cli/plugin/pod-forwards.js';
 import { queryManagement } from '../../../src/tools/cli/query-management.js';
 import { tailCommand } from '../../../src/tools/cli/tail-command.js';
 import type { Overview } from '../../../src/tools/management/api/overview.js';
@@ -29,10 +30,12 @@ const FAKE_KUBECTL = `#!/bin/sh
 cd "$(dirname "$0")"
 echo "$*" >> calls
 case "$*" in
+  *context=expired*) printf 'Your session has expired.\\nE0102 15:04:05.000000 1 memcache.go:265] retry\\nYour session has expired.\\nUnable to connect: exec failed\\n' >&2; exit 1 ;;
+  *context=login*"get pods"*) printf 'Enter the code ABCD: ' >&2; until [ -e logged-in ]; do sleep 0.05; done; cat pods.json ;;
   *"get pods"*) cat pods.json ;;
   *"pod/forbidden"*) echo 'error: pods "forbidden" is forbidden' >&2; exit 1 ;;
   *port-forward*) for port; do :; done; echo "Forwarding from 127.0.0.1$port -> 8484"; exec sleep 60 ;;
-  *create*) cat > created.json; echo '{"metadata": {"namespace": "shop", "name": "kubectl-x"}}' ;;
+  *create*) for word; do case $word in --filename=*) cp "\${word#*=}" created.json ;; esac; done; echo '{"metadata": {"namespace": "shop", "name": "kubectl-x"}}' ;;
   *cachepurges*) cat purge.json ;;
 esac
 `;
@@ -81,8 +84,10 @@ describe('kubectl trickster', function () {
     directory.write('pods.json', JSON.stringify({ items }));
   }
 
+  let output = { stdout: '', stderr: '' };
+
   async function run(...words: readonly string[]) {
-    const output = { stdout: '', stderr: '' };
+    output = { stdout: '', stderr: '' };
     for (const name of ['stdout', 'stderr'] as const)
       process[name].write = (text) => (output[name] += String(text)) !== '';
     try {
@@ -135,6 +140,39 @@ describe('kubectl trickster', function () {
     expect(exitCode).to.equal(0);
     expect(stderr).to.include('do not include forbidden: error: pods "forbidden" is forbidden');
     expect(stdout).to.include('WARN Replica starting\n      Its data is missing: the pod is Pending');
+  });
+
+  it('shows the prompt of a credential plugin while it waits', async () => {
+    setPods('a');
+    const result = run('status', '--context', 'login');
+    await until(() => output.stderr === 'Enter the code ABCD: ');
+    directory.write('logged-in', '');
+    expect(await result).to.include({ exitCode: 0 });
+  });
+
+  it('reports the whole error of a credential plugin, without repetitions', async () => {
+    const { exitCode, stderr } = await run('status', '--context', 'expired');
+    expect(stderr).to.include('kubectl get failed: Your session has expired.\nUnable to connect: exec failed');
+    expect(exitCode).to.equal(3);
+  });
+
+  it('names the pods that are older than the plugin', async () => {
+    const versions = { current: productVersion(), newer: '100.0.0', older: '0.0.9', oldest: undefined };
+    const servers = Object.entries(versions).map(async ([name, version]) => {
+      const server = createServer((_, response) =>
+        response.writeHead(version === undefined ? 404 : 200).end(JSON.stringify({ replicas: [{ version }] })),
+      );
+      const port = await freePort();
+      await once(server.listen(port, '127.0.0.1'), 'listening');
+      return { name, mgmt: `http://127.0.0.1:${port}`, server };
+    });
+    const pods = await Promise.all(servers);
+    const warnings = await olderVersionWarnings({ list: () => pods });
+    for (const { server } of pods) server.close().closeAllConnections();
+    expect(warnings.map((line) => /\(.*\) in \w+\./.exec(line)?.[0])).to.deep.equal([
+      '(version 0.0.9) in older.',
+      '(a version before 0.2.0) in oldest.',
+    ]);
   });
 
   it('exits with 3 if it finds or reaches no pod', async () => {

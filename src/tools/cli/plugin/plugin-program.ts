@@ -16,7 +16,7 @@ import { describePurges, purgeAt, type PurgeFlags, purgeRequestOf } from '../pur
 import { readToken } from '../query-management.js';
 import { Kubectl, type KubectlFlags } from './kubectl.js';
 import { serveMerged } from './merged-server.js';
-import { PodForwards, type PodFlags } from './pod-forwards.js';
+import { PodForwards, olderVersionWarnings, type PodFlags } from './pod-forwards.js';
 import { purgeByResource } from './purge-by-resource.js';
 
 type ClusterFlags = KubectlFlags & PodFlags;
@@ -121,6 +121,7 @@ async function withPods<T>(flags: ClusterFlags, use: (pods: PodForwards) => Prom
   const pods = new PodForwards(new Kubectl(flags), flags);
   try {
     await pods.start();
+    for (const warning of await olderVersionWarnings(pods)) process.stderr.write(`${warning}\n`);
     return await use(pods);
   } finally {
     pods.close();

@@ -1,5 +1,7 @@
 import { listAt, numberAt, textAt } from '../../../control-plane/kube/client/json.js';
 import { messageOf, OperatorError } from '../../../shared/util/errors.js';
+import { compareVersions, productVersion } from '../../../shared/util/version.js';
+import { ManagementRefusal, queryManagement } from '../query-management.js';
 import type { Kubectl } from './kubectl.js';
 
 export interface PodFlags {
@@ -117,6 +119,31 @@ export class PodForwards implements Replicas {
       this.#replicas.set(name, { name, error: messageOf(error) });
     }
   }
+}
+
+/** One warning for each version that is older than the plugin's: such pods may lack the routes and fields that it uses. */
+export async function olderVersionWarnings(replicas: Replicas): Promise<readonly string[]> {
+  const own = productVersion();
+  const older = await Promise.all(
+    replicas.list().map(async (replica) => {
+      if (!('mgmt' in replica)) return [];
+      const { name } = replica;
+      try {
+        const [first] = listAt(await queryManagement<unknown>(replica, '/trickster/overview'), 'replicas');
+        const version = textAt(first, 'version') ?? own;
+        return compareVersions(version, own) < 0 ? [{ name, version: `version ${version}` }] : [];
+      } catch (error) {
+        // The command itself reports a pod that does not respond.
+        const lacksRoute = error instanceof ManagementRefusal && error.status === 404;
+        return lacksRoute ? [{ name, version: 'a version before 0.2.0' }] : [];
+      }
+    }),
+  );
+  return [...Map.groupBy(older.flat(), ({ version }) => version)].map(
+    ([version, pods]) =>
+      `Warning: this plugin is version ${own}, but the gateway is older (${version}) in ${pods.map(({ name }) => name).join(', ')}. ` +
+      'Results may be incomplete. Upgrade the gateway, or use the plugin of its release.',
+  );
 }
 
 function nameOf(pod: unknown): string {

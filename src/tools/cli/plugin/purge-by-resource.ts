@@ -23,7 +23,7 @@ export async function purgeByResource(
     metadata: { generateName: 'kubectl-', namespace: wanted },
     spec: { ...Object.fromEntries(lists), everything, soft },
   };
-  let purge = await kubectl.json(['create', '--filename=-'], JSON.stringify(resource));
+  let purge = await kubectl.json(['create'], JSON.stringify(resource));
   const [namespace = '', name = ''] = ['namespace', 'name'].map((key) => textAt(purge, 'metadata', key));
   const title = `CachePurge ${namespace}/${name}`;
   const deadline = Date.now() + timeoutMs;

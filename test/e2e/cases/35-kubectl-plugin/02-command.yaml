@@ -22,3 +22,21 @@ commands:
   # From another pod's point of view, request data needs the token.
   - run: curl -s -o /dev/null -w '%{http_code}' "http://$(replicas | head -1):8484/trickster/tail"
     expect: ['401']
+  # The whole error of a credential plugin reaches the user.
+  - run: |
+      config=$(mktemp)
+      kubectl config view --raw >"$config"
+      kubectl --kubeconfig "$config" config set-credentials expired --exec-api-version=client.authentication.k8s.io/v1beta1 \
+        --exec-command=sh --exec-arg=-c --exec-arg='echo Your session has expired. >&2; exit 1'
+      kubectl --kubeconfig "$config" config set-context --current --user=expired
+      kubectl trickster status --kubeconfig "$config" || echo "exit $?"
+      rm "$config"
+    expect: ['kubectl get failed: Your session has expired\.\s+.*getting credentials', 'exit 3']
+  # In a pod, the plugin uses the service account.
+  - run: |
+      k create role purge --verb=create,get --resource=cachepurges.trickstercache.org
+      k create rolebinding purge --role=purge --serviceaccount=$NAMESPACE:default
+  - run: k exec deployment/origin -- env PATH="$PATH" /app/node_modules/node/bin/node /app/dist/src/kubectl-trickster.js purge --host shop.$CASE.test
+    retry: true
+    timeout: 60
+    expect: ['CachePurge e2e-kubectl-plugin/kubectl-']
