@@ -1640,7 +1640,6 @@ spec:
                         tcp:
                           description: Checks health by opening a connection, with TLS if requests use it.
                           type: object
-                          properties: {}
                         grpc:
                           description: Checks health with the gRPC health protocol.
                           type: object

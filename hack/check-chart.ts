@@ -1,9 +1,9 @@
 /**
  * Lints the Helm chart, renders it with several values, and compares what it renders by default with what
- * `kubectl kustomize config/default` gives. Builds helm from its Go module once. Ends with `N passed, N failed`.
+ * `kubectl kustomize config/default` gives. Ends with `N passed, N failed`.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 
 import { parse, parseAllDocuments } from 'yaml';
@@ -21,8 +21,9 @@ interface Manifest {
   readonly subjects?: readonly { readonly namespace?: string }[];
 }
 
+/** Each value is `key=value` or a flag of `helm template`. */
 function render(...values: string[]): readonly Manifest[] {
-  const set = values.flatMap((value) => ['--set', value]);
+  const set = values.flatMap((value) => (value.startsWith('--') ? value : ['--set', value]));
   const release = [
     'template',
     'trickster-gateway',
@@ -69,7 +70,7 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
   [
     'the same objects as config/default',
     () => {
-      const ours = comparable(render());
+      const ours = comparable(render('--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy'));
       const theirs = comparable(manifests(run('kubectl', 'kustomize', 'config/default')));
       const different = [...new Set([...ours.keys(), ...theirs.keys()])].filter(
         (name) => !isDeepStrictEqual(ours.get(name), theirs.get(name)),
@@ -157,6 +158,40 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
         'config.caches.default.providr=redis',
       ])
         assert.throws(() => render(typo), /schema/, typo);
+    },
+  ],
+  [
+    'large numbers in a values file keep their digits',
+    () => {
+      mkdirSync('build/chart', { recursive: true });
+      writeFileSync(
+        'build/chart/numbers.yaml',
+        'image: {tag: 20261226}\ngatewayClass: {parameters: {max_query_points: 1000000}}\n' +
+          'config: {caches: {default: {index: {max_size_bytes: 4294967296}}}}\n',
+      );
+      const text = JSON.stringify(render('--values=build/chart/numbers.yaml'));
+      for (const part of ['trickster-gateway:20261226"', '"max_query_points":"1000000"', 'max_size_bytes: 4294967296'])
+        assert.ok(text.includes(part), part);
+    },
+  ],
+  [
+    'the GatewayClass is left out only if the cluster is known to lack its CRD',
+    () => {
+      const cluster = '--api-versions=v1/Service';
+      assert.ok(ofKind('GatewayClass'));
+      assert.ok(ofKind('GatewayClass', `${cluster},gateway.networking.k8s.io/v1/GatewayClass`));
+      assert.equal(ofKind('GatewayClass', cluster), undefined);
+    },
+  ],
+  [
+    'the PodMonitor and the rules have the label that kube-prometheus-stack selects',
+    () => {
+      const values = ['prometheusRelease=monitoring', 'podMonitor.create=true', 'prometheusRule.create=true'];
+      for (const kind of ['PodMonitor', 'PrometheusRule'])
+        assert.match(
+          JSON.stringify(ofKind(kind, ...values.map((value) => `metrics.${value}`))?.metadata),
+          /"labels":\{[^}]*"release":"monitoring"/,
+        );
     },
   ],
   [

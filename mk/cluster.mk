@@ -23,5 +23,5 @@ conformance-doc: install ## write docs/reference/conformance.md from the last ru
 	@$(TSX) test/conformance/document.ts
 
 .PHONY: e2e
-e2e: build cluster ## deploy and test the product in a test cluster; CASES=…
+e2e: build cluster helm ## deploy and test the product in a test cluster; CASES=…
 	@$(TSX) test/e2e/runner/main.ts

@@ -8,10 +8,18 @@ check-package: install ## install the package from a file and from git, and get 
 image: ## build the container image; IMAGE=name:tag PUSH=1
 	@hack/image.sh
 
+.PHONY: check-image
+check-image: install ## build the image with buildah and run it without privileges; needs root and hack/install-packages.sh
+	@hack/image/check-image.sh
+
+.PHONY: helm
+helm:
+	@hack/install-tool.sh helm3 helm4 >/dev/null
+
 .PHONY: chart
 chart: install ## write what the Helm chart takes from config/ and crds/
 	@npx --no-install tsx hack/generate-chart.ts
 
 .PHONY: check-chart
-check-chart: install ## lint and render the Helm chart, and compare it with config/default; needs Go and kubectl
+check-chart: install ## lint and render the Helm chart, and compare it with config/default; needs kubectl, and micromamba or Go
 	@npx --no-install tsx hack/check-chart.ts

@@ -29,6 +29,7 @@ watchNamespaces: []
 # Let routes from several namespaces share a hostname.
 crossNamespacePaths: false
 # Serve HTTP/3 on HTTPS listeners, and add port 443/UDP to the Service. The load balancer must support mixed protocols.
+# To change this in an existing release, follow docs/guides/http3.md.
 http3: false
 # The Service (namespace/name) whose addresses Gateways report. Defaults to the release's Service.
 publishService: ''
@@ -47,6 +48,10 @@ service:
   externalTrafficPolicy: ''
   # Listener ports other than 80 and 443, such as { name: web, port: 8080 }. Add protocol: UDP for UDP.
   extraPorts: []
+  # Installs an admission policy that rejects a patch that would remove 443/TCP while it adds or removes 443/UDP.
+  protectHTTPS: true
+  # Confirms that the upgrade to this revision replaces the Service. The chart tells you when to set it.
+  replaceInRevision: 0
 
 # The cache and the buffers are sized from the limit. The request covers a full cache (512Mi) and two workers.
 resources:
@@ -95,6 +100,8 @@ topologySpreadConstraints: []
 metrics:
   # Adds the prometheus.io/scrape annotations to the pods.
   annotations: true
+  # The name of your kube-prometheus-stack release. Its Prometheus reads only objects with the label release: <name>.
+  prometheusRelease: ''
   # Needs the Prometheus Operator.
   podMonitor:
     create: false

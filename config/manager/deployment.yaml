@@ -39,10 +39,11 @@ spec:
           image: trickster-gateway:0.1.0
           args: [run, --config, /etc/trickster-gateway/trickster-gateway.yaml]
           env:
+            # Without apiVersion, `kubectl apply --server-side` would conflict with an earlier client-side apply.
             - name: POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             - name: POD_NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
             # For `trickster-gateway purge` in this container.
             - { name: TRICKSTER_TOKEN_FILE, value: /etc/trickster-gateway-token/token }
           ports:

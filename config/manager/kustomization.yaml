@@ -5,6 +5,7 @@ resources:
   - ingress-class.yaml
   - deployment.yaml
   - service.yaml
+  - https-policy.yaml
   - metrics-service.yaml
   - pod-disruption-budget.yaml
 configMapGenerator:

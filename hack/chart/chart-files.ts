@@ -12,6 +12,7 @@ import { grafanaJson } from '../monitoring/grafana-json.js';
 import { valuesSchema } from './values-schema.js';
 
 const ALERTS = 'config/components/alerts/prometheus-rule.yaml';
+const HTTPS_POLICY = 'config/manager/https-policy.yaml';
 const CHART = 'config/chart';
 const HEADER = '# Made by `make chart`; change config/ and crds/ instead.\n';
 
@@ -42,6 +43,7 @@ export function chartFiles(): ReadonlyMap<string, string> {
     ...boardFiles(),
     [`${CHART}/generated/alert-rules.yaml`, HEADER + stringify(fieldOf(ALERTS, 'spec'), { lineWidth: 0 })],
     [`${CHART}/generated/trickster-gateway.yaml`, configuration],
+    [`${CHART}/generated/https-policy.yaml`, HEADER + stringify(fieldOf(HTTPS_POLICY, 'spec'), { lineWidth: 0 })],
     [`${CHART}/values.schema.json`, valuesSchema()],
   ]);
 }

@@ -60,7 +60,10 @@ function shape(node: SchemaNode): OpenApiSchema {
     .map(([name]) => name);
   return {
     type: 'object',
-    properties: Object.fromEntries(properties.map(([name, child]) => [name, toOpenApi(child)])),
+    // The API server drops an empty map, and server-side apply would then report the difference as a conflict.
+    ...(properties.length > 0 && {
+      properties: Object.fromEntries(properties.map(([name, child]) => [name, toOpenApi(child)])),
+    }),
     ...(required.length > 0 && { required: required.sort() }),
   };
 }

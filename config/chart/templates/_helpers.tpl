@@ -55,3 +55,19 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $drain := include "trickster-gateway.seconds" ($mgmt.shutdown_drain_timeout | default "30s") }}
 {{- .Values.terminationGracePeriodSeconds | default (add $delay $drain 10) | int }}
 {{- end }}
+
+{{- /* A value as text. Numbers in a values file are floats, which toString prints as 1e+06. */ -}}
+{{- define "trickster-gateway.text" -}}
+{{- if kindIs "float64" . }}{{ toJson . }}{{ else }}{{ toString . }}{{ end }}
+{{- end }}
+
+{{- /* Not empty if the cluster has no GatewayClass kind. Without a cluster, as in `helm template`, Helm knows no kinds at all. */ -}}
+{{- define "trickster-gateway.lacksGatewayAPI" -}}
+{{- $kinds := .Capabilities.APIVersions }}
+{{- if and ($kinds.Has "v1/Service") (not ($kinds.Has "gateway.networking.k8s.io/v1/GatewayClass")) }}true{{ end }}
+{{- end }}
+
+{{- /* The label by which the Prometheus of kube-prometheus-stack selects PodMonitors and rules. */ -}}
+{{- define "trickster-gateway.prometheusLabel" -}}
+{{- with .Values.metrics.prometheusRelease }}release: {{ quote . }}{{ end }}
+{{- end }}

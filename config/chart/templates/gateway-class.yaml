@@ -1,4 +1,4 @@
-{{- if .Values.gatewayClass.create }}
+{{- if and .Values.gatewayClass.create (not (include "trickster-gateway.lacksGatewayAPI" .)) }}
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
 metadata:
@@ -18,7 +18,7 @@ metadata:
   name: {{ .Values.gatewayClass.name }}-class
 data:
   {{- range $key, $value := .Values.gatewayClass.parameters }}
-  {{ $key }}: {{ $value | toString | quote }}
+  {{ $key }}: {{ include "trickster-gateway.text" $value | quote }}
   {{- end }}
   {{- end }}
 {{- end }}

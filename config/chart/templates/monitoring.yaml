@@ -16,7 +16,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $name }}
-  labels: {{- merge dict (.labels | default dict) $selector | toYaml | nindent 4 }}
+  labels: {{- merge dict (.labels | default dict) (include "trickster-gateway.prometheusLabel" $ | fromYaml) $selector | toYaml | nindent 4 }}
 spec: {{- toYaml $rules | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,5 @@
 {{- $name := include "trickster-gateway.name" . }}
+{{- include "trickster-gateway.checkPortChange" . }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -17,20 +18,7 @@ spec:
   {{- end }}
   {{- end }}
   selector: {{- include "trickster-gateway.selector" . | nindent 4 }}
-  ports:
-    - { name: http, port: 80, targetPort: 80 }
-    - { name: https, port: 443, targetPort: 443 }
-    {{- if .Values.http3 }}
-    - { name: http3, port: 443, targetPort: 443, protocol: UDP }
-    {{- end }}
-    {{- range .Values.service.extraPorts }}
-    - name: {{ .name }}
-      port: {{ .port }}
-      targetPort: {{ .port }}
-      {{- with .protocol }}
-      protocol: {{ . }}
-      {{- end }}
-    {{- end }}
+  ports: {{- include "trickster-gateway.ports" . | nindent 4 }}
 ---
 # For Prometheus; no traffic passes through it.
 apiVersion: v1
@@ -49,7 +37,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ $name }}
-  {{- with .Values.metrics.podMonitor.labels }}
+  {{- with merge dict (.Values.metrics.podMonitor.labels | default dict) (include "trickster-gateway.prometheusLabel" . | fromYaml) }}
   labels: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:

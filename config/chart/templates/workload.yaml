@@ -61,14 +61,14 @@ spec:
       {{- end }}
       containers:
         - name: trickster-gateway
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          image: {{ printf "%s:%s" .Values.image.repository (include "trickster-gateway.text" (.Values.image.tag | default .Chart.AppVersion)) | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [run, --config, /etc/trickster-gateway/trickster-gateway.yaml]
           env:
             - name: POD_NAME
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
             - name: POD_NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+              valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.namespace } }
             # For `trickster-gateway purge` in this container.
             - { name: TRICKSTER_TOKEN_FILE, value: /etc/trickster-gateway-token/token }
             {{- if .Values.privateCA.configMap }}

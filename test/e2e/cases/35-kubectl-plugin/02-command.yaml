@@ -32,11 +32,15 @@ commands:
       kubectl trickster status --kubeconfig "$config" || echo "exit $?"
       rm "$config"
     expect: ['kubectl get failed: Your session has expired\.\s+.*getting credentials', 'exit 3']
-  # In a pod, the plugin uses the service account.
+  # In a pod, the plugin uses the service account. The test cluster's exec does not pass on the pod's environment.
   - run: |
       k create role purge --verb=create,get --resource=cachepurges.trickstercache.org
       k create rolebinding purge --role=purge --serviceaccount=$NAMESPACE:default
-  - run: k exec deployment/origin -- env PATH="$PATH" /app/node_modules/node/bin/node /app/dist/src/kubectl-trickster.js purge --host shop.$CASE.test
-    retry: true
+      k run job --image=e2e-origin
+      k wait --for=condition=Ready pod/job --timeout=60s
+    timeout: 90
+  - run: >-
+      k exec job -- env PATH="$PATH" KUBERNETES_SERVICE_HOST=10.96.0.1 KUBERNETES_SERVICE_PORT=443
+      /app/node_modules/node/bin/node /app/dist/src/kubectl-trickster.js purge --host shop.$CASE.test
     timeout: 60
     expect: ['CachePurge e2e-kubectl-plugin/kubectl-']

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# install-tool.sh helm3|helm4|actionlint…: installs each tool into build/tools once, and prints its path.
+# conda-forge's build takes seconds. Without micromamba, Go compiles the tool, which takes minutes.
+set -euo pipefail
+tools=$(cd "$(dirname "$0")/.." && pwd)/build/tools
+
+for tool; do
+  case $tool in
+    helm3) version=3.19.0 package=kubernetes-helm module=helm.sh/helm/v3/cmd/helm ;;
+    helm4) version=4.2.0 package=kubernetes-helm module=helm.sh/helm/v4/cmd/helm ;;
+    actionlint) version=1.7.12 package=actionlint module=github.com/rhysd/actionlint/cmd/actionlint ;;
+    *) echo "unknown tool: $tool" >&2; exit 2 ;;
+  esac
+  prefix=$tools/$tool-$version
+  program=$prefix/bin/${module##*/}
+  if [ ! -x "$program" ]; then
+    if command -v micromamba >/dev/null; then
+      micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$package=$version" >&2
+    else
+      GOBIN=$prefix/bin go install "$module@v$version" >&2
+    fi
+  fi
+  echo "$program"
+done
