@@ -8,7 +8,8 @@ COPY hack/bundle-worker.mjs hack/bundle-dashboard.mjs hack/
 COPY src src
 COPY dashboard dashboard
 COPY controllers controllers
-RUN npm run build && npm prune --omit=dev --ignore-scripts
+COPY hack/image/prune-runtime.mjs hack/image/
+RUN npm run build && npm prune --omit=dev --ignore-scripts && node hack/image/prune-runtime.mjs
 
 FROM node:24.24.0-bookworm-slim
 ENV NODE_ENV=production

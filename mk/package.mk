@@ -6,7 +6,7 @@ check-package: install ## install the package from a file and from git, and get 
 
 .PHONY: image
 image: ## build the container image; IMAGE=name:tag PUSH=1
-	@hack/image.sh
+	@hack/image/build-image.sh
 
 .PHONY: check-image
 check-image: install ## build the image with buildah and run it without privileges; needs root and hack/install-packages.sh

@@ -6,11 +6,11 @@ install-manifest: install
 	@npx --no-install tsx hack/release/install-manifest.ts >build/release/install.yaml
 
 .PHONY: release
-release: install-manifest ## build install.yaml, chart, npm package, SBOM and checksums in build/release; IMAGE=name:version
+release: install-manifest ## build install.yaml, chart, npm package, krew plugin, SBOM and checksums in build/release; IMAGE=name:version
 	@npx --no-install tsx hack/release/build-release.ts
 
 .PHONY: check-release
-check-release: release ## build a release, verify its files, and lint the workflow; needs Go and kubectl
+check-release: release ## build a release, verify its files, and lint the workflow; needs kubectl, and micromamba or Go
 	@hack/release/check-release.sh
 
 .PHONY: publish-image
@@ -19,6 +19,6 @@ publish-image: ## build the image for amd64 and arm64 and push it; IMAGE=name:ve
 
 .PHONY: publish-release
 publish-release: ## attach build/release to a new GitHub release; TAG=vX.Y.Z
-	gh release create '$(TAG)' --verify-tag --title '$(TAG)' --notes-file CHANGELOG.md build/release/*
+	gh release create '$(TAG)' --verify-tag --title '$(TAG)' --notes-file build/release-notes.md build/release/*
 
 e2e: install-manifest

@@ -1,4 +1,5 @@
 # Publishes the image and the downloads when a version tag is pushed.
+# Every step before the publication is a command that .ci/run also runs.
 # Needs the variables REGISTRY and IMAGE_REPOSITORY, and the secrets REGISTRY_USERNAME and REGISTRY_PASSWORD.
 name: release
 on:
@@ -12,17 +13,20 @@ jobs:
     env:
       TAG: ${{ github.ref_name }}
       REPOSITORY: ${{ vars.REGISTRY }}/${{ vars.IMAGE_REPOSITORY }}
+      DOWNLOAD_URL: ${{ github.server_url }}/${{ github.repository }}/releases/download/${{ github.ref_name }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with: { node-version: 24 }
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: '^24.24.0', package-manager-cache: false }
+      - uses: actions/setup-go@v6
         with: { go-version: stable, cache: false }
+      - run: sudo hack/install-packages.sh
       - run: make test
-      - run: make release IMAGE="$REPOSITORY:${TAG#v}"
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
+      - run: make check-release IMAGE="$REPOSITORY:${TAG#v}"
+      - run: sudo env "PATH=$PATH" make check-image PULL=1
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
+      - uses: docker/login-action@v4
         with:
           registry: ${{ vars.REGISTRY }}
           username: ${{ secrets.REGISTRY_USERNAME }}

@@ -1,17 +1,22 @@
 /**
- * Adds the other downloads of a release to build/release/install.yaml: the chart, the npm package, an SBOM and checksums.
+ * Adds the other downloads of a release to build/release/install.yaml: the chart, the npm package, the kubectl plugin
+ * for krew, an SBOM and checksums. The version's section of the changelog goes to build/release-notes.md.
  * IMAGE (`repository:version`) is the image that the chart uses by default. TAG, if set, must be `v` and the version.
+ * DOWNLOAD_URL is where the downloads will be published.
  */
+import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 
-import { parseDocument } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 
 import { helm, run } from '../chart/helm.js';
 
 const OUTPUT = 'build/release';
 const STAGED_CHART = 'build/chart/trickster-gateway';
-const STAGED_PACKAGE = 'build/sbom/trickster-gateway';
+const STAGED_PACKAGE = 'build/package/trickster-gateway';
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string };
 
 function checkTag(tag: string): void {
@@ -42,16 +47,58 @@ function packageChart(image: string): void {
   cpSync(`build/chart/trickster-gateway-${version}.tgz`, `${OUTPUT}/trickster-gateway-chart-${version}.tgz`);
 }
 
+function npm(...words: string[]): string {
+  return run('npm', '--prefix', STAGED_PACKAGE, ...words);
+}
+
 /** `npm sbom --omit dev` also omits what a development tool shares with the product, such as rxjs. So the tools go first. */
-function writeSbom(): void {
+function stagePackage(): void {
   rmSync(STAGED_PACKAGE, { recursive: true, force: true });
-  for (const file of ['package.json', 'package-lock.json', '.npmrc'])
-    cpSync(file, `${STAGED_PACKAGE}/${file}`);
-  const npm = (...words: string[]): string => run('npm', '--prefix', STAGED_PACKAGE, ...words);
+  for (const file of ['package.json', 'package-lock.json', '.npmrc', 'LICENSE', 'dist'])
+    cpSync(file, `${STAGED_PACKAGE}/${file}`, { recursive: true });
   npm('pkg', 'delete', 'devDependencies');
-  npm('install', '--package-lock-only', '--ignore-scripts');
+  npm('install', '--package-lock-only', '--ignore-scripts', '--prefer-offline');
+}
+
+function writeSbom(): void {
   const sbom = npm('sbom', '--sbom-format', 'cyclonedx', '--package-lock-only');
   writeFileSync(`${OUTPUT}/trickster-gateway-${version}.cdx.json`, sbom);
+}
+
+/** The plugin needs none of the optional native modules, so one archive serves all platforms. */
+function packagePlugin(downloadUrl: string): void {
+  const archive = `kubectl-trickster-${version}.tar.gz`;
+  const bin = 'dist/src/kubectl-trickster.js';
+  npm('ci', '--omit=optional', '--ignore-scripts', '--prefer-offline');
+  execFileSync(process.execPath, [resolve('hack/image/prune-runtime.mjs')], { cwd: STAGED_PACKAGE });
+  chmodSync(`${STAGED_PACKAGE}/${bin}`, 0o755);
+  run('tar', '-czf', `${OUTPUT}/${archive}`, '-C', STAGED_PACKAGE, 'LICENSE', 'package.json', 'dist', 'node_modules');
+  const platform = {
+    selector: { matchExpressions: [{ key: 'os', operator: 'In', values: ['darwin', 'linux'] }] },
+    uri: `${downloadUrl}/${archive}`,
+    sha256: hash('sha256', readFileSync(`${OUTPUT}/${archive}`)),
+    bin,
+  };
+  const manifest = {
+    apiVersion: 'krew.googlecontainertools.github.com/v1alpha2',
+    kind: 'Plugin',
+    metadata: { name: 'trickster' },
+    spec: {
+      version: `v${version}`,
+      shortDescription: 'Inspect trickster-gateway and purge its cache',
+      description: 'Shows the problems, routes, requests and cache of all replicas of trickster-gateway.',
+      caveats: 'This plugin needs Node.js 24 or later on your PATH.',
+      platforms: [platform],
+    },
+  };
+  writeFileSync(`${OUTPUT}/trickster.yaml`, stringify(manifest));
+}
+
+function writeNotes(): void {
+  const sections = readFileSync('CHANGELOG.md', 'utf8').split(/^## /m);
+  const section = sections.find((text) => text.split(/\s/, 1)[0] === version);
+  if (section === undefined) throw new Error(`CHANGELOG.md has no section for ${version}`);
+  writeFileSync('build/release-notes.md', section.slice(section.indexOf('\n')).trimStart());
 }
 
 function writeChecksums(): void {
@@ -63,8 +110,11 @@ function writeChecksums(): void {
 }
 
 checkTag(process.env['TAG'] ?? '');
+writeNotes();
 for (const name of readdirSync(OUTPUT)) if (name !== 'install.yaml') rmSync(`${OUTPUT}/${name}`);
 packageChart(process.env['IMAGE'] ?? '');
 run('npm', 'pack', '--silent', '--pack-destination', OUTPUT);
+stagePackage();
 writeSbom();
+packagePlugin(process.env['DOWNLOAD_URL'] ?? pathToFileURL(OUTPUT).href);
 writeChecksums();

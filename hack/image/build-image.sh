@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the container image with whichever of docker, podman and buildah is there. IMAGE=name:tag names it, PUSH=1 pushes it.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 
 version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' package.json)
 image=${IMAGE:-trickster-gateway:$version}

@@ -1,0 +1,119 @@
+#!/usr/bin/env bash
+# Builds the Dockerfile and runs the image as its own user, without capabilities and under the default seccomp profile.
+# Needs root, but no container engine: buildah's chroot isolation creates no cgroups. Ends with "N passed, N failed".
+# The base image is a stand-in made of Debian's packages and this clone's Node. PULL=1 uses the real one instead.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+
+MAX_APPLICATION_MB=60
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# With storage of its own, the stand-in cannot be mistaken for the real base image in another build.
+buildah() { command buildah --root "$work/storage" --runroot "$work/run" "$@"; }
+export BUILDAH_ISOLATION=chroot
+
+make_base() {
+  local files=${XDG_CACHE_HOME:-$HOME/.cache}/trickster-gateway/base-bookworm-1.tar base root
+  if [ ! -f "$files" ]; then
+    mkdir -p "$(dirname "$files")"
+    mmdebstrap --quiet --variant=extract --include=base-files,libc6,libstdc++6,dash,coreutils \
+      bookworm "$work/base.tar" /etc/apt/sources.list.d/debian.sources
+    mv "$work/base.tar" "$files"
+  fi
+  base=$(buildah from scratch)
+  root=$(buildah mount "$base")
+  tar -xf "$files" -C "$root" --exclude=./dev/*
+  mkdir -p "$root"/usr/local/{bin,lib}
+  cp -L node_modules/.bin/node "$root/usr/local/bin/node"
+  cp -r "$(dirname "$(readlink -f "$(command -v npm)")")/.." "$root/usr/local/lib/npm"
+  ln -s ../lib/npm/bin/npm-cli.js "$root/usr/local/bin/npm"
+  # `npm ci` installs from the cache that `make install` has filled.
+  buildah config --env PATH=/usr/local/bin:/usr/bin:/bin --env HOME=/root --env npm_config_offline=true \
+    --env "npm_config_registry=$(npm config get registry)" "$base"
+  buildah commit --quiet --rm "$base" "docker.io/library/$(sed -n 's/^FROM \(.*\) AS build$/\1/p' Dockerfile)" >/dev/null
+}
+
+if [ "${PULL:-}" = 1 ]; then
+  buildah build --tag trickster-gateway:check .
+else
+  make_base
+  buildah build --pull-never --volume "$(npm config get cache):/root/.npm" --tag trickster-gateway:check .
+fi
+
+container=$(buildah from --pull-never --security-opt seccomp=/usr/share/containers/seccomp.json localhost/trickster-gateway:check)
+root=$(buildah mount "$container")
+read -ra entrypoint <<<"$(buildah inspect --format '{{range .OCIv1.Config.Entrypoint}}{{.}} {{end}}' "$container")"
+
+node_modules/.bin/node --import ./hack/register-typescript.mjs hack/generate-example-certificate.ts
+cp -r examples "$work/examples"
+sed -i 's/^  defaults:$/&\n    http3: true/' "$work/examples/standalone.yaml"
+cat >"$work/examples/kubeconfig" <<'YAML'
+{ apiVersion: v1, kind: Config, current-context: none, contexts: [{ name: none, context: { cluster: none, user: none } }],
+  clusters: [{ name: none, cluster: { server: 'https://127.0.0.1:1' } }], users: [{ name: none, user: { token: none } }] }
+YAML
+chmod -R a+rX "$work/examples"
+
+# The sample's fixed ports are free in a network namespace of this run's own.
+network=trickster-image-$$
+ip netns add "$network"
+trap 'ip netns pids "$network" | xargs -r kill -KILL; ip netns delete "$network"; wait; rm -rf "$work"' EXIT
+inside() { nsenter --net="/run/netns/$network" "$@"; }
+inside ip link set lo up
+gateway() {
+  inside buildah --root "$work/storage" --runroot "$work/run" run --cap-drop ALL --volume "$work/examples:/examples:ro" \
+    "$container" -- "${entrypoint[@]}" "$@"
+}
+get() { inside curl --silent --show-error --fail --noproxy '*' --max-time 20 "$@"; }
+
+gateway run --config /examples/standalone.yaml --source /examples/standalone >"$work/log" 2>&1 &
+started=$!
+gateway_pid() {
+  for pid in $(ip netns pids "$network"); do
+    if [ "$(head -zn1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0')" = "${entrypoint[0]}" ]; then echo "$pid"; fi
+  done
+}
+
+ready() { get --retry 90 --retry-delay 1 --retry-all-errors http://127.0.0.1:8484/trickster/ready 2>/dev/null; }
+unprivileged() {
+  local status
+  status=$(tr -d '\t' <"/proc/$(gateway_pid)/status")
+  grep -q '^Uid:65532' <<<"$status" && grep -qx 'CapBnd:0*' <<<"$status" && grep -qx 'Seccomp:2' <<<"$status"
+}
+cache_hit() {
+  get http://127.0.0.1:8480/cached/image && get --include http://127.0.0.1:8480/cached/image | grep -i 'x-trickster-result:.*status=hit'
+}
+tls() {
+  sed -n 's/^  tls.crt: //p' "$work/examples/standalone/tls/localhost.yaml" | base64 -d >"$work/ca.pem"
+  get --include --cacert "$work/ca.pem" https://127.0.0.1:8483/ | grep -i '^alt-svc: h3=":8483"'
+}
+http3() {
+  mkdir "$work/download"
+  inside gtlsclient --quiet --exit-on-all-streams-close --download="$work/download" 127.0.0.1 8483 https://localhost:8483/cached/h3 &&
+    grep /cached/h3 "$work/download/h3"
+}
+dashboard() { get http://127.0.0.1:8484/trickster/dashboard/ | grep main.js && get http://127.0.0.1:8484/trickster/dashboard/main.js >/dev/null; }
+# The API server is absent, but the pruned client has to load before it can notice.
+kubernetes_client() { { gateway migrate --kubeconfig /examples/kubeconfig 2>&1 || true; } | tee /dev/stderr | grep ECONNREFUSED; }
+# Libraries that are loaded on first use, such as the Redis and OpenID Connect clients.
+dependencies() {
+  buildah run "$container" -- node --input-type=module --eval "
+    const { dependencies } = (await import('/app/package.json', { with: { type: 'json' } })).default;
+    for (const name of Object.keys(dependencies)) if (name !== '@kubernetes/client-node') await import(name);"
+}
+size() { [ "$megabytes" -le "$MAX_APPLICATION_MB" ]; }
+shutdown() { kill -TERM "$(gateway_pid)" && wait "$started"; }
+
+megabytes=$(du -sm "$root/app" | cut -f1)
+echo "/app takes $megabytes MB"
+passed=0 failed=0
+for name in ready unprivileged cache_hit tls http3 dashboard shutdown kubernetes_client dependencies size; do
+  if "$name" >"$work/output" 2>&1; then
+    passed=$((passed + 1)); echo "ok   $name"
+  else
+    failed=$((failed + 1)); echo "FAIL $name"; cat "$work/output"
+  fi
+done
+if [ "$failed" -gt 0 ]; then cat "$work/log"; fi
+echo "$passed passed, $failed failed"
+[ "$failed" -eq 0 ]
