@@ -350,7 +350,7 @@ spec:
                       enum:
                         - basic
                         - progressive
-                        - off
+                        - "off"
                     waitTimeout:
                       description: How long a collapsed request waits before it is sent to the backend itself. Defaults to the
                         request's own timeout.
@@ -553,7 +553,7 @@ spec:
                     - partial
                     - partial_start
                     - partial_end
-                    - off
+                    - "off"
                 resultHeader:
                   description: Whether clients receive the X-Trickster-Result header. Defaults to Expose.
                   type: string

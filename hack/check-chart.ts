@@ -70,7 +70,9 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
   [
     'the same objects as config/default',
     () => {
-      const ours = comparable(render('--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy'));
+      const ours = comparable(
+        render('--api-versions=admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy'),
+      );
       const theirs = comparable(manifests(run('kubectl', 'kustomize', 'config/default')));
       const different = [...new Set([...ours.keys(), ...theirs.keys()])].filter(
         (name) => !isDeepStrictEqual(ours.get(name), theirs.get(name)),
@@ -170,7 +172,11 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
           'config: {caches: {default: {index: {max_size_bytes: 4294967296}}}}\n',
       );
       const text = JSON.stringify(render('--values=build/chart/numbers.yaml'));
-      for (const part of ['trickster-gateway:20261226"', '"max_query_points":"1000000"', 'max_size_bytes: 4294967296'])
+      for (const part of [
+        'trickster-gateway:20261226"',
+        '"max_query_points":"1000000"',
+        'max_size_bytes: 4294967296',
+      ])
         assert.ok(text.includes(part), part);
     },
   ],

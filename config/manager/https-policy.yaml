@@ -1,5 +1,5 @@
 # Client-side patches identify a Service's ports by number alone (kubernetes/kubernetes#105610). Adding or removing 443/UDP
-# with `kubectl apply` or `helm rollback` would remove 443/TCP, and with it HTTPS. This policy rejects such an update.
+# with `kubectl apply` or `helm rollback` can remove 443/TCP, and with it HTTPS. This policy rejects such an update.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

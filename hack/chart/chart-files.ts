@@ -43,7 +43,10 @@ export function chartFiles(): ReadonlyMap<string, string> {
     ...boardFiles(),
     [`${CHART}/generated/alert-rules.yaml`, HEADER + stringify(fieldOf(ALERTS, 'spec'), { lineWidth: 0 })],
     [`${CHART}/generated/trickster-gateway.yaml`, configuration],
-    [`${CHART}/generated/https-policy.yaml`, HEADER + stringify(fieldOf(HTTPS_POLICY, 'spec'), { lineWidth: 0 })],
+    [
+      `${CHART}/generated/https-policy.yaml`,
+      HEADER + stringify(fieldOf(HTTPS_POLICY, 'spec'), { lineWidth: 0 }),
+    ],
     [`${CHART}/values.schema.json`, valuesSchema()],
   ]);
 }

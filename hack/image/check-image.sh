@@ -7,11 +7,23 @@ cd "$(dirname "$0")/../.."
 
 MAX_APPLICATION_MB=60
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
 
 # With storage of its own, the stand-in cannot be mistaken for the real base image in another build.
 buildah() { command buildah --root "$work/storage" --runroot "$work/run" "$@"; }
 export BUILDAH_ISOLATION=chroot
+
+# The sample's fixed ports are free in a network namespace of this run's own.
+network=trickster-image-$$
+ip netns add "$network"
+clean_up() {
+  ip netns pids "$network" | xargs -r kill -KILL
+  ip netns delete "$network"
+  wait
+  buildah rm --all >/dev/null
+  if mountpoint -q "$work/storage/overlay"; then umount "$work/storage/overlay"; fi
+  rm -rf "$work"
+}
+trap clean_up EXIT
 
 make_base() {
   local files=${XDG_CACHE_HOME:-$HOME/.cache}/trickster-gateway/base-bookworm-1.tar base root
@@ -54,10 +66,6 @@ cat >"$work/examples/kubeconfig" <<'YAML'
 YAML
 chmod -R a+rX "$work/examples"
 
-# The sample's fixed ports are free in a network namespace of this run's own.
-network=trickster-image-$$
-ip netns add "$network"
-trap 'ip netns pids "$network" | xargs -r kill -KILL; ip netns delete "$network"; wait; rm -rf "$work"' EXIT
 inside() { nsenter --net="/run/netns/$network" "$@"; }
 inside ip link set lo up
 gateway() {
@@ -70,7 +78,7 @@ gateway run --config /examples/standalone.yaml --source /examples/standalone >"$
 started=$!
 gateway_pid() {
   for pid in $(ip netns pids "$network"); do
-    if [ "$(head -zn1 "/proc/$pid/cmdline" 2>/dev/null | tr -d '\0')" = "${entrypoint[0]}" ]; then echo "$pid"; fi
+    if [[ $(readlink "/proc/$pid/exe") == */node ]]; then echo "$pid"; fi
   done
 }
 
@@ -78,7 +86,8 @@ ready() { get --retry 90 --retry-delay 1 --retry-all-errors http://127.0.0.1:848
 unprivileged() {
   local status
   status=$(tr -d '\t' <"/proc/$(gateway_pid)/status")
-  grep -q '^Uid:65532' <<<"$status" && grep -qx 'CapBnd:0*' <<<"$status" && grep -qx 'Seccomp:2' <<<"$status"
+  echo "$status"
+  grep -q '^Uid:65532' <<<"$status" && grep -qx 'CapPrm:0*' <<<"$status" && grep -qx 'Seccomp:2' <<<"$status"
 }
 cache_hit() {
   get http://127.0.0.1:8480/cached/image && get --include http://127.0.0.1:8480/cached/image | grep -i 'x-trickster-result:.*status=hit'

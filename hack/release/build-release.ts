@@ -72,7 +72,17 @@ function packagePlugin(downloadUrl: string): void {
   npm('ci', '--omit=optional', '--ignore-scripts', '--prefer-offline');
   execFileSync(process.execPath, [resolve('hack/image/prune-runtime.mjs')], { cwd: STAGED_PACKAGE });
   chmodSync(`${STAGED_PACKAGE}/${bin}`, 0o755);
-  run('tar', '-czf', `${OUTPUT}/${archive}`, '-C', STAGED_PACKAGE, 'LICENSE', 'package.json', 'dist', 'node_modules');
+  run(
+    'tar',
+    '-czf',
+    `${OUTPUT}/${archive}`,
+    '-C',
+    STAGED_PACKAGE,
+    'LICENSE',
+    'package.json',
+    'dist',
+    'node_modules',
+  );
   const platform = {
     selector: { matchExpressions: [{ key: 'os', operator: 'In', values: ['darwin', 'linux'] }] },
     uri: `${downloadUrl}/${archive}`,

@@ -351,7 +351,7 @@ spec:
                       enum:
                         - basic
                         - progressive
-                        - off
+                        - "off"
                     waitTimeout:
                       description: How long a collapsed request waits before it is sent to the backend itself. Defaults to the
                         request's own timeout.
@@ -554,7 +554,7 @@ spec:
                     - partial
                     - partial_start
                     - partial_end
-                    - off
+                    - "off"
                 resultHeader:
                   description: Whether clients receive the X-Trickster-Result header. Defaults to Expose.
                   type: string

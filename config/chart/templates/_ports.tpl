@@ -26,7 +26,7 @@
 {{- end }}
 
 {{- /*
-A strategic merge patch identifies a Service's ports by number alone (kubernetes/kubernetes#105610), so it corrupts a number
+A strategic merge patch identifies a Service's ports by number alone (kubernetes/kubernetes#105610), so it can corrupt a number
 that has, or is to have, two protocols. This fails such an upgrade while it is rendered, before anything has changed.
 A template cannot see Helm's flags. The confirmation names a revision, so that it has no effect when values are reused.
 */ -}}
@@ -44,7 +44,7 @@ A template cannot see Helm's flags. The confirmation names a revision, so that i
 {{- $old := get $before $number }}
 {{- if and (not $isServerSide) (ne $old $new) (or (contains "+" $old) (contains "+" $new) (eq $number "443")) }}
 {{- $flags := printf "%s --set service.replaceInRevision=%d" (ternary "--force" "--force-replace" $isHelm3) $.Release.Revision }}
-{{- fail (printf "\n\nThis upgrade changes port %s of Service %s from %s to %s. Helm's patch would lose a protocol and stop its traffic, so nothing was changed.\nTo replace the Service's ports instead, repeat the command with:\n\n  %s\n\nSee docs/guides/http3.md." $number $live.metadata.name ($old | default "unused") $new $flags) }}
+{{- fail (printf "\n\nThis upgrade changes port %s of Service %s from %s to %s. Helm's patch can lose a protocol and stop its traffic, so nothing was changed.\nTo replace the Service's ports instead, repeat the command with:\n\n  %s\n\nSee docs/guides/http3.md." $number $live.metadata.name ($old | default "unused") $new $flags) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -27,7 +27,11 @@ export function telemetryModule(version: string, options$: BehaviorSubject<Optio
     bind(TOKENS.Metrics)
       .toDynamicValue(() => {
         const metrics = new PrometheusMetrics();
-        metrics.set('buildInfo', 1, { version, nodeversion: process.version, opensslversion: process.versions.openssl });
+        metrics.set('buildInfo', 1, {
+          version,
+          nodeversion: process.version,
+          opensslversion: process.versions.openssl,
+        });
         return metrics;
       })
       .inSingletonScope();

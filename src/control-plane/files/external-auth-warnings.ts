@@ -46,6 +46,9 @@ function filterListsOf(object: AnyObject): readonly FilterList[] {
   if (!isOfKind('HTTPRoute', object)) return [];
   return object.spec.rules.flatMap(({ filters, backendRefs = [] }, rule): FilterList[] => [
     [`spec.rules[${rule}].filters`, filters],
-    ...backendRefs.map((ref, index): FilterList => [`spec.rules[${rule}].backendRefs[${index}].filters`, ref.filters]),
+    ...backendRefs.map((ref, index): FilterList => [
+      `spec.rules[${rule}].backendRefs[${index}].filters`,
+      ref.filters,
+    ]),
   ]);
 }

@@ -23,7 +23,8 @@ export class HttpExchangeRunner implements ExchangeRunner, BackgroundFetcher {
   }
 
   begin(stream: DownstreamStream, head: RequestHead, chunk: BodyChunk): InboundExchange {
-    const client = stream.context.offersHttp3 === undefined ? stream : new AdvertisingStream(stream, head.authority);
+    const client =
+      stream.context.offersHttp3 === undefined ? stream : new AdvertisingStream(stream, head.authority);
     const exchange = new HttpExchange(this.#services, client, head, chunk);
     exchange.begin();
     return exchange;

@@ -211,7 +211,8 @@ function http3OfferOf(
   { hostname }: Server,
 ): () => boolean {
   return () =>
-    runtime(listener)?.tlsServers.find(hostname)?.server.tls?.http3 === true && offersHttp3?.(listener) === true;
+    runtime(listener)?.tlsServers.find(hostname)?.server.tls?.http3 === true &&
+    offersHttp3?.(listener) === true;
 }
 
 /** A TLS connection until its handshake has ended. */
@@ -273,7 +274,8 @@ class TlsGreeting extends Timer implements ConnectionHandler, Evictable {
       return;
     }
     const server = this.#chosen?.server;
-    const offersHttp3 = server?.tls?.http3 && http3OfferOf(this.#services, this.#runtime.listener.key, server);
+    const offersHttp3 =
+      server?.tls?.http3 && http3OfferOf(this.#services, this.#runtime.listener.key, server);
     const context = contextOf(this.#runtime, this.#connection, this.#peer, { server, offersHttp3 });
     if (this.#connection.alpn === 'h2') servers.http2(this.#connection, context, NOTHING);
     else servers.http1(this.#connection, context, NOTHING);

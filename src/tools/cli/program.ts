@@ -217,7 +217,9 @@ function addOperatorCommands(program: Command): void {
     .command('version')
     .description('print the version')
     .action(() => {
-      process.stdout.write(`trickster-gateway ${productVersion()} (Node ${process.version}, OpenSSL ${process.versions.openssl})\n`);
+      process.stdout.write(
+        `trickster-gateway ${productVersion()} (Node ${process.version}, OpenSSL ${process.versions.openssl})\n`,
+      );
     });
 }
 

@@ -5,7 +5,11 @@ import { AccessFixture } from '../../support/access/access-fixture.js';
 
 const filter = (allowedResponseHeaders?: readonly string[]): object => ({
   type: 'ExternalAuth',
-  externalAuth: { protocol: 'HTTP', backendRef: { name: 'auth', port: 80 }, http: { allowedResponseHeaders } },
+  externalAuth: {
+    protocol: 'HTTP',
+    backendRef: { name: 'auth', port: 80 },
+    http: { allowedResponseHeaders },
+  },
 });
 
 describe('allowedResponseHeaders of an ExternalAuth filter', function () {
@@ -17,7 +21,10 @@ describe('allowedResponseHeaders of an ExternalAuth filter', function () {
   );
   gateway.route('empty', [{ filters: [filter()] }]);
   gateway.route('listed', [{ filters: [filter(['X-Role', 'X-Hop'])] }]);
-  gateway.route('control', [{ filters: [filter(['X-Role', 'Expect'])] }, { matches: [{ path: { value: '/other' } }] }]);
+  gateway.route('control', [
+    { filters: [filter(['X-Role', 'Expect'])] },
+    { matches: [{ path: { value: '/other' } }] },
+  ]);
   before(() => gateway.start());
   after(() => gateway.stop());
 
@@ -38,7 +45,9 @@ describe('allowedResponseHeaders of an ExternalAuth filter', function () {
 
 describe('validate, for ExternalAuth filters', () => {
   const LOCATIONS = {
-    'spec.listeners[0].filters.requests[0]': (one: object) => ({ listener: { filters: { requests: [one] } } }),
+    'spec.listeners[0].filters.requests[0]': (one: object) => ({
+      listener: { filters: { requests: [one] } },
+    }),
     'spec.rules[0].filters[0]': (one: object) => ({ rule: { filters: [one] } }),
     'spec.rules[0].backendRefs[0].filters[0]': (one: object) => ({
       rule: { backendRefs: [{ name: 'auth', port: 80, filters: [one] }] },

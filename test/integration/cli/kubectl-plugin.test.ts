@@ -152,7 +152,9 @@ describe('kubectl trickster', function () {
 
   it('reports the whole error of a credential plugin, without repetitions', async () => {
     const { exitCode, stderr } = await run('status', '--context', 'expired');
-    expect(stderr).to.include('kubectl get failed: Your session has expired.\nUnable to connect: exec failed');
+    expect(stderr).to.include(
+      'kubectl get failed: Your session has expired.\nUnable to connect: exec failed',
+    );
     expect(exitCode).to.equal(3);
   });
 
@@ -160,7 +162,9 @@ describe('kubectl trickster', function () {
     const versions = { current: productVersion(), newer: '100.0.0', older: '0.0.9', oldest: undefined };
     const servers = Object.entries(versions).map(async ([name, version]) => {
       const server = createServer((_, response) =>
-        response.writeHead(version === undefined ? 404 : 200).end(JSON.stringify({ replicas: [{ version }] })),
+        response
+          .writeHead(version === undefined ? 404 : 200)
+          .end(JSON.stringify({ replicas: [{ version }] })),
       );
       const port = await freePort();
       await once(server.listen(port, '127.0.0.1'), 'listening');

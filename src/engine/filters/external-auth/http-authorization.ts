@@ -85,11 +85,7 @@ export class HttpAuthorization implements RequestStep {
   }
 }
 
-function settle(
-  exchange: Exchange,
-  outcome: ServiceResponse | ServiceFault,
-  names: readonly string[],
-): void {
+function settle(exchange: Exchange, outcome: ServiceResponse | ServiceFault, names: readonly string[]): void {
   if ('detail' in outcome) {
     refuse(exchange, outcome.status, outcome.detail);
     return;

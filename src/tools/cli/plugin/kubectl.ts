@@ -50,7 +50,13 @@ export class Kubectl {
 
   /** Forwards a free loopback port to a pod. Rejects with kubectl's message. */
   portForward(namespace: string, pod: string, port: number): Promise<PortForward> {
-    const call = this.#start(['port-forward', `--namespace=${namespace}`, '--address=127.0.0.1', `pod/${pod}`, `:${port}`]);
+    const call = this.#start([
+      'port-forward',
+      `--namespace=${namespace}`,
+      '--address=127.0.0.1',
+      `pod/${pod}`,
+      `:${port}`,
+    ]);
     return new Promise<PortForward>((resolve, reject) => {
       let output = '';
       // kubectl prints a line for each connection, so its output is read for as long as it runs.
@@ -151,8 +157,12 @@ class KubectlCall {
   }
 
   readonly #showPrompt = (): void => {
-    const isOwn = (line: string): boolean => LOG_LINE.test(line) || /^(?:error: |Error from server)/.test(line);
-    const prompt = this.#unshown.split(/(?<=\n)/).filter((line) => !isOwn(line)).join('');
+    const isOwn = (line: string): boolean =>
+      LOG_LINE.test(line) || /^(?:error: |Error from server)/.test(line);
+    const prompt = this.#unshown
+      .split(/(?<=\n)/)
+      .filter((line) => !isOwn(line))
+      .join('');
     [this.#unshown, this.#promptTimer] = ['', undefined];
     if (prompt === '') return;
     process.stderr.write(prompt);

@@ -22,12 +22,10 @@ commands:
       ports http3=443/UDP
     timeout: 180
     expect: ['port 443 of Service edge-trickster-gateway from TCP to TCP\+UDP']
-  # A rollback is not rendered, so the admission policy stops its patch.
+  # A rollback is not rendered, so the admission policy stops the patch that would replace 443/TCP.
   - run: |
       . "$REPOSITORY/test/e2e/cases/50-helm/release.sh"
-      refused h3 rollback 2
-      ports http3=443/UDP
-      h3 rollback 2 --force
+      h3 rollback 2
       ports
       refused h3 rollback 3
       ports

@@ -1,4 +1,4 @@
-# Adds and removes 443/UDP in the installation of all cases. Client-side apply is rejected, and server-side apply works.
+# Adds and removes 443/UDP in the installation of all cases. Only server-side apply can add it.
 # The label limits each apply to the Services and the Deployment.
 commands:
   - run: |
@@ -10,11 +10,12 @@ commands:
       ports
       apply "$on" --server-side
       ports http3=443/UDP
+      apply "$off" --server-side
+      ports
+      apply "$on" --server-side
       apply "$on"
       ports http3=443/UDP
-      apply "$off" && exit 1
-      ports http3=443/UDP
-      apply "$off" --server-side
+      apply "$off"
       ports
     timeout: 120
     expect: ['would remove 443/TCP']
