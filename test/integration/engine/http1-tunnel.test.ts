@@ -177,6 +177,29 @@ fixtureSuite('HTTP/1.1 tunnels', ({ start, startFixture }) => {
     await isEmpty(fixture);
   });
 
+  it('passes a reset by the backend on as a reset', async () => {
+    const { client, backend } = await openTunnel();
+    backend.socket.resetAndDestroy();
+    await until(() => client.ended);
+    expect(client.error).to.equal('ECONNRESET');
+  });
+
+  it('resets an HTTP/1.0 client whose body is cut by a shutdown', async () => {
+    const fixture = await startFixture({});
+    const origin = await start((connection) => {
+      connection.onRequest(() => {
+        connection.send('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\npart\r\n');
+      });
+    });
+    fixture.route('/', [origin.port]);
+    const client = await fixture.client();
+    client.send('GET / HTTP/1.0\r\nHost: a\r\n\r\n');
+    await client.until(() => client.text.endsWith('part'));
+    fixture.server.close();
+    await until(() => client.ended);
+    expect(client.error).to.equal('ECONNRESET');
+  });
+
   it('a backend that breaks off is seen by the client', async () => {
     const { fixture, client, backend } = await openTunnel();
     backend.send('x');

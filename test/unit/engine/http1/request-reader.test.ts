@@ -72,6 +72,23 @@ const GET = 'GET / HTTP/1.1\r\nhost: a.test\r\n\r\n';
 const post = (fields: string): string => `POST / HTTP/1.1\r\nhost: a.test\r\n${fields}\r\n\r\n`;
 
 describe('RequestReader', () => {
+  it('does not read the next request into the buffer that a backend still sends the body from', () => {
+    const { reader, worker, read } = setUp();
+    read(post('content-length: 4'));
+    reader.buffer.take();
+    const next = reader.next.bind(reader);
+    // The exchange returns `PENDING` for the chunk.
+    reader.next = (mayBegin) => {
+      const event = next(mayBegin);
+      if (event === BODY) reader.buffer.borrowed = true;
+      return event;
+    };
+    read('body');
+    const pending = worker.chunk.view();
+    read(GET);
+    expect(pending.toString()).to.equal('body');
+  });
+
   it('keeps what comes ahead of its turn', () => {
     const { reader, read, goOn } = setUp();
     expect(read(GET + GET)).to.deep.equal([REQUEST, '', NOTHING]);
