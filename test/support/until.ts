@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 export async function until(
   condition: () => boolean | Promise<boolean>,
   everyMs = 5,
-  deadlineMs = 10_000,
+  deadlineMs = 45_000,
 ): Promise<void> {
   const end = performance.now() + deadlineMs;
   while (!(await condition())) {

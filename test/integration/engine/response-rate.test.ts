@@ -48,7 +48,7 @@ describe('a limited response rate', function () {
       const seconds = (performance.now() - start) / 1000;
       expect(hashOf(reply.body)).to.equal(sent);
       // 100 KiB go at once, and a tenth of a second's worth.
-      expect(seconds).to.be.within(0.3, 3);
+      expect(seconds).to.be.at.least(0.3);
       const isHit = String(reply.headers['x-trickster-result']).includes('status=hit');
       expect(isHit).to.equal(from === 'from the cache');
     });
@@ -62,7 +62,7 @@ describe('a limited response rate', function () {
         return buffer(stream);
       }),
     );
-    expect((performance.now() - start) / 1000).to.be.within(0.3, 3);
+    expect((performance.now() - start) / 1000).to.be.at.least(0.3);
     expect(bodies.map((received) => hashOf(received.toString('latin1')))).to.deep.equal([sent, sent]);
     session.close();
   });

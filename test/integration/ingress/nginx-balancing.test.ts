@@ -32,7 +32,8 @@ describe('balancing of ingress-nginx', function () {
 
   const responsesOf = async (sendRequest: (index: number) => Promise<{ readonly body: string }>) => {
     const responses = [];
-    for (let index = 0; index < 24; index += 1) responses.push((await sendRequest(index)).body);
+    // The endpoints have random ports. With this many values, none is left out by chance.
+    for (let index = 0; index < 60; index += 1) responses.push((await sendRequest(index)).body);
     return new Set(responses).size;
   };
 

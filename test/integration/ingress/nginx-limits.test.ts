@@ -44,7 +44,10 @@ describe('limits of ingress-nginx', function () {
   };
 
   it('answer 503 to who has used up the burst, which comes after a request in time', async () => {
-    expect(await statusesOf(perSecond, 5)).to.deep.equal([200, 200, 200, 200, 503]);
+    const begun = performance.now();
+    const allowed = (await statusesOf(perSecond, 20)).indexOf(503);
+    // Each second that the requests take allows one more.
+    expect(allowed).to.be.within(4, 4 + Math.floor((performance.now() - begun) / 1000));
     expect(await statusesOf(perMinute, 7)).to.deep.equal([200, 200, 200, 200, 200, 200, 503]);
   });
 

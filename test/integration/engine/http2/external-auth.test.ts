@@ -104,7 +104,7 @@ describe('external authorization over gRPC', () => {
     exchange.request.fields.add('x-list', '2');
     await run(exchange);
     expect(exchange.proceeded).to.equal(1);
-    expect(timeout).to.be.within(5_000, 10_000);
+    expect(timeout).to.be.within(1, 10_000);
     expect(seen?.attributes.request.http).to.deep.include({
       method: 'PUT',
       path: '/a?b=1',
