@@ -33,7 +33,8 @@ export function createCountMemory(isKeyed: boolean): SharedArrayBuffer {
   const buckets = isKeyed ? MAX_BUCKETS : 1;
   const memory = new SharedArrayBuffer((HEADER + buckets * WAYS * ENTRY) * Int32Array.BYTES_PER_ELEMENT);
   // With a known seed, an attacker could find keys that share a counter.
-  crypto.getRandomValues(new Int32Array(memory, SEED_A * Int32Array.BYTES_PER_ELEMENT, 2));
+  // getRandomValues rejects shared memory.
+  new Int32Array(memory).set(crypto.getRandomValues(new Int32Array(2)), SEED_A);
   return memory;
 }
 
