@@ -130,7 +130,8 @@ describe('Endpoints that are watched', function () {
     await origins[0]!.become('failing');
     const startedAt = performance.now();
     let failed = 0;
-    while (failed < 5 || performance.now() - startedAt < 1_500) if ((await sendRequest()).status === 500) failed++;
+    while (failed < 5 || performance.now() - startedAt < 1_500)
+      if ((await sendRequest()).status === 500) failed++;
     // 50, 100, 200, 400, 800 ms: one error for each return.
     expect(failed).to.be.at.most(10);
   });

@@ -29,7 +29,7 @@ describe('limits of ingress-nginx', function () {
   });
   const overall = fixture.ingress(
     'overall',
-    '{global-rate-limit: 2, global-rate-limit-window: 1m, global-rate-limit-key: "$http_x_tenant"}',
+    '{global-rate-limit: 2, global-rate-limit-window: 24h, global-rate-limit-key: "$http_x_tenant"}',
   );
   const unlimited = fixture.ingress('unlimited', '{global-rate-limit: 2, global-rate-limit-key: "$msec"}');
   const unread = fixture.ingress('unread', 'limit-rps: many');
