@@ -57,6 +57,8 @@ export class ObjectCache implements ResponseCache {
   readonly #fetches: BackendFetches;
   readonly #collapsing: CollapsedForwarding;
   readonly #slices: SliceServer | undefined;
+  /** The requests that have already found a body on disk to be lost. */
+  readonly #readmitted = new WeakSet<Exchange>();
 
   constructor(options: ObjectCacheOptions) {
     const { background, timers, now = Date.now, sharedTable = OWN_TABLE } = options;
@@ -66,7 +68,7 @@ export class ObjectCache implements ResponseCache {
     this.#plans = new CachePlans(options);
     this.#now = now;
     const encoded = new EncodedVariants(now, sharedTable);
-    const hits = new HitServer(encoded);
+    const hits = new HitServer({ encoded, background, readmit: this.#readmit });
     this.#hits = hits;
     const serve = (request: CacheRequest, stored: StoredObject): boolean =>
       this.#serveStored(request, stored, { usability: 'fresh', nowMs: now() });
@@ -187,6 +189,17 @@ export class ObjectCache implements ResponseCache {
     const key = this.#variants.keyNowOf(request);
     if (this.#sendResponse({ ...request, key }) === FETCH) request.exchange.forward();
   }
+
+  /** After a second lost body, the request bypasses the cache, so that a failing disk cannot keep it in a loop. */
+  readonly #readmit = (exchange: Exchange): void => {
+    const { route, backend } = exchange;
+    if (!route || !backend?.policy) return;
+    const verdict = this.#readmitted.has(exchange)
+      ? this.#pass(exchange, new BypassTap(this.#plans.of(route.rule, backend, backend.policy), 'miss'))
+      : this.admit(exchange);
+    this.#readmitted.add(exchange);
+    if (verdict !== TAKEN) exchange.forward();
+  };
 
   #pass(exchange: Exchange, tap: BypassTap): CacheVerdict {
     exchange.tap = tap;

@@ -124,7 +124,7 @@ export interface ResponseSource {
   /** The rest of the response is no longer needed. */
   cancel(): void;
   /** Set if the whole body is in a cache. */
-  readonly stored?: StoredBody;
+  readonly stored?: StoredBody | undefined;
 }
 
 /** A body in a cache, which can keep compressed copies of it. Its methods are for use before the head is sent. */

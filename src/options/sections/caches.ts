@@ -65,6 +65,8 @@ export interface CacheOptions {
   readonly tier?: TierOptions;
 }
 
+const MAX_OBJECT_BYTES_IN_MEMORY = 8 * 1024 * 1024;
+
 const memorySection = section(
   {
     max_size_bytes: Type.Optional(
@@ -87,16 +89,20 @@ const cacheSection = section(
     filesystem: filesystemSection,
     index: indexSection,
     redis: redisSection,
-    max_object_size_bytes: value(sizeFrom(0), {
-      default: 8_388_608,
-      meaning:
-        'Larger responses are streamed instead of cached. Range requests for them are cached in slices.',
-    }),
+    max_object_size_bytes: Type.Optional(
+      value(sizeFrom(0), {
+        otherwise: '8 MiB; with `filesystem`, 85% of its size limit',
+        meaning:
+          'Larger responses are streamed instead of cached. Range requests for them are cached in slices.',
+      }),
+    ),
   },
-  ({ provider, memory, filesystem, index, redis, max_object_size_bytes }): CacheOptions => ({
+  ({ provider, memory, filesystem, index, redis, max_object_size_bytes: maxObjectBytes }): CacheOptions => ({
     ...memory,
-    maxObjectSizeBytes: max_object_size_bytes,
-    ...(provider === 'filesystem' && { tier: { ...filesystem, ...index } }),
+    maxObjectSizeBytes: maxObjectBytes ?? MAX_OBJECT_BYTES_IN_MEMORY,
+    ...(provider === 'filesystem' && {
+      tier: { ...filesystem, ...index, ...(maxObjectBytes !== undefined && { maxObjectBytes }) },
+    }),
     ...(provider === 'redis' && { tier: redis }),
   }),
 );

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { pino } from 'pino';
 
 import { FilesTier } from '../../../src/engine/cache/tiers/files/files-tier.js';
-import { ObjectFile } from '../../../src/engine/cache/tiers/files/object-file.js';
+import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
 
@@ -85,7 +85,7 @@ describe('files below memory that cannot be used', () => {
     const first = open();
     await expectInUse(first);
     rmSync(folder.at('cache'), { recursive: true });
-    await until(() => existsSync(folder.at('cache/default.v1.db')));
+    await until(() => existsSync(folder.at('cache/default.v2/index.db')));
     await expectInUse(first);
     await first.close();
     expect(await open().read(ADDRESS)).to.deep.equal(BYTES);
@@ -97,14 +97,14 @@ describe('files below memory that cannot be used', () => {
     const other = { key: 'other', uri: 'http://a.test/other' };
     await expectInUse(first);
     await first.write(other, { bytes: BYTES, usefulMs: 60_000 });
-    const original = Object.getOwnPropertyDescriptor(ObjectFile.prototype, 'write')!;
-    ObjectFile.prototype.write = () => {
+    const original = Object.getOwnPropertyDescriptor(DiskStore.prototype, 'write')!;
+    DiskStore.prototype.write = () => {
       throw Object.assign(new Error('database or disk is full'), { errcode: 13 });
     };
     const failure: unknown = await first
       .write(ADDRESS, { bytes: Buffer.from('newer'), usefulMs: 60_000 })
       .catch((error: unknown) => error);
-    Object.defineProperty(ObjectFile.prototype, 'write', original);
+    Object.defineProperty(DiskStore.prototype, 'write', original);
     expect(failure).to.be.an('error');
     expect(first.problem).to.contain('no space left');
     await first.close();
@@ -126,9 +126,11 @@ describe('files below memory that cannot be used', () => {
     const first = open();
     await expectInUse(first);
     await first.purge({ by: 'tag', value: 'marker', isSoft: false, atMs: 1_700_000_000_000 });
-    expect(statSync(folder.at('cache/default.v1.db-wal')).size, 'nothing depends on the log').to.equal(0);
+    expect(statSync(folder.at('cache/default.v2/index.db-wal')).size, 'nothing depends on the log').to.equal(
+      0,
+    );
     await first.close();
-    const intact = readFileSync(folder.at('cache/default.v1.db'));
+    const intact = readFileSync(folder.at('cache/default.v2/index.db'));
     const row = intact.lastIndexOf(
       '{"by":"tag"',
       intact.indexOf('{"by":"tag","value":"marker","isSoft":false,"atMs"') - 1,
@@ -136,7 +138,7 @@ describe('files below memory that cannot be used', () => {
     for (let at = row; at < row + 112; at += 5) {
       const damaged = Buffer.from(intact);
       damaged[at] = damaged[at]! ^ 1;
-      writeFileSync(folder.at('cache/default.v1.db'), damaged);
+      writeFileSync(folder.at('cache/default.v2/index.db'), damaged);
       const tier = open();
       expect(tier.problem, `byte ${at - row}`).to.contain('damaged');
       expect(await tier.read(ADDRESS)).to.equal(undefined);
@@ -148,12 +150,12 @@ describe('files below memory that cannot be used', () => {
     const first = open();
     await expectInUse(first);
     await first.close();
-    const path = folder.at('cache/default.v1.db');
+    const path = folder.at('cache/default.v2/index.db');
     const database = new DatabaseSync(path);
     const index = database.prepare("SELECT rootpage FROM sqlite_master WHERE name = 'objects_by_uri'").get();
     database.close();
     const bytes = readFileSync(path);
-    const lastOfHash = Number(index?.['rootpage']) * 16 * 1024 - 1;
+    const lastOfHash = Number(index?.['rootpage']) * 4096 - 1;
     bytes[lastOfHash] = bytes[lastOfHash]! ^ 1;
     writeFileSync(path, bytes);
     const second = open();
@@ -162,7 +164,7 @@ describe('files below memory that cannot be used', () => {
   });
 
   it('because they are damaged are made anew', async () => {
-    folder.write('cache/default.v1.db', 'nonsense '.repeat(10_000));
+    folder.write('cache/default.v2/index.db', 'nonsense '.repeat(10_000));
     const tier = open();
     expect(problems).to.deep.equal(['the cache file is damaged, starting with an empty one']);
     await expectInUse(tier);

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 import { expect } from 'chai';
 
-import { ObjectFile } from '../../../src/engine/cache/tiers/files/object-file.js';
+import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { decodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import { type Change, FILE_KEYS, versionedBody } from '../../support/engine/killed/versioned-body.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
@@ -52,14 +52,12 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
         if (left-- < 0) child.kill('SIGKILL');
       });
       await once(lines, 'close');
-      const file = new ObjectFile({
-        path: `${path}/default.v1.db`,
-        maxBytes: 64 * 1024 * 1024,
-        isInMemory: () => false,
-      });
+      const users = { isOpen: () => false, isInUse: () => false, withdraw: () => undefined };
+      const file = new DiskStore({ base: `${path}/default`, maxBytes: 64 * 1024 * 1024, users });
+      file.start();
       for (let index = 0; index < FILE_KEYS; index++) {
         const key = `k${String(index)}`;
-        const bytes = file.read({ key, uri: '' }, 0);
+        const bytes = file.read({ key, uri: '' });
         const record = bytes && decodeRecord(key, bytes);
         const version = Number(record?.response.etag ?? 0);
         const expected = [done.get(key) ?? 0, begun.get(key) ?? 0].map((each) => (each % 8 === 0 ? 0 : each));

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { gunzipSync } from 'node:zlib';
 
@@ -7,12 +7,14 @@ import { Redis } from 'ioredis';
 
 import type { Purge } from '../../../src/engine/cache/stores/purge.js';
 import { FilesTier } from '../../../src/engine/cache/tiers/files/files-tier.js';
-import { FILE_VERSION } from '../../../src/engine/cache/tiers/files/object-file.js';
+import { FileVerifier } from '../../../src/engine/cache/tiers/files/checksums.js';
+import { FILE_VERSION } from '../../../src/engine/cache/tiers/files/disk-index.js';
+import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { REDIS_VERSION } from '../../../src/engine/cache/tiers/redis/redis-keys.js';
 import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
 import type { BackingEvents } from '../../../src/engine/cache/tiers/tier-backing.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
-import { WRITTEN_RECORDS } from '../../support/engine/stored-samples.js';
+import { SAMPLE_RESPONSE, WRITTEN_RECORDS } from '../../support/engine/stored-samples.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
 import { until } from '../../support/until.js';
@@ -59,16 +61,66 @@ describe('stored data (whoever changes it raises the version, and names the comm
       await tier.close();
     });
 
-    it('have the tables that are made today', async () => {
-      folder.write('old/default.v1.db', sample);
-      await open('new', listen().events).close();
-      const [old, today] = ['old/default.v1.db', `new/default.v${String(FILE_VERSION)}.db`].map((name) => {
-        const database = new DatabaseSync(folder.at(name), { readOnly: true });
-        const tables = database.prepare('SELECT name, sql FROM sqlite_master ORDER BY name').all();
-        database.close();
-        return tables;
-      });
-      expect(today).to.deep.equal(old);
+    it('move to version 2 with their purges', async () => {
+      folder.write('moved/default.v1.db', sample);
+      const first = open('moved', listen().events);
+      await until(() => !existsSync(folder.at('moved/default.v1.db')));
+      await first.close();
+      const { purges, events } = listen();
+      const second = open('moved', events);
+      expect([second.usage.objects, await second.read(ADDRESS), purges]).to.deep.equal([1, RECORD, [PURGE]]);
+      await second.close();
+    });
+
+    it('are not moved while an earlier release uses them', async () => {
+      folder.write('locked/default.v1.db', sample);
+      const earlier = new DatabaseSync(folder.at('locked/default.v1.db'));
+      earlier.exec('PRAGMA locking_mode = EXCLUSIVE; BEGIN IMMEDIATE; COMMIT');
+      const tier = open('locked', listen().events);
+      expect(tier.problem).to.contain('another process');
+      earlier.close();
+      await until(async () => (await tier.read(ADDRESS))?.equals(RECORD) === true);
+      await tier.close();
+    });
+
+    it('replace the files of version 2 after a rollback, whose purges those have missed', async () => {
+      const other = { key: 'other', uri: 'https://a.test/other' };
+      const before = open('rollback', listen().events);
+      await before.write(other, { bytes: RECORD, usefulMs: 60_000 });
+      await before.close();
+      folder.write('rollback/default.v1.db', sample);
+      const after = open('rollback', listen().events);
+      expect([await after.read(other), await after.read(ADDRESS)]).to.deep.equal([undefined, RECORD]);
+      await after.close();
+    });
+  });
+
+  describe('files of version 2', () => {
+    const folder = new TemporaryDirectory();
+
+    after(() => {
+      folder.remove();
+    });
+
+    it('are read: a record, a body in a segment, a body in a file of its own, and a purge', async () => {
+      expect(FILE_VERSION).to.equal(2);
+      const sample = gunzipSync(
+        readFileSync(new URL('../../support/engine/stored-v2.json.gz', import.meta.url)),
+      );
+      for (const [name, content] of Object.entries(JSON.parse(sample.toString()) as Record<string, string>))
+        folder.write(`default.v2/${name}`, Buffer.from(content, 'base64'));
+      const users = { isOpen: () => false, isInUse: () => false, withdraw: () => undefined };
+      const store = new DiskStore({ base: folder.at('default'), maxBytes: 64 * 1024 * 1024, users });
+      expect(store.start()).to.deep.equal([PURGE]);
+      expect(store.read(ADDRESS)).to.deep.equal(RECORD);
+      for (const key of ['in segment', 'own file']) {
+        const found = store.find({ ...ADDRESS, key });
+        expect(found?.response, key).to.deep.equal(SAMPLE_RESPONSE);
+        expect(found && String(store.files.read(found.location, 4)), key).to.equal('body');
+      }
+      const unverified = store.find({ ...ADDRESS, key: 'own file' })?.unverified;
+      expect(unverified && (await new FileVerifier().verify(unverified, () => undefined))).to.equal(true);
+      store.close();
     });
   });
 

@@ -39,6 +39,7 @@ interface CachingPoolOptions {
   readonly policy?: Partial<CachePolicy>;
   readonly maxSizeBytes?: number;
   readonly compression?: Compression;
+  readonly transport?: 'epoll' | 'handle' | 'net';
   /** The second tier. */
   readonly tier?: TierOptions;
   /** Before every request. */
@@ -60,7 +61,7 @@ export class CachingPool {
     this.pool = new WorkerPool({
       workers: options.workers,
       dataPlane: {
-        transport: 'auto',
+        transport: options.transport ?? 'auto',
         logLevel: 'silent',
         reusePort: true,
         caches: {

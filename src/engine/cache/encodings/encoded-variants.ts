@@ -4,7 +4,7 @@
  * A variant is an ordinary object under a key of its own. It has the URI, tags and times of its source, so purges, eviction
  * and the second tier treat it like any other. It is used only while its source is the response that it was made from.
  */
-import type { Transform } from 'node:stream';
+import { pipeline, type Transform } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 
 import type { ContentCoding } from '../../../shared/ir/http.js';
@@ -17,6 +17,8 @@ import { RecentKeys } from '../keys/recent-keys.js';
 import { isGzip, type StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { BodyWriter, CacheStore, StoredObject } from '../stores/cache-store.js';
+import { MAX_VIEW_BYTES } from '../stores/limits.js';
+import { BodyReference, COMPLETE } from '../tiers/files/body-reference.js';
 
 /** `identity` is the decompressed form of a gzip body. */
 type VariantCoding = ContentCoding | 'identity';
@@ -50,16 +52,39 @@ async function transcode(work: Transcoding): Promise<'stored' | 'skipped' | 'fai
   if (!body) return 'skipped';
   const memory = new MemoryLease('compression', source.response.namespace);
   try {
+    if (source.placement === 'disk' && new BodyReference(body).state !== COMPLETE) return 'skipped';
     if (!memory.grow(CODEC_BYTES[coding])) return 'skipped';
     const writer = store.begin(key, { length: undefined, since });
     if (!writer) return 'failed';
     const codec = coding === 'identity' ? createGunzip({ chunkSize: 64 * 1024 }) : ENCODERS[coding].stored();
-    const length = await pour(codec.end(body), writer);
+    if (source.placement !== 'disk') codec.end(body);
+    // A failure also ends the codec, where `pour` sees it.
+    else pipeline(readBody(store, new BodyReference(body)), codec, () => undefined);
+    const length = await pour(codec, writer);
     if (length === undefined) return 'failed';
     return writer.commit(describe(length)) ? 'stored' : 'skipped';
   } finally {
     memory.release();
     store.release(source, body);
+  }
+}
+
+async function* readBody(
+  { files }: CacheStore,
+  { file: id, offset, available }: BodyReference,
+): AsyncIterable<Buffer> {
+  const use = files?.acquire(id);
+  try {
+    const file = await use?.opened;
+    for (let at = 0; at < available;) {
+      const buffer = Buffer.allocUnsafeSlow(Math.min(MAX_VIEW_BYTES, available - at));
+      const length = await file?.read(buffer, offset + at, buffer.length);
+      if (!length) throw new Error('the cached body cannot be read');
+      at += length;
+      yield buffer.subarray(0, length);
+    }
+  } finally {
+    if (use) files?.release(use);
   }
 }
 
@@ -112,7 +137,8 @@ export class EncodedVariants {
    */
   create(store: CacheStore, source: StoredObject, coding: VariantCoding, done: () => void): boolean {
     const key = keyOf(source, coding);
-    if (!key || this.#failed.has(key.text, this.#now())) return false;
+    if (!key || source.response.length > store.maxObjectBytes || this.#failed.has(key.text, this.#now()))
+      return false;
     const waiting = this.#jobs.get(key.text);
     if (waiting) waiting.push(done);
     else if (this.#jobs.size >= MAX_JOBS) return false;

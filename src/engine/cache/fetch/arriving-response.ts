@@ -1,7 +1,10 @@
+import type { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { CacheRequest } from '../cache-request.js';
+import { FileFill, type FillEvents } from '../disk/file-fill.js';
+import { FilledObject, isDownload } from '../disk/fill-target.js';
 import { describeResponse } from '../admin/describe-response.js';
 import { assess } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
@@ -18,24 +21,41 @@ export interface ArrivalTerms {
   readonly since: number;
 }
 
-/** A response that is being stored. Its body is written to the store while it is forwarded. */
+/** With a disk tier, a larger body is written straight to a file. */
+const MAX_MEMORY_BYTES = 1024 * 1024;
+
+/** What is known about a response before its body. */
+interface Arrival {
+  readonly description: Omit<StoredResponse, 'length'>;
+  /** Undefined if it is not known in advance. */
+  readonly length: number | undefined;
+  readonly maxBytes: number;
+  readonly since: number;
+}
+
+/** A response that is being stored. Its body is written to memory while it is forwarded, or handed to a {@link FileFill}. */
 export class ArrivingResponse {
   readonly description: Omit<StoredResponse, 'length'>;
   readonly #request: CacheRequest;
-  readonly #writer: BodyWriter;
-  readonly #maxBytes: number;
+  readonly #arrival: Arrival;
+  #writer: BodyWriter | undefined;
+  /** Set once the disk tier has admitted the body. */
+  #fillMemory: MemoryLease | undefined;
   #written = 0;
 
-  private constructor(
-    request: CacheRequest,
-    description: Omit<StoredResponse, 'length'>,
-    writer: BodyWriter,
-    maxBytes: number,
-  ) {
+  private constructor(request: CacheRequest, arrival: Arrival) {
     this.#request = request;
-    this.description = description;
-    this.#writer = writer;
-    this.#maxBytes = maxBytes;
+    this.#arrival = arrival;
+    this.description = arrival.description;
+  }
+
+  /** The number of bytes in memory. */
+  get written(): number {
+    return this.#written;
+  }
+
+  get isDownload(): boolean {
+    return isDownload({ description: this.description, length: this.#arrival.length ?? -1 });
   }
 
   /** Starts storing the response, or returns the reason why it is not stored. */
@@ -64,22 +84,54 @@ export class ArrivingResponse {
     const maxBytes = plan.policy.maxObjectBytes ?? Infinity;
     const length = contentLength < 0 ? undefined : contentLength;
     if (length !== undefined && length > maxBytes) return 'size';
-    const writer = store.begin(variantKeyOf(uriKey, description.selectors), { length, since, description });
-    return writer ? new ArrivingResponse(request, description, writer, maxBytes) : 'size';
+    const arriving = new ArrivingResponse(request, { description, length, maxBytes, since });
+    if (arriving.#isForDisk(length ?? 0)) return arriving;
+    const key = variantKeyOf(uriKey, description.selectors);
+    arriving.#writer = store.begin(key, { length, since, description, placement: 'either' });
+    return arriving.#writer ? arriving : 'size';
+  }
+
+  /** Whether the body moves to a file, now that `more` bytes follow. If so, `toFile` must be called. */
+  needsFile(more: number): boolean {
+    if (this.#fillMemory) return true;
+    return this.#arrival.length === undefined && this.#written > 0 && this.#isForDisk(this.#written + more);
+  }
+
+  /** Hands the body over, with the bytes so far. No other method may be called afterwards. */
+  toFile(exchange: Exchange, events: FillEvents): FileFill {
+    const { files } = this.#request.store;
+    const memory = this.#fillMemory;
+    if (!files || !memory) throw new Error('the disk tier has not admitted the body');
+    const { description, length, since } = this.#arrival;
+    const target = new FilledObject(this.#request, { description, length: length ?? -1, since });
+    const maxBytes = Math.min(this.#arrival.maxBytes, files.maxBytesFor(length));
+    const fill = new FileFill(exchange, { files, target, memory, length, maxBytes }, events);
+    if (this.#writer) fill.write(this.#writer.written());
+    this.#writer?.discard();
+    return fill;
+  }
+
+  #isForDisk(bytes: number): boolean {
+    const { files, maxObjectBytes } = this.#request.store;
+    if (!files || bytes <= Math.min(MAX_MEMORY_BYTES, maxObjectBytes)) return false;
+    const { length, maxBytes } = this.#arrival;
+    if (bytes > Math.min(maxBytes, files.maxBytesFor(length))) return false;
+    this.#fillMemory = files.admit(this.description.namespace);
+    return this.#fillMemory !== undefined;
   }
 
   /** Returns false, and discards the body, if the body turns out to be too large. */
   write(chunk: BodyChunk): boolean {
-    const isFitting = this.#written + chunk.length <= this.#maxBytes;
-    if (!isFitting) this.#writer.discard();
-    if (!isFitting || !this.#writer.write(chunk.view())) return false;
+    const isFitting = this.#written + chunk.length <= this.#arrival.maxBytes;
+    if (!isFitting) this.discard();
+    if (!isFitting || this.#writer?.write(chunk.view()) !== true) return false;
     this.#written += chunk.length;
     return true;
   }
 
   /** Undefined if there was no room for it, or a purge matched it. */
   commit(): StoredObject | undefined {
-    const stored = this.#writer.commit({ ...this.description, length: this.#written });
+    const stored = this.#writer?.commit({ ...this.description, length: this.#written });
     if (!stored) return undefined;
     const { plan, store, uriKey } = this.#request;
     plan.record.recordStored();
@@ -88,6 +140,6 @@ export class ArrivingResponse {
   }
 
   discard(): void {
-    this.#writer.discard();
+    this.#writer?.discard();
   }
 }

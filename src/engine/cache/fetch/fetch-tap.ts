@@ -5,6 +5,7 @@ import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { RELAY, SWALLOW, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
+import type { FileFill } from '../disk/file-fill.js';
 import { ArrivingResponse } from './arriving-response.js';
 import { OpenBodyWatch } from './endless-responses.js';
 import { type CacheRequest, freshnessContext, hitOf } from '../cache-request.js';
@@ -61,6 +62,8 @@ export class FetchTap implements ResponseTap {
   readonly #since: number;
   /** The response that is being stored. */
   #arriving: ArrivingResponse | undefined;
+  /** Takes the place of `#arriving` for a body that is written to disk. */
+  #fill: FileFill | undefined;
   /** The stale response is leased so that it can be served even if it is evicted during validation. */
   #staleLease: Lease | undefined;
   /** For clients that receive the body while it arrives. */
@@ -86,6 +89,10 @@ export class FetchTap implements ResponseTap {
     this.#staleLease = body && { object: stale, body };
   }
 
+  get isBehind(): boolean {
+    return this.#fill?.isBehind === true;
+  }
+
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
     const { request, stale } = this.#fetch;
     const nowMs = this.#services.now();
@@ -100,6 +107,9 @@ export class FetchTap implements ResponseTap {
 
   onData(chunk: BodyChunk): void {
     if (chunk.length === 0) return;
+    if (this.#exchange && this.#arriving?.needsFile(chunk.length) === true)
+      this.#spill(this.#exchange, this.#arriving);
+    this.#fill?.write(chunk.view());
     this.#live?.push(chunk);
     if (this.#arriving?.write(chunk) !== false) return;
     this.#stopStoring('size');
@@ -109,6 +119,11 @@ export class FetchTap implements ResponseTap {
 
   onEnd(): void {
     this.#watch?.stop();
+    if (this.#fill) {
+      this.#fill.end();
+      this.#releaseStale();
+      return;
+    }
     const arriving = this.#arriving;
     const stored = arriving?.commit();
     this.#arriving = undefined;
@@ -121,6 +136,7 @@ export class FetchTap implements ResponseTap {
 
   onAbort(): void {
     this.#watch?.stop();
+    this.#fill?.abort();
     this.#arriving?.discard();
     this.#arriving = undefined;
     this.#releaseStale();
@@ -142,6 +158,8 @@ export class FetchTap implements ResponseTap {
   wantsRest(): boolean {
     this.#hasNoClient = true;
     if (this.#watch?.isSlow === true) return false;
+    this.#fill?.leave();
+    if (this.#fill) return this.#fill.isStoring;
     return (
       this.#arriving !== undefined ||
       this.#fetch.isBackground ||
@@ -164,6 +182,7 @@ export class FetchTap implements ResponseTap {
     if (typeof arriving === 'string') return this.#pass(exchange, head, arriving);
     this.#arriving = arriving;
     if (head.contentLength < 0) this.#watchBody();
+    const fill = arriving.needsFile(0) ? this.#beginFill(exchange, arriving) : undefined;
     if (isBackground) return SWALLOW;
     // The client already has this version, so it receives only the head. The body is still written to the store.
     const { conditions } = this.#fetch;
@@ -172,7 +191,33 @@ export class FetchTap implements ResponseTap {
       this.#hasNoClient = true;
     }
     this.#mark(exchange, head, { status: 'kmiss', cacheStatus: storedStatusOf(reason, head.status) });
-    return this.#share(exchange, head, arriving.description) ? SWALLOW : RELAY;
+    if (!fill) return this.#share(exchange, head, arriving.description) ? SWALLOW : RELAY;
+    if (this.#hasNoClient) return RELAY;
+    fill.respond(head);
+    return SWALLOW;
+  }
+
+  #beginFill(exchange: Exchange, arriving: ArrivingResponse): FileFill {
+    this.#arriving = undefined;
+    return (this.#fill = arriving.toFile(exchange, {
+      onShared: () => this.#takeFlight()?.end(STORED),
+      onRefused: (refusal) => {
+        this.#watch?.stop();
+        this.#recordLoss(arriving, refusal);
+        this.#takeFlight()?.end(ALONE);
+        this.#dropIfUnwanted();
+      },
+    }));
+  }
+
+  /** Continues a body of unknown length on disk. */
+  #spill(exchange: Exchange, arriving: ArrivingResponse): void {
+    if (arriving.isDownload) {
+      this.#watch?.stop();
+      this.#watch = undefined;
+    }
+    const fill = this.#beginFill(exchange, arriving);
+    if (!this.#hasNoClient) fill.divert(arriving.written);
   }
 
   /** Relays a response that is not stored. */
@@ -200,6 +245,7 @@ export class FetchTap implements ResponseTap {
   }
 
   #stopStoring(refusal: string): void {
+    this.#fill?.refuse(refusal);
     const arriving = this.#arriving;
     this.#arriving = undefined;
     this.#watch?.stop();

@@ -50,7 +50,7 @@ export function rangesOf(
   { conditions, nowMs }: Pick<Hit, 'conditions' | 'nowMs'>,
   method: string,
 ): readonly ByteRange[] | undefined {
-  if (method !== 'GET' || !conditions.has('range')) return undefined;
+  if (method !== 'GET' || !conditions.has('range') || response.length < 0) return undefined;
   const ifRange = conditions.get('if-range');
   if (ifRange !== undefined && !isRangeCurrent(ifRange, response, nowMs)) return undefined;
   const ranges = parseRanges(conditions.getAll('range').join(','), response.length);

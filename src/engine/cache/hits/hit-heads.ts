@@ -62,7 +62,7 @@ export class HitHeads {
       terms.explanation !== '' ||
       terms.status !== 'hit' ||
       terms.cacheStatus !== 'hit' ||
-      stored.length === 0
+      stored.length <= 0
     )
       return undefined;
     const { policy, nowMs, remainingMs } = terms;
@@ -140,7 +140,9 @@ export class HitHeads {
 }
 
 function wholeFields(stored: StoredResponse, terms: HitTerms): string[] {
-  return [...stored.fields, ...addedFields(stored, terms), 'content-length', String(stored.length)];
+  const fields = [...stored.fields, ...addedFields(stored, terms)];
+  if (stored.length >= 0) fields.push('content-length', String(stored.length));
+  return fields;
 }
 
 function addedFields(stored: StoredResponse, terms: HitTerms): string[] {

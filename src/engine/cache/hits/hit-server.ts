@@ -1,20 +1,27 @@
 import type { Exchange } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import type { EncodedVariants } from '../encodings/encoded-variants.js';
-import { conditionalResponse } from './conditional-response.js';
+import { FileHit, type FileHitServices } from '../disk/file-hit.js';
+import { takeConditions } from '../cache-request.js';
+import { type BodyPart, conditionalResponse } from './conditional-response.js';
 import type { Hit } from './hit.js';
 import { HitHeads } from './hit-heads.js';
 import { type Lease, StoredBodySource } from './stored-body-source.js';
 
 export type PlainHit = Pick<Hit, 'store' | 'stored' | 'policy' | 'nowMs'>;
 
+interface HitServices extends FileHitServices {
+  /** Restarts a request whose body on disk turned out to be lost. */
+  readonly readmit: (exchange: Exchange) => void;
+}
+
 /** Responds from the store: 200 and similar, 304, 206 and 416. */
 export class HitServer {
   readonly #heads = new HitHeads();
-  readonly #encoded: EncodedVariants;
+  readonly #services: HitServices;
 
-  constructor(encoded: EncodedVariants) {
-    this.#encoded = encoded;
+  constructor(services: HitServices) {
+    this.#services = services;
   }
 
   /** Responds to an unconditional GET with the head prepared for a recent hit. Returns false if there is none. */
@@ -23,7 +30,8 @@ export class HitServer {
     const lease = head && leaseOf(hit);
     if (!lease) return false;
     exchange.cacheResult = 'hit';
-    const source = new StoredBodySource(exchange, hit, lease, this.#encoded);
+    if (lease.object.placement === 'disk') return this.#serveFile(exchange, hit, lease, { head });
+    const source = new StoredBodySource(exchange, hit, lease, this.#services.encoded);
     source.proceed(exchange.respondShared(head, source.firstChunk(), source));
     return true;
   }
@@ -34,10 +42,12 @@ export class HitServer {
     if (!lease) return false;
     exchange.cacheResult = hit.status;
     const { response, key } = hit.stored;
-    const source = new StoredBodySource(exchange, hit, lease, this.#encoded);
     const { method } = exchange.request;
     const isConditional = response.status === 200 && !hit.isUnconditional;
     const layout = isConditional ? conditionalResponse(this.#heads, response, hit, method) : undefined;
+    if (lease.object.placement === 'disk')
+      return this.#serveFile(exchange, hit, lease, layout ?? this.#whole(hit, method));
+    const source = new StoredBodySource(exchange, hit, lease, this.#services.encoded);
     if (layout) {
       source.select(layout.parts);
       source.proceed(exchange.respondHead(layout.head, source.firstChunk(), source));
@@ -56,6 +66,44 @@ export class HitServer {
   wholeHead(hit: Hit): ResponseHead {
     return this.#heads.full(hit.stored.response, hit);
   }
+
+  #whole(hit: Hit, method: string): FileLayout {
+    const { response, key } = hit.stored;
+    const head = (key && this.#heads.shared(response, hit, key.hash)) ?? this.wholeHead(hit);
+    return method === 'HEAD' ? { head, parts: [] } : { head };
+  }
+
+  #serveFile(
+    exchange: Exchange,
+    hit: PlainHit & Partial<Hit>,
+    lease: Lease,
+    { head, parts }: FileLayout,
+  ): boolean {
+    const { store, stored, conditions } = hit;
+    if (!store.files) throw new Error('a store without files has a body on disk');
+    const onLost = (): void => {
+      if (conditions) restoreConditions(exchange.request.fields, conditions);
+      this.#services.readmit(exchange);
+    };
+    new FileHit(exchange, { store, stored, lease, files: store.files, onLost }, this.#services, parts).start(
+      head,
+    );
+    return true;
+  }
+}
+
+interface FileLayout {
+  readonly head: ResponseHead;
+  /** The whole body by default. */
+  readonly parts?: readonly BodyPart[];
+}
+
+/** A revalidation has replaced the client's conditional headers with its own. */
+function restoreConditions(request: Fields, conditions: Fields): void {
+  if (conditions === request) return;
+  takeConditions(request);
+  const flat = conditions.toList().toFlat();
+  for (let i = 0; i + 1 < flat.length; i += 2) request.add(flat[i] ?? '', flat[i + 1] ?? '');
 }
 
 function leaseOf({ store, stored }: PlainHit): Lease | undefined {

@@ -3,6 +3,7 @@
  * description is retained by reference, a body is written in runs and read as a whole under a lease, and a
  * found object may be gone the next moment.
  */
+import type { DiskFiles } from '../disk/disk-files.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
 import type { CacheKey } from './cache-key.js';
@@ -16,7 +17,15 @@ export interface StoredObject {
   /** Absent if the object does not come from a store. */
   readonly key?: CacheKey;
   readonly response: StoredResponse;
+  readonly placement?: Placement;
 }
+
+/**
+ * Where a body is served from. `memory`, the default: the second tier loads it into memory first. `either`: it is in memory
+ * now, and may be served from disk later. `disk`: memory holds a `BodyReference`, which `lease` returns instead of the body.
+ * Such an object has the length -1 while it arrives without a known length.
+ */
+export type Placement = 'memory' | 'either' | 'disk';
 
 export interface CacheStore {
   /** The maximum size of a body in bytes. `begin` refuses larger ones. */
@@ -35,6 +44,8 @@ export interface CacheStore {
   replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined;
   /** Removes one variant. */
   remove(object: StoredObject): void;
+  /** Removes one variant from memory, and leaves it in the second tier. */
+  unload(object: StoredObject): void;
   /**
    * Removes the matching objects under any key. Resolves with their number once no thread can find them. A
    * purge by `uri` takes effect before the call returns.
@@ -61,6 +72,8 @@ export interface CacheStore {
   readonly statistics: StoreStatistics;
   /** The second tier, which may hold objects that are not in memory. */
   readonly below?: LowerTier;
+  /** Present if the second tier is a disk. */
+  readonly files?: DiskFiles | undefined;
 }
 
 /** An object as a survey reports it. */
@@ -86,6 +99,9 @@ export interface ExpectedBody {
    * size was evicted.
    */
   readonly description?: Omit<StoredResponse, 'length'>;
+  readonly placement?: Placement;
+  /** The request that loads the object does not count as a use, so that a scan of the second tier evicts little. */
+  readonly isCold?: boolean;
 }
 
 /** A writer must be ended with exactly one call of either `commit` or `discard`. */
@@ -95,6 +111,8 @@ export interface BodyWriter {
   /** Makes the response visible, replacing the same variant of its key. Returns undefined if it could not be stored. */
   commit(response: StoredResponse): StoredObject | undefined;
   discard(): void;
+  /** A view of the bytes so far, valid until the next call of another method. */
+  written(): Buffer;
 }
 
 export interface StoreStatistics {

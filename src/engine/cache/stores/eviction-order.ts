@@ -40,7 +40,7 @@ export function evict<T>(lists: EvictionLists<T>): T | undefined {
     if (member === undefined) return undefined;
     queue.remove(member);
     const uses = lists.usesOf(member);
-    if (uses === 0) {
+    if (uses <= 0) {
       if (queue === small) lists.addGhost(member);
       return member;
     }

@@ -4,3 +4,5 @@ export const MAX_VARIANTS = 32;
 export const PENDING_SHARE = 0.5;
 /** The maximum number of body bytes passed to a client connection at once. A codec or TLS may copy that much. */
 export const MAX_VIEW_BYTES = 128 * 1024;
+/** Share of the disk tier that bodies being written may take, and therefore also the largest body. */
+export const MAX_FILL_SHARE = 0.85;

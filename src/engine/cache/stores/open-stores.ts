@@ -1,6 +1,7 @@
 import { messageOf } from '../../../shared/util/errors.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
+import { DiskFiles } from '../disk/disk-files.js';
 import { TierLink } from '../tiers/tier-link.js';
 import type { TierOptions } from '../tiers/tier-options.js';
 import type { CacheKey } from './cache-key.js';
@@ -55,7 +56,7 @@ export function openStores(caches: NamedCaches, share: CacheShare | undefined): 
     const settings = { memory, thread, maxObjectBytes: maxObjectSizeBytes };
     const link = share && tier && new TierLink(tier);
     if (link) links.set(name, link);
-    stores.set(name, link ? new TieredStore(settings, link) : new SharedStore(settings));
+    stores.set(name, link ? new TieredStore(settings, link, filesOf(link, tier)) : new SharedStore(settings));
   }
   return { stores, reported: thread === 0 ? stores : new Map(), links };
 }
@@ -63,10 +64,12 @@ export function openStores(caches: NamedCaches, share: CacheShare | undefined): 
 /** Shared memory backed by a second tier, which is notified of every change. */
 export class TieredStore extends SharedStore {
   readonly below: LowerTier;
+  readonly files: DiskFiles | undefined;
 
-  constructor(options: SharedStoreOptions, below: LowerTier) {
+  constructor(options: SharedStoreOptions, below: LowerTier, files?: DiskFiles) {
     super(options);
     this.below = below;
+    this.files = files;
   }
 
   override begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined {
@@ -74,6 +77,7 @@ export class TieredStore extends SharedStore {
     if (!writer) return undefined;
     return {
       write: (bytes) => writer.write(bytes),
+      written: () => writer.written(),
       discard: () => {
         writer.discard();
       },
@@ -112,4 +116,8 @@ export class TieredStore extends SharedStore {
     if (object) this.below.keep({ key: key.text, uri: object.response.uri });
     return object;
   }
+}
+
+function filesOf(link: TierLink, tier: TierOptions): DiskFiles | undefined {
+  return tier.provider === 'filesystem' ? new DiskFiles(link, tier) : undefined;
 }

@@ -9,8 +9,8 @@ export interface TierAddress {
 }
 
 /**
- * The second cache tier: slower than memory, but persistent or shared between replicas. Nothing is served
- * from it directly; objects are loaded into memory first. A failure in it costs hits, never a response.
+ * The second cache tier: slower than memory, but persistent or shared between replicas. Objects, or references
+ * to their files, are loaded into memory before they are served. A failure in it costs hits, never a response.
  */
 export interface LowerTier {
   /** The name that users configure: `filesystem` or `redis`. */

@@ -1,5 +1,7 @@
 import type { Purge } from '../stores/purge.js';
+import type { FileHost, FileHostOptions } from './files/file-host.js';
 import type { TierAddress } from './lower-tier.js';
+import type { TierUsage } from './tier-state.js';
 
 /** A record for files or Redis. */
 export interface TierRecord {
@@ -7,14 +9,6 @@ export interface TierRecord {
   readonly bytes: Buffer;
   /** The record is useless after this many ms. */
   readonly usefulMs: number;
-}
-
-export interface TierUsage {
-  /** Undefined if the backing does not count its objects. */
-  readonly objects: number | undefined;
-  readonly bytes: number | undefined;
-  readonly maxBytes: number | undefined;
-  readonly evictions: number;
 }
 
 /**
@@ -36,6 +30,8 @@ export interface TierBacking {
    */
   purge(purge: Purge): Promise<void>;
   close(): Promise<void>;
+  /** Present if workers can read and write bodies themselves. */
+  hostFiles?(options: Omit<FileHostOptions, 'tier'>): FileHost;
 }
 
 /** The events that a backing emits on its own. */
@@ -44,6 +40,6 @@ export interface BackingEvents {
   readonly purged: (purge: Purge, mayBeInMemory: boolean) => void;
   /** Purges of other replicas were missed and cannot be recovered, so nothing in memory can be trusted. */
   readonly missedPurges?: () => void;
-  /** Whether memory has an object under the key. Such objects are in use, so they are not evicted first. */
+  /** Whether the object under the key has had hits in memory. Such objects are in use, so they are not evicted first. */
   readonly isInMemory: (key: string) => boolean;
 }

@@ -1,7 +1,8 @@
 /**
  * The second tier inside its own thread, between the workers' shared memory and Redis or the cache file.
  *
- * It reads bodies from shared memory and loads them directly into it, so no body is copied between threads.
+ * It reads bodies from shared memory and loads them directly into it, so no body is copied between threads. For a larger body on
+ * disk it loads only a reference, and workers read the file themselves.
  */
 import { setTimeout } from 'node:timers/promises';
 
@@ -13,6 +14,8 @@ import type { Purge } from '../stores/purge.js';
 import { isSeriesKey } from '../stores/series-key.js';
 import type { SharedStore } from '../stores/shared/shared-store.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
+import type { FileObject } from './files/disk-store.js';
+import type { FileHost } from './files/file-host.js';
 import type { TierAddress } from './lower-tier.js';
 import { WriteQueue } from './write-queue.js';
 import { PurgeList } from './purge-list.js';
@@ -50,6 +53,7 @@ export class TierHost {
   readonly #purges = new PurgeList();
   readonly #arrivals = new PurgeArrivals();
   readonly #queue: WriteQueue;
+  readonly #files: FileHost | undefined;
 
   constructor({ memory, open, now = Date.now }: TierHostOptions) {
     this.#memory = memory;
@@ -62,8 +66,9 @@ export class TierHost {
         if (mayBeInMemory) void memory.purge({ ...purge, atMs: Math.max(purge.atMs, this.#now()) });
       },
       missedPurges: () => void memory.purge({ by: 'everything', isSoft: false, atMs: this.#now() }),
-      isInMemory: (key) => memory.lookup(cacheKeyOf(key)).length > 0,
+      isInMemory: (key) => memory.lookup(cacheKeyOf(key)).some((object) => memory.hitsOf(object) > 0),
     });
+    this.#files = this.backing.hostFiles?.({ memory, keep: (address) => this.keep(address) });
   }
 
   attach({ port, counts: memory }: TierConnection): void {
@@ -71,6 +76,7 @@ export class TierHost {
     const channel = new ThreadChannel(port);
     const arrived = this.#arrivals.join(counts);
     port.on('close', arrived.leave);
+    if (this.#files) port.on('close', this.#files.attach(channel, counts));
     channel.respond(LOAD_FROM_TIER, (address) => this.loadFromTier(address));
     channel.respond(PURGE, async (purge) => {
       const done = this.purge(purge);
@@ -98,8 +104,9 @@ export class TierHost {
     const key = cacheKeyOf(address.key);
     const [known] = this.#memory.lookup(key);
     if (known && !replaces(address, response, known.response)) return false;
+    if ('location' in found) return this.#files?.load(key, { ...found, response }, since) ?? false;
     const { body } = found;
-    const writer = this.#memory.begin(key, { length: body.length, since });
+    const writer = this.#memory.begin(key, { length: body.length, since, isCold: true });
     return writer?.write(body) === true && writer.commit(response) !== undefined;
   }
 
@@ -128,12 +135,18 @@ export class TierHost {
 
   /** Flushes pending writes to the backing before closing, as far as time allows. */
   async close(): Promise<void> {
+    this.#files?.close();
     await Promise.race([this.#queue.settled(), setTimeout(MAX_CLOSING_MS, undefined, { ref: false })]);
     await this.backing.close();
   }
 
-  async #read(address: TierAddress): Promise<StoredRecord | undefined> {
+  async #read(address: TierAddress): Promise<StoredRecord | FileObject | undefined> {
     try {
+      const inFile = this.#files && (await this.#files.find(address));
+      if (inFile) {
+        this.operations.count('get', 'hit', inFile.response.length);
+        return inFile;
+      }
       const bytes = await this.backing.read(address);
       const record = bytes && decodeRecord(address.key, bytes);
       this.operations.count('get', record ? 'hit' : 'miss', record && bytes.length);
@@ -146,6 +159,11 @@ export class TierHost {
 
   async #write(address: TierAddress): Promise<void> {
     const [object] = this.#memory.lookup(cacheKeyOf(address.key));
+    if (object?.placement === 'disk' && this.#files) {
+      const response = this.#purges.apply(object.response);
+      if (response) await this.#counted('set', this.#files.link(address, object, response));
+      return;
+    }
     const lease = new MemoryLease('cache-tier', object?.response.namespace);
     try {
       const isAffordable = object && lease.grow(COPIES_PER_WRITE * object.response.length);
@@ -166,6 +184,10 @@ export class TierHost {
     const response = this.#purges.apply(object.response);
     if (!response) return;
     const usefulMs = usefulMsOf(address, response, this.#now());
+    if (usefulMs > 0 && this.#files?.servesFromFile(object) === true) {
+      await this.#counted('set', this.#files.writeBody(address, { response, body }), body.length);
+      return;
+    }
     const bytes = encodeRecord(address.key, { response, body });
     await this.#counted(
       'set',

@@ -56,6 +56,11 @@ export class TierLink implements LowerTier {
     });
   }
 
+  /** The connection to the tier's thread. Undefined while there is none. */
+  get connection(): Pick<OpenLink, 'channel' | 'counts'> | undefined {
+    return this.#link;
+  }
+
   loadFromTier(address: TierAddress, done: (isFound: boolean) => void): boolean {
     const waiting = this.#tierLoads.get(address.key);
     if (waiting) {
@@ -145,7 +150,7 @@ function isBusy({ kept, counts }: OpenLink): boolean {
   return kept - counts.taken >= MAX_WAITING;
 }
 
-async function within(ms: number, work: Promise<unknown>): Promise<void> {
+export async function within<T>(ms: number, work: Promise<T>): Promise<T> {
   let timeout: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timeout = setTimeout(() => {
@@ -153,7 +158,7 @@ async function within(ms: number, work: Promise<unknown>): Promise<void> {
     }, ms);
   });
   try {
-    await Promise.race([work, late]);
+    return await Promise.race([work, late]);
   } finally {
     clearTimeout(timeout);
   }

@@ -11,6 +11,8 @@ export interface FilesOptions extends AnyTierOptions {
   readonly folder: string;
   /** The limit for the total size of the contents. */
   readonly maxSizeBytes: number;
+  /** If absent, only the size limit restricts a body. */
+  readonly maxObjectBytes?: number;
 }
 
 export interface RedisOptions extends AnyTierOptions {

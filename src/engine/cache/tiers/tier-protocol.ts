@@ -13,6 +13,27 @@ export const PURGE = new ThreadMethod<Purge, undefined>('purge');
 export const KEEP = new Topic<TierAddress>('keep');
 export const REMOVE = new Topic<TierAddress>('remove');
 
+export interface ReservedFile {
+  readonly file: number;
+  readonly path: string;
+}
+
+/** Resolves with the path of a file, which is not deleted before {@link CLOSE_FILE}; undefined if it must not be read. */
+export const OPEN_FILE = new ThreadMethod<number, string | undefined>('open file');
+export const CLOSE_FILE = new ThreadMethod<number, undefined>('close file');
+/** Creates a file for a large body, which counts as opened, or lets `file` grow. Resolves with undefined without room. */
+export const RESERVE_FILE = new ThreadMethod<
+  { readonly length: number; readonly file: number | undefined },
+  ReservedFile | undefined
+>('reserve file');
+/** The file is complete. Resolves when the object that refers to it has been persisted. */
+export const FINISH_FILE = new ThreadMethod<
+  { readonly address: TierAddress; readonly file: number; readonly checksums: Uint8Array },
+  undefined
+>('finish file');
+/** From the tier to a worker: close the file as soon as no response needs it. */
+export const WITHDRAW_FILE = new ThreadMethod<number, undefined>('withdraw file');
+
 /** The connection between a worker and the tier. */
 export interface TierConnection {
   readonly port: MessagePort;
@@ -28,7 +49,8 @@ export const TIER_STATE = new Topic<TierState>('tier state');
 
 const PURGES = 0;
 const TAKEN = 1;
-const CELLS = 2;
+const HAS_FILES = 2;
+const CELLS = 3;
 
 /** Counters that both ends of a connection must see before the corresponding message arrives. */
 export class ConnectionCounts {
@@ -54,6 +76,15 @@ export class ConnectionCounts {
   /** The number of objects that were handed to the tier and have been processed. */
   get taken(): number {
     return Atomics.load(this.#cells, TAKEN);
+  }
+
+  /** Whether the disk tier's directory can be used now. */
+  get hasFiles(): boolean {
+    return Atomics.load(this.#cells, HAS_FILES) === 1;
+  }
+
+  set hasFiles(hasFiles: boolean) {
+    Atomics.store(this.#cells, HAS_FILES, Number(hasFiles));
   }
 
   take(): void {

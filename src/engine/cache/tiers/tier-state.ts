@@ -1,5 +1,12 @@
 import { Topic } from '../../threads/message-bus.js';
-import type { TierUsage } from './tier-backing.js';
+
+export interface TierUsage {
+  /** Undefined if the backing does not count its objects. */
+  readonly objects: number | undefined;
+  readonly bytes: number | undefined;
+  readonly maxBytes: number | undefined;
+  readonly evictions: number;
+}
 
 /** The operations, named as in Trickster's metrics. */
 type TierOperation = 'get' | 'set' | 'del' | 'purge';

@@ -10,6 +10,7 @@
 import { fnv1a } from '../../../../shared/util/hash.js';
 import type { Selector, StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';
+import type { Placement } from '../cache-store.js';
 import { expiredAt, type Purgeable } from '../purge.js';
 import { QUERY_FIELD } from '../series-key.js';
 import { type StoreMemory, UNIT } from './store-memory.js';
@@ -35,7 +36,10 @@ const STATUS = 7;
 const FLAGS = 8;
 const FIELDS = 9;
 const SELECTORS = 10;
-const NUMBERS = 11;
+const PLACEMENT = 11;
+const NUMBERS = 12;
+
+const PLACEMENTS: readonly Placement[] = ['memory', 'either', 'disk'];
 
 const ALWAYS_VALIDATE = 1;
 const MUST_REVALIDATE = 2;
@@ -49,14 +53,16 @@ export class EncodedDescription {
   readonly variant: number;
   readonly uri: number;
   readonly #response: StoredResponse;
+  readonly #placement: Placement;
   readonly #strings: readonly (string | undefined)[];
   readonly #text: string;
   readonly #textAt: number;
 
-  constructor(key: CacheKey, response: StoredResponse) {
+  constructor(key: CacheKey, response: StoredResponse, placement: Placement) {
     const { uri, tags, selectors } = response;
     const strings = stringsOf(key, response);
     this.#response = response;
+    this.#placement = placement;
     this.#strings = strings;
     this.#text = strings.join('');
     this.#textAt = textOffsetOf(tags.length, strings.length);
@@ -80,6 +86,7 @@ export class EncodedDescription {
       at += NODE_CELLS;
     }
     writeNumbers(floats, at / 2, this.#response);
+    floats[at / 2 + PLACEMENT] = PLACEMENTS.indexOf(this.#placement);
     at += 2 * NUMBERS;
     for (const text of this.#strings) words.set(at++, text === undefined ? -1 : text.length);
     memory.viewOf(start * CELL_BYTES + this.#textAt, this.bytes - this.#textAt).write(this.#text);
@@ -155,6 +162,10 @@ export class DescriptionReader {
     this.#lengthAt = 2 * (this.#numbersAt + NUMBERS);
     this.#lengthsEnd = this.#lengthAt + strings;
     this.#text = memory.viewOf(start * CELL_BYTES + textAt, memory.textLength.get(slot) - textAt).toString();
+  }
+
+  get placement(): Placement {
+    return PLACEMENTS[this.#number(PLACEMENT)] ?? 'memory';
   }
 
   facts(): Facts {

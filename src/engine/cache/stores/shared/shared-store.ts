@@ -1,6 +1,7 @@
 import { fnv1a } from '../../../../shared/util/hash.js';
 import type { StoredResponse } from '../../stored-response.js';
 import { inBatches, runsOf } from '../batches.js';
+import { REFERENCE_BYTES } from '../../tiers/files/body-reference.js';
 import type { CacheKey } from '../cache-key.js';
 import type {
   BodyWriter,
@@ -21,7 +22,7 @@ import {
   expiryPositionOf,
 } from './description-codec.js';
 import { GuardedIndex } from './guarded-index.js';
-import { SharedObject } from './shared-object.js';
+import { type Description, SharedObject } from './shared-object.js';
 import { type PendingBody, SharedWriter, type WriterHost } from './shared-writer.js';
 import type { StoreIndex } from './store-index.js';
 import { EVICTIONS, LIVE, OBJECTS, StoreMemory, UNIT, UNUSED_SLOT, USED_UNITS } from './store-memory.js';
@@ -118,9 +119,19 @@ export class SharedStore implements CacheStore {
     return body;
   }
 
+  /** Like `lease`, but does not count as a use. */
+  hold(object: StoredObject): Buffer | undefined {
+    return object instanceof SharedObject && this.#hold(object) ? this.#bodyOf(object) : undefined;
+  }
+
+  /** How often the object was leased. */
+  hitsOf(object: StoredObject): number {
+    return object instanceof SharedObject ? this.#memory.hits.get(object.slot) : 0;
+  }
+
   /** The object must be leased. */
   #bodyOf(object: SharedObject): Buffer {
-    return (object.body ??= this.#memory.bodyOf(object.slot, object.response.length));
+    return (object.body ??= this.#memory.bodyOf(object.slot, bytesOf(object)));
   }
 
   #hold({ slot, stamp }: SharedObject): boolean {
@@ -142,18 +153,21 @@ export class SharedStore implements CacheStore {
     if (readers === 0) this.#index.leases.give(object.slot);
   }
 
-  begin(key: CacheKey, { length, since, description }: ExpectedBody): BodyWriter | undefined {
+  begin(key: CacheKey, body: ExpectedBody): BodyWriter | undefined {
+    const { length, since, description, placement = 'memory', isCold = false } = body;
     const maxBytes = length ?? this.maxObjectBytes;
     if (maxBytes > this.maxObjectBytes) return undefined;
     const firstBytes = length ?? Math.min(FIRST_BYTES, maxBytes);
     const textBytes = description && descriptionBytesOf(key, description);
     const slot = this.#index.change((index) => index.open(firstBytes, this.#thread, textBytes));
-    return slot === 0 ? undefined : new SharedWriter(this.#host, { key, slot, since }, maxBytes);
+    return slot === 0
+      ? undefined
+      : new SharedWriter(this.#host, { key, slot, since, placement, isCold }, maxBytes);
   }
 
   replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined {
     if (!(old instanceof SharedObject)) return undefined;
-    return this.#publish(old.key, next, (index) => {
+    return this.#publish(old.key, { response: next, placement: old.placement }, (index) => {
       if (!this.#isCurrent(old) || this.#purges.hasPurged(next.uri, since)) return 0;
       index.withdraw(old.slot);
       return old.slot;
@@ -161,6 +175,10 @@ export class SharedStore implements CacheStore {
   }
 
   remove(object: StoredObject): void {
+    this.unload(object);
+  }
+
+  unload(object: StoredObject): void {
     if (!(object instanceof SharedObject)) return;
     this.#index.change((index) => {
       if (this.#isCurrent(object)) index.remove(object.slot);
@@ -218,26 +236,30 @@ export class SharedStore implements CacheStore {
     return this.#memory.stamp.load(slot) === stamp;
   }
 
-  #commit({ key, slot, since }: PendingBody, response: StoredResponse): SharedObject | undefined {
-    return this.#publish(key, response, (index, text) => {
+  #commit(body: PendingBody, response: StoredResponse): SharedObject | undefined {
+    const { key, slot, since, placement, isCold } = body;
+    const description = { response, placement };
+    const object = this.#publish(key, description, (index, text) => {
       const isOutdated = this.#purges.hasPurged(response.uri, since);
       if (isOutdated) index.discard(slot);
-      else index.close(slot, response.length, text.bytes);
+      else index.close(slot, bytesOf(description), text.bytes);
       return isOutdated ? 0 : slot;
     });
+    if (object && isCold) this.#memory.uses.set(slot, -1);
+    return object;
   }
 
   /** `take` returns the slot that holds the body and is not visible; 0 if the body is gone. */
   #publish(
     key: CacheKey,
-    response: StoredResponse,
+    description: Description,
     take: (index: StoreIndex, text: EncodedDescription) => number,
   ): SharedObject | undefined {
-    const text = new EncodedDescription(key, response);
+    const text = new EncodedDescription(key, description.response, description.placement);
     this.#published = this.#index.change((index) => {
       const slot = take(index, text);
       if (slot === 0 || !index.publish(slot, text)) return undefined;
-      return new SharedObject(key, response, slot, this.#memory.stamp.get(slot));
+      return new SharedObject(key, description, slot, this.#memory.stamp.get(slot));
     });
     return this.#published;
   }
@@ -263,9 +285,15 @@ export class SharedStore implements CacheStore {
     for (const object of known) if (object.slot === slot && object.stamp === stamp) return object;
     const last = this.#published;
     if (last?.slot === slot && last.stamp === stamp && last.key.text === key.text) return last;
-    const response = new DescriptionReader(this.#memory, slot).response(key.text);
-    return response && new SharedObject(key, response, slot, stamp);
+    const reader = new DescriptionReader(this.#memory, slot);
+    const response = reader.response(key.text);
+    return response && new SharedObject(key, { response, placement: reader.placement }, slot, stamp);
   }
+}
+
+/** The size of what memory holds as the body. */
+function bytesOf({ response, placement }: Description): number {
+  return placement === 'disk' ? REFERENCE_BYTES : response.length;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';
-import type { BodyWriter, StoredObject } from '../cache-store.js';
+import type { BodyWriter, Placement, StoredObject } from '../cache-store.js';
 import { copyBytes } from '../../../transport/copy-bytes.js';
 
 /** The store operations that writers use. */
@@ -19,6 +19,8 @@ export interface PendingBody {
   readonly slot: number;
   /** The value of `CacheStore.moment` when the fetch began. */
   readonly since: number;
+  readonly placement: Placement;
+  readonly isCold: boolean;
 }
 
 /** Writes a body directly to its final location in the store. */
@@ -51,12 +53,16 @@ export class SharedWriter implements BodyWriter {
 
   commit(response: StoredResponse): StoredObject | undefined {
     if (!this.#isOpen) return undefined;
-    if (response.length !== this.#length) {
+    if (response.length !== this.#length && this.#body.placement !== 'disk') {
       this.discard();
       return undefined;
     }
     this.#isOpen = false;
     return this.#host.commit(this.#body, response);
+  }
+
+  written(): Buffer {
+    return this.#target.subarray(0, this.#length);
   }
 
   discard(): void {

@@ -1,5 +1,6 @@
-import { accessSync, constants, rmSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { Logger } from '../../../../shared/telemetry/logger.js';
 import { messageOf } from '../../../../shared/util/errors.js';
@@ -8,9 +9,12 @@ import type { TierAddress } from '../lower-tier.js';
 import { MissedPurges } from '../missed-purges.js';
 import { OutdatedRecords } from '../outdated-records.js';
 import { ProblemLog } from '../problem-log.js';
-import type { BackingEvents, TierBacking, TierRecord, TierUsage } from '../tier-backing.js';
-import { FILE_VERSION, ObjectFile } from './object-file.js';
-import { DamagedPurges } from './purge-rows.js';
+import type { BackingEvents, TierBacking, TierRecord } from '../tier-backing.js';
+import type { TierUsage } from '../tier-state.js';
+import type { FileUsers } from './data-files.js';
+import { DamagedPurges } from './database.js';
+import { DiskStore, folderOf } from './disk-store.js';
+import { FileHost, type FileHostOptions } from './file-host.js';
 
 export interface FilesTierOptions {
   readonly folder: string;
@@ -22,32 +26,40 @@ export interface FilesTierOptions {
 }
 
 const RETRY_MS = 1_000;
+/** Migration yields to lookups after this long, in ms. */
+const MIGRATION_SLICE_MS = 10;
 /** On a full disk small writes succeed between large ones that fail. The disk counts as full for this long, in ms. */
 const QUIET_MS = 10_000;
 
 /** Result codes of SQLite. */
 const LOCKED = 5;
 const FULL = 13;
-const DAMAGED: ReadonlySet<number> = new Set([11, 26]);
+const FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
+/** These pass by themselves, and say nothing about the files. */
+const TRANSIENT_CODES: ReadonlySet<unknown> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
+/** 1 is a missing table. */
+const DAMAGED: ReadonlySet<number> = new Set([1, 11, 26]);
 
-/** Keeps records in a folder. A problem is logged once, and the file is tried again until it works. */
+/** Keeps records in a folder. A problem is logged once, and the folder is tried again until it works. */
 export class FilesTier implements TierBacking {
+  /** Replaced by the owner that lets workers read the files. */
+  users: Omit<FileUsers, 'isInUse'> = { isOpen: () => false, withdraw: () => undefined };
   readonly #options: FilesTierOptions;
   readonly #events: BackingEvents;
-  readonly #path: string;
+  readonly #base: string;
   readonly #log: ProblemLog;
   readonly #timer: NodeJS.Timeout;
   /** The purges that arrived while the file was closed. */
   readonly #missed = new MissedPurges();
   readonly #outdated = new OutdatedRecords();
-  #file: ObjectFile | undefined;
+  #file: DiskStore | undefined;
   #evictions = 0;
 
   constructor(options: FilesTierOptions, events: BackingEvents) {
     this.#options = options;
     this.#events = events;
-    this.#path = join(options.folder, `${encodeURIComponent(options.cache)}.v${String(FILE_VERSION)}.db`);
-    this.#log = new ProblemLog(options.logger.child({ file: this.#path }));
+    this.#base = join(options.folder, encodeURIComponent(options.cache));
+    this.#log = new ProblemLog(options.logger.child({ file: folderOf(this.#base) }));
     this.#open();
     this.#timer = setInterval(() => {
       this.#check();
@@ -59,7 +71,7 @@ export class FilesTier implements TierBacking {
       objects: this.#file?.objects ?? 0,
       bytes: this.#file?.bytes ?? 0,
       maxBytes: this.#options.maxSizeBytes,
-      evictions: this.#evictions + (this.#file?.evictions ?? 0),
+      evictions: this.#evictions + (this.#file?.files.evictions ?? 0),
     };
   }
 
@@ -67,19 +79,28 @@ export class FilesTier implements TierBacking {
     return this.#log.problem;
   }
 
-  read(address: TierAddress): Promise<Buffer | undefined> {
-    return this.#use((file) => file.read(address, Date.now()));
+  hostFiles(options: Omit<FileHostOptions, 'tier'>): FileHost {
+    return new FileHost({ ...options, tier: this });
   }
 
-  async write(address: TierAddress, { bytes }: TierRecord): Promise<void> {
-    if (!this.#file || bytes.length > this.#file.maxRecordBytes) return this.remove(address);
-    await this.#use(
-      (file) => {
-        file.write(address, bytes, Date.now());
-      },
-      // Clients have seen the new version, so the old one must not come back.
-      () => void this.remove(address),
-    );
+  get isOpen(): boolean {
+    return this.#file !== undefined;
+  }
+
+  read(address: TierAddress): Promise<Buffer | undefined> {
+    return this.use((file) => file.read(address));
+  }
+
+  write(address: TierAddress, { bytes }: TierRecord): Promise<void> {
+    return this.change(address, (file) => {
+      file.write(address, bytes);
+    });
+  }
+
+  /** Stores a new version of an object. Clients have seen it, so the old one is removed if that fails. */
+  async change(address: TierAddress, work: (file: DiskStore) => void): Promise<void> {
+    if (!this.#file) return this.remove(address);
+    await this.use(work, () => void this.remove(address));
     this.#log.settle('the cache file accepts new objects again', QUIET_MS);
   }
 
@@ -103,20 +124,27 @@ export class FilesTier implements TierBacking {
     return Promise.resolve();
   }
 
-  #use<T>(work: (file: ObjectFile) => T, onDiskFull?: () => void): Promise<T | undefined> {
+  /** Runs the work at once, and handles a failure of the disk. Resolves with undefined while the folder cannot be used. */
+  use<T>(work: (file: DiskStore) => T, onFailure?: () => void): Promise<T | undefined> {
     try {
       return Promise.resolve(this.#file && work(this.#file));
     } catch (error) {
-      if (codeOf(error) === FULL) {
+      const code = error instanceof Error && 'code' in error ? error.code : undefined;
+      if (codeOf(error) === FULL || FULL_CODES.has(code)) {
         this.#report('no space left on the disk, new objects are not written to the cache file', error);
-        onDiskFull?.();
-      } else this.#startOver(error);
+        // The records of format 1 take the room that their copies would need.
+        void this.#erase((file) => {
+          file.endMigration();
+        });
+      } else if (TRANSIENT_CODES.has(code)) this.#report('a cache file cannot be opened', error);
+      else this.#startOver(error);
+      onFailure?.();
       return Promise.reject(error instanceof Error ? error : new Error(String(error)));
     }
   }
 
   /** If the records cannot be deleted from the file, the whole file is deleted. */
-  #erase(work: (file: ObjectFile) => void): Promise<void> {
+  #erase(work: (file: DiskStore) => void): Promise<void> {
     try {
       if (this.#file) work(this.#file);
     } catch (error) {
@@ -127,7 +155,7 @@ export class FilesTier implements TierBacking {
 
   /** An open file that was deleted still works, but nothing in it would survive a restart. */
   #check(): void {
-    if (this.#file?.isDeleted === true) {
+    if (this.#file?.index.isDeleted === true) {
       this.#log.report(
         'the cache file was deleted, creating it again',
         'the file is no longer in the directory',
@@ -135,17 +163,40 @@ export class FilesTier implements TierBacking {
       this.#close();
     }
     if (!this.#file) this.#open();
+    this.use((file) => {
+      file.files.sweep();
+    }).catch(() => undefined);
+  }
+
+  /** Moves the records of format 1 in the background. They are served from the old file until then. */
+  async #migrate(file: DiskStore): Promise<void> {
+    while (this.#file === file && file.isMigrating) {
+      await nextTurn();
+      await this.use((current) => {
+        const endMs = performance.now() + MIGRATION_SLICE_MS;
+        while (current.isMigrating && performance.now() < endMs) current.migrate();
+      }).catch(() => undefined);
+    }
   }
 
   #open(): void {
     const { maxSizeBytes: maxBytes, logger } = this.#options;
-    const { isInMemory } = this.#events;
+    const users: FileUsers = {
+      isInUse: this.#events.isInMemory,
+      isOpen: (file) => this.users.isOpen(file),
+      withdraw: (file, keys) => {
+        this.users.withdraw(file, keys);
+      },
+    };
     try {
-      const file = new ObjectFile({ path: this.#path, maxBytes, isInMemory });
+      const file = new DiskStore({ base: this.#base, maxBytes, users });
       this.#file = file;
       this.#catchUp(file);
       this.#log.settle('the cache file can be used again');
-      logger.info({ file: this.#path, objects: file.objects }, 'the cache file was opened');
+      logger.info({ file: folderOf(this.#base), objects: file.objects }, 'the cache file was opened');
+      // A directory that cannot be listed is reported by the next write.
+      file.files.deleteOrphans().catch(() => undefined);
+      void this.#migrate(file);
     } catch (error) {
       const wasOpen = this.#file !== undefined;
       this.#close();
@@ -159,11 +210,12 @@ export class FilesTier implements TierBacking {
     }
   }
 
-  #catchUp(file: ObjectFile): void {
-    for (const purge of file.purges()) this.#events.purged(purge, false);
-    const outdated = this.#outdated.first(Infinity);
-    file.removeAll(outdated);
-    for (const address of outdated) this.#outdated.delete(address);
+  #catchUp(file: DiskStore): void {
+    for (const purge of file.start()) this.#events.purged(purge, false);
+    for (const address of this.#outdated.first(Infinity)) {
+      file.remove(address);
+      this.#outdated.delete(address);
+    }
     for (const purge of this.#missed.take()) {
       file.purge(purge);
       this.#events.purged(purge, false);
@@ -177,7 +229,7 @@ export class FilesTier implements TierBacking {
   }
 
   #close(): void {
-    this.#evictions += this.#file?.evictions ?? 0;
+    this.#evictions += this.#file?.files.evictions ?? 0;
     try {
       this.#file?.close();
     } catch {
@@ -188,7 +240,7 @@ export class FilesTier implements TierBacking {
 
   #delete(): void {
     try {
-      for (const suffix of ['', '-wal', '-journal']) rmSync(this.#path + suffix, { force: true });
+      DiskStore.delete(this.#base);
     } catch (error) {
       this.#invalidateAll();
       this.#report('the cache file cannot be deleted', error);
@@ -208,7 +260,7 @@ export class FilesTier implements TierBacking {
   /** SQLite's errors do not reveal that a folder is read-only or belongs to another user. */
   #reasonOf(error: unknown): string {
     try {
-      accessSync(dirname(this.#path), constants.R_OK | constants.W_OK);
+      accessSync(dirname(this.#base), constants.R_OK | constants.W_OK);
       return messageOf(error);
     } catch (denied) {
       return messageOf(denied);
