@@ -6,7 +6,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Deployment, or DaemonSet for one pod on each node.
+# Deployment; DaemonSet for one pod on each node; or StatefulSet for a persistent diskCache for each replica.
 kind: Deployment
 replicas: 2
 # Listen on the node's ports 80 and 443. Use with kind: DaemonSet.
@@ -70,6 +70,9 @@ diskCache:
   maxSize: 1Gi
   # A volume source. An emptyDir survives container restarts; a hostPath survives upgrades of a DaemonSet.
   volume: {}
+  # With kind: StatefulSet and no volume, each replica claims a volume of this size. Make it a tenth larger than maxSize.
+  claimSize: 2Gi
+  storageClassName: ''
 
 # CA certificates (PEM) to trust beside the system's, from a ConfigMap in the release's namespace.
 privateCA:

@@ -15,7 +15,7 @@ const TEXT_OR_NUMBER = { type: ['string', 'number', 'null'] };
 const SPECIAL: Readonly<Record<string, JsonSchema>> = {
   'image.tag': TEXT_OR_NUMBER,
   'image.pullPolicy': { enum: ['Always', 'IfNotPresent', 'Never'] },
-  kind: { enum: ['Deployment', 'DaemonSet'] },
+  kind: { enum: ['Deployment', 'DaemonSet', 'StatefulSet'] },
   'service.type': { enum: ['LoadBalancer', 'NodePort', 'ClusterIP'] },
   'service.externalTrafficPolicy': { enum: ['', 'Cluster', 'Local'] },
   resources: closedObject({ requests: {}, limits: {}, claims: {} }),

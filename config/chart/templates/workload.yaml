@@ -1,5 +1,6 @@
 {{- $name := include "trickster-gateway.name" . }}
 {{- $config := include "trickster-gateway.config" . }}
+{{- $claimsCache := and (eq .Values.kind "StatefulSet") .Values.diskCache.enabled (not .Values.diskCache.volume) }}
 apiVersion: apps/v1
 kind: {{ .Values.kind }}
 metadata:
@@ -11,6 +12,20 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+  {{- else if eq .Values.kind "StatefulSet" }}
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}
+  podManagementPolicy: Parallel
+  {{- if $claimsCache }}
+  volumeClaimTemplates:
+    - metadata: { name: disk-cache }
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.diskCache.storageClassName }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources: { requests: { storage: {{ .Values.diskCache.claimSize | quote }} } }
+  {{- end }}
   {{- else }}
   updateStrategy:
     type: RollingUpdate
@@ -118,7 +133,7 @@ spec:
         # Without this Secret, purges through the management port are refused.
         - name: token
           secret: { secretName: {{ .Values.tokenSecret | default (printf "%s-token" $name) | quote }}, optional: true }
-        {{- if .Values.diskCache.enabled }}
+        {{- if and .Values.diskCache.enabled (not $claimsCache) }}
         - name: disk-cache
           {{- toYaml (.Values.diskCache.volume | default (dict "emptyDir" dict)) | nindent 10 }}
         {{- end }}
