@@ -217,6 +217,18 @@ describeWithRedis('a cache with Redis below memory', function () {
     await until(() => isShared().catch(() => false), 50, TIMEOUT_MS / 2);
   }
 
+  it('fetches a cold object once for all replicas', async () => {
+    server = await RedisServer.start();
+    replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));
+    const [first, second] = [await replicas.start(1), await replicas.start(1)];
+    await untilShared(first, second);
+    await untilShared(second, first);
+    const before = replicas.version;
+    const responses = await Promise.all([first, second].map((pool) => pool.requestAll(4, '/cold')));
+    expect(new Set(responses.flat().map(({ body }) => body)).size).to.equal(1);
+    expect(replicas.version - before).to.equal(1);
+  });
+
   it('shares the slices of a large response', async () => {
     server = await RedisServer.start();
     replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));

@@ -5,6 +5,7 @@ import { addValidators, type CacheRequest, takeConditions, unconditionalGet } fr
 import { type Fetch, FetchTap } from './fetch-tap.js';
 import type { Flight } from '../flights/flight.js';
 import type { Flights } from '../flights/flights.js';
+import { awaitReplicas } from '../flights/replica-flight.js';
 import type { HitServer } from '../hits/hit-server.js';
 import type { StoredObject } from '../stores/cache-store.js';
 
@@ -59,7 +60,12 @@ export class BackendFetches {
     addValidators(head.fields, stale.response);
     const conditions = new FieldList();
     const fetch = { request, stale, conditions, flight, reason: 'stale', isBackground: true };
-    background.fetch(exchange, head, new FetchTap(fetch, this.#services));
+    const revalidate = (): void => {
+      background.fetch(exchange, head, new FetchTap(fetch, this.#services));
+    };
+    const isSatisfied = (): boolean =>
+      request.store.lookup(request.key).some(({ response }) => response.arrivedAtMs > stale.response.arrivedAtMs);
+    if (!awaitReplicas(request, flight, { isSatisfied, fetch: revalidate })) revalidate();
     return true;
   }
 }

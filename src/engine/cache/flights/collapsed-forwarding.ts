@@ -13,6 +13,7 @@ import { isSelected } from '../keys/vary.js';
 import { STORED } from './flight-table.js';
 import type { Arriving, Flight, WaitingRequest } from './flight.js';
 import type { Flights } from './flights.js';
+import { awaitReplicas } from './replica-flight.js';
 import { hasPassedGateway } from '../../exchange/message/cdn-loop.js';
 
 interface CollapsingServices {
@@ -64,10 +65,24 @@ export class CollapsedForwarding {
       return TAKEN;
     }
     // Another thread may have finished its fetch between this thread's lookup and its claim.
-    if (!this.#serveArrived(request, { sinceMs, isStale: false, seen: stale }))
-      return fetches.begin(request, cause, flight);
-    flight.end(STORED);
+    if (this.#serveArrived(request, { sinceMs, isStale: false, seen: stale })) flight.end(STORED);
+    else if (this.#awaitsReplicas(request, flight, { stale, sinceMs })) flight.join(this.#waiting(request, { reason, flight, sinceMs }));
+    else return fetches.begin(request, cause, flight);
     return TAKEN;
+  }
+
+  #awaitsReplicas(request: CacheRequest, flight: Flight, { stale, sinceMs }: Pick<FetchCause, 'stale'> & { sinceMs: number }): boolean {
+    const { now, variants } = this.#services;
+    // Such a request needs a response of its own, and one that has passed a gateway may be waiting for itself.
+    if (request.terms.noCache || (stale && isNeverFresh(stale.response)) || hasPassedGateway(request.exchange.cdnLoop)) return false;
+    const isSatisfied = (): boolean => {
+      if (request.exchange.closed) return false;
+      // With a variant index, the waiting requests start again under their own keys.
+      if (variants.keyNowOf(request).text !== request.key.text) return true;
+      const response = wholeOnly(selectedOf(request))?.response;
+      return response !== undefined && (isNeverFresh(response) || mayHave(request, response, { sinceMs, nowMs: now() }));
+    };
+    return awaitReplicas(request, flight, { isSatisfied, fetch: flight.start.bind(flight) });
   }
 
   #waiting(
@@ -142,6 +157,10 @@ export class CollapsedForwarding {
 /** A backend may hold back the head of an event stream until its first event, so such a request waits for no other. */
 function wantsEvents({ request }: Exchange): boolean {
   return request.fields.get('accept') === 'text/event-stream';
+}
+
+function isNeverFresh({ terms }: StoredResponse): boolean {
+  return terms.lifetimeMs <= 0 || terms.alwaysValidate;
 }
 
 const COLLAPSED = 'fwd=miss; collapsed';

@@ -90,6 +90,8 @@ const MAX_FAILURES = 3;
  * time out.
  */
 export class Flight {
+  /** Set while other replicas wait for this flight. */
+  endReplicaFetch: ((isUncacheable: boolean) => void) | undefined;
   readonly #options: FlightOptions;
   readonly #waiters = new Set<Waiter>();
   /** Undefined while another thread fetches. */
@@ -162,12 +164,20 @@ export class Flight {
     else this.end(this.#next() ? ALONE : FAILED);
   }
 
+  /** Lets the longest-waiting request fetch. */
+  start(): void {
+    const next = this.#next();
+    if (next) this.#lead(next);
+    else this.end(FAILED);
+  }
+
   end(outcome: FlightOutcome): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#options.timers.remove(this.#watch);
     this.#options.onEnd(outcome);
     this.#claim?.end(outcome);
+    this.endReplicaFetch?.(outcome === ALONE || outcome === ENDLESS);
     const waiters = [...this.#waiters];
     this.#waiters.clear();
     for (const waiter of waiters) this.#options.timers.remove(waiter);

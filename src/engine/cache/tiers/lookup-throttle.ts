@@ -10,6 +10,10 @@ export class LookupThrottle {
   #late = 0;
   #pausedUntilMs = 0;
 
+  get wasLate(): boolean {
+    return this.#late > 0;
+  }
+
   mayLookUp(nowMs: number): boolean {
     if (this.#late < MAX_LATE) return true;
     if (nowMs < this.#pausedUntilMs) return false;

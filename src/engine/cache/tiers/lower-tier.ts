@@ -1,5 +1,7 @@
 import type { Purge } from '../stores/purge.js';
 
+export type EndFetch = (isUncacheable: boolean) => void;
+
 /** The address of an object in the second tier. */
 export interface TierAddress {
   /** Text of the `CacheKey`. */
@@ -23,6 +25,12 @@ export interface LowerTier {
    * calls back, if a lookup is pointless now.
    */
   loadFromTier(address: TierAddress, done: (isFound: boolean) => void): boolean;
+  /**
+   * Agrees with the other replicas on which of them fetches. `check` looks in the tier, and resolves with whether the fetch has
+   * become unnecessary. Resolves with `found` in that case, and otherwise with the function to call when the fetch has ended.
+   * Returns undefined if the caller should fetch at once.
+   */
+  claim(address: TierAddress, check: () => Promise<boolean>): Promise<EndFetch | 'found'> | undefined;
   /** Notifies the tier that memory has a new object under the key. */
   keep(address: TierAddress): void;
   remove(address: TierAddress): void;

@@ -1,6 +1,7 @@
 import type { Purge } from '../stores/purge.js';
 import type { FileHost, FileHostOptions } from './files/file-host.js';
 import type { TierAddress } from './lower-tier.js';
+import type { LockResult } from './tier-protocol.js';
 import type { TierUsage } from './tier-state.js';
 
 /** A record for files or Redis. */
@@ -30,6 +31,11 @@ export interface TierBacking {
    */
   purge(purge: Purge): Promise<void>;
   close(): Promise<void>;
+  /** Present if several replicas share the backing. */
+  readonly locks?: {
+    lock(key: string, waitMs: number): Promise<LockResult>;
+    unlock(key: string, isUncacheable: boolean): void;
+  };
   /** Present if workers can read and write bodies themselves. */
   hostFiles?(options: Omit<FileHostOptions, 'tier'>): FileHost;
 }

@@ -24,6 +24,8 @@ import type { BackingEvents, TierBacking } from './tier-backing.js';
 import {
   ConnectionCounts,
   KEEP,
+  LOCK_FETCH,
+  UNLOCK_FETCH,
   PURGE,
   LOAD_FROM_TIER,
   REMOVE,
@@ -53,6 +55,8 @@ export class TierHost {
   readonly #purges = new PurgeList();
   readonly #arrivals = new PurgeArrivals();
   readonly #queue: WriteQueue;
+  /** Resolves when the pending writes of a URI have ended. */
+  readonly #writes = new Map<string, Promise<unknown>>();
   readonly #files: FileHost | undefined;
 
   constructor({ memory, open, now = Date.now }: TierHostOptions) {
@@ -84,10 +88,16 @@ export class TierHost {
       await done;
       return undefined;
     });
+    channel.respond(LOCK_FETCH, ({ key, waitMs }) => this.backing.locks?.lock(key, waitMs) ?? 'alone');
+    channel.respond(UNLOCK_FETCH, async ({ key, uri, isUncacheable }) => {
+      await this.#writes.get(uri);
+      this.backing.locks?.unlock(key, isUncacheable);
+      return undefined;
+    });
     channel.onBusMessage(({ topic, value }) => {
       if (topic === REMOVE.name) void this.remove(REMOVE.read(value));
       if (topic !== KEEP.name) return;
-      this.#queue.add(KEEP.read(value), () => {
+      void this.keep(KEEP.read(value)).then(() => {
         counts.take();
       });
     });
@@ -112,9 +122,15 @@ export class TierHost {
 
   /** Resolves when the objects in memory under the key have been persisted, or when that has failed. */
   keep(address: TierAddress): Promise<void> {
-    return new Promise((resolve) => {
+    const { uri } = address;
+    const written = new Promise<void>((resolve) => {
       this.#queue.add(address, resolve);
     });
+    const all = Promise.all([this.#writes.get(uri), written]).then(() => {
+      if (this.#writes.get(uri) === all) this.#writes.delete(uri);
+    });
+    this.#writes.set(uri, all);
+    return written;
   }
 
   async remove(address: TierAddress): Promise<void> {

@@ -2,13 +2,15 @@ import { ThreadChannel } from '../../threads/thread-channel.js';
 import type { Topic } from '../../threads/message-bus.js';
 import type { Purge } from '../stores/purge.js';
 import { isSeriesKey } from '../stores/series-key.js';
-import type { LowerTier, TierAddress } from './lower-tier.js';
+import type { EndFetch, LowerTier, TierAddress } from './lower-tier.js';
 import { MissedPurges } from './missed-purges.js';
 import { LookupThrottle } from './lookup-throttle.js';
 import type { TierOptions } from './tier-options.js';
 import {
   ConnectionCounts,
   KEEP,
+  LOCK_FETCH,
+  UNLOCK_FETCH,
   PURGE,
   LOAD_FROM_TIER,
   REMOVE,
@@ -18,6 +20,9 @@ import {
 /** The maximum number of objects that wait for a stalled tier. Further objects are not persisted. */
 const MAX_WAITING = 10_000;
 const PURGE_MS = 5_000;
+/** The longest wait for other replicas, and the number of their fetches that may fail meanwhile. */
+const MAX_CLAIM_MS = 5_000;
+const MAX_CLAIMS = 3;
 
 interface OpenLink {
   readonly channel: ThreadChannel;
@@ -72,6 +77,11 @@ export class TierLink implements LowerTier {
     this.#tierLoads.set(address.key, [done]);
     this.#call(link.channel, address);
     return true;
+  }
+
+  claim(address: TierAddress, check: () => Promise<boolean>): Promise<EndFetch | 'found'> | undefined {
+    const link = this.#link;
+    return link && this.isShared && !this.#pace.wasLate ? claim(link.channel, address, check) : undefined;
   }
 
   keep(address: TierAddress): void {
@@ -144,6 +154,26 @@ export class TierLink implements LowerTier {
   #notify(topic: Topic<TierAddress>, address: TierAddress): void {
     this.#link?.channel.notify({ topic: topic.name, value: address, keepsLast: false });
   }
+}
+
+async function claim(channel: ThreadChannel, address: TierAddress, check: () => Promise<boolean>): Promise<EndFetch | 'found'> {
+  const endMs = performance.now() + MAX_CLAIM_MS;
+  const unlock: EndFetch = (isUncacheable) => {
+    channel.call(UNLOCK_FETCH, { ...address, isUncacheable }).catch(() => undefined);
+  };
+  for (let claims = 0; claims < MAX_CLAIMS; claims++) {
+    const locking = channel.call(LOCK_FETCH, { key: address.key, waitMs: endMs - performance.now() });
+    const result = await within(MAX_CLAIM_MS, locking).catch(() => 'alone');
+    if (result === 'alone') break;
+    // Also with the lock, because another replica may have finished between the lookup and the lock.
+    const isFound = await check().catch(() => false);
+    if (isFound && result === 'locked') unlock(false);
+    if (isFound) return 'found';
+    if (result === 'locked') return unlock;
+  }
+  return (isUncacheable) => {
+    if (isUncacheable) unlock(true);
+  };
 }
 
 function isBusy({ kept, counts }: OpenLink): boolean {

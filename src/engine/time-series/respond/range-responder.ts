@@ -101,11 +101,31 @@ export class RangeResponder {
     const loadingFromTier = loadMissing(this.#services, requested);
     if (!loadingFromTier) return this.#request(requested);
     const { exchange, store } = requested;
-    void loadingFromTier.then((isFound) => {
+    const shared = loadingFromTier.then(async (isFound) => (await this.#awaitReplicas(requested)) || isFound);
+    void shared.then((isFound) => {
       const tier = isFound ? store.below?.name : undefined;
       if (!exchange.closed && this.#request({ ...requested, tier }) === FETCH) exchange.forward();
     });
     return TAKEN;
+  }
+
+  /** Lets one replica fetch the steps that are still missing. Resolves with whether another one has stored them. */
+  async #awaitReplicas(requested: RequestedRange): Promise<boolean> {
+    const { exchange, store, identity } = requested;
+    const [first] = store.below?.isShared === true ? missingSteps(this.#services, requested) : [];
+    if (!first) return false;
+    const address = { key: `${identity.key}:${String(first.from)}-${String(first.to)}`, uri: identity.uri };
+    const end = await store.below?.claim(address, async () => {
+      await loadMissing(this.#services, requested);
+      return missingSteps(this.#services, requested).length === 0;
+    });
+    if (end === undefined || end === 'found') return end === 'found';
+    const endFetch = (): void => {
+      end(this.#uncacheable.find(identity.key, this.#now()) !== undefined);
+    };
+    if (exchange.closed) endFetch();
+    else exchange.atEnd(() => setImmediate(endFetch));
+    return false;
   }
 
   #request(requested: RequestedRange): CacheVerdict {
@@ -264,14 +284,21 @@ function describeRelayed(
 const FEW_STEPS = 4;
 
 /** Looks in the second tier for the steps that memory lacks. Returns undefined if there is nothing to look for. */
-function loadMissing(
+function loadMissing(services: RangeServices, requested: RequestedRangeQuery): Promise<boolean> | undefined {
+  const { identity, seriesQuery: query } = requested;
+  const missing = missingSteps(services, requested);
+  return missing.length > 0 ? services.stored.loadFromTier(identity, query, missing).catch(() => false) : undefined;
+}
+
+/** The storable steps that are neither in memory nor being fetched by this thread. */
+function missingSteps(
   { stored, fetcher }: RangeServices,
   { identity, seriesQuery: query, storable }: RequestedRangeQuery,
-): Promise<boolean> | undefined {
+): ReturnType<typeof missingRanges> {
   const steps = commonSteps(query.steps, storable);
-  if (!steps) return undefined;
+  if (!steps) return [];
   const flights = fetcher.flights.find(identity);
-  const missing = missingRanges(steps, stored.held(identity, query, steps)).filter((range) => {
+  return missingRanges(steps, stored.held(identity, query, steps)).filter((range) => {
     const isRefresh =
       range.from > steps.from &&
       range.to === steps.to &&
@@ -279,5 +306,4 @@ function loadMissing(
       lengthOf(range) <= FEW_STEPS;
     return !isRefresh && !flights.some(({ from, to }) => from <= range.from && to >= range.to);
   });
-  return missing.length > 0 ? stored.loadFromTier(identity, query, missing).catch(() => false) : undefined;
 }

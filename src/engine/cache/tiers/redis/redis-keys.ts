@@ -25,6 +25,11 @@ export class RedisKeys {
     return `${this.#prefix}:${urlDigest}`;
   }
 
+  /** The lock of the replica that fetches a key. */
+  fetch(key: string): string {
+    return `${this.#prefix}:fetch:${digestOf(key)}`;
+  }
+
   /** One record of a time series. */
   series(key: string): string {
     return `${this.#prefix}:series:${digestOf(key)}`;

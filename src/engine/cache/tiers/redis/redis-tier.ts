@@ -9,6 +9,7 @@ import type { BackingEvents, TierBacking, TierRecord } from '../tier-backing.js'
 import type { TierUsage } from '../tier-state.js';
 import type { RedisOptions } from '../tier-options.js';
 import { createClient, describeEndpoints, dropConnection, type RedisClient } from './create-client.js';
+import { FetchLocks } from './fetch-locks.js';
 import { PurgeSync } from './purge-sync.js';
 import { redisFault } from './redis-fault.js';
 import { RedisKeys } from './redis-keys.js';
@@ -26,6 +27,7 @@ const COMMAND_FAILED = 'Redis command failed';
 /** Keeps records in Redis, for all replicas. */
 export class RedisTier implements TierBacking {
   readonly usage: TierUsage = { objects: undefined, bytes: undefined, maxBytes: undefined, evictions: 0 };
+  readonly locks: FetchLocks;
   readonly #client: RedisClient;
   readonly #endpoints: string;
   readonly #records: RedisRecords;
@@ -48,6 +50,7 @@ export class RedisTier implements TierBacking {
     this.#client.on('error', (error: unknown) => {
       this.#report(UNREACHABLE, error);
     });
+    this.locks = new FetchLocks(this.#client, keys);
     this.#records = new RedisRecords(this.#client, keys);
     this.#sync = new PurgeSync({
       client: this.#client,
