@@ -116,7 +116,9 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
   [
     'a StatefulSet claims a cache volume for each replica',
     () => {
-      const workload = render('kind=StatefulSet', 'diskCache.enabled=true').find(({ kind }) => kind === 'StatefulSet');
+      const workload = render('kind=StatefulSet', 'diskCache.enabled=true').find(
+        ({ kind }) => kind === 'StatefulSet',
+      );
       const text = JSON.stringify(workload ?? {});
       if (!text.includes('volumeClaimTemplates') || text.includes('emptyDir')) throw new Error(text);
     },

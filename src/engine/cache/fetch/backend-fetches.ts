@@ -64,7 +64,9 @@ export class BackendFetches {
       background.fetch(exchange, head, new FetchTap(fetch, this.#services));
     };
     const isSatisfied = (): boolean =>
-      request.store.lookup(request.key).some(({ response }) => response.arrivedAtMs > stale.response.arrivedAtMs);
+      request.store
+        .lookup(request.key)
+        .some(({ response }) => response.arrivedAtMs > stale.response.arrivedAtMs);
     if (!awaitReplicas(request, flight, { isSatisfied, fetch: revalidate })) revalidate();
     return true;
   }

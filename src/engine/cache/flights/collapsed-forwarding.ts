@@ -66,21 +66,34 @@ export class CollapsedForwarding {
     }
     // Another thread may have finished its fetch between this thread's lookup and its claim.
     if (this.#serveArrived(request, { sinceMs, isStale: false, seen: stale })) flight.end(STORED);
-    else if (this.#awaitsReplicas(request, flight, { stale, sinceMs })) flight.join(this.#waiting(request, { reason, flight, sinceMs }));
+    else if (this.#awaitsReplicas(request, flight, { stale, sinceMs }))
+      flight.join(this.#waiting(request, { reason, flight, sinceMs }));
     else return fetches.begin(request, cause, flight);
     return TAKEN;
   }
 
-  #awaitsReplicas(request: CacheRequest, flight: Flight, { stale, sinceMs }: Pick<FetchCause, 'stale'> & { sinceMs: number }): boolean {
+  #awaitsReplicas(
+    request: CacheRequest,
+    flight: Flight,
+    { stale, sinceMs }: Pick<FetchCause, 'stale'> & { sinceMs: number },
+  ): boolean {
     const { now, variants } = this.#services;
     // Such a request needs a response of its own, and one that has passed a gateway may be waiting for itself.
-    if (request.terms.noCache || (stale && isNeverFresh(stale.response)) || hasPassedGateway(request.exchange.cdnLoop)) return false;
+    if (
+      request.terms.noCache ||
+      (stale && isNeverFresh(stale.response)) ||
+      hasPassedGateway(request.exchange.cdnLoop)
+    )
+      return false;
     const isSatisfied = (): boolean => {
       if (request.exchange.closed) return false;
       // With a variant index, the waiting requests start again under their own keys.
       if (variants.keyNowOf(request).text !== request.key.text) return true;
       const response = wholeOnly(selectedOf(request))?.response;
-      return response !== undefined && (isNeverFresh(response) || mayHave(request, response, { sinceMs, nowMs: now() }));
+      return (
+        response !== undefined &&
+        (isNeverFresh(response) || mayHave(request, response, { sinceMs, nowMs: now() }))
+      );
     };
     return awaitReplicas(request, flight, { isSatisfied, fetch: flight.start.bind(flight) });
   }

@@ -12,7 +12,11 @@ interface ReplicaFetch {
  * Extends a flight that this thread leads to all replicas that share the second tier. Later, it either calls `fetch` or ends the
  * flight with what another replica has stored. Returns false if the caller should fetch at once.
  */
-export function awaitReplicas(request: CacheRequest, flight: Flight, { isSatisfied, fetch }: ReplicaFetch): boolean {
+export function awaitReplicas(
+  request: CacheRequest,
+  flight: Flight,
+  { isSatisfied, fetch }: ReplicaFetch,
+): boolean {
   const { store, key, plan, exchange } = request;
   const { below } = store;
   if (below?.isShared !== true) return false;

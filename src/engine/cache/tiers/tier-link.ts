@@ -156,7 +156,11 @@ export class TierLink implements LowerTier {
   }
 }
 
-async function claim(channel: ThreadChannel, address: TierAddress, check: () => Promise<boolean>): Promise<EndFetch | 'found'> {
+async function claim(
+  channel: ThreadChannel,
+  address: TierAddress,
+  check: () => Promise<boolean>,
+): Promise<EndFetch | 'found'> {
   const endMs = performance.now() + MAX_CLAIM_MS;
   const unlock: EndFetch = (isUncacheable) => {
     channel.call(UNLOCK_FETCH, { ...address, isUncacheable }).catch(() => undefined);

@@ -15,9 +15,13 @@ export const REMOVE = new Topic<TierAddress>('remove');
 
 /** `released`: another replica has ended its fetch. `alone`: waiting is pointless or took too long. */
 export type LockResult = 'locked' | 'released' | 'alone';
-export const LOCK_FETCH = new ThreadMethod<{ readonly key: string; readonly waitMs: number }, LockResult>('lock fetch');
+export const LOCK_FETCH = new ThreadMethod<{ readonly key: string; readonly waitMs: number }, LockResult>(
+  'lock fetch',
+);
 /** Takes effect when the objects of the URI that were handed to the tier before have been written. */
-export const UNLOCK_FETCH = new ThreadMethod<TierAddress & { readonly isUncacheable: boolean }, undefined>('unlock fetch');
+export const UNLOCK_FETCH = new ThreadMethod<TierAddress & { readonly isUncacheable: boolean }, undefined>(
+  'unlock fetch',
+);
 
 export interface ReservedFile {
   readonly file: number;

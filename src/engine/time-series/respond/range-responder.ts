@@ -287,7 +287,9 @@ const FEW_STEPS = 4;
 function loadMissing(services: RangeServices, requested: RequestedRangeQuery): Promise<boolean> | undefined {
   const { identity, seriesQuery: query } = requested;
   const missing = missingSteps(services, requested);
-  return missing.length > 0 ? services.stored.loadFromTier(identity, query, missing).catch(() => false) : undefined;
+  return missing.length > 0
+    ? services.stored.loadFromTier(identity, query, missing).catch(() => false)
+    : undefined;
 }
 
 /** The storable steps that are neither in memory nor being fetched by this thread. */
