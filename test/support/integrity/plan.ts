@@ -29,7 +29,7 @@ export const ROUTES = [
 ] as const;
 export type RouteName = (typeof ROUTES)[number];
 
-export type Pause = 'never' | 'first' | 'halfway' | 'last' | 'often';
+export type Pause = 'never' | 'first' | 'halfway' | 'last' | 'often' | 'long';
 
 /** One direction of an exchange. */
 export interface Transfer {
@@ -128,9 +128,10 @@ export class Planner {
 
   next(): Scenario {
     const roll = this.#dice.roll(100);
-    if (roll < 15) return { type: 'relay', plan: this.#relay() };
-    if (roll < 25) return this.#pipeline();
-    if (roll < 42) return this.#cache();
+    if (roll < 8) return { type: 'relay', plan: this.#congestedUpgrade() };
+    if (roll < 18) return { type: 'relay', plan: this.#relay() };
+    if (roll < 27) return this.#pipeline();
+    if (roll < 43) return this.#cache();
     return { type: 'single', plans: [this.#plan(roll < 62 ? this.#rareCombination() : {})] };
   }
 
@@ -279,6 +280,22 @@ export class Planner {
       });
     });
     return { type: 'cache', plans: [first, ...others] };
+  }
+
+  /** One side has finished and does not read yet. The other finishes about when small socket buffers are full. */
+  #congestedUpgrade(): RelayPlan {
+    const dice = this.#dice;
+    const short = this.#transfer({ ...PROMPT, size: 10 });
+    const size = 100_000 + dice.roll(250_000);
+    const long = this.#transfer({ size, writeBytes: 2000, senderPause: 'never', readerPause: 'long' });
+    return {
+      ...this.#relay(),
+      kind: dice.pick('upgrade', 'upgrade-tls', 'upgrade-tls'),
+      hasTlsBackend: dice.chance(70),
+      ...(dice.chance(50)
+        ? { ending: 'client-first', upload: short, download: long }
+        : { ending: 'backend-first', upload: long, download: short }),
+    };
   }
 
   #relay(): RelayPlan {

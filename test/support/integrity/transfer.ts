@@ -63,10 +63,15 @@ class Pauses {
 
   constructor(pause: Pause, size: number) {
     const often = Array.from({ length: 24 }, (_, index) => Math.floor((size * index) / 24));
-    this.#offsets = { never: [], first: [0], halfway: [size >> 1], last: [Math.max(size - 100, 0)], often }[
-      pause
-    ];
-    this.#ms = pause === 'often' ? 5 : 100;
+    this.#offsets = {
+      never: [],
+      first: [0],
+      long: [0],
+      halfway: [size >> 1],
+      last: [Math.max(size - 100, 0)],
+      often,
+    }[pause];
+    this.#ms = pause === 'long' ? 600 : pause === 'often' ? 5 : 100;
   }
 
   get next(): number {
