@@ -94,6 +94,13 @@ module.exports = {
       to: { path: 'node_modules/@kubernetes/client-node' },
     },
     {
+      // A match that the CPU meter does not see can block a worker for seconds.
+      name: 'matchers-only-metered',
+      severity: 'error',
+      from: { path: '^(src|controllers)/', pathNot: '/regex/metered-regex[.]ts$' },
+      to: { path: 'node_modules/re2js|/regex/lookaround-regex[.]ts$' },
+    },
+    {
       name: 'no-circular',
       severity: 'error',
       from: {},

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 
-import { compileWholeText } from '../../shared/formats/regex/whole-text-regex.js';
+import { compileWholeText } from '../../shared/formats/regex/metered-regex.js';
 import type {
   AddressRange,
   CaBundleCheck,

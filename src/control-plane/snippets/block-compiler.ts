@@ -1,4 +1,4 @@
-import type { Block, BlockSettings, IfStatement, Location, Statement } from '../../shared/ir/snippet.js';
+import { type Block, type BlockSettings, type IfStatement, isReadOnly, type Location, type Statement } from '../../shared/ir/snippet.js';
 import { addSettings, inheritSettings, pairOf, SETTINGS, compileMethodLimit } from './compile-settings.js';
 import { compileCondition, compileLocationMatch, STATEMENTS } from './compile-statements.js';
 import { hasNoEffect, overwrittenHeaders, restrictsAccess } from './directive-kinds.js';
@@ -62,6 +62,8 @@ export class BlockCompiler {
     fallback: (failed: BlockSettings) => T,
   ): T {
     try {
+      const assigned = assignedBy(directive) ?? '';
+      if (isReadOnly(assigned)) throw new Unsupported(`$${assigned} is read-only`);
       return compile();
     } catch (error) {
       if (!(error instanceof Unsupported)) throw error;
@@ -186,9 +188,22 @@ export function headOf({ name, words }: Directive): string {
   if (name === 'location') return [name, ...words].join(' ');
   if (name === 'if') return `if (${/\$\w+|-\w\b/.exec(words.join(' '))?.[0] ?? ''} …)`;
   const [first, ...others] = words;
-  const subject = first?.split(/[:?]/, 1)[0];
+  // After a stray semicolon, the rest of a value reads as a directive.
+  if (!/^[a-z][a-z\d_]{0,63}$/.test(name)) return '…';
+  const subject = first === undefined ? undefined : subjectOf(name, first);
   const isComplete = subject === first && others.length === 0;
   return [name, ...(subject === undefined ? [] : [subject]), ...(isComplete ? [] : ['…'])].join(' ');
+}
+
+/** Directives whose first argument is the name of a header, a file, a path, a zone or a status. */
+const NAMES_ITS_SUBJECT =
+  /_headers?$|^(alias|auth_request|error_page|include|limit_(req|conn|except)|proxy_cache|return|root|try_files)$|_file$/;
+
+/** The part of a first argument that is known not to be a secret. */
+function subjectOf(name: string, word: string): string | undefined {
+  if (/^(on|off|\$\w+)$/.test(word)) return word;
+  const [subject = ''] = word.split(/[:?]/, 1);
+  return NAMES_ITS_SUBJECT.test(name) && !/\s/.test(subject) ? subject : undefined;
 }
 
 function mustClose(directive: Directive, { kind, label }: BlockScope): boolean {

@@ -42,8 +42,8 @@ export const SETTINGS: ReadonlyMap<string, Compile> = new Map(
     more_set_input_headers: (words, vocabulary) => ({ inputHeaders: headerEdits(words, vocabulary) }),
     proxy_cookie_flags: ([cookie = '', ...given], vocabulary) => {
       const flags = given.map((flag) => flag.toLowerCase());
-      const unknown = flags.find((flag) => !COOKIE_FLAG.test(flag));
-      if (unknown !== undefined) throw new Unsupported(`"${unknown}" is not a cookie flag`);
+      const unknown = flags.findIndex((flag) => !COOKIE_FLAG.test(flag));
+      if (unknown >= 0) throw new Unsupported(`argument ${unknown + 2} is not a cookie flag`);
       if (flags.length === 0) return { cookieFlags: [] };
       const match = cookie.startsWith('~')
         ? { pattern: vocabulary.pattern(cookie.slice(1), true) }
@@ -119,13 +119,13 @@ function onlyOf([word, ...others]: readonly string[]): string {
 function headerName(name: string): string {
   // `add_header X-Name: value` is a common slip. Clients end the name at the colon.
   const bare = name.replace(/:$/, '');
-  if (!/^[\w!#%&'*+.^`|~-]+$/.test(bare)) throw new Unsupported(`"${name}" is not a header name`);
+  if (!/^[\w!#%&'*+.^`|~-]+$/.test(bare)) throw new Unsupported('a header name is invalid');
   return bare.toLowerCase();
 }
 
 function addressRule(allows: boolean, network: string): BlockSettings {
   if (network !== 'all' && !parseIpRange(network))
-    throw new Unsupported(`"${network}" is not an IP address or CIDR`);
+    throw new Unsupported('the argument is not an IP address or CIDR');
   return { addresses: [{ allows, network }] };
 }
 
@@ -149,7 +149,7 @@ function headerEdits(words: readonly string[], vocabulary: Vocabulary): readonly
   return words
     .filter((word, index) => !/^-[str]$/.test(word) && !/^-[st]$/.test(words[index - 1] ?? ''))
     .map((word) => {
-      if (word.startsWith('-')) throw new Unsupported(`the option ${word} is not available`);
+      if (word.startsWith('-')) throw new Unsupported(`the option ${word.slice(0, 2)} is not available`);
       const [name = '', ...value] = word.split(':');
       return {
         name: headerName(name.trim()),

@@ -97,9 +97,10 @@ function compileMap(directive: Directive, vocabulary: Vocabulary): VariableMap {
   const exact: [string, Template][] = [];
   const patterns: [string, Template][] = [];
   let fallback: Template = [];
-  for (const { name: key, words } of directive.block ?? []) {
+  for (const [index, { name: key, words }] of (directive.block ?? []).entries()) {
     if (key === 'volatile') continue;
-    if (key === 'include' || words.length !== 1) throw new Unsupported(`"${key}" is not supported in a map`);
+    if (key === 'include' || key === 'hostnames') throw new Unsupported(`"${key}" is not supported in a map`);
+    if (words.length !== 1) throw new Unsupported(`entry ${index + 1} must be a key, a value and ";"`);
     const value = vocabulary.template(words[0] ?? '');
     if (key === 'default') fallback = value;
     else if (!key.startsWith('~')) exact.push([toBytes(key.replace(/^\\/, '').toLowerCase()), value]);

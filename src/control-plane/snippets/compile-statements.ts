@@ -21,7 +21,7 @@ export const STATEMENTS: ReadonlyMap<string, Compile> = new Map(
     rewrite: compileRewrite,
     set: (words, vocabulary) => {
       const [name, value] = pairOf(words);
-      if (!/^\$\w+$/.test(name)) throw new Unsupported(`"${name}" is not a variable`);
+      if (!/^\$\w+$/.test(name)) throw new Unsupported('the first argument is not a variable');
       if (name === '$limit_rate') throw new Unsupported('the limit-rate annotation sets the response rate');
       return { type: 'set', variable: name.slice(1).toLowerCase(), value: vocabulary.template(value) };
     },

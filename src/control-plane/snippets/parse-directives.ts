@@ -85,7 +85,7 @@ class Parser {
     const [name, ...words] = all;
     const end = this.#peek();
     if (name === undefined) return this.#fail(`unexpected "${end}"`);
-    if (end === '' || end === '}') this.#fail(`a ";" is missing after "${name}"`);
+    if (end === '' || end === '}') this.#fail(`a ";" is missing${afterName(name, depth)}`);
     this.#count(name, words, end === '{');
     this.#at++;
     const block = end === '{' && (name.endsWith('_by_lua_block') ? this.#skipLua() : this.block(depth + 1));
@@ -163,6 +163,11 @@ class Parser {
     const line = this.#text.slice(0, this.#at).trimEnd().split('\n').length;
     throw new SnippetSyntaxError(`line ${line}: ${problem}`);
   }
+}
+
+/** The first word of an entry in a `map` block may be a secret. */
+function afterName(name: string, depth: number): string {
+  return depth === 0 && /^[a-z][a-z\d_]{0,63}$/.test(name) ? ` after "${name}"` : '';
 }
 
 function isSpace(character: string): boolean {

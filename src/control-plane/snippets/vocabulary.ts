@@ -1,8 +1,11 @@
-import { VARIABLE_FAMILIES, VARIABLE_NAMES, type Template } from '../../shared/ir/snippet.js';
+import { isReadOnly, VARIABLE_FAMILIES, VARIABLE_NAMES, type Template } from '../../shared/ir/snippet.js';
 import { toBytes } from './nginx-values.js';
 import { allDirectives, type Directive } from './parse-directives.js';
 
-/** Thrown while one directive is compiled, and turned into a problem of that directive. */
+/**
+ * Thrown while one directive is compiled, and turned into a problem of that directive. The message appears in status and
+ * on the management port, so it must not quote a value.
+ */
 export class Unsupported extends Error {}
 
 /** Returns why a regular expression cannot be used, or undefined if it can. */
@@ -38,7 +41,7 @@ export class Vocabulary {
   discard(directive: Directive): void {
     for (const inner of allDirectives([directive])) {
       const assigned = assignedBy(inner);
-      if (assigned !== undefined) this.#undefinable.add(assigned);
+      if (assigned !== undefined && !isReadOnly(assigned)) this.#undefinable.add(assigned);
     }
   }
 
@@ -54,14 +57,14 @@ export class Vocabulary {
   /** The name in a word such as `$host`. */
   variable(word: string): string {
     const [only, ...others] = this.template(word);
-    if (typeof only !== 'object' || others.length > 0) throw new Unsupported(`"${word}" is not a variable`);
+    if (typeof only !== 'object' || others.length > 0) throw new Unsupported('a variable is expected');
     return only.variable;
   }
 
   pattern(source: string, ignoresCase = false): string {
     const pattern = toBytes(ignoresCase ? `(?i)${source}` : source);
     const problem = this.#regexProblem(pattern);
-    if (problem !== undefined) throw new Unsupported(`the regular expression cannot be used: ${problem}`);
+    if (problem !== undefined) throw new Unsupported(`the regular expression cannot be used: ${withoutQuotation(problem)}`);
     return pattern;
   }
 
@@ -75,6 +78,11 @@ export class Vocabulary {
     if (!isKnown) throw new Unsupported(`the variable $${name} is not available`);
     return name;
   }
+}
+
+/** RE2 quotes the pattern, which may hold a key that requests are compared with. */
+function withoutQuotation(problem: string): string {
+  return problem.split(': `', 1)[0] ?? '';
 }
 
 /** The name of the variable that a directive assigns, without `$`. */

@@ -5,7 +5,7 @@ import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { Compression, HttpRule } from '../../shared/ir/http.js';
-import { type Stage, STAGES } from '../../shared/ir/request-order.js';
+import { type Stage, STAGES, type TrustLevel } from '../../shared/ir/request-order.js';
 import { parseSize } from '../../shared/util/text/size.js';
 import { GATEWAY_NAMESPACE, shownName } from '../apis/ingress/implied-names.js';
 import { CLASS_CONTROLS } from '../graph/nodes/class-controls.js';
@@ -48,10 +48,11 @@ export function guardRules(
   const controls: AccessControl[] = [];
   // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
   const upstreams = new UpstreamNames({ routingMode: 'endpoint' });
-  const policiesOf = new Map(ofPolicies.map(({ index, policies }) => [index, policies]));
+  const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
   const guarded = rules.map((rule): HttpRule => {
     if (rule.refusal) return rule;
-    const policies = withoutOverriddenBodyLimit(policiesOf.get(rule.index) ?? []);
+    const { policies: attached = [], levels = [] } = policiesOf.get(rule.index) ?? {};
+    const policies = withoutOverriddenBodyLimit(attached);
     const closing = policies.find(({ closes }) => closes);
     if (closing) return closeRule(rule, closing);
     // A redirect requires no authentication, least of all one to https: the password would be sent in clear
@@ -60,11 +61,18 @@ export function guardRules(
     // A certificate authority has no credentials. A policy of the route's own could rewrite the path, so it ends the exemption.
     const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
     const keepsPath = comesBack(rule);
-    const controlsOf = (policy: TricksterTrafficNode, stage: Stage): readonly AccessControl[] => {
-      const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
-      if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
+    const withExemptions = (all: readonly AccessControl[], policy: TricksterTrafficNode) => {
       if (isChallenge) return all.flatMap(withoutAuthentication);
       return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
+    };
+    const owned: OwnedControl[] = [];
+    const controlsOf = (policy: TricksterTrafficNode, stage: Stage): readonly AccessControl[] => {
+      const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
+      const level = levels[attached.indexOf(policy)] ?? 'route';
+      const skipped = isRedirect || isChallenge ? all.filter(({ type }) => type === 'authentication') : [];
+      const running = isRedirect ? all.filter((one) => !skipped.includes(one)) : withExemptions(all, policy);
+      if (level !== 'route') owned.push(...[...running, ...skipped].map((one) => [one, level] as const));
+      return running;
     };
     const classKeys =
       isRedirect || isChallenge ? ofClass.filter((key) => !key.startsWith(AUTHENTICATORS)) : ofClass;
@@ -75,7 +83,9 @@ export function guardRules(
       return [...keysInStage(classKeys, stage), ...own.map(({ key }) => key)];
     });
     const set = withRuleSettings(rule, policies, optionalTelemetry);
-    return accessControls.length === 0 ? set : { ...set, accessControls };
+    const trustLevels = toTrustLevels(ofClass, classKeys.filter((key) => accessControls.includes(key)), owned);
+    if (trustLevels) controls.push(...owned.map(([control]) => control));
+    return { ...set, ...(accessControls.length > 0 && { accessControls }), ...(trustLevels && { trustLevels }) };
   });
   return { rules: guarded, controls, requests: upstreams.requests };
 }
@@ -89,6 +99,23 @@ function withoutOverriddenBodyLimit(
   return policies.filter(
     (policy) => policy.ref.namespace !== GATEWAY_NAMESPACE || !limiting.includes(policy),
   );
+}
+
+type OwnedControl = readonly [control: AccessControl, level: TrustLevel];
+
+/** Undefined if no authenticator belongs to anyone but the route's owner, because then there is nothing to withhold. */
+function toTrustLevels(
+  ofClass: readonly string[],
+  running: readonly string[],
+  owned: readonly OwnedControl[],
+): HttpRule['trustLevels'] {
+  const authenticators = ofClass.filter((key) => key.startsWith(AUTHENTICATORS));
+  const authenticates = owned.some(([{ type }]) => type === 'authentication' || type === 'identity-removal');
+  if (authenticators.length === 0 && !authenticates) return undefined;
+  return Object.fromEntries([
+    ...[...running, ...authenticators].map((key) => [key, 'operator'] as const),
+    ...owned.map(([{ key }, level]) => [key, level] as const),
+  ]);
 }
 
 const STAGE_OF_SECTION = new Map(CLASS_CONTROLS.map(({ section, stage }) => [section, stage]));

@@ -1,9 +1,9 @@
 import { messageOf } from '../../shared/util/errors.js';
 import { joinCallers } from '../../engine/exchange/client/caller.js';
 import type { Exchange } from '../../engine/exchange/exchange.js';
-import type { FieldList } from '../../engine/exchange/message/fields.js';
+import { FieldList } from '../../engine/exchange/message/fields.js';
 import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
-import { PlainResponseHead, type ResponseHead } from '../../engine/exchange/message/heads.js';
+import type { ResponseHead } from '../../engine/exchange/message/heads.js';
 import {
   RESPONDED,
   CONTINUE,
@@ -13,17 +13,23 @@ import {
 import type { CompiledControl } from '../../engine/access/compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 import type { IdentityFields } from './identity-fields.js';
+import type { CredentialSource } from '../../engine/exchange/client/credentials.js';
+import { addSessionCookies } from '../../engine/exchange/responses/response-steps.js';
+import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
+import { deny } from '../../engine/filters/external-auth/authorization-outcome.js';
 
 /** Allows a request if its authenticator does, and passes the caller's identity to the backend. */
 export class AuthenticationGuard implements CompiledControl {
   readonly identityFields: IdentityFields;
+  readonly credentials: CredentialSource | undefined;
   readonly #authenticator: Authenticator;
   readonly #isObserver: boolean;
-  readonly #responseFields = new WeakMap<Exchange, readonly string[]>();
+  readonly #responseFields = new WeakMap<Exchange, FieldList>();
 
   /** An observer identifies the caller but denies no request. */
   constructor(authenticator: Authenticator, isObserver = false) {
     this.identityFields = authenticator.identityFields;
+    this.credentials = (authenticator.strip ?? authenticator.hideInUrl) && authenticator;
     this.#authenticator = authenticator;
     this.#isObserver = isObserver;
   }
@@ -36,17 +42,15 @@ export class AuthenticationGuard implements CompiledControl {
         if (!exchange.closed && this.#settle(exchange, later)) exchange.proceed();
       })
       .catch((fault: unknown) => {
-        exchange.refuse(500, `authentication failed: ${messageOf(fault)}`);
+        exchange.refuse(fault instanceof CpuLimitExceeded ? 503 : 500, `authentication failed: ${messageOf(fault)}`);
       });
     return SUSPENDED;
   }
 
-  release({ request }: Exchange): void {
-    this.#authenticator.strip?.(request);
-  }
-
   respond(exchange: Exchange, head: ResponseHead): void {
-    addAll(head.fields, this.#responseFields.get(exchange) ?? NOTHING);
+    this.#responseFields.get(exchange)?.forEach((name, value) => {
+      if (name !== 'set-cookie') head.fields.add(name, value);
+    });
   }
 
   close(): void {
@@ -71,7 +75,10 @@ export class AuthenticationGuard implements CompiledControl {
     if (admission.authorization !== undefined)
       exchange.request.fields.set('authorization', admission.authorization);
     exchange.caller = joinCallers(exchange.caller, admission);
-    if (response.length > 0) this.#responseFields.set(exchange, response);
+    if (response.length === 0) return;
+    const fields = new FieldList([...response]);
+    this.#responseFields.set(exchange, fields);
+    addSessionCookies(exchange, this, fields.getAll('set-cookie'));
   }
 }
 
@@ -84,9 +91,7 @@ function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
 function refuse(exchange: Exchange, { status, detail, challenges, response: reply }: Denial): void {
   // A gRPC client can neither sign in nor read a non-gRPC response.
   if (reply && !isGrpc(exchange.request)) {
-    const { fields, body } = reply;
-    fields.set('content-length', String(body.length));
-    exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, true);
+    deny(exchange, status, reply.fields, reply.body);
     return;
   }
   exchange.refuse(

@@ -2,14 +2,14 @@ import type { ControlServices } from '../../engine/access/compiled-control.js';
 import type { Caller } from '../../engine/exchange/client/caller.js';
 import type { Exchange } from '../../engine/exchange/exchange.js';
 import type { FieldList } from '../../engine/exchange/message/fields.js';
-import type { RequestHead } from '../../engine/exchange/message/heads.js';
 import type { Revealed } from '../../shared/util/revealed.js';
 import type { IpAcl } from '../ip-acl/config.js';
 import type { Identification } from './config.js';
 import type { IdentityFields } from './identity-fields.js';
+import type { CredentialSource } from '../../engine/exchange/client/credentials.js';
 
 /** An authentication method. It keeps no per-request state. */
-export interface Authenticator {
+export interface Authenticator extends CredentialSource {
   /**
    * The request headers that carry the caller's identity. Values that the client sends under these names are
    * removed first.
@@ -19,8 +19,6 @@ export interface Authenticator {
    * Does not modify the request. Returns a promise only if the verdict is not known at once. The promise never rejects.
    */
   authenticate(exchange: Exchange): Verdict | Promise<Verdict>;
-  /** Removes the credentials once no method needs them any more. If absent, the backend receives them. */
-  readonly strip?: ((request: RequestHead) => void) | undefined;
   /** Called when the authenticator is no longer used. */
   close?(): void;
 }
@@ -62,6 +60,11 @@ export function quoted(text: string): string {
 
 /** How workers run one authentication method. */
 export interface MethodStep<M extends Identification | IpAcl> {
+  /**
+   * The method checks credentials inside the gateway and passes nothing of the request on. It may therefore read the
+   * credentials of more trusted authenticators too.
+   */
+  readonly isSelfContained?: boolean;
   /** Throws if the method cannot be used. */
   compile(method: Revealed<M>, context: MethodServices): Authenticator;
   /** Memory that all workers share. A control has at most one method that needs it. */

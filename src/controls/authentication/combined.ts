@@ -15,6 +15,7 @@ import { IdentityFields } from './identity-fields.js';
 export class Combined implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly hideInUrl: ((url: string) => string) | undefined;
   readonly #ways: readonly Authenticator[];
   readonly #isOneEnough: boolean;
 
@@ -28,6 +29,8 @@ export class Combined implements Authenticator {
         : (request) => {
             for (const strip of strips) strip(request);
           };
+    const hiders = ways.flatMap(({ hideInUrl }) => hideInUrl ?? []);
+    this.hideInUrl = hiders.length === 0 ? undefined : (url) => hiders.reduce((rest, hide) => hide(rest), url);
     this.identityFields = IdentityFields.joined(ways.map(({ identityFields }) => identityFields));
   }
 

@@ -14,15 +14,15 @@ import { IdentityFields } from './identity-fields.js';
 import { jwtStep } from './jwt/step.js';
 import { stripSessionCookies } from './oidc/session-cookies.js';
 import { oidcStep } from './oidc/step.js';
+import type { CredentialSource } from '../../engine/exchange/client/credentials.js';
 
 /** Removes the identity headers of an authentication from requests that are exempt from it. */
 class IdentityRemover implements CompiledControl {
   readonly identityFields: IdentityFields;
-
-  readonly #hasSessions: boolean;
+  readonly credentials: CredentialSource | undefined;
 
   constructor({ headers, hasSessions = false }: IdentityRemoval) {
-    this.#hasSessions = hasSessions;
+    this.credentials = hasSessions ? { strip: stripSessionCookies } : undefined;
     this.identityFields = new IdentityFields(headers);
   }
 
@@ -33,7 +33,6 @@ class IdentityRemover implements CompiledControl {
   /** Runs after the rule's other authenticators, which may read these headers as credentials or set them. */
   release({ request, caller }: Exchange): void {
     const { fields } = request;
-    if (this.#hasSessions) stripSessionCookies(request);
     this.identityFields.removeFrom(fields);
     const identity = caller?.identity ?? [];
     for (let i = 0; i + 1 < identity.length; i += 2) {
@@ -63,7 +62,11 @@ export const authenticationStep: ControlStep<Authentication> = {
   responds: 'always',
   releases: true,
   compile: ({ key, satisfy, ways, observeOnly }, services, memory) => {
-    const all = ways.map((method) => stepOf(method).compile(method, { ...services, key, memory }));
+    const all = ways.map((method) => {
+      const step = stepOf(method);
+      const authenticator = step.compile(method, { ...services, key, memory });
+      return step.isSelfContained === true ? withAllCredentials(authenticator) : authenticator;
+    });
     const [only] = all;
     return new AuthenticationGuard(only && all.length === 1 ? only : new Combined(satisfy, all), observeOnly);
   },
@@ -79,6 +82,19 @@ export const identityRemovalStep: ControlStep<IdentityRemoval> = {
   releases: true,
   compile: (control) => new IdentityRemover(control),
 };
+
+function withAllCredentials(authenticator: Authenticator): Authenticator {
+  const { identityFields, strip, hideInUrl } = authenticator;
+  return {
+    identityFields,
+    strip,
+    hideInUrl,
+    close: () => authenticator.close?.(),
+    authenticate: (exchange) =>
+      exchange.credentials?.lend(() => authenticator.authenticate(exchange)) ??
+      authenticator.authenticate(exchange),
+  };
+}
 
 function addressAuthenticator(guard: AddressGuard): Authenticator {
   const refusal = denial(403, 'the client IP is not allowed');

@@ -55,6 +55,10 @@ export class RateGuard implements CompiledControl {
   }
 
   admit(exchange: Exchange): StepOutcome {
+    return exchange.isFirstPass(this.#limit.key) ? this.#count(exchange) : CONTINUE;
+  }
+
+  #count(exchange: Exchange): StepOutcome {
     if (this.#excepted && this.#excepted.find(exchange.client.address) > 0) return CONTINUE;
     const { requests, windowMs, connections } = this.#limit;
     const position = this.#now() / windowMs;

@@ -1,5 +1,5 @@
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
-import { ACCESS_LOG_EXTENSIONS, ACCESS_LOG_TOKENS, needsArgument } from './access-log-tokens.js';
+import { loggedTarget, ACCESS_LOG_EXTENSIONS, ACCESS_LOG_TOKENS, needsArgument } from './access-log-tokens.js';
 
 /** Formats the log line of one exchange, without the line ending. */
 export type AccessLogFormat = (record: ExchangeRecord, time: Date) => string;
@@ -112,7 +112,7 @@ function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): s
     user: user === '' ? undefined : user,
     method: record.originalMethod,
     authority: record.client.authority,
-    path: record.originalPath,
+    path: loggedTarget(record),
     protocol: `HTTP/${request.protocol}`,
     status: record.status,
     requestBytes: record.requestBytes,

@@ -26,6 +26,14 @@ export interface AccessLogToken {
   readonly argument?: RegExp;
 }
 
+/** A `state` this long is that of a login, not a word that happens to have the name. */
+const LOGIN_STATE = /[?&]state=[^&]{32}/;
+
+/** The path and query for a log. The secrets of an OAuth callback are masked, whether or not it reached its login. */
+export function loggedTarget({ originalPath }: ExchangeRecord): string {
+  return LOGIN_STATE.test(originalPath) ? originalPath.replace(/([?&](?:code|state))=[^&]*/g, '$1=***') : originalPath;
+}
+
 const path = ({ originalPath }: ExchangeRecord): string => originalPath.split('?', 1)[0] ?? '';
 const nothing = (): string => '-';
 const milliseconds = ({ startedAt, endedAt }: ExchangeRecord): number => endedAt - startedAt;
@@ -52,14 +60,13 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     },
     r: {
       meaning: 'The request line as the client sent it',
-      write: ({ originalMethod, originalPath, request }) =>
-        `${originalMethod} ${originalPath} HTTP/${request.protocol}`,
+      write: (record) => `${record.originalMethod} ${loggedTarget(record)} HTTP/${record.request.protocol}`,
     },
     m: { meaning: 'method', write: ({ originalMethod }) => originalMethod },
     U: { meaning: 'The path without the query', write: path },
     q: {
       meaning: 'The query string, including `?`',
-      write: (record) => record.originalPath.slice(path(record).length),
+      write: (record) => loggedTarget(record).slice(path(record).length),
     },
     H: { meaning: 'protocol', write: ({ request }) => `HTTP/${request.protocol}` },
     v: { meaning: 'The requested host', write: ({ client }) => client.authority },

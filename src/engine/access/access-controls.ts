@@ -6,17 +6,18 @@
  * denies every request.
  */
 import { stepOfControl } from '../../controls/steps.js';
-import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import { messageOf } from '../../shared/util/errors.js';
-import type { RequestStep, ResponseStep } from '../exchange/exchange.js';
+import type { RequestStep, ResponseStep, RuleEntry } from '../exchange/exchange.js';
 import type { CompiledControl, ControlServices, ControlStep, PlainControl } from './compiled-control.js';
 import { memoryOfControl } from './control-memory.js';
 import { ControlSlot } from './control-slot.js';
 import { deferLimits } from './defer-limits.js';
+import type { HttpRule } from '../../shared/ir/http.js';
+import { trustSteps } from './trust-steps.js';
 
 type Controls = ReadonlyMap<string, PlainControl>;
 
-export interface ControlSteps {
+export interface ControlSteps extends Pick<RuleEntry, 'claimCredentials'> {
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
   /** They belong after the rule's ExternalAuth filters. */
@@ -46,11 +47,10 @@ export class AccessControls {
     this.#controls = controls;
   }
 
-  /** Returns the steps that run the controls with these keys. */
+  /** Returns the steps that run the controls of a rule. */
   steps(
-    keys: readonly string[],
+    { accessControls: keys = [], trustLevels = {}, filters = [] }: Partial<HttpRule>,
     controls = this.#controls,
-    filters: readonly HttpFilter[] = [],
   ): ControlSteps {
     const stepOf = (key: string): ControlStep | undefined => stepOfKey(controls, key);
     const slots = keys.map((key) => this.#slotOf(key));
@@ -62,9 +62,16 @@ export class AccessControls {
     const isLimit = ({ key }: ControlSlot): boolean => stepOf(key)?.mayDefer === true;
     const { early, late } = deferLimits(slots, { isLimit, authenticators: releasing, authorizations });
     const hasFilters = authorizations.length > 0;
+    const { steps, claimCredentials } = trustSteps(early.slice(0, after), {
+      keys,
+      trustLevels,
+      authenticators: releasing,
+      skipped: Object.keys(trustLevels).flatMap((key) => (keys.includes(key) ? [] : [this.#slotOf(key)])),
+    });
     return {
+      claimCredentials,
       requestSteps: [
-        ...early.slice(0, after),
+        ...steps,
         ...releasing.map(({ releaseStep }) => releaseStep),
         ...(hasFilters ? [] : late),
         ...early.slice(after),

@@ -8,6 +8,7 @@ import type { ResponseHead } from '../exchange/message/heads.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { Signer } from '../filters/signer.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
+import type { CredentialSource } from '../exchange/client/credentials.js';
 
 /**
  * A compiled access control. One object serves all rules that refer to it while its content is unchanged. It
@@ -16,6 +17,8 @@ import type { TimerWheel } from '../time/timer-wheel.js';
 export interface CompiledControl {
   /** The request headers in which it tells the backend who the caller is. */
   readonly identityFields?: IdentityFields;
+  /** The credentials that it reads. Less trusted steps and the backend do not get them. Needs `releases`. */
+  readonly credentials?: CredentialSource | undefined;
   /** Whether it reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */

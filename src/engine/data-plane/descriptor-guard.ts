@@ -24,11 +24,11 @@ const LOG_INTERVAL_MS = 10_000;
 export interface DescriptorHolders {
   /** Closes up to `count` idle connections, longest idle first. Returns how many it closed. */
   closeIdle(count: number): number;
-  /** Estimated descriptors of the requests in progress. */
+  /** The descriptors of the requests in progress. */
   heldByNamespace(): ReadonlyMap<string, number>;
   /** New requests of these namespaces get 503 from now on. */
   throttle(namespaces: ReadonlySet<string>): void;
-  /** Closes up to `count` HTTP/1.1 connections that have a request of the namespace in progress. */
+  /** Closes up to `count` connections that have a request of the namespace in progress. */
   abortRequests(namespace: string, count: number): void;
 }
 

@@ -7,7 +7,6 @@ import type { Upstream } from '../../shared/ir/upstream.js';
 import type { Steps } from '../../shared/util/async/steps.js';
 import { AccessControls } from '../access/access-controls.js';
 import type { ResponseCache } from '../exchange/contracts/response-cache.js';
-import type { Router } from '../exchange/contracts/router.js';
 import type { ExchangeServices } from '../exchange/exchange-services.js';
 import type { RuleEntry } from '../exchange/exchange.js';
 import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
@@ -115,7 +114,7 @@ export class HttpPlane {
 
   /** New requests of these namespaces get 503, until the next call. */
   throttle(namespaces: ReadonlySet<string>): void {
-    if (this.#exchangeServices) this.#exchangeServices.router = throttlingRouter(this.#router, namespaces);
+    if (this.#exchangeServices) this.#exchangeServices.throttled = namespaces.size > 0 ? namespaces : undefined;
   }
 
   async close(): Promise<void> {
@@ -160,7 +159,7 @@ export class HttpPlane {
     return {
       upstream: (key) => this.#upstreams.get(key),
       policy: (key) => this.#compiling.policies.get(key),
-      controls: (keys, filters) => this.#controls.steps(keys, this.#compiling.accessControls, filters),
+      controls: (rule) => this.#controls.steps(rule, this.#compiling.accessControls),
       mirror: this.#mirror,
       trace: (filter) =>
         filter.policy
@@ -201,20 +200,6 @@ function fromHex(text: string): Buffer {
   return Buffer.from(text, 'hex');
 }
 
-const THROTTLED = { status: 503, reason: 'the namespace uses more than its share of open files' } as const;
-
-/** Rejects the requests of some namespaces. It replaces the plain router only while there are any. */
-function throttlingRouter(router: Router, namespaces: ReadonlySet<string>): Router {
-  if (namespaces.size === 0) return router;
-  return {
-    route: (context, head) => {
-      const found = router.route(context, head);
-      if (typeof found === 'number' || !namespaces.has(found.rule.namespace)) return found;
-      return { ...found, rule: { ...found.rule, refusal: THROTTLED } };
-    },
-  };
-}
-
 /**
  * Compiles the steps of a rule again, with the access controls and external authorization of other rules. Only a path that is
  * spelled to miss a guarded rule needs that, so the result is not kept.
@@ -229,7 +214,9 @@ function guardMerger(controls: AccessControls, services: FilterServices): GuardM
     const authorizations = others.flatMap(authorizationsOf);
     if (keys === own && authorizations.length === 0) return entry;
     const filters = [...authorizations, ...rule.filters];
-    return { ...entry, ...compileFilters(filters, services, controls.steps(keys, undefined, filters)) };
+    const trustLevels = Object.fromEntries([...others, rule].flatMap((one) => Object.entries(one.trustLevels ?? {})));
+    const steps = controls.steps({ accessControls: keys, trustLevels, filters });
+    return { ...entry, ...compileFilters(filters, services, steps), claimCredentials: steps.claimCredentials };
   };
 }
 

@@ -3,6 +3,7 @@ import { Http2DownstreamConnection, type Http2DownstreamOptions } from '../http2
 import type { DownstreamContext } from '../exchange/contracts/downstream.js';
 import type { ConnectionCounts, ProtocolServers } from '../listeners/connection-acceptor.js';
 import type { Connection } from '../transport/transport.js';
+import { backendConnections } from '../exchange/attempts/backend-connections.js';
 
 const WRITE_MS = 60_000;
 const QUIET_MS = 60_000;
@@ -56,18 +57,16 @@ export class ProtocolServer implements ProtocolServers {
     return this.#http1.size + this.#http2.size;
   }
 
+  /** HTTP/1.1 requests come first, because each frees two descriptors. */
   abortRequests(namespace: string, count: number): void {
-    this.#http1.abortRequests(namespace, count);
+    backendConnections.shed(namespace, count - this.#http1.abortRequests(namespace, count));
   }
 
-  /** An estimate: each request has a backend connection, and over HTTP/1.1 a client connection of its own as well. */
+  /** The backend connections in use, and the client connections that carry a single request. */
   descriptorsByNamespace(): Map<string, number> {
     const held = new Map<string, number>();
-    const add = (namespace: string | undefined, descriptors: number): void => {
-      if (namespace !== undefined) held.set(namespace, (held.get(namespace) ?? 0) + descriptors);
-    };
-    for (const namespace of this.#http1.namespaces()) add(namespace, 2);
-    for (const { streams } of this.#http2) for (const { namespace } of streams.values()) add(namespace, 1);
+    for (const namespace of this.#http1.namespaces()) held.set(namespace, (held.get(namespace) ?? 0) + 1);
+    backendConnections.countDescriptors(held);
     return held;
   }
 

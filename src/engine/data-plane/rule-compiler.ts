@@ -24,8 +24,8 @@ export interface RuleServices extends FilterServices {
   readonly policy: (key: string) => CachePolicy | undefined;
   readonly sessions: SessionTokens;
   readonly sessionTable: SessionTable;
-  /** Returns the steps that run the access controls with these keys. */
-  readonly controls: (keys: readonly string[], filters: HttpRule['filters']) => CompiledFilters;
+  /** Returns the steps that run the access controls of a rule. */
+  readonly controls: (rule: HttpRule) => CompiledFilters & Pick<RuleEntry, 'claimCredentials'>;
 }
 
 /**
@@ -41,8 +41,8 @@ export class RuleCompiler {
   }
 
   compile(rule: HttpRule, route: HttpRoute): RuleEntry {
-    const { accessControls, filters } = rule;
-    const controls = accessControls ? this.#services.controls(accessControls, filters) : NO_FILTERS;
+    const { accessControls, trustLevels, filters } = rule;
+    const controls = (accessControls ?? trustLevels) && this.#services.controls(rule);
     const { requestSteps, responseSteps } = compileFilters(filters, this.#services, controls);
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
     const backends = this.#backends(rule, policy);
@@ -50,6 +50,7 @@ export class RuleCompiler {
     // The fields that every request reads come first, so that they are adjacent in memory.
     return {
       refusal: rule.refusal,
+      claimCredentials: controls?.claimCredentials,
       requestMs: timeouts.requestMs ?? 0,
       requestSteps,
       affinity: affinityOf(rule, route, backends.entries, this.#services),

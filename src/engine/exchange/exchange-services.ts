@@ -11,7 +11,9 @@ export interface ExchangeServices {
    * The routing tables of the newest revision, replaced as a whole. An exchange reads them once, when it
    * begins.
    */
-  router: Router;
+  readonly router: Router;
+  /** The namespaces whose new requests get 503. Undefined while there are none. */
+  throttled?: ReadonlySet<string> | undefined;
   /** If undefined, nothing is cached. */
   readonly cache: ResponseCache | undefined;
   readonly sampler?: ExchangeSampler;

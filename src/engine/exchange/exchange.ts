@@ -26,14 +26,20 @@ import type { StepOutcome } from './contracts/step-outcome.js';
 import type { PathCaptures } from './contracts/path-captures.js';
 import type { NO_ROUTE } from './contracts/route-status.js';
 import type { TapVerdict } from './contracts/tap-verdict.js';
+import type { Credentials } from './client/credentials.js';
+import type { CpuAccount } from '../../shared/util/cpu-meter.js';
 
 /** The operations that steps, the cache and other layers may perform on an exchange. */
-export interface Exchange extends ExchangeRecord {
+export interface Exchange extends ExchangeRecord, CpuAccount {
   readonly context: DownstreamContext;
   /** Changed only to remove a secret from it. */
   originalPath: string;
   /** Set by the step that authenticates the request. */
   caller: Caller | undefined;
+  /** Undefined unless an authenticator of the rule has credentials to withhold. */
+  credentials: Credentials | undefined;
+  /** `Set-Cookie` values by the step that issued them. See `addSessionCookies`. */
+  sessionCookies: Map<object, readonly string[]> | undefined;
   /** The head as it will be forwarded: steps change it. */
   readonly request: RequestHead;
   readonly route: RouteEntry | undefined;
@@ -72,6 +78,8 @@ export interface Exchange extends ExchangeRecord {
    * new rule has taken over from its first step, and the calling step must return `RESPONDED`.
    */
   reroute(): boolean;
+  /** True only the first time for each key, so that a step counts a request once although a rewrite runs it again. */
+  isFirstPass(key: string): boolean;
   /** Calls back once, when the exchange is over, however it ends. */
   atEnd(callback: () => void): void;
   /** Continues after a step returned `SUSPENDED`. */
@@ -160,7 +168,7 @@ export interface InboundExchange {
   onResponseDrain(): void;
 }
 
-/** Wraps the stream to the client. */
+/** Wraps the stream to the client. Its writes run under the CPU meter. */
 export type BodyFilter = (stream: DownstreamStream) => DownstreamStream;
 
 /** One match of a rule. */
@@ -177,6 +185,8 @@ export interface RouteEntry {
 export interface RuleEntry extends RuleInfo {
   /** If set, this response is sent regardless of the other fields. */
   readonly refusal: Refusal | undefined;
+  /** Runs first of all, and tells `exchange.credentials` what the rule's authenticators read. */
+  readonly claimCredentials?: ((exchange: Exchange) => void) | undefined;
   /** In order; empty for a plain rule. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];

@@ -97,7 +97,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     const { body, request } = this;
     body.fill(scratch);
     const reuse = this.#replaced ? FRESH : isIdempotent(request.method) ? ANY : CERTAIN;
-    const upstream = choice.open({ head: request, chunk: scratch, reuse, sender: this }, this);
+    const namespace = this.rule?.namespace;
+    const upstream = choice.open({ head: request, chunk: scratch, reuse, namespace, sender: this }, this);
     this.#upstream = upstream;
     if (this.#mayReplay()) body.keepFirst();
     else body.forget();

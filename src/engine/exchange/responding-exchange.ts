@@ -31,6 +31,8 @@ import type { UpstreamFailure } from './contracts/upstream.js';
 import { failureStatus, PROXY_STATUS, type RefusalCause, refusalStatus } from './responses/proxy-status.js';
 import { TimedExchange } from './timed-exchange.js';
 import type { Tunnel } from './tunnel.js';
+import { CPU_LIMIT_EXCEEDED } from '../../shared/util/cpu-meter.js';
+import { MeteredStream } from './body/metered-stream.js';
 
 /** Passed down within one call, never kept. */
 const scratch = new BodyChunk();
@@ -70,6 +72,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   abstract limitBody(maxBytes: number, setting: string): boolean;
   abstract proceed(): void;
   abstract reroute(): boolean;
+  abstract isFirstPass(key: string): boolean;
   abstract forward(): void;
   abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
   abstract tapBody(tap: RequestBodyTap): void;
@@ -103,11 +106,14 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
   sendResponse(head: ResponseHead, body = EMPTY, isError = false): void {
     if (this.closed || this.responded) return;
-    applyOwnResponseSteps(this, head, isError);
-    this.#respondWith(head, body, 'complete', '');
+    this.credentials?.seal();
+    if (applyOwnResponseSteps(this, head, isError)) this.#respondWith(head, body, 'complete', '');
+    else this.refuse(503, CPU_LIMIT_EXCEEDED);
   }
 
   refuse(status: number, detail: string, fields: readonly string[] = NO_FIELDS): void {
+    // Error pages and response steps may belong to a lower trust level.
+    this.credentials?.seal();
     const cause = { status, isUnavailable: this.isUnavailable };
     const page: ErrorResponse = isGrpc(this.request)
       ? { head: grpcResponse(status, detail), body: EMPTY }
@@ -288,7 +294,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const page = this.errorPages?.replace(head);
     if (page && !isGrpc(this.request)) return this.#sendPage(page, head.status, chunk.last);
-    applyResponseSteps(this, head);
+    if (!applyResponseSteps(this, head)) return this.#refuseInstead(chunk.last);
     if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
     this.status = head.status;
     this.responseHeadAt = now;
@@ -298,14 +304,22 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
       : this.#sendHead(head, chunk);
   }
 
+  /** Fails closed: the response steps that were cut short may remove or add headers that protect the client. */
+  #refuseInstead(isOver: boolean): WriteOutcome {
+    if (isOver) this.source = undefined;
+    this.responded = false;
+    this.refuse(503, CPU_LIMIT_EXCEEDED);
+    return isOver ? WRITTEN : FAILED;
+  }
+
   #sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const isOver = chunk.last;
     this.responseBytes += chunk.length;
     // The filter wraps the other streams, so it sees the body before compression.
-    if (this.#bodyFilter) this.stream = this.#bodyFilter(this.stream);
+    if (this.#bodyFilter) this.stream = new MeteredStream(this.#bodyFilter(this.stream), this);
     const outcome = this.stream.sendHead(head, chunk);
     this.isHeldUp = outcome === PENDING;
-    if (outcome === FAILED) this.onRequestAbort('the client disconnected');
+    if (outcome === FAILED) this.#writeFailed();
     else if (isOver) this.#complete(this.responseHeadAt);
     // A stored response is complete, so only the connection limits how slowly it is read.
     else if (this.source?.stored) this.stopClock();
@@ -402,9 +416,16 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.responseBytes += chunk.length;
     const outcome = this.stream.sendData(chunk);
     this.isHeldUp = outcome === PENDING;
-    if (outcome === FAILED) this.onRequestAbort('the client disconnected');
+    if (outcome === FAILED) this.#writeFailed();
     else if (isOver && this.tunnel?.endDirection() !== false) this.#complete(performance.now());
     return outcome;
+  }
+
+  #writeFailed(): void {
+    if (this.stream instanceof MeteredStream && this.stream.isOverLimit) {
+      this.abandon();
+      this.finish('gateway', CPU_LIMIT_EXCEEDED);
+    } else this.onRequestAbort('the client disconnected');
   }
 
   #complete(now: number): void {

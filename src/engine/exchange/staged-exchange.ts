@@ -6,10 +6,9 @@ import { PlainResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { RespondingExchange } from './responding-exchange.js';
-import type { NO_ROUTE } from './contracts/route-status.js';
 import { CONTINUE, SUSPENDED, type StepOutcome } from './contracts/step-outcome.js';
 import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
-import { matchMeter, MatchTimeout } from '../../shared/formats/regex/match-meter.js';
+import { CpuLimitExceeded, cpuMeter } from '../../shared/util/cpu-meter.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -25,6 +24,7 @@ export abstract class StagedExchange extends RespondingExchange {
   /** A step is running, so the methods that it calls must not advance the exchange re-entrantly. */
   #stepping = false;
   #proceeded = false;
+  #passed: string[] | undefined = undefined;
   /** The setting that `maxBodyBytes` comes from. */
   #bodySetting = 'max_request_body_size_bytes';
 
@@ -36,28 +36,31 @@ export abstract class StagedExchange extends RespondingExchange {
   }
 
   protected findRoute(): void {
-    matchMeter.start();
+    this.#runMetered(false);
+  }
+
+  proceed(): void {
+    if (this.#stepping) this.#proceeded = true;
+    else if (!this.closed && !this.responded) this.#runMetered(true);
+  }
+
+  /** Routing and request steps run only from here. */
+  #runMetered(isRouted: boolean): void {
+    const outer = cpuMeter.switchTo(this);
     try {
-      this.#route();
+      if (isRouted) this.#advance();
+      else {
+        alignWithClient(this.request, this.client, this.context);
+        this.#enter(this.services.router.route(this.context, this.request));
+      }
     } catch (error) {
-      this.#refuseSlowMatch(error);
+      if (!(error instanceof CpuLimitExceeded)) throw error;
+      // Fails closed: the work that was cut short may be what guards the request.
+      this.#stepping = false;
+      this.refuse(503, error.message);
     } finally {
-      matchMeter.stop();
+      cpuMeter.switchTo(outer);
     }
-  }
-
-  /** Fails closed: the pattern that was cut short may be the one that guards the request. */
-  #refuseSlowMatch(error: unknown): void {
-    if (!(error instanceof MatchTimeout)) throw error;
-    this.#stepping = false;
-    this.refuse(503, error.message);
-  }
-
-  #route(): void {
-    alignWithClient(this.request, this.client, this.context);
-    const found = this.services.router.route(this.context, this.request);
-    if (typeof found === 'number') this.#refuseUnrouted(found);
-    else this.#enter(found);
   }
 
   #refuseUnrouted(status: number): void {
@@ -68,18 +71,18 @@ export abstract class StagedExchange extends RespondingExchange {
 
   reroute(): boolean {
     const found = this.services.router.route(this.context, this.request);
-    if (typeof found === 'number') {
-      this.#refuseUnrouted(found);
-      return true;
+    if (typeof found !== 'number' && found.rule === this.rule) {
+      this.route = found;
+      return false;
     }
-    const { rule } = found;
-    this.route = found;
-    if (rule === this.rule) return false;
-    this.rule = rule;
-    this.#step = 0;
-    this.errorPages = undefined;
-    if (rule.refusal) this.refuse(rule.refusal.status, rule.refusal.reason);
-    else this.#advance();
+    this.#enter(found);
+    return true;
+  }
+
+  isFirstPass(key: string): boolean {
+    if (!this.#passed) this.#passed = [key];
+    else if (this.#passed.includes(key)) return false;
+    else this.#passed.push(key);
     return true;
   }
 
@@ -107,46 +110,43 @@ export abstract class StagedExchange extends RespondingExchange {
     this.#stage = ADMITTED;
   }
 
-  /** @param isFiltered the request has passed its listener's filters, which saw its forwarding headers already */
-  #enter(route: RouteEntry, isFiltered = false): void {
+  /** The only way into a rule: after routing, after the filters of a listener, and after a rewrite. */
+  #enter(route: RouteEntry | number): void {
+    if (typeof route === 'number') {
+      this.#refuseUnrouted(route);
+      return;
+    }
     const { rule } = route;
+    const isFirst = this.rule === undefined;
     this.route = route;
     this.rule = rule;
-    if (rule.refusal) {
-      this.refuse(rule.refusal.status, rule.refusal.reason);
-      return;
-    }
-    this.cdnLoop = readCdnLoop(this.request.fields);
-    if (this.cdnLoop !== '' && isLooping(this.cdnLoop)) {
-      this.refuse(LOOP_DETECTED, 'the route leads back to the gateway');
-      return;
-    }
-    if (this.maxBodyBytes >= 0 && !this.#fits(this.maxBodyBytes)) return;
+    if (isFirst) this.cdnLoop = readCdnLoop(this.request.fields);
+    else this.#leaveRule(route);
+    rule.claimCredentials?.(this);
+    if (!this.#isAdmitted(route)) return;
     this.awaitRequest(rule);
-    if (!isFiltered) addRequestFields(this.request, this.context);
+    if (isFirst) addRequestFields(this.request, this.context);
     this.#advance();
   }
 
-  #routeFiltered(found: RouteEntry | typeof NO_ROUTE): void {
+  #leaveRule({ next }: RouteEntry): void {
     this.#step = 0;
-    if (typeof found === 'number') this.refuse(found, 'no rule matches');
-    else this.#enter(found, true);
+    this.errorPages = undefined;
+    this.credentials?.leaveRule();
+    // The filters of a listener run before any authenticator, so they have seen the whole request before.
+    this.credentials?.showTo(next ? 'operator' : 'route');
   }
 
-  proceed(): void {
-    if (this.#stepping) this.#proceeded = true;
-    else if (!this.closed && !this.responded) this.#resume();
-  }
-
-  #resume(): void {
-    matchMeter.start();
-    try {
-      this.#advance();
-    } catch (error) {
-      this.#refuseSlowMatch(error);
-    } finally {
-      matchMeter.stop();
-    }
+  /** Returns false if the request was refused. */
+  #isAdmitted({ rule, next }: RouteEntry): boolean {
+    if (rule.refusal) this.refuse(rule.refusal.status, rule.refusal.reason);
+    // The filters of a listener serve the routes of every namespace.
+    else if (this.services.throttled?.has(rule.namespace) === true && !next)
+      this.refuse(503, 'the namespace uses more than its share of open files');
+    else if (this.cdnLoop !== '' && isLooping(this.cdnLoop))
+      this.refuse(LOOP_DETECTED, 'the route leads back to the gateway');
+    else return this.maxBodyBytes < 0 || this.#fits(this.maxBodyBytes);
+    return false;
   }
 
   /** Runs the remaining steps, then the cache, then the backend request. */
@@ -154,7 +154,7 @@ export abstract class StagedExchange extends RespondingExchange {
     if (this.#stage === RULE_STEPS) {
       if (this.rule && !this.#runSteps(this.rule.requestSteps)) return;
       if (this.route?.next) {
-        this.#routeFiltered(this.route.next(this.request));
+        this.#enter(this.route.next(this.request));
         return;
       }
       if (!this.#chooseBackend()) return;

@@ -17,6 +17,7 @@ import { InboundBody, NO_BODY } from './body/inbound-body.js';
 import type { BackendEntry, RouteEntry, RuleEntry } from './exchange.js';
 import { budgetOf } from './attempts/retry-budget.js';
 import type { TraceContext } from './message/trace-context.js';
+import type { Credentials } from './client/credentials.js';
 
 /** Maintains the record of an exchange and the deadlines that it waits for. */
 export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Carrier {
@@ -44,6 +45,9 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   errorPages: ErrorPages | undefined = undefined;
   trace: TraceContext | undefined = undefined;
   caller: Caller | undefined = undefined;
+  credentials: Credentials | undefined = undefined;
+  sessionCookies: Map<object, readonly string[]> | undefined = undefined;
+  cpuMs = 0;
   termination: Termination = 'complete';
   detail = '';
   /** Nothing more can be delivered to the client. */
@@ -97,6 +101,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.termination = termination;
     this.detail = detail;
     this.endedAt = now;
+    this.credentials?.hideInUrl();
     this.services.observer.onExchangeEnd(this);
   }
 
@@ -150,7 +155,11 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
       const callMs = grpcTimeoutOf(this.request);
       if (callMs > 0) ms = ms === 0 ? callMs : Math.min(ms, callMs);
     }
-    if (ms === 0) return;
+    if (ms === 0) {
+      // After a rewrite, the timeout of the first rule no longer applies.
+      if (this.#deadlines) this.#deadlines.request = 0;
+      return;
+    }
     const deadlines = this.#awaited();
     deadlines.request = this.startedAt + ms;
     this.services.deadlines.arm(deadlines, this.startedAt);

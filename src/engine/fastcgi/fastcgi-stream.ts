@@ -27,6 +27,7 @@ import {
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
 import { cgiVariables } from './cgi-variables.js';
 import { BadResponse, encodeBeginning, encodeBody } from './records.js';
+import { type BackendConnection, backendConnections, SHED } from '../exchange/attempts/backend-connections.js';
 
 /** The options for connecting to an application. */
 export interface FastCgiOptions {
@@ -42,7 +43,9 @@ export interface FastCgiOptions {
 const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
 
 /** One request to a FastCGI application, on a connection of its own. */
-export class FastCgiStream implements UpstreamStream, ConnectionHandler {
+export class FastCgiStream implements UpstreamStream, ConnectionHandler, BackendConnection {
+  rosterIndex = -1;
+  readonly namespace: string | undefined;
   readonly reused = false;
   readonly readsAfterWriteFailure = true;
   readonly endpoint: UpstreamEndpoint;
@@ -67,6 +70,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
     this.#request = new CgiRequest(request, options.settings);
     this.#response = new CgiResponse(request.head.method);
     this.#handler = handler;
+    this.namespace = request.namespace;
     this.#onOver = onOver;
     this.sendData(request.chunk);
   }
@@ -79,6 +83,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
       return WRITTEN;
     }
     const { transport, endpoint, connectTimeoutMs: timeoutMs, tls } = this.#options;
+    if (!this.#connection) backendConnections.add(this);
     this.#connection ??= transport.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, this);
     return this.#connection.write(bytes);
   }
@@ -96,7 +101,12 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler {
     return undefined;
   }
 
+  shed(): void {
+    this.fail(SHED);
+  }
+
   abort(): void {
+    backendConnections.delete(this);
     this.#handler = undefined;
     this.#connection?.destroy();
     this.#request.release();

@@ -20,6 +20,7 @@ const TIMEOUT_MS = 30_000;
 /** One mirrored request. It is dropped as soon as it would cost more than its limits. */
 export class MirroredRequest extends Timer implements UpstreamHandler, RequestBodyTap {
   readonly #wheel: TimerWheel;
+  readonly #namespace: string;
   readonly #onEnd: (isCompleted: boolean) => void;
   readonly #queue: BodyStore;
   /** Bytes that the connection has accepted but not sent yet. */
@@ -32,6 +33,7 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   constructor(wheel: TimerWheel, namespace: string, onEnd: (isCompleted: boolean) => void) {
     super();
     this.#wheel = wheel;
+    this.#namespace = namespace;
     this.#onEnd = onEnd;
     this.#queue = new BodyStore('mirror', namespace);
     this.#unsent = new MemoryLease('mirror', namespace);
@@ -39,7 +41,7 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
 
   open(connector: EndpointConnector, head: RequestHead): void {
     const chunk = new BodyChunk().clear(head.contentLength === 0);
-    this.#stream = connector.open({ head, chunk, reuse: CERTAIN }, this);
+    this.#stream = connector.open({ head, chunk, reuse: CERTAIN, namespace: this.#namespace }, this);
     this.#wheel.arm(this, TIMEOUT_MS);
   }
 

@@ -26,16 +26,16 @@ export interface ProbeResponse {
 /** Probes an endpoint once. Rejects with a human-readable reason, after `timeoutMs` at the latest. */
 export async function callEndpoint(
   connector: EndpointConnector,
-  request: Omit<OutboundRequest, 'reuse'>,
+  request: Omit<OutboundRequest, 'reuse' | 'namespace'>,
   timeoutMs: number,
 ): Promise<ProbeResponse> {
   const deadline = performance.now() + timeoutMs;
   try {
-    return await new ProbeCall().callService(connector, { ...request, reuse: ANY }, timeoutMs);
+    return await new ProbeCall().callService(connector, { ...request, reuse: ANY, namespace: undefined }, timeoutMs);
   } catch (error) {
     // A failure on a stale connection says nothing about the endpoint.
     if (!(error instanceof StaleConnection)) throw error;
-    return new ProbeCall().callService(connector, { ...request, reuse: FRESH }, deadline - performance.now());
+    return new ProbeCall().callService(connector, { ...request, reuse: FRESH, namespace: undefined }, deadline - performance.now());
   }
 }
 

@@ -53,10 +53,11 @@ export class Http1Server {
     return this.#connections.list().flatMap(({ namespace }) => namespace ?? []);
   }
 
-  /** Closes up to `count` connections that have a request of the namespace in progress. */
-  abortRequests(namespace: string, count: number): void {
+  /** Closes up to `count` connections that have a request of the namespace in progress. Returns how many. */
+  abortRequests(namespace: string, count: number): number {
     const connections = this.#connections.list().filter((connection) => connection.namespace === namespace);
     for (const connection of connections.slice(0, count)) connection.abort();
+    return Math.min(connections.length, count);
   }
 
   /** Serves a connection from now on; `received` are bytes that were read from it already. */

@@ -32,6 +32,7 @@ import {
   TUNNEL,
 } from './response-reader.js';
 import { type Evictable, IDLE_GRACE_MS } from '../time/idle-connections.js';
+import { type BackendConnection, backendConnections, SHED } from '../exchange/attempts/backend-connections.js';
 
 const CONNECTING = 0;
 const CONNECTED = 1;
@@ -46,10 +47,11 @@ const WARM_MS = 2_000;
 const FLUSH_MS = 60_000;
 
 /** An HTTP/1.1 connection to a backend. It carries one request at a time, and is idle in its pool between requests. */
-export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec, Evictable {
+export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec, Evictable, BackendConnection {
   readonly endpoint: UpstreamEndpoint;
   readonly readsAfterWriteFailure = true;
   reused = false;
+  rosterIndex = -1;
   readonly #worker: Http1UpstreamWorker;
   readonly #owner: ConnectionOwner<Http1UpstreamConnection>;
   readonly #request: RequestWriter;
@@ -57,6 +59,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   #transport: Connection | undefined;
   #state = CONNECTING;
   #handler: UpstreamHandler | undefined;
+  #namespace: string | undefined;
   #parkedAt = 0;
   /** How long the connection stays in the pool after it has released its buffer. */
   #coldMs = 0;
@@ -100,6 +103,14 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
     return this.#isIdle() ? IDLE_GRACE_MS : Infinity;
   }
 
+  get namespace(): string | undefined {
+    return this.#handler ? this.#namespace : undefined;
+  }
+
+  shed(): void {
+    this.#fail(SHED.kind, SHED.detail);
+  }
+
   evict(): void {
     this.#destroy();
   }
@@ -110,13 +121,15 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
 
   /** `connect` begins a connection with this as its handler. */
   connect(connect: (handler: ConnectionHandler) => Connection): void {
+    backendConnections.add(this);
     this.#transport = connect(this);
     this.#request.attach(this.#transport);
     this.#response.attach(this.#transport);
   }
 
   /** Sends a request; only when idle or connecting. */
-  begin({ head, chunk }: OutboundRequest, handler: UpstreamHandler): void {
+  begin({ head, chunk, namespace }: OutboundRequest, handler: UpstreamHandler): void {
+    this.#namespace = namespace;
     this.#handler = handler;
     this.#response.expect(head);
     if (this.#state === CONNECTED) {
@@ -380,6 +393,7 @@ export class Http1UpstreamConnection extends Timer implements UpstreamStream, Tu
   #leave(): void {
     if (this.#state === CONNECTED) this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
     this.#state = CLOSED;
+    backendConnections.delete(this);
     this.#worker.wheel.remove(this);
     this.#response.stop(!this.#calling && !this.#borrowed);
     this.#owner.onGone(this);

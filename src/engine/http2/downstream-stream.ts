@@ -31,11 +31,6 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     this.#awaitsContinue = head.expectContinue;
   }
 
-  /** The namespace of the request in progress. */
-  get namespace(): string | undefined {
-    return this.#exchange?.rule?.namespace;
-  }
-
   get begun(): boolean {
     return this.#begun;
   }

@@ -20,6 +20,7 @@ import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../http/preface.js';
 import { readResponse, type ResponseTemplate } from './response-head.js';
 import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream.js';
+import { type BackendConnection, backendConnections } from '../exchange/attempts/backend-connections.js';
 
 /** The maximum number of streams opened on one connection, even if the backend allows more. */
 const MAX_STREAMS = 256;
@@ -59,7 +60,12 @@ const NO_TUNNELS: UpstreamFailure = {
 const chunk = new BodyChunk();
 
 /** A connection to an HTTP/2 backend, which multiplexes requests and responses. */
-export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream, ResponseTemplate> {
+export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream, ResponseTemplate> implements BackendConnection {
+  rosterIndex = -1;
+  /** Of the latest request. */
+  #namespace: string | undefined;
+  /** The requests in progress may belong to several namespaces. */
+  #isShared = false;
   readonly #owner: UpstreamConnectionOwner;
   readonly #secure: boolean;
   #connected = false;
@@ -79,6 +85,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
     if (options.maxStreams !== undefined) this.peer.maxConcurrentStreams = Math.max(options.maxStreams, 1);
     transport.handler = this;
+    backendConnections.add(this);
     this.writer.bytes(CLIENT_PREFACE);
     // RFC 9113 §8.4: server push is disabled, because pushed responses could not be used.
     this.sendPreface([SETTINGS_ENABLE_PUSH, 0, SETTINGS_MAX_HEADER_LIST_SIZE, MAX_HEADER_LENGTH]);
@@ -87,6 +94,14 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   /** The number of requests on this connection, including queued ones. */
   get load(): number {
     return this.streams.size + this.#waiting.length + this.#upgrades.length;
+  }
+
+  get namespace(): string | undefined {
+    return this.load > 0 ? this.#namespace : undefined;
+  }
+
+  shed(): void {
+    if (!this.#isShared) this.destroy();
   }
 
   get hasRoom(): boolean {
@@ -112,7 +127,9 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
-    const { head } = request;
+    const { head, namespace } = request;
+    this.#isShared = this.load > 0 && (this.#isShared || namespace !== this.#namespace);
+    this.#namespace = namespace;
     const stream = new Http2UpstreamStream(this, this.#owner, request, {
       handler,
       reused: this.#nextId > 1,
@@ -341,6 +358,7 @@ export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream
   }
 
   protected override onClosed(): void {
+    backendConnections.delete(this);
     this.#watch.stop();
     this.#owner.onClosed(this, this.#connected);
   }

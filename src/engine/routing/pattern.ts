@@ -1,9 +1,6 @@
-import { RE2Set } from 're2js';
-
-import { type WholeTextRegex, compileWholeText } from '../../shared/formats/regex/whole-text-regex.js';
+import { type WholeTextRegex, compileWholeText, compileWholeTextSet } from '../../shared/formats/regex/metered-regex.js';
 import type { Captures, PathCaptures } from '../exchange/contracts/path-captures.js';
 import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
-import { matchMeter } from '../../shared/formats/regex/match-meter.js';
 
 /** A pattern of the Gateway API (RE2, linear time) that has to match the whole text. */
 export interface Pattern {
@@ -58,13 +55,10 @@ export function compilePatternSet(sources: readonly string[]): PatternSet {
 }
 
 function combined(sources: readonly string[]): PatternSet {
-  const set = new RE2Set(RE2Set.ANCHOR_BOTH);
-  for (const source of sources) set.add(source);
-  set.compile();
-  const size = set.prog.numInst();
+  const match = compileWholeTextSet(sources);
   return {
     matching: (text) => {
-      const found = set.match(matchMeter.metered(text, size));
+      const found = match(text);
       return found.length === 0 ? NONE : found.sort((a, b) => a - b);
     },
   };

@@ -1,6 +1,5 @@
 import type { BlockSettings } from '../../shared/ir/snippet.js';
 import type { Fields } from '../exchange/message/fields.js';
-import { search } from './search-pattern.js';
 import type { SnippetState } from './snippet-state.js';
 import { toHeaderText } from './uri-text.js';
 
@@ -19,10 +18,11 @@ export function editCookies(fields: Fields, settings: BlockSettings, state: Snip
   const cookies = fields.getAll('set-cookie');
   fields.remove('set-cookie');
   for (const line of cookies) {
+    state.charge();
     const [pair = '', ...given] = line.split(';').map((part) => part.trim());
     const name = pair.split('=', 1)[0] ?? '';
     const rule = cookieFlags.find(({ cookie }) =>
-      'name' in cookie ? cookie.name === name.toLowerCase() : search(cookie, cookie.pattern, name),
+      'name' in cookie ? cookie.name === name.toLowerCase() : state.run.search(cookie, cookie.pattern, name),
     );
     const attributes = given.filter((one) => one !== '').map((one) => withPath(one, cookiePaths, state));
     fields.add('set-cookie', [pair, ...withFlags(attributes, rule?.flags ?? [])].join('; '));
@@ -35,6 +35,7 @@ function withPath(
   state: SnippetState,
 ): string {
   if (nameOf(attribute) !== 'path') return attribute;
+  state.charge();
   const path = attribute.slice('path='.length);
   const change = paths.find(({ from }) => path.startsWith(from));
   if (!change) return attribute;

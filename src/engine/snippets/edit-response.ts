@@ -16,7 +16,10 @@ export function editResponse(head: ResponseHead, settings: BlockSettings, state:
   const { status, fields } = head;
   const { hiddenHeaders = [], outputHeaders = [], expires = 'off' } = settings;
   state.response = { status, received: fields.toList(), sent: fields };
-  for (const name of hiddenHeaders.filter(isEditable)) fields.remove(name);
+  for (const name of hiddenHeaders.filter(isEditable)) {
+    state.charge();
+    fields.remove(name);
+  }
   if (settings.cookieFlags ?? settings.cookiePaths) editCookies(fields, settings, state);
   editHeaders(fields, outputHeaders, state, status);
   if (expires !== 'off' && SUCCESSFUL.has(status)) setExpiry(fields, expires);

@@ -33,6 +33,7 @@ export function editHeaders(
   status = 0,
 ): void {
   for (const { name, value, statuses, types, onlyIfPresent } of edits) {
+    state.charge();
     if (statuses?.includes(status) === false || types?.includes(mediaTypeOf(fields)) === false) continue;
     if (name.endsWith('*')) removeWithPrefix(fields, name.slice(0, -1));
     else if (name !== 'host' && (onlyIfPresent !== true || fields.has(name)))

@@ -15,12 +15,14 @@ import { editResponse } from './edit-response.js';
 import { findLocation } from './find-location.js';
 import { editHeaders, setAuthority, setProxyHeaders } from './header-edits.js';
 import { sendReply } from './send-reply.js';
-import { SnippetFailure, SnippetState } from './snippet-state.js';
+import { SnippetFailure, SnippetRun, type SnippetState } from './snippet-state.js';
 import { StatementRunner } from './statement-runner.js';
 import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
+import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;
+const ANY_NAMESPACE = '*';
 
 export class SnippetControl {
   readonly #control: NginxSnippets;
@@ -34,7 +36,7 @@ export class SnippetControl {
 
   admit(exchange: Exchange): StepOutcome {
     return failingClosed(exchange, () => {
-      const state = SnippetState.of(exchange);
+      const state = SnippetRun.of(exchange).stateOf(this.#control.key);
       const server = this.#serverOf(state);
       state.maps = this.#control.program.maps;
       return this.#runServer(server, state) ?? this.#runLocations(server, state);
@@ -42,9 +44,12 @@ export class SnippetControl {
   }
 
   respond(exchange: Exchange, head: ResponseHead): void {
-    const state = SnippetState.of(exchange);
+    const run = SnippetRun.of(exchange);
+    const { key, program } = this.#control;
     // Nothing is selected if an earlier control has refused the request.
-    const settings = state.selected.get(this.#control.key) ?? this.#serverOf(state).route.settings;
+    const { state = run.stateOf(key), settings = this.#serverOf(state).route.settings } =
+      run.selected.get(key) ?? {};
+    state.maps = program.maps;
     try {
       editResponse(head, settings, state);
     } catch (error) {
@@ -77,7 +82,7 @@ export class SnippetControl {
   #runLocations(server: SnippetServer, state: SnippetState): StepOutcome {
     for (;;) {
       const block = findLocation(server, state);
-      if (block.settings.isInternal === true && state.reroutes === 0)
+      if (block.settings.isInternal === true && !isRewrittenFor(state))
         return refuse(state, 404, 'the location is internal');
       const { reply, needsRouting, settings } = this.#run(block, state);
       if (reply) return RESPONDED;
@@ -89,7 +94,7 @@ export class SnippetControl {
   #run(block: Block, state: SnippetState): StatementRunner {
     const { uri, args, exchange } = state;
     const runner = new StatementRunner(block, state).run();
-    state.selected.set(this.#control.key, runner.settings);
+    state.run.selected.set(this.#control.key, { settings: runner.settings, state });
     if (!runner.reply && state.uri !== uri && (!state.uri.startsWith('/') || hasDotSegment(state.uri)))
       runner.reply = { status: 400 };
     if (runner.reply) sendReply(runner.reply, runner.settings, state);
@@ -97,6 +102,7 @@ export class SnippetControl {
       const { request } = exchange;
       const path = state.uri === uri ? request.path.slice(0, request.queryStart) : encodePath(state.uri);
       request.path = state.args === '' ? path : `${path}?${toTargetText(state.args)}`;
+      state.target = request.path;
     }
     return runner;
   }
@@ -104,8 +110,11 @@ export class SnippetControl {
   /** Returns undefined if the rewritten path belongs to the same rule. Another rule applies its own access controls. */
   #reroute(state: SnippetState): StepOutcome | undefined {
     if (this.#control.keepsPath) return CONTINUE;
-    if (++state.reroutes > MAX_REROUTES) throw new SnippetFailure('the path is rewritten in a cycle');
-    state.selected.delete(this.#control.key);
+    const { run } = state;
+    if (++run.reroutes > MAX_REROUTES) throw new SnippetFailure('the path is rewritten in a cycle');
+    // A policy outside the namespace of the rule belongs to its Gateway or listener.
+    run.rewriter = state.namespace === state.exchange.rule?.namespace ? state.namespace : ANY_NAMESPACE;
+    run.selected.delete(this.#control.key);
     return state.exchange.reroute() ? RESPONDED : undefined;
   }
 
@@ -128,18 +137,26 @@ export class SnippetControl {
 export class ProxyHeaderControl {
   admit(exchange: Exchange): StepOutcome {
     return failingClosed(exchange, () => {
-      const state = SnippetState.of(exchange);
+      const { states, selected } = SnippetRun.of(exchange);
       const { request } = exchange;
-      state.isAdmitted = true;
-      // ingress-nginx writes these two headers from variables, which snippets may set.
-      setAuthority(request, state.variables.get('best_http_host') ?? '');
-      const scheme = state.variables.get('pass_access_scheme');
-      if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
-      for (const { proxyHeaders = [] } of state.selected.values())
-        setProxyHeaders(request, proxyHeaders, state);
+      for (const state of states) {
+        state.isAdmitted = true;
+        if (![...selected.values()].some((one) => one.state === state)) continue;
+        // ingress-nginx writes these two headers from variables, which snippets may set.
+        setAuthority(request, state.variables.get('best_http_host') ?? '');
+        const scheme = state.variables.get('pass_access_scheme');
+        if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
+      }
+      for (const { settings, state } of selected.values())
+        setProxyHeaders(request, settings.proxyHeaders ?? [], state);
       return CONTINUE;
     });
   }
+}
+
+/** An `internal` location is open only to the rewrites of its own namespace, or of the Gateway's or listener's owner. */
+function isRewrittenFor({ run: { rewriter }, namespace }: SnippetState): boolean {
+  return rewriter === ANY_NAMESPACE || rewriter === namespace;
 }
 
 function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client }: Exchange): boolean {
@@ -157,6 +174,7 @@ function failingClosed(exchange: Exchange, run: () => StepOutcome): StepOutcome 
   try {
     return run();
   } catch (error) {
+    if (error instanceof CpuLimitExceeded) throw error;
     exchange.refuse(500, `a snippet failed: ${messageOf(error)}`);
     return RESPONDED;
   }

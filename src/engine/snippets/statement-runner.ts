@@ -43,6 +43,7 @@ export class StatementRunner {
 
   #run(statement: Statement): boolean {
     const state = this.#state;
+    state.charge();
     switch (statement.type) {
       case 'set':
         state.set(statement.variable, state.expand(statement.value));

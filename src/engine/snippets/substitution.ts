@@ -1,3 +1,5 @@
+import { cpuMeter } from '../../shared/util/cpu-meter.js';
+
 /** Replacements may add this many bytes to one chunk. Past it, the response is aborted. */
 const MAX_GROWTH_BYTES = 8 * 1024 * 1024;
 /** As in nginx. It also bounds the bytes that are held back between chunks. */
@@ -48,10 +50,12 @@ export class Substitution {
   }
 
   #next(folded: string, from: number): Candidate | undefined {
+    cpuMeter.charge(this.#candidates.length);
     let first: Candidate | undefined;
     for (const candidate of this.#candidates) {
       if (candidate.at < from) {
         const at = folded.indexOf(candidate.search, from);
+        cpuMeter.charge((at < 0 ? folded.length : at) - from);
         candidate.at = at < 0 ? Infinity : at;
       }
       if (candidate.at < (first?.at ?? Infinity)) first = candidate;
@@ -62,6 +66,7 @@ export class Substitution {
   /** Where the text ends in an incomplete match. Only that part waits for the next chunk, so events are not delayed. */
   #firstPartial(folded: string, from: number, length: number): number {
     for (let at = Math.max(from, length - MAX_SEARCH_BYTES); at < folded.length; at++) {
+      cpuMeter.charge(this.#candidates.length);
       const rest = folded.slice(at);
       if (this.#candidates.some(({ search }) => search.length > rest.length && search.startsWith(rest)))
         return at;

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { RE2JS } from 're2js';
 
 import { decodeText } from '../../control-plane/files/decode-text.js';
 import { toOutsideAddress } from '../../control-plane/translation/service-address.js';
@@ -15,6 +14,7 @@ import type { AccessControl, ServiceAddress } from '../../shared/ir/access-contr
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { messageOf } from '../../shared/util/errors.js';
 import type { DecodedSections } from '../schema.js';
+import { checkRe2Syntax } from '../../shared/formats/regex/metered-regex.js';
 
 /** The sections of the configuration file that define controls. */
 export type ControlSections = Partial<Pick<DecodedSections, ConfigOf<KnownControl>['section']>>;
@@ -97,7 +97,7 @@ function readFile(path: string): string {
 }
 
 function checkPattern(pattern: string): void {
-  RE2JS.compile(pattern);
+  checkRe2Syntax(pattern);
 }
 
 function addressOf(service: ServiceSettings, key: string): ServiceAddress {

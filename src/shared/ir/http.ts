@@ -1,5 +1,6 @@
 import type { HttpFilter } from './http-filter.js';
 import type { Refusal, RequestKey } from './upstream.js';
+import type { TrustLevel } from './request-order.js';
 
 /** A hostname of a server with the routes that serve it. */
 export interface VirtualHost {
@@ -42,6 +43,11 @@ export interface HttpRule {
   readonly matches: readonly HttpMatch[];
   /** Keys into `ProxyConfiguration.accessControls`. All of them run, in this order, before anything else. */
   readonly accessControls?: readonly string[];
+  /**
+   * The owners of the controls that do not belong to the route, by key. Absent if none of those authenticates. It also
+   * names the authenticators that the rule skips, because their credentials are withheld all the same.
+   */
+  readonly trustLevels?: Readonly<Record<string, TrustLevel>>;
   /** In the order in which they are applied. */
   readonly filters: readonly HttpFilter[];
   /** Weights are relative to their sum, invalid ones included. Empty, or all zero: 500. */

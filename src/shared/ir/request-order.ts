@@ -42,3 +42,10 @@ export const STAGES = [
   'forward',
 ] as const;
 export type Stage = (typeof STAGES)[number];
+
+/**
+ * Who owns a step, from the least to the most trusted. A step never sees the credentials that an authenticator of a
+ * higher level keeps from the backend.
+ */
+export const TRUST_LEVELS = ['route', 'listener-set', 'gateway', 'operator'] as const;
+export type TrustLevel = (typeof TRUST_LEVELS)[number];

@@ -62,6 +62,28 @@ export const VARIABLE_NAMES = [
 
 export type VariableName = (typeof VARIABLE_NAMES)[number];
 
+/** nginx lets a snippet set `$args`. The others are ordinary variables of the configuration that ingress-nginx writes. */
+const WRITABLE: readonly VariableName[] = [
+  'args',
+  'best_http_host',
+  'connection_upgrade',
+  'escaped_request_uri',
+  'literal_dollar',
+  'namespace',
+  'pass_access_scheme',
+  'pass_port',
+  'pass_server_port',
+  'req_id',
+  'service_name',
+  'service_port',
+];
+const READ_ONLY: ReadonlySet<string> = new Set(VARIABLE_NAMES.filter((name) => !WRITABLE.includes(name)));
+
+/** Whether a variable is a fact about the request that guards rely on, such as `$remote_addr`. */
+export function isReadOnly(name: string): boolean {
+  return READ_ONLY.has(name);
+}
+
 /** Prefixes of variables that end with the name of a header, cookie or query parameter. */
 export const VARIABLE_FAMILIES = [
   'arg_',

@@ -21,6 +21,11 @@ export const MEMORY_USES = [
 ] as const;
 export type MemoryUse = (typeof MEMORY_USES)[number];
 
+/** A request fails without memory for these. Without memory for any other use, it is only served less efficiently. */
+const REQUIRED_USES: readonly MemoryUse[] = ['request-body', 'subrequest', 'http3'];
+/** The share of the budget that optional uses leave to the required ones. */
+const RESERVE = 1 / 16;
+
 /** Applies until the process has read its options. */
 export const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
 
@@ -53,6 +58,7 @@ export interface BudgetShare {
 interface Account {
   readonly use: number;
   readonly namespace: number;
+  readonly isOptional: boolean;
 }
 
 export class MemoryBudget {
@@ -109,7 +115,7 @@ export class MemoryBudget {
     const limit = Atomics.load(this.#cells, LIMIT);
     if (units <= limit) {
       this.charge(account, units);
-      const free = limit - this.#sum(TOTAL);
+      const free = limit - this.#sum(TOTAL) - (account.isOptional ? Math.floor(limit * RESERVE) : 0);
       const held = account.namespace === NO_NAMESPACE ? 0 : this.#sum(BY_NAMESPACE + account.namespace);
       if (isWithinFairShare(held, free)) return true;
       this.charge(account, -units);
@@ -148,6 +154,7 @@ export class MemoryLease {
     this.#account = {
       use: MEMORY_USES.indexOf(use),
       namespace: namespace === undefined ? NO_NAMESPACE : cellOf(namespace),
+      isOptional: !REQUIRED_USES.includes(use),
     };
     this.#budget = budget;
   }

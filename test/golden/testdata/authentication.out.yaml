@@ -44,6 +44,9 @@ configuration:
             - authentication/shop/everybody
             - authentication/shop/users
             - authentication/shop/strangers
+          trustLevels:
+            ip-acl/shop/everybody: gateway
+            authentication/shop/everybody: gateway
         - index: 1
           name: tokens
           matches:
@@ -62,6 +65,9 @@ configuration:
             - ip-acl/shop/everybody
             - authentication/shop/everybody
             - authentication/shop/tokens
+          trustLevels:
+            ip-acl/shop/everybody: gateway
+            authentication/shop/everybody: gateway
         - index: 2
           matches:
             - path:
@@ -77,6 +83,9 @@ configuration:
           timeouts: {}
           accessControls:
             - ip-acl/shop/everybody
+          trustLevels:
+            ip-acl/shop/everybody: gateway
+            authentication/shop/everybody: gateway
         - index: 3
           name: login
           matches:
@@ -95,6 +104,9 @@ configuration:
             - ip-acl/shop/everybody
             - authentication/shop/everybody
             - authentication/shop/login
+          trustLevels:
+            ip-acl/shop/everybody: gateway
+            authentication/shop/everybody: gateway
         - index: 4
           name: certificates
           matches:
@@ -113,6 +125,9 @@ configuration:
             - ip-acl/shop/everybody
             - authentication/shop/everybody
             - authentication/shop/certificates
+          trustLevels:
+            ip-acl/shop/everybody: gateway
+            authentication/shop/everybody: gateway
         - index: 5
           name: missing
           matches:

@@ -41,6 +41,8 @@ configuration:
           accessControls:
             - authentication/infra/everyone
             - authentication/infra/partners
+          trustLevels:
+            authentication/infra/everyone: gateway
   upstreams:
     - key: Service/infra/web/80
       protocol: http

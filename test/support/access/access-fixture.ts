@@ -89,6 +89,10 @@ export class AccessFixture {
     this.#policy('TricksterTrafficPolicy', target, spec);
   }
 
+  gatewayTraffic(spec: object): void {
+    this.traffic('edge', { targetRefs: [{ group: GATEWAY_API, kind: 'Gateway', name: 'edge' }], ...spec });
+  }
+
   cache(target: string, spec: object = {}): void {
     this.#policy('TricksterCachePolicy', target, { handler: 'proxycache', ...spec });
   }

@@ -44,6 +44,9 @@ export class FakeExchange implements Exchange {
   errorPages: ErrorPages | undefined;
   trace: TraceContext | undefined = undefined;
   caller: Caller | undefined;
+  credentials: Exchange['credentials'];
+  sessionCookies: Exchange['sessionCookies'];
+  cpuMs = 0;
   tap: ResponseTap | undefined;
 
   readonly originalMethod: string;
@@ -121,6 +124,10 @@ export class FakeExchange implements Exchange {
 
   filterBody(): void {
     throw new Error('the fake has no body');
+  }
+
+  isFirstPass(): boolean {
+    return true;
   }
 
   reroute(): boolean {

@@ -49,7 +49,7 @@ export class Relay implements InboundExchange, UpstreamHandler {
     readonly head: RequestHead,
     chunk: BodyChunk,
   ) {
-    this.#upstream = connector.open({ head, chunk, reuse: ANY }, this);
+    this.#upstream = connector.open({ head, chunk, reuse: ANY, namespace: undefined }, this);
     if (head.expectContinue) stream.resumeBody();
   }
 

@@ -46,7 +46,7 @@ export class UpstreamRecorder implements UpstreamHandler {
     const chunk = body
       ? new BodyChunk().set(body, 0, body.length, true)
       : new BodyChunk().clear(init.contentLength !== -1);
-    this.stream = connector.open({ head, chunk, reuse }, this);
+    this.stream = connector.open({ head, chunk, reuse, namespace: undefined }, this);
   }
 
   get body(): string {

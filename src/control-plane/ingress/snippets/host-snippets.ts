@@ -16,7 +16,8 @@ import { isOverriddenByLocations, isPolicyDirective } from './policy-directives.
 interface SharedHost {
   /** The server snippets of the Ingresses in the namespace that owns the host, oldest first. */
   readonly directives: readonly Directive[];
-  readonly routedPaths: readonly string[];
+  /** The paths that compete with the snippet's locations: those of the owner's namespace, if there are locations. */
+  readonly competing: { readonly namespace: string; readonly isRegex: boolean } | undefined;
   /** Set if no path serves `/`. This Ingress gets a rule for it, so that the server snippet sees every request. */
   readonly rootOwner: ServedIngress | undefined;
 }
@@ -110,14 +111,10 @@ function shareHost(
   const isRegex = locations.some(({ member, host }) =>
     host.paths.some(({ path }) => wantsRegex(path, member.features.paths)),
   );
-  const paths = hasLocations ? locations.flatMap(({ host }) => host.paths) : [];
+  const namespace = oldest?.member.ingress.metadata.namespace ?? '';
   return {
     directives: needsRoot ? [...directives, NOT_FOUND] : directives,
-    routedPaths: [
-      ...new Set(
-        paths.toSorted((a, b) => b.path.length - a.path.length).flatMap((path) => toLocations(path, isRegex)),
-      ),
-    ],
+    competing: hasLocations ? { namespace, isRegex } : undefined,
     rootOwner: needsRoot ? oldest?.member : undefined,
   };
 }
@@ -128,6 +125,20 @@ const NOT_FOUND: Directive = {
   block: [toDirective('return', '404')],
   source: 'location / { return 404; }',
 };
+
+/**
+ * A program runs after routing has chosen its Ingress, so of all paths of the host only its own can be the best match.
+ * Listing the others too would make the cost of a host quadratic.
+ */
+function routedPathsOf(member: ServedIngress, host: IngressHost, shared?: SharedHost): readonly string[] {
+  const competing = shared?.competing;
+  if (competing?.namespace !== member.ingress.metadata.namespace) return [];
+  const paths = member.hosts
+    .filter((one) => hostKey(member, one) === hostKey(member, host))
+    .flatMap((one) => one.paths)
+    .toSorted((a, b) => b.path.length - a.path.length);
+  return [...new Set(paths.flatMap((path) => toLocations(path, competing.isRegex)))];
+}
 
 /** The locations that ingress-nginx writes for a path. `/` stays a prefix, so that it never hides a snippet's location. */
 function toLocations({ path, pathType }: IngressPath, isRegex: boolean): readonly string[] {
@@ -142,8 +153,12 @@ function toLocations({ path, pathType }: IngressPath, isRegex: boolean): readonl
 function serversOf(member: ServedIngress, shared: ReadonlyMap<string, SharedHost>): readonly ServerSnippet[] {
   const global = { directives: serverDirectives(member, true), routedPaths: [] };
   const hosts = member.hosts.map((host) => {
-    const { directives, routedPaths } = shared.get(hostKey(member, host)) ?? global;
-    return { hostnames: host.host === '' ? [] : [host.host], directives, routedPaths };
+    const own = shared.get(hostKey(member, host));
+    return {
+      hostnames: host.host === '' ? [] : [host.host],
+      directives: (own ?? global).directives,
+      routedPaths: routedPathsOf(member, host, own),
+    };
   });
   if (member.ingress.spec.defaultBackend) {
     const directives = [...global.directives, ...(hosts.length === 0 ? serverDirectives(member, false) : [])];

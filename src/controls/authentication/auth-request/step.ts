@@ -26,6 +26,8 @@ import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
+  /** The key of the control. */
+  readonly key: string;
   readonly wheel: TimerWheel;
   readonly scheme: 'http' | 'https';
   /** The `Host` of the authentication request. Default: that of the client's request. */
@@ -89,8 +91,8 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   async authenticate(exchange: Exchange): Promise<Verdict> {
-    const { snippet } = this.#options;
-    const run = snippet && new AuthSnippetRun(snippet, exchange);
+    const { snippet, key } = this.#options;
+    const run = snippet && new AuthSnippetRun(snippet, key, exchange);
     const outcome =
       run?.status === undefined ? await this.#responseFor(exchange, run) : decidedBySnippet(run.status);
     if ('fields' in outcome) run?.exportVariables(outcome.status, outcome.fields);
@@ -253,6 +255,7 @@ export const authRequestStep: MethodStep<AuthRequest> = {
       ...rest,
       ...service,
       upstream: () => services.upstream(service.upstream),
+      key: services.key,
       wheel: services.wheel,
       memory: memory && {
         key: memory.key,

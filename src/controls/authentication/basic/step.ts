@@ -167,7 +167,7 @@ declare module '../../../engine/access/compiled-control.js' {
   }
 }
 
-export const basicStep: MethodStep<BasicAuth> = {
+export const basicStep: MethodStep<BasicAuth> = { isSelfContained: true,
   compile: (method, { passwords }) =>
     new BasicAuthenticator({
       ...method,

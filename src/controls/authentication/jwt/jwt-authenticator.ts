@@ -55,6 +55,7 @@ const LONGEST_MS = 3_600_000;
 export class JwtAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly hideInUrl: ((url: string) => string) | undefined;
   readonly #options: JwtOptions;
   readonly #challenge: string;
   readonly #keySets: readonly SigningKeys[];
@@ -70,6 +71,11 @@ export class JwtAuthenticator implements Authenticator {
           for (const location of places)
             if (tokenAt(location, request) !== undefined) removeToken(location, request);
         };
+    const parameters = options.places.flatMap(({ type, name }) => (type === 'query' ? [name] : []));
+    this.hideInUrl =
+      parameters.length === 0
+        ? undefined
+        : (url) => (url.includes('?') ? parameters.reduce(withoutParameter, url) : url);
     this.#challenge = `Bearer realm=${quoted(realm)}`;
     this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
     this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];

@@ -9,7 +9,7 @@ import type { JwtAuth } from './config.js';
 import { JwtAuthenticator } from './jwt-authenticator.js';
 import { fixedKeys, RemoteKeys, type SigningKeys } from './signing-keys.js';
 
-export const jwtStep: MethodStep<JwtAuth> = { compile: jwtAuthenticatorOf };
+export const jwtStep: MethodStep<JwtAuth> = { isSelfContained: true, compile: jwtAuthenticatorOf };
 
 type Jwt = Revealed<JwtAuth>;
 

@@ -65,10 +65,9 @@ export class OidcAuthenticator implements Authenticator {
         cookies,
       );
     if (!cookies) return admission;
-    // A cache in front of the gateway must not store the cookie.
     return {
       ...admission,
-      response: [...cookies.flatMap((cookie) => ['set-cookie', cookie]), 'cache-control', 'private'],
+      response: cookies.flatMap((cookie) => ['set-cookie', cookie]),
     };
   }
 

@@ -15,6 +15,8 @@ import { BodyStore } from '../body/body-store.js';
 export interface ServiceCallOptions {
   readonly wheel: TimerWheel;
   readonly timeoutMs: number;
+  /** The namespace that the connection and a buffered response are charged to. */
+  readonly namespace?: string | undefined;
 }
 
 /**
@@ -35,8 +37,8 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     return this.#isOver;
   }
 
-  begin(connector: EndpointConnector, request: OutboundRequest): void {
-    this.#stream = connector.open(request, this);
+  begin(connector: EndpointConnector, request: Omit<OutboundRequest, 'namespace'>): void {
+    this.#stream = connector.open({ ...request, namespace: this.#options.namespace }, this);
     this.#options.wheel.arm(this, this.#options.timeoutMs);
   }
 
@@ -100,8 +102,6 @@ export interface ServiceFault {
 
 export interface BufferedCallOptions extends ServiceCallOptions {
   readonly maxBytes: number;
-  /** The namespace whose share of the memory budget the response counts towards. */
-  readonly namespace?: string | undefined;
   /** Whether the caller needs the body of a response with this status. */
   readonly needsBody: (status: number) => boolean;
   /** Called once, never within `begin`. */

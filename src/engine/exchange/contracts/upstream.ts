@@ -47,6 +47,8 @@ export interface OutboundRequest {
   /** The first part of the body. `last` is set if it is the whole body. */
   readonly chunk: BodyChunk;
   readonly reuse: Reuse;
+  /** The namespace that the connection is charged to; undefined for a request that no route causes. */
+  readonly namespace: string | undefined;
   /** Absent if the gateway itself originates the request. */
   readonly sender?: RequestSender;
 }

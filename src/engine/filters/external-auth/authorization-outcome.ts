@@ -2,12 +2,16 @@ import { joinCallers } from '../../exchange/client/caller.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead } from '../../exchange/message/heads.js';
+import { addSessionCookies } from '../../exchange/responses/response-steps.js';
 
 /** How long the service may take, in ms. */
 export const AUTHORIZATION_TIMEOUT_MS = 10_000;
 
 /** Sends the service's response to a request that it denied. */
-export function deny(exchange: Exchange, status: number, fields: FieldList, body: Buffer): void {
+export function deny(exchange: Exchange, status: number, given: FieldList, body: Buffer): void {
+  const fields = given.toList();
+  addSessionCookies(exchange, given, fields.getAll('set-cookie'));
+  fields.remove('set-cookie');
   fields.set('content-length', String(body.length));
   exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, true);
 }

@@ -19,6 +19,7 @@ import {
 import { checkWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
+import { addSessionCookies } from '../../exchange/responses/response-steps.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** The length of the flag and size prefix before each gRPC message. */
@@ -80,8 +81,11 @@ export class GrpcAuthorization implements RequestStep {
     writeCdnLoop(head.fields, exchange.cdnLoop);
     const call = new GrpcCall(exchange, this.#wheel, (allowance) => {
       apply(exchange, allowance);
-      if (allowance.responseHeaders.length > 0)
-        this.#responseHeaders.set(exchange, allowance.responseHeaders);
+      const { responseHeaders } = allowance;
+      if (responseHeaders.length === 0) return;
+      const cookies = responseHeaders.filter(({ name }) => name === 'set-cookie');
+      addSessionCookies(exchange, this, cookies.map(({ value }) => value));
+      this.#responseHeaders.set(exchange, responseHeaders.filter((header) => !cookies.includes(header)));
     });
     const chunk = new BodyChunk().set(message, 0, message.length, true);
     call.begin(connector, { head, chunk, reuse: CERTAIN });
@@ -107,7 +111,7 @@ class GrpcCall extends ServiceCall {
   #length = 0;
 
   constructor(exchange: Exchange, wheel: TimerWheel, allowed: (allowance: AuthorizedChanges) => void) {
-    super({ wheel, timeoutMs: AUTHORIZATION_TIMEOUT_MS });
+    super({ wheel, timeoutMs: AUTHORIZATION_TIMEOUT_MS, namespace: exchange.rule?.namespace });
     this.#exchange = exchange;
     this.#allowed = allowed;
   }

@@ -1,6 +1,6 @@
 import { parseRegex } from './parse-regex.js';
 import { RegexProgram, type Instruction } from './regex-program.js';
-import { matchMeter } from './match-meter.js';
+import { cpuMeter } from '../../util/cpu-meter.js';
 
 const MAX_SOURCE_LENGTH = 1024;
 const START = { type: 'anchor', kind: 'start' } as const;
@@ -125,7 +125,7 @@ class Machine {
 
   #take(): readonly Thread[] {
     const threads = this.#threads;
-    matchMeter.charge(threads.length);
+    cpuMeter.charge(threads.length);
     this.#threads = [];
     return threads;
   }

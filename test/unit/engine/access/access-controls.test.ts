@@ -16,7 +16,7 @@ describe('AccessControls', () => {
   const open: IpAcl = ipAclOf({ key: KEY, default: 'allow' });
 
   function statusOf(controls: AccessControls, keys: readonly string[]): () => number {
-    const { requestSteps } = controls.steps(keys, tableOf());
+    const { requestSteps } = controls.steps({ accessControls: keys }, tableOf());
     return () => {
       const exchange = new FakeExchange();
       for (const step of requestSteps) if (step.run(exchange) !== CONTINUE) break;
@@ -71,10 +71,12 @@ describe('AccessControls', () => {
     controls.apply(table);
     const authorization = `Basic ${btoa('alice:geheim')}`;
     const exchange = new FakeExchange({ headers: { authorization } });
-    const seen = controls.steps(['first', 'second', KEY], table).requestSteps.map((step) => {
+    const steps = controls.steps({ accessControls: ['first', 'second', KEY] }, table);
+    steps.claimCredentials?.(exchange);
+    const seen = steps.requestSteps.map((step) => {
       expect(step.run(exchange)).to.equal(CONTINUE);
       return exchange.request.fields.has('authorization');
     });
-    expect(seen).to.deep.equal([true, true, false, false, false]);
+    expect(seen).to.deep.equal([true, true, false, false, false, false]);
   });
 });

@@ -59,7 +59,7 @@ function setUp(fields = '') {
     const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
     const known = transports.length;
     const before = transports.map(({ writes }) => writes.length);
-    connector.open({ head, chunk: new BodyChunk().clear(true), reuse }, deaf);
+    connector.open({ head, chunk: new BodyChunk().clear(true), reuse, namespace: undefined }, deaf);
     const isNew = transports.length > known;
     if (isNew) transports.at(-1)?.handler.onConnect();
     const index = isNew ? known : transports.findIndex(({ writes }, at) => writes.length > (before[at] ?? 0));

@@ -39,7 +39,7 @@ describe('Http2Connector', () => {
     const failures: UpstreamFailure[] = [];
     const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
     connector.open(
-      { head, chunk: new BodyChunk().clear(true), reuse: ANY },
+      { head, chunk: new BodyChunk().clear(true), reuse: ANY, namespace: undefined },
       {
         onUpstreamInformational: () => undefined,
         onUpstreamHead: () => WRITTEN,

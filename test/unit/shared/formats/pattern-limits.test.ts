@@ -2,7 +2,8 @@ import { expect } from 'chai';
 
 import { createLibraries } from '../../../../src/app/translation/libraries.js';
 import { compilePattern, compilePatternSet } from '../../../../src/engine/routing/pattern.js';
-import { matchMeter, MatchTimeout } from '../../../../src/shared/formats/regex/match-meter.js';
+import { CpuLimitExceeded, cpuMeter, creditBodyBytes, MAX_CPU_MS } from '../../../../src/shared/util/cpu-meter.js';
+import { compileSearch, compileWholeText } from '../../../../src/shared/formats/regex/metered-regex.js';
 
 /** Every position leaves the automaton in a new state. */
 const NOISE = `/${Array.from({ length: 4_000 }, (_, i) => ((i * 2654435761) >>> 16).toString(2)).join('')}`;
@@ -37,23 +38,42 @@ describe('the size of a pattern', () => {
 
 describe('the CPU time of the patterns of one request', () => {
   beforeEach(() => {
-    matchMeter.start();
+    cpuMeter.switchTo({ cpuMs: 0 });
   });
 
   afterEach(() => {
-    matchMeter.stop();
+    cpuMeter.switchTo(undefined);
   });
 
   it('is cut short inside a set of expensive patterns, which stays usable', () => {
     const set = compilePatternSet(Array.from({ length: 50 }, (_, i) => `/.*1.{${900 + i}}`));
-    expect(() => set.matching(NOISE)).to.throw(MatchTimeout);
-    matchMeter.stop();
+    expect(() => set.matching(NOISE)).to.throw(CpuLimitExceeded);
+    cpuMeter.switchTo(undefined);
     expect(set.matching(`/1${'0'.repeat(903)}`)).to.deep.equal([3]);
   });
 
   it('is counted over all patterns', () => {
     const patterns = Array.from({ length: 100 }, (_, i) => compilePattern(`/.*1.{${800 + i}}`));
-    expect(() => patterns.map((pattern) => pattern.test(NOISE.slice(0, 2_000)))).to.throw(MatchTimeout);
+    expect(() => patterns.map((pattern) => pattern.test(NOISE.slice(0, 2_000)))).to.throw(CpuLimitExceeded);
+  });
+
+  for (const [kind, match] of Object.entries({
+    search: () => compileSearch('1.{990}x')(`x${NOISE}`),
+    capture: () => compileWholeText('(.*)1.{990}').capture(NOISE),
+    lookaround: () => compileSearch('(?!x)1.{400}x')(NOISE.repeat(4)),
+  })) {
+    it(`is cut short inside a ${kind}`, () => {
+      expect(match).to.throw(CpuLimitExceeded);
+    });
+  }
+
+  it('stays used up in a later phase, until bytes of the body give time back', () => {
+    const account = { cpuMs: MAX_CPU_MS + 10 };
+    const match = () => cpuMeter.run(account, () => compileSearch('[xy](1+)')(`${'0'.repeat(12_000)}x11`));
+    expect(match).to.throw(CpuLimitExceeded);
+    creditBodyBytes(account, 1_000_000);
+    expect(account.cpuMs).to.equal(0);
+    expect(match()?.groups).to.deep.equal(['x11', '11']);
   });
 
   it('leaves the result for a long text unchanged', () => {

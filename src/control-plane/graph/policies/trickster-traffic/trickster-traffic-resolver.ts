@@ -20,6 +20,7 @@ import { loginConflictKeys, loginConflictMessages } from './login-conflicts.js';
 import { resolveTricksterTraffic, type TricksterTrafficNode } from './trickster-traffic-node.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { TrustLevel } from '../../../../shared/ir/request-order.js';
 
 /** The policies that apply to one rule of a route at one Gateway, least specific first. */
 export interface RuleTraffic {
@@ -27,6 +28,8 @@ export interface RuleTraffic {
   /** The listener, if it has policies of its own; absent for all the others. */
   readonly section?: string;
   readonly policies: readonly TricksterTrafficNode[];
+  /** The owner of each policy. It follows from the target through which the policy reaches this rule. */
+  readonly levels: readonly TrustLevel[];
 }
 
 /**
@@ -114,17 +117,22 @@ function applyToRoute(
   };
   const applyTo = (listener?: ListenerNode): readonly RuleTraffic[] =>
     route.rules.rules.flatMap(({ index, name, backends }) => {
+      const ofGateway = policiesAt(`Gateway/${gateway}`);
+      const ofListener = listener ? listenerKeysOf(listener).flatMap(policiesAt) : [];
       const keys = [
-        `Gateway/${gateway}`,
-        ...(listener ? listenerKeysOf(listener) : []),
         ...targetKeysOf(route),
         ...(name === undefined ? [] : [`${route.key}/${name}`]),
         ...backends.flatMap(serviceKeysOf),
       ];
-      const policies = [...new Set(keys.flatMap(policiesAt))];
+      const policies = [...new Set([...ofGateway, ...ofListener, ...keys.flatMap(policiesAt)])];
+      const levels = policies.map((policy): TrustLevel => {
+        if (ofGateway.includes(policy)) return 'gateway';
+        if (!ofListener.includes(policy)) return 'route';
+        return listener?.owner.kind === 'ListenerSet' ? 'listener-set' : 'gateway';
+      });
       return policies.length === 0
         ? []
-        : [{ index, ...(listener && { section: sectionOf(listener) }), policies }];
+        : [{ index, ...(listener && { section: sectionOf(listener) }), policies, levels }];
     });
   const listeners = new Set(
     route.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener)),

@@ -24,6 +24,7 @@ describe('an authentication service asked about each request', () => {
   function guardOf(options: Partial<AuthRequestOptions> = {}): AuthenticationGuard {
     return new AuthenticationGuard(
       new ServiceAuthenticator({
+ key: 'authentication/shop/app',
         upstream: () => service,
         wheel,
         scheme: 'http',
@@ -101,7 +102,8 @@ describe('an authentication service asked about each request', () => {
     expect(fieldsOf(exchange.request.fields)).to.deep.equal({ 'x-user': 'alice' });
     const response = new PlainResponseHead(200);
     guard.respond(exchange, response);
-    expect(response.fields.getAll('set-cookie')).to.deep.equal(['a=1', 'b=2']);
+    exchange.sendResponse(response);
+    expect(exchange.sent).to.deep.equal({ 'set-cookie': 'a=1 | b=2', 'cache-control': 'private' });
   });
 
   it('may replace the credentials that it was asked about', async () => {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { hasLookaround, LookaroundRegex } from '../../../../../src/shared/formats/regex/lookaround-regex.js';
-import { compileWholeText } from '../../../../../src/shared/formats/regex/whole-text-regex.js';
+import { compileWholeText } from '../../../../../src/shared/formats/regex/metered-regex.js';
 
 describe('regular expressions with lookarounds', () => {
   const { pattern } = fc.letrec<{ pattern: string; item: string }>((tie) => ({
