@@ -1,4 +1,11 @@
-import { type Block, type BlockSettings, type IfStatement, isReadOnly, type Location, type Statement } from '../../shared/ir/snippet.js';
+import {
+  type Block,
+  type BlockSettings,
+  type IfStatement,
+  isReadOnly,
+  type Location,
+  type Statement,
+} from '../../shared/ir/snippet.js';
 import { addSettings, inheritSettings, pairOf, SETTINGS, compileMethodLimit } from './compile-settings.js';
 import { compileCondition, compileLocationMatch, STATEMENTS } from './compile-statements.js';
 import { hasNoEffect, overwrittenHeaders, restrictsAccess } from './directive-kinds.js';
@@ -197,7 +204,7 @@ export function headOf({ name, words }: Directive): string {
 
 /** Directives whose first argument is the name of a header, a file, a path, a zone or a status. */
 const NAMES_ITS_SUBJECT =
-  /_headers?$|^(alias|auth_request|error_page|include|limit_(req|conn|except)|proxy_cache|return|root|try_files)$|_file$/;
+  /_headers?$|^(alias|auth_request|charset|error_page|include|limit_(req|conn|except)|proxy_cache|return|root|try_files)$|_file$/;
 
 /** The part of a first argument that is known not to be a secret. */
 function subjectOf(name: string, word: string): string | undefined {

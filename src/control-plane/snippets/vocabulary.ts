@@ -64,7 +64,8 @@ export class Vocabulary {
   pattern(source: string, ignoresCase = false): string {
     const pattern = toBytes(ignoresCase ? `(?i)${source}` : source);
     const problem = this.#regexProblem(pattern);
-    if (problem !== undefined) throw new Unsupported(`the regular expression cannot be used: ${withoutQuotation(problem)}`);
+    if (problem !== undefined)
+      throw new Unsupported(`the regular expression cannot be used: ${withoutQuotation(problem)}`);
     return pattern;
   }
 

@@ -83,9 +83,17 @@ export function guardRules(
       return [...keysInStage(classKeys, stage), ...own.map(({ key }) => key)];
     });
     const set = withRuleSettings(rule, policies, optionalTelemetry);
-    const trustLevels = toTrustLevels(ofClass, classKeys.filter((key) => accessControls.includes(key)), owned);
+    const trustLevels = toTrustLevels(
+      ofClass,
+      classKeys.filter((key) => accessControls.includes(key)),
+      owned,
+    );
     if (trustLevels) controls.push(...owned.map(([control]) => control));
-    return { ...set, ...(accessControls.length > 0 && { accessControls }), ...(trustLevels && { trustLevels }) };
+    return {
+      ...set,
+      ...(accessControls.length > 0 && { accessControls }),
+      ...(trustLevels && { trustLevels }),
+    };
   });
   return { rules: guarded, controls, requests: upstreams.requests };
 }

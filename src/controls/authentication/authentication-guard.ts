@@ -42,7 +42,10 @@ export class AuthenticationGuard implements CompiledControl {
         if (!exchange.closed && this.#settle(exchange, later)) exchange.proceed();
       })
       .catch((fault: unknown) => {
-        exchange.refuse(fault instanceof CpuLimitExceeded ? 503 : 500, `authentication failed: ${messageOf(fault)}`);
+        exchange.refuse(
+          fault instanceof CpuLimitExceeded ? 503 : 500,
+          `authentication failed: ${messageOf(fault)}`,
+        );
       });
     return SUSPENDED;
   }

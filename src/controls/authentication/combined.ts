@@ -30,7 +30,8 @@ export class Combined implements Authenticator {
             for (const strip of strips) strip(request);
           };
     const hiders = ways.flatMap(({ hideInUrl }) => hideInUrl ?? []);
-    this.hideInUrl = hiders.length === 0 ? undefined : (url) => hiders.reduce((rest, hide) => hide(rest), url);
+    this.hideInUrl =
+      hiders.length === 0 ? undefined : (url) => hiders.reduce((rest, hide) => hide(rest), url);
     this.identityFields = IdentityFields.joined(ways.map(({ identityFields }) => identityFields));
   }
 

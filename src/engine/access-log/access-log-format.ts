@@ -1,5 +1,10 @@
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
-import { loggedTarget, ACCESS_LOG_EXTENSIONS, ACCESS_LOG_TOKENS, needsArgument } from './access-log-tokens.js';
+import {
+  loggedTarget,
+  ACCESS_LOG_EXTENSIONS,
+  ACCESS_LOG_TOKENS,
+  needsArgument,
+} from './access-log-tokens.js';
 
 /** Formats the log line of one exchange, without the line ending. */
 export type AccessLogFormat = (record: ExchangeRecord, time: Date) => string;

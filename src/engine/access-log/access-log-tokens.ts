@@ -31,7 +31,9 @@ const LOGIN_STATE = /[?&]state=[^&]{32}/;
 
 /** The path and query for a log. The secrets of an OAuth callback are masked, whether or not it reached its login. */
 export function loggedTarget({ originalPath }: ExchangeRecord): string {
-  return LOGIN_STATE.test(originalPath) ? originalPath.replace(/([?&](?:code|state))=[^&]*/g, '$1=***') : originalPath;
+  return LOGIN_STATE.test(originalPath)
+    ? originalPath.replace(/([?&](?:code|state))=[^&]*/g, '$1=***')
+    : originalPath;
 }
 
 const path = ({ originalPath }: ExchangeRecord): string => originalPath.split('?', 1)[0] ?? '';

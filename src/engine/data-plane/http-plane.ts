@@ -114,7 +114,8 @@ export class HttpPlane {
 
   /** New requests of these namespaces get 503, until the next call. */
   throttle(namespaces: ReadonlySet<string>): void {
-    if (this.#exchangeServices) this.#exchangeServices.throttled = namespaces.size > 0 ? namespaces : undefined;
+    if (this.#exchangeServices)
+      this.#exchangeServices.throttled = namespaces.size > 0 ? namespaces : undefined;
   }
 
   async close(): Promise<void> {
@@ -214,9 +215,15 @@ function guardMerger(controls: AccessControls, services: FilterServices): GuardM
     const authorizations = others.flatMap(authorizationsOf);
     if (keys === own && authorizations.length === 0) return entry;
     const filters = [...authorizations, ...rule.filters];
-    const trustLevels = Object.fromEntries([...others, rule].flatMap((one) => Object.entries(one.trustLevels ?? {})));
+    const trustLevels = Object.fromEntries(
+      [...others, rule].flatMap((one) => Object.entries(one.trustLevels ?? {})),
+    );
     const steps = controls.steps({ accessControls: keys, trustLevels, filters });
-    return { ...entry, ...compileFilters(filters, services, steps), claimCredentials: steps.claimCredentials };
+    return {
+      ...entry,
+      ...compileFilters(filters, services, steps),
+      claimCredentials: steps.claimCredentials,
+    };
   };
 }
 

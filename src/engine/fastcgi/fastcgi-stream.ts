@@ -27,7 +27,11 @@ import {
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
 import { cgiVariables } from './cgi-variables.js';
 import { BadResponse, encodeBeginning, encodeBody } from './records.js';
-import { type BackendConnection, backendConnections, SHED } from '../exchange/attempts/backend-connections.js';
+import {
+  type BackendConnection,
+  backendConnections,
+  SHED,
+} from '../exchange/attempts/backend-connections.js';
 
 /** The options for connecting to an application. */
 export interface FastCgiOptions {

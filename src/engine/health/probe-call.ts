@@ -31,11 +31,19 @@ export async function callEndpoint(
 ): Promise<ProbeResponse> {
   const deadline = performance.now() + timeoutMs;
   try {
-    return await new ProbeCall().callService(connector, { ...request, reuse: ANY, namespace: undefined }, timeoutMs);
+    return await new ProbeCall().callService(
+      connector,
+      { ...request, reuse: ANY, namespace: undefined },
+      timeoutMs,
+    );
   } catch (error) {
     // A failure on a stale connection says nothing about the endpoint.
     if (!(error instanceof StaleConnection)) throw error;
-    return new ProbeCall().callService(connector, { ...request, reuse: FRESH, namespace: undefined }, deadline - performance.now());
+    return new ProbeCall().callService(
+      connector,
+      { ...request, reuse: FRESH, namespace: undefined },
+      deadline - performance.now(),
+    );
   }
 }
 

@@ -32,7 +32,11 @@ import {
   TUNNEL,
 } from './response-reader.js';
 import { type Evictable, IDLE_GRACE_MS } from '../time/idle-connections.js';
-import { type BackendConnection, backendConnections, SHED } from '../exchange/attempts/backend-connections.js';
+import {
+  type BackendConnection,
+  backendConnections,
+  SHED,
+} from '../exchange/attempts/backend-connections.js';
 
 const CONNECTING = 0;
 const CONNECTED = 1;
@@ -47,7 +51,10 @@ const WARM_MS = 2_000;
 const FLUSH_MS = 60_000;
 
 /** An HTTP/1.1 connection to a backend. It carries one request at a time, and is idle in its pool between requests. */
-export class Http1UpstreamConnection extends Timer implements UpstreamStream, TunnelCodec, Evictable, BackendConnection {
+export class Http1UpstreamConnection
+  extends Timer
+  implements UpstreamStream, TunnelCodec, Evictable, BackendConnection
+{
   readonly endpoint: UpstreamEndpoint;
   readonly readsAfterWriteFailure = true;
   reused = false;

@@ -60,7 +60,10 @@ const NO_TUNNELS: UpstreamFailure = {
 const chunk = new BodyChunk();
 
 /** A connection to an HTTP/2 backend, which multiplexes requests and responses. */
-export class Http2UpstreamConnection extends Http2Connection<Http2UpstreamStream, ResponseTemplate> implements BackendConnection {
+export class Http2UpstreamConnection
+  extends Http2Connection<Http2UpstreamStream, ResponseTemplate>
+  implements BackendConnection
+{
   rosterIndex = -1;
   /** Of the latest request. */
   #namespace: string | undefined;

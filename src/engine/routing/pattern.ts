@@ -1,4 +1,8 @@
-import { type WholeTextRegex, compileWholeText, compileWholeTextSet } from '../../shared/formats/regex/metered-regex.js';
+import {
+  type WholeTextRegex,
+  compileWholeText,
+  compileWholeTextSet,
+} from '../../shared/formats/regex/metered-regex.js';
 import type { Captures, PathCaptures } from '../exchange/contracts/path-captures.js';
 import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
 

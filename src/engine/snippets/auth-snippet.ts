@@ -34,9 +34,9 @@ export class AuthSnippetRun {
   editRequest(request: RequestHead): void {
     const { inputHeaders = [], proxyHeaders = [], proxyTarget } = this.#settings;
     cpuMeter.run(this.#state.exchange, () => {
-    if (proxyTarget) request.path = toTargetText(this.#state.expand(proxyTarget));
-    editHeaders(request.fields, inputHeaders, this.#state);
-    setProxyHeaders(request, proxyHeaders, this.#state);
+      if (proxyTarget) request.path = toTargetText(this.#state.expand(proxyTarget));
+      editHeaders(request.fields, inputHeaders, this.#state);
+      setProxyHeaders(request, proxyHeaders, this.#state);
     });
   }
 
@@ -45,7 +45,8 @@ export class AuthSnippetRun {
     const state = this.#state;
     state.response = { status, received: fields, sent: fields };
     cpuMeter.run(state.exchange, () => {
-    for (const { variable, value } of this.#settings.exports ?? []) state.set(variable, state.expand(value));
+      for (const { variable, value } of this.#settings.exports ?? [])
+        state.set(variable, state.expand(value));
     });
     state.response = undefined;
   }

@@ -3,7 +3,12 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { expect } from 'chai';
 
 import { STEPS } from '../../../src/controls/steps.js';
-import { AccessFixture, BASIC, passwordOf, type FixtureResponse } from '../../support/access/access-fixture.js';
+import {
+  AccessFixture,
+  BASIC,
+  passwordOf,
+  type FixtureResponse,
+} from '../../support/access/access-fixture.js';
 import { describeOverProtocols } from '../../support/client-protocols.js';
 import { until } from '../../support/until.js';
 
@@ -33,8 +38,8 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
       nginx: { locationSnippet: 'return 418;' },
     },
   },
-  'fixed-answer': { policy: { directResponse: { status: 200, body: 'fixed' } }, requests: 0 },
-  'header-acl': { policy: { headerACL: { deny: [{ name: 'Authorization', patterns: ['Basic .*'] }] } } },
+  'fixed-answer': { policy: { answer: { status: 200, body: 'fixed' } }, requests: 0 },
+  'header-acl': { policy: { denyHeaders: [{ name: 'Authorization', patterns: ['Basic .*'] }] } },
   'identity-removal': {
     policy: { authentication: { basic: { ...BASIC, userHeader: 'X-User' }, exceptPaths: ['/'] } },
   },
@@ -137,7 +142,9 @@ describeOverProtocols('the safeguards of the pipeline', function (protocol) {
         it('sends a session cookie only in a private response', async () => {
           const { headers } = await send(passwordOf('ann'), requests);
           expect(headers['set-cookie']).to.deep.equal(['session=1']);
-          expect(headers['cache-control']).to.match(/private|no-store/).and.not.contain('public');
+          expect(headers['cache-control'])
+            .to.match(/private|no-store/)
+            .and.not.contain('public');
           expect(headers).not.to.have.property('cdn-cache-control');
         });
 

@@ -167,7 +167,8 @@ declare module '../../../engine/access/compiled-control.js' {
   }
 }
 
-export const basicStep: MethodStep<BasicAuth> = { isSelfContained: true,
+export const basicStep: MethodStep<BasicAuth> = {
+  isSelfContained: true,
   compile: (method, { passwords }) =>
     new BasicAuthenticator({
       ...method,

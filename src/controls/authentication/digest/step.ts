@@ -124,7 +124,8 @@ function md5(...parts: readonly string[]): string {
   return hash('md5', Buffer.from(parts.join(':'), 'latin1'));
 }
 
-export const digestStep: MethodStep<DigestAuth> = { isSelfContained: true,
+export const digestStep: MethodStep<DigestAuth> = {
+  isSelfContained: true,
   compile: ({ realm, users }, { signer, memory }) =>
     new DigestAuthenticator({ realm, users: usersOf(users), nonces: new Nonces(signer, memory) }),
   createMemory: () => createCountMemory(true),

@@ -12,7 +12,8 @@ declare module '../../../engine/access/compiled-control.js' {
   }
 }
 
-export const oidcStep: MethodStep<OidcAuth> = { isSelfContained: true,
+export const oidcStep: MethodStep<OidcAuth> = {
+  isSelfContained: true,
   compile: (method, services) => {
     const onWarning = (problem: string): void => {
       services.onWarning(services.key, problem);

@@ -1,4 +1,9 @@
-import { type CpuAccount, CpuLimitExceeded, cpuMeter, creditBodyBytes } from '../../../shared/util/cpu-meter.js';
+import {
+  type CpuAccount,
+  CpuLimitExceeded,
+  cpuMeter,
+  creditBodyBytes,
+} from '../../../shared/util/cpu-meter.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
 import type { Fields } from '../message/fields.js';

@@ -120,7 +120,8 @@ function difference(before: Pick<RequestHead, 'fields' | 'path'>, after: Request
   return {
     headers,
     cookies: missing(cookiesOf(before.fields), cookiesOf(after.fields)),
-    parameters: before.path === after.path ? [] : missing(parametersOf(before.path), parametersOf(after.path)),
+    parameters:
+      before.path === after.path ? [] : missing(parametersOf(before.path), parametersOf(after.path)),
   };
 }
 

@@ -98,8 +98,16 @@ function writeSessionCookies(cookies: ReadonlyMap<object, readonly string[]>, fi
     if (SHARED_CACHE_HEADER.test(name)) overrides.push(name);
   });
   for (const name of overrides) fields.remove(name);
-  const directives = (fields.getAll('cache-control').join().match(/(?:[^,"]|"[^"]{0,1024}")+/g) ?? [])
+  const directives = (
+    fields
+      .getAll('cache-control')
+      .join()
+      .match(/(?:[^,"]|"[^"]{0,1024}")+/g) ?? []
+  )
     .map((directive) => directive.trim())
     .filter((directive) => directive !== '' && !SHARING_DIRECTIVE.test(directive));
-  fields.set('cache-control', (directives.includes('no-store') ? directives : ['private', ...directives]).join(', '));
+  fields.set(
+    'cache-control',
+    (directives.includes('no-store') ? directives : ['private', ...directives]).join(', '),
+  );
 }

@@ -84,8 +84,15 @@ export class GrpcAuthorization implements RequestStep {
       const { responseHeaders } = allowance;
       if (responseHeaders.length === 0) return;
       const cookies = responseHeaders.filter(({ name }) => name === 'set-cookie');
-      addSessionCookies(exchange, this, cookies.map(({ value }) => value));
-      this.#responseHeaders.set(exchange, responseHeaders.filter((header) => !cookies.includes(header)));
+      addSessionCookies(
+        exchange,
+        this,
+        cookies.map(({ value }) => value),
+      );
+      this.#responseHeaders.set(
+        exchange,
+        responseHeaders.filter((header) => !cookies.includes(header)),
+      );
     });
     const chunk = new BodyChunk().set(message, 0, message.length, true);
     call.begin(connector, { head, chunk, reuse: CERTAIN });

@@ -90,7 +90,10 @@ function setUp(request: RequestOptions = {}, connect = true) {
       path: '/',
     });
     const bytes = Buffer.from(body);
-    connection.begin({ head, chunk: new BodyChunk().set(bytes, 0, bytes.length, last), reuse: ANY, namespace: undefined }, handler);
+    connection.begin(
+      { head, chunk: new BodyChunk().set(bytes, 0, bytes.length, last), reuse: ANY, namespace: undefined },
+      handler,
+    );
     return handler;
   };
   const handler = begin();

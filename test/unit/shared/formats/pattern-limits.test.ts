@@ -2,7 +2,12 @@ import { expect } from 'chai';
 
 import { createLibraries } from '../../../../src/app/translation/libraries.js';
 import { compilePattern, compilePatternSet } from '../../../../src/engine/routing/pattern.js';
-import { CpuLimitExceeded, cpuMeter, creditBodyBytes, MAX_CPU_MS } from '../../../../src/shared/util/cpu-meter.js';
+import {
+  CpuLimitExceeded,
+  cpuMeter,
+  creditBodyBytes,
+  MAX_CPU_MS,
+} from '../../../../src/shared/util/cpu-meter.js';
 import { compileSearch, compileWholeText } from '../../../../src/shared/formats/regex/metered-regex.js';
 
 /** Every position leaves the automaton in a new state. */

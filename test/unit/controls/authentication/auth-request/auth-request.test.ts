@@ -24,7 +24,7 @@ describe('an authentication service asked about each request', () => {
   function guardOf(options: Partial<AuthRequestOptions> = {}): AuthenticationGuard {
     return new AuthenticationGuard(
       new ServiceAuthenticator({
- key: 'authentication/shop/app',
+        key: 'authentication/shop/app',
         upstream: () => service,
         wheel,
         scheme: 'http',
