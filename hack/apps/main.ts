@@ -4,12 +4,18 @@ import { Checklist } from '../testing/checklist.js';
 import { git } from './git.js';
 import { type Application, TestRun } from './support/test-run.js';
 import { uploads } from './uploads.js';
+import { mediawiki } from './mediawiki.js';
+import { registry } from './registry.js';
+import { wordpress } from './wordpress.js';
 
 /** To add an application, write one file beside this one and list it here. */
 const APPLICATIONS: readonly Application[] = [
   // One on each line, in the order in which they run.
   git,
   uploads,
+  wordpress,
+  mediawiki,
+  registry,
 ];
 
 function select(names: readonly string[]): readonly Application[] {

@@ -102,6 +102,7 @@ export class GatewayProcess {
   readonly #certificates = new ServedCertificates();
   readonly #libraries = createLibraries(Date.now, (secret) => this.#certificates.lastGood(secret));
   #isLeading = false;
+  #sessionKeys: readonly string[] = [];
   readonly #subscriptions = new Subscription();
   readonly #onApplied: (outcome: PassOutcome) => void;
   readonly #endpoints: Pick<ManagementServer, 'close'>[] = [];
@@ -267,6 +268,8 @@ export class GatewayProcess {
       configurationProblems: () => this.#reloadReport.problems,
       sourceProblems: () => this.#problems,
       tokens: this.#environment.tokens,
+      replicas: this.#environment.replicas,
+      sessionKeys: () => this.#sessionKeys,
     });
     this.#endpoints.push(managementPort);
     const metricsPort = await ManagementServer.listen({
@@ -296,6 +299,7 @@ export class GatewayProcess {
       // With a key file, the operator is responsible for sharing it between the replicas.
       sharedKeys$: file === undefined ? this.#environment.sharedKeys$ : EMPTY,
       classKeys$: this.#classKeys.keys$,
+      onSessionKeys: (keys) => (this.#sessionKeys = keys),
       onError,
     });
   }

@@ -27,6 +27,8 @@ import { routeId, routeKeyPrefixes } from '../tools/diagnostics/object-ids.js';
 import { adviceHandlers } from '../tools/management/advice-handlers.js';
 import { defaultCacheBytes } from '../options/default-sizes.js';
 import { processLimits } from '../shared/util/process/process-limits.js';
+import type { Environment } from './environment/environment.js';
+import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
 
 /** The state of the process that the management port shows. */
 export interface ProcessState extends Pick<ManagementView, 'readiness' | 'statuses'> {
@@ -37,6 +39,8 @@ export interface ProcessState extends Pick<ManagementView, 'readiness' | 'status
   /** Of the files, or of the connection to the API server. */
   readonly sourceProblems: () => readonly string[];
   readonly tokens: TokenReviewer | undefined;
+  readonly replicas: Environment['replicas'];
+  readonly sessionKeys: () => readonly string[];
 }
 
 /** Rejects with ERR_ENVIRONMENT if the port cannot be opened. */
@@ -84,11 +88,20 @@ export async function openManagementPort(
       ...dashboardFiles(),
     },
     actions: { '/trickster/purge': purgeAction(engine, container.get(TOKENS.Logger)) },
+    signedActions: relayActions(container, { ...state, name, port: options.port }),
     gate: new TokenGate({
       tokenFile: options.tokenFile,
       reviewer: options.kubernetesTokens ? state.tokens : undefined,
     }),
   });
+  return withHistory(server, history);
+}
+
+/** Samples the traffic for as long as the port is open. */
+function withHistory(
+  server: ManagementServer,
+  history: TrafficHistory,
+): Pick<ManagementServer, 'port' | 'close'> {
   const sampling = new AbortController();
   void history.run(sampling.signal);
   return {
@@ -98,6 +111,23 @@ export async function openManagementPort(
       return server.close();
     },
   };
+}
+
+/** In a cluster, starts passing PURGE and BAN requests between replicas. */
+function relayActions(
+  container: Container,
+  {
+    replicas,
+    sessionKeys: keys,
+    name,
+    port,
+  }: ProcessState & { readonly name: string; readonly port: number },
+): Readonly<Record<string, PurgeRelay['receive']>> {
+  if (!replicas) return {};
+  const engine = container.get(TOKENS.Engine);
+  const relay = new PurgeRelay({ self: name, replicas, portOf: () => port, keys, purger: engine });
+  relay.serve(engine.bus);
+  return { [RELAY_PATH]: (parameters) => relay.receive(parameters) };
 }
 
 function createAdvisor(container: Container, replica: string): Advisor {

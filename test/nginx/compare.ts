@@ -36,6 +36,12 @@ function serverOf(
   return `server { listen 127.0.0.1:${port}; server_name ${name}.test; ${server}\n ${paths} }`;
 }
 
+/** nginx's default key has no host, so the cases must not share a zone. */
+function withOwnZone(name: string, server: string): string {
+  if (!server.includes('proxy_cache pages')) return server;
+  return `proxy_cache_path ${name} keys_zone=${name}:1m; ${server.replaceAll('proxy_cache pages', `proxy_cache ${name}`)}`;
+}
+
 function configurationOf(directory: string, port: number, backendPort: number): string {
   const cases = Object.entries(SNIPPET_CASES);
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
@@ -47,7 +53,7 @@ function configurationOf(directory: string, port: number, backendPort: number): 
       include /etc/nginx/mime.types; default_type text/html; root ${directory}; access_log off; port_in_redirect off;
       server_names_hash_bucket_size 128; proxy_http_version 1.1; ${temporary.join(' ')}
       upstream upstream_balancer { server 127.0.0.1:${backendPort}; }
-      ${cases.map(([name, one]) => `${one.http ?? ''}\n${serverOf(name, one, port)}`).join('\n')}
+      ${cases.map(([name, one]) => `${one.http ?? ''}\n${withOwnZone(name, serverOf(name, one, port))}`).join('\n')}
     }`;
 }
 

@@ -76,12 +76,40 @@ export const WORKLOADS = {
       body: `${pathOf(url)} ${headers['user-agent'] ?? ''}`,
     }),
   },
+  /** A personal page with a lifetime and a cookie. */
+  cart: {
+    request: (random) => ({ path: `/cart/${pick(random, 5)}`, headers: {} }),
+    respond: ({ headers }) => ({
+      headers: { ...FRESH, 'set-cookie': 'cart=1' },
+      body: `cart ${headers.cookie ?? ''}`,
+    }),
+  },
+  /** Each client has its own URLs, so no two responses can be compared. A header with an unusual name identifies it. */
+  customers: {
+    request(random) {
+      const customer = pick(random, 10);
+      return { path: `/orders/${customer}`, headers: { 'x-customer': customer, cookie: '_ga=1' } };
+    },
+    respond: ({ headers }) => ({
+      headers: {},
+      body: `${String(headers['x-customer'])} ${String(headers.cookie?.includes('admin') === true)}`,
+    }),
+  },
   metrics: {
     request: (random) => ({
-      path: `/api/v1/query_range?query=up&start=${pick(random, 1e9)}`,
-      headers: { 'x-scope-orgid': pick(random, 2) },
+      path: `/api/v1/query_range?query=up&start=${60 * zipf(random, 100)}&end=6000&step=60`,
+      headers: { 'x-api-key': pick(random, 2), 'x-db': 'shop', 'x-scope-orgid': pick(random, 2) },
     }),
-    respond: () => ({ headers: {}, body: '{}' }),
+    respond: ({ headers }) => {
+      const metric = {
+        owner: [headers['x-api-key'], headers['x-db'], headers['x-scope-orgid'], headers.cookie].join(),
+      };
+      const data = { resultType: 'matrix', result: [{ metric, values: [[6000, '1']] }] };
+      return {
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ status: 'success', data }),
+      };
+    },
   },
   quiet: {
     request: () => ({ path: '/', headers: {} }),

@@ -150,7 +150,8 @@ spec:
                   type: object
                   properties:
                     query:
-                      description: How the query string contributes to the cache key.
+                      description: How the query string contributes to the cache key. The backend still receives all parameters; see
+                        strip.query.
                       x-kubernetes-validations:
                         - rule: has(self.names) == (has(self.mode) && self.mode in ['Include', 'Exclude'])
                           message: names is required for mode Include and Exclude, and not allowed otherwise
@@ -212,6 +213,31 @@ spec:
                       enum:
                         - Honor
                         - Ignore
+                strip:
+                  description: What is removed from a request before the cache handles it. Requests that bypass the cache are
+                    not changed.
+                  type: object
+                  properties:
+                    query:
+                      description: Query parameters to remove from the backend request and the cache key. A trailing * matches any
+                        suffix.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        type: string
+                    cookies:
+                      description: Cookies to remove from the backend request, except those in key.cookies. A trailing * matches any
+                        suffix.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        type: string
                 freshness:
                   description: Adjusts the freshness lifetimes that backends specify.
                   type: object
@@ -315,7 +341,18 @@ spec:
                         maxLength: 64
                         type: string
                     cookies:
-                      description: Requests with any of these cookies bypass the cache. A trailing * matches any suffix.
+                      description: Requests with any of these cookies bypass the cache. A trailing * matches any suffix. * alone
+                        matches every cookie that is not in exceptCookies or strip.cookies.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        type: string
+                    exceptCookies:
+                      description: Cookies that * in cookies does not match. They reach the backend, so they must be in key.cookies
+                        if they change the response.
                       maxItems: 64
                       x-kubernetes-list-type: atomic
                       type: array
@@ -387,6 +424,29 @@ spec:
                         maxLength: 256
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
+                    purgeRequests:
+                      description: Handles PURGE and BAN requests on the routes of this policy. Clients that match neither field get
+                        403. If omitted, these requests go to the backend.
+                      type: object
+                      properties:
+                        allowFrom:
+                          description: Client IPs or CIDRs that can purge without a token.
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 64
+                            type: string
+                        tokenSHA256:
+                          description: SHA-256 digests, in hex, of the tokens that can purge from any address.
+                          maxItems: 8
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            maxLength: 64
+                            pattern: ^[0-9a-f]{64}$
+                            type: string
                 timeSeries:
                   description: How the provider's range queries are cached.
                   type: object

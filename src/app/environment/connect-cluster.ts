@@ -18,6 +18,7 @@ import { reportGatewayApi } from '../../tools/diagnostics/report-gateway-api.js'
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import { ClusterWriters } from './cluster-writers.js';
 import type { Environment, ObjectSources } from './environment.js';
+import { listReplicas } from '../../control-plane/purges/replica-names.js';
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
 export function connectCluster(connection: ClusterConnection): Environment {
@@ -47,6 +48,7 @@ export function connectCluster(connection: ClusterConnection): Environment {
           logger: logger.child({ component: 'session-keys' }),
         }),
     tokens: { review: (token, namespace) => reviewToken(client, token, namespace) },
+    replicas: async () => options.publishedService && listReplicas(client, options.publishedService),
     findMissing: (statuses, isLeading) => {
       if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
         return ['the cluster serves neither the Gateway API CRDs nor Ingress; install the Gateway API'];

@@ -8,6 +8,7 @@ import type { ResourceSource } from '../../control-plane/kube/watch/resource-sou
 import type { TokenReviewer } from '../../tools/management/action-gate.js';
 import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
+import type { Replica } from '../../control-plane/purges/replica-names.js';
 
 /**
  * The parts that differ between a cluster and a directory of files. Everything between the sources and the
@@ -23,6 +24,8 @@ export interface Environment {
   readonly sharedKeys$: Observable<SharedKeys>;
   /** Identifies the user of a token and checks whether that user may purge. Absent without a cluster. */
   readonly tokens?: TokenReviewer;
+  /** Lists the replicas; undefined if they are unknown. Absent without a cluster. */
+  readonly replicas?: () => Promise<readonly Replica[] | undefined>;
   /** Describes what these statuses show as not served although it should be. Another replica may serve it. */
   findMissing(statuses: StatusPlan, isLeading: boolean): readonly string[];
   /** After the writers have stopped. */

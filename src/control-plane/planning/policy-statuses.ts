@@ -42,9 +42,7 @@ export function cachePolicyAncestors(
   return entryForEach(node.targets, controllerName, (target, index) => {
     const verdict = node.refused ?? evaluate(target, missing[index]);
     const effective =
-      verdict.status === 'True'
-        ? effectiveOf(target, node.cachingFields, reach)
-        : cachePolicyConditions.notAccepted();
+      verdict.status === 'True' ? effectiveOf(target, node, reach) : cachePolicyConditions.notAccepted();
     return [verdict, effective, node.resolvedRefs];
   });
 }
@@ -67,13 +65,16 @@ export function entryForEach(
 /** Distinguishes a policy that has no effect from a working one. */
 function effectiveOf(
   target: PolicyTarget,
-  cachingFields: readonly string[],
+  { cachingFields, settings }: CachePolicyNode,
   reach: Lookup<CacheReachRows>,
 ): Condition {
   const name = describeTarget(target);
   if (!reach.find('backends', target.key)) {
     if (!reach.find('reached', target.key)) return cachePolicyConditions.notClaimed(name);
-    if (!reach.find('effective', target.key)) return cachePolicyConditions.overridden(name);
+    if (!reach.find('effective', target.key))
+      return Object.keys(settings).length === 0
+        ? cachePolicyConditions.noSettings()
+        : cachePolicyConditions.overridden(name);
   }
   const idle = reach.find('caching', target.key) ? [] : cachingFields;
   return idle.length > 0

@@ -5,20 +5,36 @@ import { collectionPath, type ObjectName } from '../kube/client/resource-path.js
 const SLICES = { group: 'discovery.k8s.io', version: 'v1', plural: 'endpointslices', namespaced: true };
 const MAX_SLICES = 500;
 
-/** The pods that get traffic by a Service now. Those that do not serve yet have nothing stored that could be wrong. */
+export interface Replica {
+  readonly name: string;
+  /** Undefined if the endpoint has none. */
+  readonly address: string | undefined;
+}
+
 export async function replicaNames(
   client: Pick<KubeClient, 'list'>,
-  { namespace, name }: ObjectName,
+  service: ObjectName,
 ): Promise<readonly string[]> {
-  const labelSelector = `kubernetes.io/service-name=${name}`;
-  const { items } = await client.list(collectionPath(SLICES, namespace), {
-    labelSelector,
+  return (await listReplicas(client, service)).map(({ name }) => name);
+}
+
+/** The pods that get traffic by a Service now. Those that do not serve yet have nothing stored that could be wrong. */
+export async function listReplicas(
+  client: Pick<KubeClient, 'list'>,
+  service: ObjectName,
+): Promise<readonly Replica[]> {
+  const { items } = await client.list(collectionPath(SLICES, service.namespace), {
+    labelSelector: `kubernetes.io/service-name=${service.name}`,
     limit: MAX_SLICES,
   });
-  const names = items
+  const replicas = items
     .flatMap((slice) => listAt(slice, 'endpoints'))
     .filter((endpoint) => valueAt(endpoint, 'conditions', 'ready') !== false)
-    .flatMap((endpoint) => textAt(endpoint, 'targetRef', 'name') ?? []);
-  // In one slice for each family of addresses.
-  return [...new Set(names)];
+    .flatMap((endpoint) => {
+      const name = textAt(endpoint, 'targetRef', 'name');
+      const address = listAt(endpoint, 'addresses').find((one) => typeof one === 'string');
+      return name === undefined ? [] : [{ name, address }];
+    });
+  // A pod is in one slice for each family of addresses.
+  return [...new Map(replicas.map((replica) => [replica.name, replica])).values()];
 }

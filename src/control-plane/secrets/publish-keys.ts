@@ -14,6 +14,8 @@ export interface KeysToPublish {
   readonly sharedKeys$: Observable<SharedKeys>;
   /** Of the Secrets that classes name: they come first. */
   readonly classKeys$?: Observable<readonly Buffer[]>;
+  /** Receives the session keys in hex, the signing key first. */
+  readonly onSessionKeys?: (keys: readonly string[]) => void;
   readonly onError: (error: unknown) => void;
   /** RFC 9325 §3.4: a leaked ticket key exposes every connection that was resumed with it. */
   readonly ticketKeysMs?: number;
@@ -28,6 +30,7 @@ export function publishKeys(
     sessionKey,
     sharedKeys$,
     classKeys$ = of([]),
+    onSessionKeys,
     onError: error,
     ticketKeysMs = TICKET_KEYS_MS,
   }: KeysToPublish,
@@ -39,6 +42,7 @@ export function publishKeys(
       next: ([ofClasses, shared]) => {
         const [current, ...others] = [...[...ofClasses, ...shared].map(toHex), own];
         bus.publish(SESSION_KEYS, [current, ...others]);
+        onSessionKeys?.([current, ...others]);
       },
       error,
     }),

@@ -11,6 +11,7 @@ import { compileCondition, compileLocationMatch, STATEMENTS } from './compile-st
 import { hasNoEffect, overwrittenHeaders, restrictsAccess } from './directive-kinds.js';
 import type { Directive } from './parse-directives.js';
 import { assignedBy, Unsupported, type Vocabulary } from './vocabulary.js';
+import { compileCacheSetting, hasCacheDirective, isCacheDirective } from './compile-cache-settings.js';
 
 /** A directive that is not applied. */
 export interface SnippetProblem {
@@ -20,6 +21,8 @@ export interface SnippetProblem {
   readonly closes?: string;
   /** Request headers that are removed, because the directive would have overwritten them. */
   readonly removedHeaders: readonly string[];
+  /** Nothing is cached because of it. */
+  readonly disablesCache?: boolean;
 }
 
 /** `route` is the location of the route's own paths, and `auth` that of the authentication request. */
@@ -48,7 +51,11 @@ export class BlockCompiler {
 
   compile(directives: readonly Directive[], outer: BlockSettings, kind: BlockKind, label = ''): Block {
     const scope = { kind, label };
-    const own = this.#settings(directives, scope);
+    const given = this.#settings(directives, scope);
+    const own =
+      (given.cacheZone ?? outer.cacheZone) && isUnbuffered(directives, kind)
+        ? { ...given, noCache: [['1']] }
+        : given;
     // Every location of ingress-nginx has `proxy_set_header` directives, so it inherits none.
     const inherited = inheritSettings(kind === 'route' ? { ...outer, proxyHeaders: [] } : outer, own);
     const { statements, failed } = this.#statements(directives, inherited, scope);
@@ -82,6 +89,7 @@ export class BlockCompiler {
         reason: error.message,
         ...(closes && { closes: scope.label }),
         removedHeaders,
+        ...(scope.kind !== 'auth' && hasCacheDirective(directive) && { disablesCache: true }),
       });
       const inputHeaders = removedHeaders.map((name) => ({ name, value: [] }));
       return fallback({
@@ -105,12 +113,16 @@ export class BlockCompiler {
       .reduce(addSettings, {});
   }
 
-  #setting(directive: Directive, { kind }: BlockScope): BlockSettings {
+  #setting(directive: Directive, { kind, label }: BlockScope): BlockSettings {
     const { name, words, block } = directive;
     const ofAuth = kind === 'auth' ? this.#authSetting(directive) : undefined;
     if (ofAuth) return ofAuth;
     if (passesToOwnBackend(directive)) return {};
     if (name === 'limit_except' && kind !== 'auth') return compileMethodLimit(directive);
+    if (isCacheDirective(directive)) {
+      if (label.startsWith('if ')) throw new Unsupported('nginx does not allow it inside "if"');
+      return compileCacheSetting(directive, this.#vocabulary);
+    }
     const compile = block ? undefined : SETTINGS.get(name);
     if (!compile) throw new Unsupported('the directive is not supported');
     return compile(words, this.#vocabulary);
@@ -217,6 +229,14 @@ function mustClose(directive: Directive, { kind, label }: BlockScope): boolean {
   // Anything in the authentication request may be what the service bases its decision on.
   if (kind === 'auth') return directive.name !== 'auth_request_set';
   return restrictsAccess(directive) || (label !== '' && CONTENT_HANDLER.test(directive.name));
+}
+
+/** nginx does not cache what it does not buffer. In other blocks, ingress-nginx sets `proxy_buffering` itself. */
+function isUnbuffered(directives: readonly Directive[], kind: BlockKind): boolean {
+  return (
+    kind === 'location' &&
+    directives.some(({ name, words }) => name === 'proxy_buffering' && words[0] === 'off')
+  );
 }
 
 function isStatement({ name }: Directive): boolean {

@@ -4,13 +4,21 @@
  * In: parsed directives. Out: a program that the engine runs, and the directives that are not supported. It is pure and
  * knows nothing of Kubernetes.
  */
-import type { Block, SnippetProgram, SnippetServer, Template, VariableMap } from '../../shared/ir/snippet.js';
+import type {
+  Block,
+  BlockSettings,
+  SnippetProgram,
+  SnippetServer,
+  Template,
+  VariableMap,
+} from '../../shared/ir/snippet.js';
 import { BlockCompiler, type SnippetProblem } from './block-compiler.js';
 import { pairOf } from './compile-settings.js';
 import { compileLocationMatch } from './compile-statements.js';
 import { toBytes } from './nginx-values.js';
 import type { Directive } from './parse-directives.js';
 import { assignedBy, Unsupported, Vocabulary, type RegexCheck } from './vocabulary.js';
+import { CACHE_OFF, enablesCache } from './compile-cache-settings.js';
 
 export interface Snippets {
   /** `map` blocks. */
@@ -45,19 +53,28 @@ export function compileSnippets(snippets: Snippets, regexProblem: RegexCheck): C
   const { maps, servers, location, auth } = snippets;
   const all = [...maps, ...servers.flatMap(({ directives }) => directives), ...location, ...auth];
   const vocabulary = new Vocabulary(all, regexProblem);
+  // Once one block turns the cache on, the rule has a cache policy, and the other blocks must opt out of it.
+  const base = enablesCache(all) ? CACHE_OFF : {};
   // A variable turns out to be unusable only when its assignment fails, which can be after a directive has read it.
   for (let pass = 1; ; pass++) {
     const before = vocabulary.undefinableCount;
-    const compiled = compileOnce(snippets, vocabulary);
-    if (vocabulary.undefinableCount === before) return compiled;
+    const compiled = compileOnce(snippets, vocabulary, base);
+    if (vocabulary.undefinableCount === before)
+      return compiled.problems.some(({ disablesCache }) => disablesCache)
+        ? compileOnce(snippets, vocabulary, { isCacheDisabled: true })
+        : compiled;
     if (pass === MAX_PASSES) for (const directive of all) vocabulary.discard(directive);
   }
 }
 
-function compileOnce({ maps, servers, location, auth }: Snippets, vocabulary: Vocabulary): CompiledSnippets {
+function compileOnce(
+  { maps, servers, location, auth }: Snippets,
+  vocabulary: Vocabulary,
+  base: BlockSettings,
+): CompiledSnippets {
   const compiler = new BlockCompiler(vocabulary);
   const compileServer = ({ hostnames, directives, routedPaths }: ServerSnippet): SnippetServer => {
-    const server = compiler.compile(directives, {}, 'server');
+    const server = compiler.compile(directives, base, 'server');
     return {
       ...server,
       hostnames,

@@ -7,8 +7,9 @@ export function describeSnippetProblem({
   reason,
   closes,
   removedHeaders,
+  disablesCache,
 }: SnippetProblem): string {
-  const problem = `has "${cutText(headOf(directive), 120)}", which is not applied: ${reason}`;
+  const problem = `has "${cutText(headOf(directive), 120)}", which is not applied: ${reason}${disablesCache === true ? ', so nothing is cached' : ''}`;
   if (closes !== undefined) {
     const scope = closes === '' ? 'Requests' : `Requests that match "${cutText(closes, 120)}"`;
     return `${problem}. ${scope} get 503 until the directive is replaced or removed`;

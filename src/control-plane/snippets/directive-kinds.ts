@@ -16,7 +16,7 @@ const MANAGED_HEADERS = /^(connection|upgrade|content-length|transfer-encoding|t
 export function hasNoEffect({ name, words: [first] }: Directive): boolean {
   if (
     first === 'off' &&
-    /^(auth_basic|auth_request|modsecurity|proxy_(redirect|cache|ssl_verify|intercept_errors)|(port|server_name)_in_redirect|autoindex|gzip)$/.test(
+    /^(auth_basic|auth_request|modsecurity|proxy_(redirect|ssl_verify|intercept_errors)|(port|server_name)_in_redirect|autoindex|gzip)$/.test(
       name,
     )
   )

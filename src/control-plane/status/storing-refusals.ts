@@ -1,9 +1,37 @@
+import { policyFix } from '../../shared/ir/cache-sharing.js';
+
 /** The cause and the remedy for each value of `detail` in `Cache-Status`. */
 const MEANINGS: ReadonlyMap<string, string> = new Map([
   [
     'no-lifetime',
-    'the response has no max-age or Expires; send one, or set freshness.defaultTTL in the policy',
+    `the response has no max-age or Expires; send one from the backend${policyFix('freshness.defaultTTL', { hasDefaultTtl: true })}`,
   ],
+  [
+    'zero-lifetime',
+    'the response expires at once, by max-age=0, a past Expires or a TTL of 0s in the policy; give it a longer lifetime there if all clients may share it',
+  ],
+  [
+    'temporary-status',
+    'a response with this status, such as a temporary redirect, needs its own lifetime; send max-age from the backend if all clients may share it',
+  ],
+  [
+    'ignored-query',
+    'the response is a redirect, and key.query ignores or reorders parameters of the request; list tracking parameters in strip.query instead',
+  ],
+  ['signed', 'the signature of the request covers a part that the cache would have to change'],
+  ['policy', 'the request has a cookie or header that is listed in bypass of the policy'],
+  [
+    'proxy-cache-off',
+    'a snippet has no proxy_cache for this location, or has an unsupported cache directive; see the Events of the Ingress',
+  ],
+  ['proxy-cache-bypass', 'a proxy_cache_bypass condition of a snippet is true'],
+  ['proxy-no-cache', 'a proxy_no_cache condition of a snippet is true'],
+  [
+    'proxy-cache-valid',
+    'the response has no lifetime, and no proxy_cache_valid of the snippet covers its status',
+  ],
+  ['proxy-cache-min-uses', 'the URL has been requested fewer times than proxy_cache_min_uses of the snippet'],
+  ['snippet', 'a snippet has a cache key or a bypass condition, which time series do not support'],
   [
     'no-store',
     'the response has "Cache-Control: no-store"; remove it in the backend if the response may be shared',
@@ -15,12 +43,12 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
   ],
   [
     'set-cookie',
-    'the response sets a cookie; set bypass.setCookie: Ignore in the policy to cache it without the cookie',
+    `the response sets a cookie, so it may be personal; if all clients may share it, remove Set-Cookie in the backend${policyFix('bypass.setCookie: Ignore', { ignoresSetCookie: true }, { setsCookie: true })}`,
   ],
   ['vary', 'the response has "Vary: *"; list the relevant headers instead'],
   [
     'authorization',
-    'the request is authenticated; send "Cache-Control: public" if all users may see the response',
+    'the request is authenticated; send "Cache-Control: public" with a max-age if all users may see the response',
   ],
   [
     'size',
@@ -28,7 +56,10 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
   ],
   ['stream', 'the responses are event streams, or have no Content-Length and did not end within a minute'],
   ['not-kept', 'the response was purged while it arrived, or the cache had no room for it'],
-  ['status', 'the status of the response is not cacheable'],
+  [
+    'status',
+    'the backend sent a 206 or 304, which is not a whole response; a request without Range and conditional headers is cached',
+  ],
   ['must-understand', 'the response has "Cache-Control: must-understand" and an unknown status'],
   ['head', 'only responses to GET are cached, and this was a HEAD request; use curl without -I'],
   // Time series queries.
@@ -55,14 +86,47 @@ const FAMILIES: readonly (readonly [prefix: string, meaning: string])[] = [
   ['parameter-', 'this parameter applies to the whole response'],
 ];
 
-export function refusalMeaning(word: string): string | undefined {
+/** The meaning of each `fwd` value of `Cache-Status` (RFC 9211 §2.2), which says why the cache had no response to serve. */
+const FORWARD_REASONS: ReadonlyMap<string, string> = new Map([
+  [
+    'uri-miss',
+    'the URL was not in the cache yet, or was evicted; if this stays high, list tracking parameters in strip.query, or enlarge the cache',
+  ],
+  [
+    'vary-miss',
+    'the URL was cached for other request headers; have the backend list in Vary only the headers that change the response',
+  ],
+  [
+    'stale',
+    'the cached response had expired, or has no lifetime and is revalidated every time; send a longer max-age or stale-while-revalidate from the backend',
+  ],
+  ['partial', 'only a part of the range was cached, and the rest was fetched'],
+  ['method', 'the method is not cacheable; only GET and HEAD are served from the cache'],
+  [
+    'request',
+    'the request demanded a response from the backend by Cache-Control, If-Match or If-Unmodified-Since, or had a body',
+  ],
+  [
+    'bypass',
+    'the request has a cookie or header that is listed in bypass of the policy, or matched proxy_cache_bypass of a snippet',
+  ],
+]);
+
+const ERROR_RESPONSE = `the backend sent an error without a lifetime; send max-age with it${policyFix('freshness.statusTTLs', { hasDefaultTtl: true })}`;
+
+/** `reason` is a `detail` or `fwd` value of `Cache-Status`, or `error-response`. */
+export function missMeaning(reason: string): string | undefined {
+  return reason === 'error-response'
+    ? ERROR_RESPONSE
+    : (refusalMeaning(reason) ?? FORWARD_REASONS.get(reason));
+}
+
+function refusalMeaning(word: string): string | undefined {
   return MEANINGS.get(word) ?? FAMILIES.find(([prefix]) => word.startsWith(prefix))?.[1];
 }
 
 /** `word: meaning`, or the word alone if it explains itself. */
 export function describeRefusal(word: string, status = 200): string {
-  if (word === 'no-lifetime' && status >= 400)
-    return `${word}: errors are cached only with freshness.statusTTLs in the policy, a negative cache, or a lifetime from the backend`;
-  const meaning = refusalMeaning(word);
+  const meaning = word === 'no-lifetime' && status >= 400 ? ERROR_RESPONSE : missMeaning(word);
   return meaning === undefined ? word : `${word}: ${meaning}`;
 }

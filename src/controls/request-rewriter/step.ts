@@ -11,6 +11,7 @@ import {
 } from '../../shared/formats/http/rewrite-instruction.js';
 import type { Rewriter } from './config.js';
 import { Template } from './template.js';
+import { noteUrlDerivedRewrite } from '../../engine/cache/keys/cache-keys.js';
 
 /** Edits query parameters in place. Untouched parameters stay as they were sent. */
 class QueryEdit {
@@ -78,13 +79,20 @@ type Edit = (request: RequestHead, exchange: Exchange, captures?: Captures) => v
 /** Changes requests by the instructions of a rewriter, one after the other. */
 export class RequestRewriter implements CompiledControl {
   readonly #edits: readonly Edit[];
+  /** The instructions change the query, and use no part of the request but its URL for that. */
+  readonly #derivesQueryFromUrl: boolean;
 
   constructor({ instructions }: Pick<Rewriter, 'instructions'>) {
     this.#edits = instructions.map(compile);
+    const ofTarget = instructions.filter(([what = '']) => /^(path|params?)$/.test(what)).join();
+    this.#derivesQueryFromUrl =
+      /param|\?/.test(ofTarget) && !/\$\{(client_ip|request_id|host)\}/.test(ofTarget);
   }
 
   admit(exchange: Exchange): StepOutcome {
+    const before = this.#derivesQueryFromUrl ? exchange.request.path : undefined;
     this.rewrite(exchange);
+    if (before !== undefined) noteUrlDerivedRewrite(exchange, before);
     return CONTINUE;
   }
 

@@ -5,7 +5,7 @@ import type { BackendEntry, RuleEntry } from '../exchange/exchange.js';
 import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
 import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';
 import { MissReasons } from './admin/miss-reasons.js';
-import { Bypass, ReloadRules } from './semantics/request-rules.js';
+import { Bypass, ReloadRules, RequestStripper } from './semantics/request-rules.js';
 import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
 import type { StoringRules } from './semantics/storability.js';
@@ -34,6 +34,7 @@ export interface CachePlan {
   readonly rules: StoringRules;
   readonly responseOperations: ResponseChanges | undefined;
   readonly bypass: Bypass | undefined;
+  readonly stripper: RequestStripper | undefined;
   readonly reloads: ReloadRules | undefined;
   readonly keys: CacheKeys;
   readonly entryPointOf: EntryPointOf;
@@ -80,6 +81,7 @@ export class CachePlans {
       rules: { ...policy, negativeTtls },
       responseOperations: responseChangesOf(policy),
       bypass: Bypass.of(policy),
+      stripper: RequestStripper.of(policy),
       reloads: ReloadRules.of(policy),
       keys: new CacheKeys(owner, policy, entryPointOf),
       entryPointOf,
@@ -98,8 +100,10 @@ export class CachePlans {
  * cache.
  */
 function keyOwner(rule: RuleEntry, backend: BackendEntry, policy: CachePolicy): string {
-  const { corsMode, corsHeaders, keyCookies, vary } = policy;
-  const others = { corsMode, corsHeaders, keyCookies, vary };
+  const { corsMode, corsHeaders, keyCookies, vary, stripQuery, stripCookies } = policy;
+  // Responses that were stored without the tag of the scope could not be purged, so they must not be found.
+  const purgeScope = policy.purgeRequests?.scope;
+  const others = { corsMode, corsHeaders, keyCookies, vary, stripQuery, stripCookies, purgeScope };
   const parts = [
     rule.route,
     rule.name ?? String(rule.index),

@@ -4,13 +4,15 @@ import { PlainRequestHead } from '../exchange/message/heads.js';
 import type { CachePlan } from './cache-plan.js';
 import { explanationOf } from './admin/explanation.js';
 import type { CacheResult } from './cache-result.js';
-import type { Authorization } from './semantics/storability.js';
+import { assess, type Authorization, type Storability } from './semantics/storability.js';
 import type { CacheKey } from './stores/cache-key.js';
 import type { CacheStore, StoredObject } from './stores/cache-store.js';
 import type { Hit } from './hits/hit.js';
 import type { RequestTerms } from './semantics/request-terms.js';
 import type { StoredResponse } from './stored-response.js';
 import { type FreshnessContext, remainingMs } from './semantics/usability.js';
+import type { ArrivedResponse } from './semantics/lifetime.js';
+import { signedHeadersOf } from '../exchange/message/request-signature.js';
 
 /** A GET or HEAD request that is looked up in the store. */
 export interface CacheRequest {
@@ -67,6 +69,32 @@ export function takeConditions(request: Fields): FieldList {
     request.remove(name);
   }
   return taken;
+}
+
+/** Whether changing the conditional headers or the range would invalidate the signature of the request. */
+export function signsConditions({ request }: Exchange): boolean {
+  const signed = signedHeadersOf(request);
+  return signed !== undefined && CONDITIONS.some((name) => signed.includes(name));
+}
+
+/** Decides whether the response to a request may be stored. Fetches, revalidations and slices all use it. */
+export function storabilityOf(
+  { exchange, plan, authorized, uriKey }: CacheRequest,
+  response: ArrivedResponse,
+): Storability {
+  const { status } = response;
+  // Such a redirect often leads to a URL with the same key, which would then redirect to itself.
+  if (status > 300 && status < 400 && status !== 304 && plan.keys.ignoresPartOfQuery(exchange))
+    return { refusal: 'ignored-query' };
+  const directed = exchange.cacheDirectives?.storing(response, uriKey.text);
+  if (!directed) return assess(response, authorized, plan.rules);
+  if ('refusal' in directed) return directed;
+  const { lifetimeMs, ignoresSetCookie: storesWithoutCookies } = directed;
+  return assess(response, authorized, {
+    ...plan.rules,
+    statusTtls: { [status]: lifetimeMs },
+    storesWithoutCookies,
+  });
 }
 
 /** An unconditional GET for the same resource, sent only to fill the store. */

@@ -21,7 +21,7 @@ import { GzipReuse } from './encodings/gzip-reuse.js';
 import { BackendFetches } from './fetch/backend-fetches.js';
 import { BypassTap } from './fetch/bypass-tap.js';
 import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
-import { type CacheRequest, freshnessContext, hitOf, SPECIAL } from './cache-request.js';
+import { type CacheRequest, freshnessContext, hitOf, signsConditions, SPECIAL } from './cache-request.js';
 import { CollapsedForwarding } from './flights/collapsed-forwarding.js';
 import { type FlightTable, OWN_TABLE } from './flights/flight-table.js';
 import { Flights } from './flights/flights.js';
@@ -99,19 +99,35 @@ export class ObjectCache implements ResponseCache {
   /** Handles a GET or HEAD request. */
   #admitRead(exchange: Exchange, plan: CachePlan, store: CacheStore): CacheVerdict {
     const { request } = exchange;
-    if (plan.bypass?.concerns(request.fields) === true)
-      return this.#pass(exchange, new BypassTap(plan, 'bypass'));
+    const bypass = bypassReason(exchange, plan);
+    if (bypass !== undefined) return this.#pass(exchange, new BypassTap(plan, bypass));
     const isPlain = !request.fields.hasAny(SPECIAL);
     const terms =
       isPlain || plan.reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(request.fields);
     if (terms.noStore || isOdd(request, isPlain)) return this.#pass(exchange, new BypassTap(plan, 'request'));
+    if (plan.stripper?.apply(request) === false)
+      return this.#pass(exchange, new BypassTap(plan, 'bypass; detail=signed'));
+    return this.#lookUp(exchange, plan, { store, terms, isPlain });
+  }
+
+  #lookUp(
+    exchange: Exchange,
+    plan: CachePlan,
+    { store, terms, isPlain }: Pick<CacheRequest, 'store' | 'terms' | 'isPlain'>,
+  ): CacheVerdict {
+    const { request } = exchange;
     const uriKey = privateKeyOf(exchange, plan.keys.of(exchange), plan.policy);
     const under = store.lookup(uriKey);
     const key = this.#variants.keyOf(store, uriKey, request.fields, under);
     const found = key === uriKey ? under : store.lookup(key);
-    if (isPlain && this.#serveAgain(exchange, plan, surelySelectedOf(found, key !== uriKey))) return TAKEN;
+    const isRefresh = exchange.cacheDirectives?.mode === 'refresh';
+    if (isPlain && !isRefresh && this.#serveAgain(exchange, plan, surelySelectedOf(found, key !== uriKey)))
+      return TAKEN;
     const authorized = authorizationOf(exchange, plan.policy);
-    return this.#sendResponse({ exchange, plan, store, uriKey, key, terms, authorized, isPlain }, found);
+    const lookup = { exchange, plan, store, uriKey, key, terms, authorized, isPlain };
+    return isRefresh
+      ? this.#fetches.begin(lookup, { stale: undefined, reason: 'bypass' })
+      : this.#sendResponse(lookup, found);
   }
 
   /** A plain GET reuses the response that was just sent to other clients. */
@@ -123,20 +139,28 @@ export class ObjectCache implements ResponseCache {
 
   /** `found` holds the objects under the key, if they were already looked up. */
   #sendResponse(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
-    const { exchange, uriKey, key } = request;
+    const { exchange } = request;
     const nowMs = this.#now();
-    const stored = selectedOf(request, found);
+    // Slices and revalidation replace headers, so a request that signs them gets a fresh, whole response or none.
+    const isSigned = signsConditions(exchange);
+    const stored = isSigned ? wholeOnly(selectedOf(request, found)) : selectedOf(request, found);
     const usability = stored && usabilityOf(stored.response, freshnessContext(request, nowMs));
-    if (stored && usability !== undefined && this.#serveStored(request, stored, { usability, nowMs }))
-      return TAKEN;
+    const isUsable = usability !== undefined && !(isSigned && usability === 'revalidate-behind');
+    if (stored && isUsable && this.#serveStored(request, stored, { usability, nowMs })) return TAKEN;
     if (this.#findElsewhere(request, stored)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
       exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');
       return TAKEN;
     }
+    return this.#fetch(request, stored, isSigned);
+  }
+
+  #fetch(request: CacheRequest, stored: StoredObject | undefined, isSigned: boolean): CacheVerdict {
+    const { exchange, uriKey, key } = request;
     if (exchange.request.method === 'HEAD') return this.#pass(exchange, headTap(request, stored, this.#now));
     const reason = stored ? staleReason(request) : key === uriKey ? 'uri-miss' : 'vary-miss';
+    if (isSigned) return this.#fetches.begin(request, { stale: undefined, reason });
     if (this.#slices?.admits(request, stored)) {
       this.#slices.begin(request, stored);
       return TAKEN;
@@ -205,6 +229,15 @@ export class ObjectCache implements ResponseCache {
     exchange.tap = tap;
     return FETCH;
   }
+}
+
+/** Returns the `fwd` parameter of Cache-Status if the policy or a snippet keeps the request from the cache. */
+function bypassReason({ request, cacheDirectives }: Exchange, { bypass }: CachePlan): string | undefined {
+  const mode = cacheDirectives?.mode ?? 'use';
+  if (mode === 'off') return 'bypass; detail=proxy-cache-off';
+  if (mode === 'bypass' || (mode === 'refresh' && request.method === 'HEAD'))
+    return 'bypass; detail=proxy-cache-bypass';
+  return bypass?.concerns(request.fields) === true ? 'bypass' : undefined;
 }
 
 /**

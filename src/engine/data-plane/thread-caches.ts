@@ -11,13 +11,14 @@ import { type NegativeCaches, updateNegativeCaches } from '../cache/semantics/ne
 import { type OpenStores, openStores } from '../cache/stores/open-stores.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
-import { type CacheVerdict, PASS, type ResponseCache } from '../exchange/contracts/response-cache.js';
+import { type CacheVerdict, PASS, type ResponseCache, TAKEN } from '../exchange/contracts/response-cache.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
 import { DeltaCache } from '../time-series/delta-cache.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import type { LiveOptions } from './data-plane-options.js';
+import { PurgeResponder } from '../cache/admin/purge-responder.js';
 
 /**
  * The named caches of one thread: the objects that serve requests from them, and the handlers for the main
@@ -45,7 +46,7 @@ export class ThreadCaches {
 
   /** @param background runs the fetches that fill the cache without a waiting client. */
   responses(background: HttpExchangeRunner, timers: TimerWheel, entryPointOf: EntryPointOf): ResponseCache {
-    const { share, bus, counters } = this.#init;
+    const { share, bus, counters, logger } = this.#init;
     const options = {
       stores: this.#opened.stores,
       negativeCaches: this.#negative,
@@ -61,6 +62,12 @@ export class ThreadCaches {
     return new CacheSelection(
       new ObjectCache({ ...options, timers, ...(sharedTable && { sharedTable }) }),
       new DeltaCache({ ...options, sharedTable, counters: counters.cells }),
+      new PurgeResponder({
+        purge: (request) => this.administration.purge(request),
+        isShared: (name) => this.#opened.stores.get(name)?.below?.isShared === true,
+        bus,
+        logger,
+      }),
     );
   }
 
@@ -85,19 +92,23 @@ export class ThreadCaches {
 }
 
 /**
- * Sends range queries to the time series cache if the policy names a provider, and everything else to the object cache.
+ * Sends range queries to the time series cache if the policy names a provider, purges to their responder if the policy
+ * allows them, and everything else to the object cache.
  */
 class CacheSelection implements ResponseCache {
   readonly #objects: ResponseCache;
   readonly #series: DeltaCache;
+  readonly #purges: PurgeResponder;
 
-  constructor(objects: ResponseCache, series: DeltaCache) {
+  constructor(objects: ResponseCache, series: DeltaCache, purges: PurgeResponder) {
+    this.#purges = purges;
     this.#objects = objects;
     this.#series = series;
   }
 
   admit(exchange: Exchange): CacheVerdict {
     const policy = exchange.backend?.policy;
+    if (policy?.purgeRequests && this.#purges.takes(exchange, policy, policy.purgeRequests)) return TAKEN;
     const verdict = policy?.provider === undefined ? PASS : this.#series.admit(exchange);
     return verdict === PASS ? this.#objects.admit(exchange) : verdict;
   }

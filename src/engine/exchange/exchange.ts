@@ -28,6 +28,7 @@ import type { NO_ROUTE } from './contracts/route-status.js';
 import type { TapVerdict } from './contracts/tap-verdict.js';
 import type { Credentials } from './client/credentials.js';
 import type { CpuAccount } from '../../shared/util/cpu-meter.js';
+import type { CacheDirectives } from './contracts/cache-directives.js';
 
 /** The operations that steps, the cache and other layers may perform on an exchange. */
 export interface Exchange extends ExchangeRecord, CpuAccount {
@@ -51,6 +52,8 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   readonly isHeldUp: boolean;
   /** `CDN-Loop` as it was received; `''` if there was none. See `writeCdnLoop`. */
   readonly cdnLoop: string;
+  /** Set by snippets that have cache directives. */
+  cacheDirectives?: CacheDirectives | undefined;
   /** Set by the cache. */
   cacheResult: string;
   trace: TraceContext | undefined;

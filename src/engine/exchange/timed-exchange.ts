@@ -18,6 +18,7 @@ import type { BackendEntry, RouteEntry, RuleEntry } from './exchange.js';
 import { budgetOf } from './attempts/retry-budget.js';
 import type { TraceContext } from './message/trace-context.js';
 import type { Credentials } from './client/credentials.js';
+import type { CacheDirectives } from './contracts/cache-directives.js';
 
 /** Maintains the record of an exchange and the deadlines that it waits for. */
 export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Carrier {
@@ -40,6 +41,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   responseHeadAt = 0;
   endedAt = 0;
   cacheResult = '';
+  cacheDirectives: CacheDirectives | undefined = undefined;
   cdnLoop = '';
   rateLimit = '';
   errorPages: ErrorPages | undefined = undefined;

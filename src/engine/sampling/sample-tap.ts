@@ -1,22 +1,30 @@
 import { crc32 } from 'node:zlib';
 
-import type { ProviderName } from '../../shared/ir/cache-policy.js';
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
 import { selectorsOf } from '../cache/keys/vary.js';
 import { initialAge } from '../cache/semantics/lifetime.js';
-import { requestTermsOf } from '../cache/semantics/request-terms.js';
-import { assess, type Storability, type StoringRules } from '../cache/semantics/storability.js';
+import { assess, isShared, type Storability, type StoringRules } from '../cache/semantics/storability.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { RELAY, type TapVerdict } from '../exchange/contracts/tap-verdict.js';
-import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange, ResponseTap } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import { hashText } from '../../shared/util/hash.js';
+import { type RequestFacts, requestFacts } from './request-facts.js';
+import { cacheControlOf } from '../cache/semantics/cache-control.js';
 
 type ResponseFacts = Pick<
   TrafficSample,
-  'refusal' | 'lifetimeMs' | 'setsCookie' | 'isStatic' | 'encodingVariant' | 'varyNames' | 'variant'
+  | 'refusal'
+  | 'lifetimeMs'
+  | 'setsCookie'
+  | 'isStatic'
+  | 'isPublic'
+  | 'isDenied'
+  | 'hasValidator'
+  | 'encodingVariant'
+  | 'varyNames'
+  | 'variant'
 >;
 
 /** No header gives this lifetime, so it shows that the default was used. */
@@ -45,16 +53,16 @@ function responseFacts({ status, fields }: ResponseHead, request: Fields, seed: 
     false,
     WITH_REMEDIES,
   );
-  const lifetimeMs =
-    'refusal' in terms || terms.lifetimeMs === DEFAULT_MARK
-      ? undefined
-      : terms.lifetimeMs - initialAge(fields, now, now - (now % 1000));
+  const lifetimeMs = remainingOf(terms, initialAge(fields, now, now - (now % 1000)));
   const type = fields.get('content-type')?.toLowerCase() ?? '';
   const selectors = selectorsOf(fields.getAll('vary'), request);
   const others = selectors.filter(({ name }) => name !== 'accept-encoding');
   return {
-    refusal: type.startsWith('text/event-stream') ? 'stream' : refusalOf(terms),
+    refusal: type.startsWith('text/event-stream') ? 'stream' : refusalOf(terms, status),
     lifetimeMs,
+    isPublic: isShared(cacheControlOf(fields).directives),
+    isDenied: status === 401 || status === 403,
+    hasValidator: fields.has('etag') || fields.has('last-modified'),
     setsCookie: fields.has('set-cookie'),
     isStatic: STATIC_TYPES.some((start) => type.startsWith(start)),
     encodingVariant: hashText(selectors.find(({ name }) => name === 'accept-encoding')?.value ?? '', seed),
@@ -66,10 +74,18 @@ function responseFacts({ status, fields }: ResponseHead, request: Fields, seed: 
   };
 }
 
-function refusalOf(terms: Storability): string {
+/** 0 for a response that is revalidated on every request. */
+function remainingOf(terms: Storability, ageMs: number): number | undefined {
+  if ('refusal' in terms) return undefined;
+  if (terms.alwaysValidate) return 0;
+  return terms.lifetimeMs === DEFAULT_MARK ? undefined : Math.max(0, terms.lifetimeMs - ageMs);
+}
+
+function refusalOf(terms: Storability, status: number): string {
+  if (!('refusal' in terms)) return status >= 400 && terms.lifetimeMs === 0 ? 'status' : '';
   // With a default lifetime, only errors and temporary redirects still have none.
-  if ('refusal' in terms) return terms.refusal === 'no-lifetime' ? 'status' : terms.refusal;
-  return terms.alwaysValidate || terms.lifetimeMs === 0 ? 'no-cache' : '';
+  if (terms.refusal === 'no-lifetime' || terms.refusal === 'temporary-status') return 'status';
+  return terms.refusal === 'zero-lifetime' ? 'no-cache' : terms.refusal;
 }
 
 export type Selection = Pick<
@@ -84,6 +100,9 @@ const FAILED: ResponseFacts = {
   lifetimeMs: undefined,
   setsCookie: false,
   isStatic: false,
+  isPublic: false,
+  isDenied: false,
+  hasValidator: false,
   encodingVariant: 0,
   varyNames: '',
   variant: 0,
@@ -150,45 +169,4 @@ export class SampleTap implements ResponseTap {
   wantsRest(): boolean {
     return false;
   }
-}
-
-type RequestFacts = Pick<
-  TrafficSample,
-  'client' | 'hasCookie' | 'credential' | 'isIdentified' | 'isReload' | 'provider' | 'refusal'
->;
-
-const CREDENTIAL_WORDS = ['auth', 'token', 'api-key', 'apikey', 'session', 'orgid', 'tenant'];
-const MAX_NAME_LENGTH = 64;
-
-function requestFacts(exchange: Exchange, seed: number): RequestFacts {
-  const { method, fields } = exchange.request;
-  const terms = requestTermsOf(fields);
-  let [credential, identity] = ['', `${exchange.client.address} ${fields.get('user-agent') ?? ''}`];
-  fields.forEach((given, value) => {
-    const name = given.toLowerCase();
-    const isCredential =
-      name.length <= MAX_NAME_LENGTH && CREDENTIAL_WORDS.some((word) => name.includes(word));
-    if (isCredential) credential = name;
-    if (isCredential || name === 'cookie') identity += value;
-  });
-  return {
-    client: hashText(identity, seed),
-    hasCookie: fields.has('cookie'),
-    credential,
-    isIdentified: isIdentified(exchange),
-    isReload: terms.noCache || terms.maxAgeMs === 0,
-    provider: providerOf(exchange),
-    refusal: method !== 'GET' ? 'method' : terms.noStore || fields.has('range') ? 'request' : '',
-  };
-}
-
-/** Recognizes the range queries of time-series databases. */
-function providerOf({ request: { path, queryStart, fields } }: Exchange): ProviderName | undefined {
-  const [name, query] = [path.slice(0, queryStart), path.slice(queryStart).toLowerCase()];
-  if (name.endsWith('/api/v1/query_range')) return 'prometheus';
-  if (name.endsWith('/api/v2/query') || (name.endsWith('/query') && query.includes('db='))) return 'influxdb';
-  if (name.endsWith('/render') && (query.includes('target=') || query === '')) return 'graphite';
-  return fields.has('x-clickhouse-user') || (name === '/' && query.includes('query=select'))
-    ? 'clickhouse'
-    : undefined;
 }

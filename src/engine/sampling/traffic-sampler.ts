@@ -10,6 +10,7 @@ import type { Exchange } from '../exchange/exchange.js';
 import { type MessageBus, Topic } from '../threads/message-bus.js';
 import { combine, hashText } from '../../shared/util/hash.js';
 import { SampleTap } from './sample-tap.js';
+import { CACHE_HITS } from '../../shared/telemetry/traffic-counters.js';
 
 /** Undefined ends the observation. */
 export const SAMPLING = new Topic<Sampling | undefined>('sampling', { keepsLast: true });
@@ -59,7 +60,7 @@ export class TrafficSampler implements ExchangeSampler {
       if (!this.isActive) return;
       const count = this.#countOf(route);
       count.cachedRequests++;
-      if (exchange.cacheResult.endsWith('hit')) count.hits++;
+      if (CACHE_HITS.some((status) => status === exchange.cacheResult)) count.hits++;
     });
   }
 

@@ -19,6 +19,7 @@ import { SnippetFailure, SnippetRun, type SnippetState } from './snippet-state.j
 import { StatementRunner } from './statement-runner.js';
 import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
 import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
+import { SnippetCaching } from './snippet-caching.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;
@@ -149,6 +150,7 @@ export class ProxyHeaderControl {
       }
       for (const { settings, state } of selected.values())
         setProxyHeaders(request, settings.proxyHeaders ?? [], state);
+      if (selected.size > 0) exchange.cacheDirectives = SnippetCaching.of(selected.values());
       return CONTINUE;
     });
   }

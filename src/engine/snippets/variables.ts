@@ -102,7 +102,10 @@ const VARIABLES: Readonly<Record<VariableName, Read>> = {
   the_real_ip: clientAddress,
   time_iso8601: () => `${new Date().toISOString().slice(0, 19)}+00:00`,
   upstream_addr: ({ exchange: { endpoint } }) => endpoint && `${endpoint.address}:${endpoint.port}`,
-  upstream_cache_status: ({ exchange }) => CACHE_STATUSES[exchange.cacheResult] ?? 'MISS',
+  upstream_cache_status: ({ exchange: { cacheResult, cacheDirectives } }) => {
+    if (cacheDirectives?.mode === 'off') return '';
+    return cacheDirectives?.mode === 'refresh' ? 'BYPASS' : (CACHE_STATUSES[cacheResult] ?? 'MISS');
+  },
   upstream_status: ({ response }) => response && String(response.status),
   uri,
 };

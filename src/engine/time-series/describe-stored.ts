@@ -24,7 +24,7 @@ interface StoredSeriesRecord extends Pick<StoredResponse, 'length' | 'fields'> {
 
 /** Describes a record of the time series cache to a store. It is never fresh by the rules of HTTP: its reader decides. */
 export function describeStored(
-  { uri, namespace }: SeriesIdentity,
+  { uri, namespace, tags = [] }: SeriesIdentity,
   { length, arrivedAtMs, dateMs, fields, keepMs, query }: StoredSeriesRecord,
 ): StoredResponse {
   return {
@@ -46,7 +46,7 @@ export function describeStored(
     dateMs,
     etag: undefined,
     lastModified: undefined,
-    tags: [],
+    tags,
     namespace,
     selectors: [],
   };

@@ -69,6 +69,11 @@ export interface CachePolicy {
    */
   readonly bypassCookies?: readonly string[];
   readonly bypassHeaders?: readonly string[];
+  /** The cookies that the pattern `*` in `bypassCookies` does not match, besides those in `stripCookies`. */
+  readonly bypassExceptCookies?: readonly string[];
+  /** The query parameters and cookies that are removed from requests that do not bypass the cache. */
+  readonly stripQuery?: readonly string[];
+  readonly stripCookies?: readonly string[];
   /** Stores responses that set a cookie, without the cookie. By default they are not stored. */
   readonly storesWithoutCookies?: boolean;
   /** How long a backend may take to start its response, in ms. 0 means no limit. */
@@ -100,10 +105,21 @@ export interface CachePolicy {
   readonly maxObjectBytes?: number;
   /** The response headers that carry tags, in lower case. Default: those configured for the cache. */
   readonly tagHeaders?: readonly string[];
+  /** If set, the gateway handles PURGE and BAN requests. */
+  readonly purgeRequests?: PurgeAccess;
   /** Whether clients see `X-Trickster-Result`. */
   readonly resultHeader: 'expose' | 'hide';
   /** Whether that header also shows the reason, the cache and the key. */
   readonly explain?: boolean;
+}
+
+/** Who may send PURGE and BAN requests, and which responses they cover. */
+export interface PurgeAccess {
+  /** `namespace/name` of the policy that allows the requests. They purge only what was stored under that policy. */
+  readonly scope: string;
+  readonly allowFrom: readonly string[];
+  /** SHA-256 digests in hex. */
+  readonly tokenDigests: readonly string[];
 }
 
 /** Which query parameters are in the key: those named, or all but those named. */

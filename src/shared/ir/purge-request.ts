@@ -12,6 +12,10 @@ export interface PurgeRequest {
   readonly soft: boolean;
   /** Purges only objects that routes of this namespace fetched. */
   readonly namespace?: string;
+  /** Purges only objects that were stored under the policy with this `PurgeAccess.scope`. */
+  readonly scope?: string;
+  /** Purges only objects whose path and query match this regular expression. */
+  readonly pattern?: string;
   /** Purges only objects that arrived up to this time, in ms since 1970. Default: now. */
   readonly atMs?: number;
 }

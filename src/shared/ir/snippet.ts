@@ -184,6 +184,21 @@ export interface BlockSettings {
   readonly substitutions?: readonly { readonly search: Template; readonly replacement: Template }[];
   readonly substitutesOnce?: boolean;
   readonly substitutionTypes?: readonly string[];
+  /** `proxy_cache`: the name of a zone, or `off`. If absent, the cache policy of the rule decides. */
+  readonly cacheZone?: { readonly name: Template };
+  /** The variables of `proxy_cache_key`, except those that every cache key covers. */
+  readonly cacheKey?: { readonly variables: readonly string[] };
+  readonly cacheBypass?: readonly Template[];
+  readonly noCache?: readonly Template[];
+  /** `proxy_cache_valid`: the first match applies. An entry without statuses matches any. */
+  readonly cacheLifetimes?: readonly { readonly statuses?: readonly number[]; readonly seconds: number }[];
+  readonly cacheMinUses?: number;
+  /** The conditions of `proxy_cache_use_stale`. */
+  readonly cacheUseStale?: readonly string[];
+  /** `proxy_ignore_headers`, in lower case. */
+  readonly ignoredHeaders?: readonly string[];
+  /** A cache directive of the program is not supported, so nothing is cached. */
+  readonly isCacheDisabled?: boolean;
   /** `auth_request_set`. */
   readonly exports?: readonly { readonly variable: string; readonly value: Template }[];
   /** The path and query in `proxy_pass` of an authentication request. */

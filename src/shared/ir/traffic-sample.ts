@@ -1,4 +1,5 @@
 import type { ProviderName } from './cache-policy.js';
+import type { SharedResponse } from './cache-sharing.js';
 
 /** What the workers sample while `advise` runs. */
 export interface Sampling {
@@ -14,7 +15,7 @@ export interface Sampling {
 }
 
 /** One request and its response. It holds no URL, body or header value: only sizes, flags and salted hashes. */
-export interface TrafficSample {
+export interface TrafficSample extends SharedResponse {
   readonly route: string;
   readonly atMs: number;
   /** The sample belongs to the URL sample while this is below `urlRate`. */
@@ -28,9 +29,18 @@ export interface TrafficSample {
   /** One bit for each of {@link TRACKING_PARAMETERS}. */
   readonly trackingNames: number;
   readonly client: number;
-  readonly hasCookie: boolean;
-  /** The name of a request header that looks like a credential; `''` if there is none. */
-  readonly credential: string;
+  /** One bit for each of {@link ANALYTICS_COOKIES}. */
+  readonly analyticsCookies: number;
+  /** The names of the request headers that look like credentials, separated by commas. */
+  readonly credentials: string;
+  /** Likewise the other headers that are not standard. A backend may identify clients by any of them. */
+  readonly customHeaders: string;
+  /** A hash of those other headers with their values. */
+  readonly customValues: number;
+  /** A hash of the cookies, the credentials and the other headers. */
+  readonly tenant: number;
+  /** A field of the rule's policy that would share more responses once caching is on; `''` if there is none. */
+  readonly inheritedField: string;
   /** The gateway has authenticated the caller. */
   readonly isIdentified: boolean;
   /** The client demands a fresh response. */
@@ -38,15 +48,12 @@ export interface TrafficSample {
   readonly provider: ProviderName | undefined;
   /** Why no policy that `advise` would suggest caches the response; `''` if one would. */
   readonly refusal: string;
-  /** Undefined if the backend gives none. */
-  readonly lifetimeMs: number | undefined;
-  readonly setsCookie: boolean;
-  /** An image, font, style sheet or script. */
-  readonly isStatic: boolean;
+  readonly hasValidator: boolean;
+  /** The status is 401 or 403. */
+  readonly isDenied: boolean;
   /** The request's Accept-Encoding, if the response varies by it. */
   readonly encodingVariant: number;
-  /** The other header names in Vary, sorted and in lower case, and a hash of their values. */
-  readonly varyNames: string;
+  /** A hash of the values of the headers in `varyNames`. */
   readonly variant: number;
   /** A checksum of the body; 0 for a 304. */
   readonly digest: number;
@@ -86,3 +93,25 @@ export const TRACKING_PARAMETERS = [
   '_ga',
   '_gl',
 ] as const;
+
+/** Set by analytics scripts, and read only in the browser. */
+export const ANALYTICS_COOKIES = [
+  '_ga',
+  '_ga_*',
+  '_gid',
+  '_gat',
+  '_gat_*',
+  '_gcl_*',
+  '__utm*',
+  '_fbp',
+  '_fbc',
+  '_pk_*',
+  '_hj*',
+  '_clck',
+  '_clsk',
+  '_uetsid',
+  '_uetvid',
+] as const;
+
+/** Stands for the header names of a request that has more, or longer ones, than a policy can list. */
+export const TOO_MANY_HEADERS = '(too many)';

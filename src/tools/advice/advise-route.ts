@@ -4,15 +4,16 @@
  * In: samples of live traffic. Out: a prediction, the obstacles, and a policy. Pure.
  */
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
-import type { Obstacle, RouteAdvice } from '../management/api/advice.js';
+import type { Obstacle, RouteAdvice, Savings } from '../management/api/advice.js';
 import { percentText } from '../management/api/format.js';
 import type { Steps } from '../../shared/util/async/steps.js';
-import { credentialHeaders, MAX_CREDENTIAL_HEADERS, objectPolicy, seriesPolicy } from './policy-text.js';
+import { canListHeaders, objectPolicy, seriesPolicy } from './policy-text.js';
 import { predict } from './predict.js';
 import { REFUSALS, REMEDIES, type Remedy } from './remedies.js';
 import type { RouteTraffic } from './sample-store.js';
 import { refusalUnder, type Scenario } from './scenario.js';
 import { sharingRisk } from './sharing-risk.js';
+import { safeForm } from '../../shared/ir/cache-sharing.js';
 
 const MIB = 1024 * 1024;
 const CACHE_SIZES = [4, 16, 64, 256, 1024, 4096].map((size) => size * MIB);
@@ -39,11 +40,12 @@ export function* adviseRoute(traffic: RouteTraffic, cacheBytes: number): Steps<R
       summary: `Too little traffic: ${atRandom.length} requests were sampled, and ${MIN_SAMPLES} are needed. Observe for longer, or only this route.`,
     };
   }
-  if (credentialHeaders([...traffic.byUrl, ...atRandom]).length > MAX_CREDENTIAL_HEADERS) {
+  if (!canListHeaders([...traffic.byUrl, ...atRandom])) {
     return {
       ...base,
       verdict: 'unsafe',
-      summary: 'No policy is suggested: requests have too many different headers that look like credentials.',
+      summary:
+        'No policy is suggested: requests have too many different headers that could identify a client.',
     };
   }
   return { ...base, ...(adviseSeries(traffic) ?? (yield* adviseObjects(traffic, cacheBytes))) };
@@ -51,31 +53,35 @@ export function* adviseRoute(traffic: RouteTraffic, cacheBytes: number): Steps<R
 
 type Verdict = Pick<RouteAdvice, 'verdict' | 'summary'> & Partial<RouteAdvice>;
 
-function adviseSeries({ route, atRandom, byUrl }: RouteTraffic): Verdict | undefined {
+function adviseSeries(traffic: RouteTraffic): Verdict | undefined {
+  const { route, atRandom, byUrl } = traffic;
   const [provider, queries = []] =
     [...Map.groupBy(atRandom, (sample) => sample.provider)]
       .filter(([name]) => name)
       .sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
   const share = queries.length / atRandom.length;
   if (provider === undefined || share < 0.2) return undefined;
+  const risk = sharingRisk(traffic, { keysByTenant: true });
+  if (risk !== undefined) return { verdict: 'unsafe', summary: `No policy is suggested: ${risk}.` };
   return {
     verdict: 'time-series',
     summary: `${percentText(share)} of the requests are ${provider} range queries. With a provider, only their newest points are fetched. That saving is not predicted.`,
     policy: seriesPolicy(route, provider, [...byUrl, ...atRandom]),
     confirm: [
-      'Clients with the same credentials may see the same series.',
+      'Clients with the same values in Authorization and key.headers may see the same series.',
       'Points older than 90 seconds do not change any more.',
     ],
   };
 }
 
 function* adviseObjects(traffic: RouteTraffic, cacheBytes: number): Steps<Verdict> {
-  const plain = safeForm(traffic, {});
+  const plain = safeScenario(traffic, {});
   if (typeof plain === 'string') return { verdict: 'unsafe', summary: `No policy is suggested: ${plain}.` };
-  const hitRatioOf = (scenario: Scenario): number => predict(traffic, scenario, cacheBytes).hitRatio;
+  const savedShareOf = (scenario: Scenario): number =>
+    predict(traffic, scenario, cacheBytes).requests / traffic.requests;
   const relevant = REMEDIES.filter((remedy) => shareOf(traffic, affectedBy(remedy)) >= MIN_SHARE);
   const risks = new Map<Remedy, string>();
-  const chosen = yield* chooseRemedies(traffic, relevant, { hitRatioOf, risks });
+  const chosen = yield* chooseRemedies(traffic, relevant, { savedShareOf, risks });
   const scenario = scenarioOf(traffic, chosen) ?? plain;
   const savings = predict(traffic, scenario, cacheBytes);
   const obstacles: Obstacle[] = [];
@@ -88,7 +94,7 @@ function* adviseObjects(traffic: RouteTraffic, cacheBytes: number): Steps<Verdic
         )
       : undefined;
     const outcome = without
-      ? { remedy: remedy.remedy, gain: savings.hitRatio - hitRatioOf(without) }
+      ? { remedy: remedy.remedy, gain: savings.requests / traffic.requests - savedShareOf(without) }
       : { whyNot: risks.get(remedy) ?? 'it would gain nothing' };
     obstacles.push({ obstacle: remedy.obstacle, share: shareOf(traffic, affectedBy(remedy)), ...outcome });
   }
@@ -102,7 +108,7 @@ function* adviseObjects(traffic: RouteTraffic, cacheBytes: number): Steps<Verdic
   }
   return {
     verdict: 'cache',
-    summary: `A cache would have served ${percentText(savings.hitRatio)} of the requests.`,
+    summary: `A cache would have served ${percentText(savings.hitRatio)} of the requests${revalidatedText(savings, traffic)}.`,
     savings,
     bySize,
     obstacles,
@@ -111,8 +117,14 @@ function* adviseObjects(traffic: RouteTraffic, cacheBytes: number): Steps<Verdic
   };
 }
 
+function revalidatedText({ hitRatio, requests }: Savings, traffic: RouteTraffic): string {
+  const share = hitRatio - requests / traffic.requests;
+  return share < MIN_SHARE ? '' : `, including ${percentText(share)} after revalidation`;
+}
+
 interface Search {
-  readonly hitRatioOf: (scenario: Scenario) => number;
+  /** The share of the requests that would not reach the backend. */
+  readonly savedShareOf: (scenario: Scenario) => number;
   /** Receives the reason for each remedy that is unsafe. */
   readonly risks: Map<Remedy, string>;
 }
@@ -121,34 +133,32 @@ interface Search {
 function* chooseRemedies(
   traffic: RouteTraffic,
   remedies: readonly Remedy[],
-  { hitRatioOf, risks }: Search,
+  { savedShareOf, risks }: Search,
 ): Steps<readonly Remedy[]> {
   let best = { chosen: new Array<Remedy>(), score: -Infinity };
   for (let bits = 0; bits < 2 ** remedies.length; bits++) {
     yield;
     const chosen = remedies.filter((_remedy, index) => (bits >> index) & 1);
-    const scenario = safeForm(traffic, merged(chosen));
+    const scenario = safeScenario(traffic, merged(chosen));
     if (typeof scenario === 'string') {
       const last = chosen.at(-1);
       if (last && !chosen.some((remedy) => risks.has(remedy))) risks.set(last, scenario);
       continue;
     }
-    const score = hitRatioOf(scenario) - chosen.length * MIN_SHARE;
+    const score = savedShareOf(scenario) - chosen.length * MIN_SHARE;
     if (score > best.score) best = { chosen, score };
   }
   return best.chosen;
 }
 
-/** The scenario, with a bypass for cookies if that is what makes it safe. Otherwise the risk. */
-function safeForm(traffic: RouteTraffic, scenario: Scenario): Scenario | string {
-  const risk = sharingRisk(traffic, scenario);
-  if (risk === undefined) return scenario;
-  const bypassing = { ...scenario, bypassesCookies: true };
-  return sharingRisk(traffic, bypassing) ?? bypassing;
+/** Returns the scenario in its safe form, or the risk. Cookies bypass the cache unless the samples show that they need not. */
+function safeScenario(traffic: RouteTraffic, scenario: Scenario): Scenario | string {
+  const bypassesCookies = shareOf(traffic, ({ hasCookie }) => hasCookie) < MIN_SHARE;
+  return safeForm<Scenario>({ ...scenario, bypassesCookies }, (form) => sharingRisk(traffic, form));
 }
 
 function scenarioOf(traffic: RouteTraffic, remedies: readonly Remedy[]): Scenario | undefined {
-  const scenario = safeForm(traffic, merged(remedies));
+  const scenario = safeScenario(traffic, merged(remedies));
   return typeof scenario === 'string' ? undefined : scenario;
 }
 

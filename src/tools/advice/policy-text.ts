@@ -1,31 +1,52 @@
 import { stringify } from 'yaml';
 
 import type { ProviderName } from '../../shared/ir/cache-policy.js';
-import { TRACKING_PARAMETERS, type TrafficSample } from '../../shared/ir/traffic-sample.js';
+import {
+  ANALYTICS_COOKIES,
+  TOO_MANY_HEADERS,
+  TRACKING_PARAMETERS,
+  type TrafficSample,
+} from '../../shared/ir/traffic-sample.js';
 import { type Scenario, SUGGESTED_TTL_MS } from './scenario.js';
 
 /** Header names come from clients. Past this many, no policy can list them all. */
-export const MAX_CREDENTIAL_HEADERS = 15;
+const MAX_HEADERS = 32;
 
-export function credentialHeaders(samples: readonly TrafficSample[]): readonly string[] {
-  return [...new Set(samples.map(({ credential }) => credential))].filter((name) => name !== '').sort();
+function headersIn(
+  samples: readonly TrafficSample[],
+  ...lists: readonly ('credentials' | 'customHeaders')[]
+): readonly string[] {
+  const texts = new Set(lists.flatMap((list) => samples.map((sample) => sample[list])));
+  return [...new Set([...texts].flatMap((text) => text.split(',')))].filter((name) => name !== '').sort();
 }
 
+export function canListHeaders(samples: readonly TrafficSample[]): boolean {
+  const names = headersIn(samples, 'credentials', 'customHeaders');
+  return names.length <= MAX_HEADERS && !names.includes(TOO_MANY_HEADERS);
+}
+
+/** Requests with credentials bypass the cache, and every other header that is not standard is in the key. */
 export function objectPolicy(route: string, scenario: Scenario, samples: readonly TrafficSample[]): string {
-  const seen = samples.reduce((names, { trackingNames }) => names | trackingNames, 0);
+  const seen = (names: readonly string[], bits: 'trackingNames' | 'analyticsCookies'): readonly string[] =>
+    names.filter((_name, index) => samples.some((sample) => (sample[bits] >> index) & 1));
+  const cookies = seen(ANALYTICS_COOKIES, 'analyticsCookies');
+  const strip = {
+    ...(scenario.ignoresTracking && { query: seen(TRACKING_PARAMETERS, 'trackingNames') }),
+    ...(cookies.length > 0 && { cookies }),
+  };
+  const [headers, custom] = [headersIn(samples, 'credentials'), headersIn(samples, 'customHeaders')];
   const key = {
-    ...(scenario.ignoresTracking && {
-      query: { mode: 'Exclude', names: TRACKING_PARAMETERS.filter((_name, index) => (seen >> index) & 1) },
-    }),
+    ...(custom.length > 0 && { headers: custom }),
     ...(scenario.ignoresVary && { vary: 'Ignore' }),
   };
-  const headers = [...(scenario.bypassesCookies ? ['cookie'] : []), ...credentialHeaders(samples)];
   const bypass = {
+    ...(scenario.bypassesCookies && { cookies: ['*'] }),
     ...(headers.length > 0 && { headers }),
     ...(scenario.ignoresSetCookie && { setCookie: 'Ignore' }),
   };
   return policyText(route, {
     ...(Object.keys(key).length > 0 && { key }),
+    ...(Object.keys(strip).length > 0 && { strip }),
     ...(scenario.hasDefaultTtl && { freshness: { defaultTTL: `${SUGGESTED_TTL_MS / 1000}s` } }),
     ...(Object.keys(bypass).length > 0 && { bypass }),
   });
@@ -37,11 +58,8 @@ export function seriesPolicy(
   provider: ProviderName,
   samples: readonly TrafficSample[],
 ): string {
-  const headers = [
-    ...(samples.some(({ hasCookie }) => hasCookie) ? ['cookie'] : []),
-    ...credentialHeaders(samples),
-  ];
-  return policyText(route, { provider, ...(headers.length > 0 && { key: { headers } }) });
+  const headers = ['cookie', ...headersIn(samples, 'credentials', 'customHeaders')];
+  return policyText(route, { provider, key: { headers } });
 }
 
 function policyText(route: string, fields: object): string {

@@ -28,10 +28,10 @@ export const REMEDIES: readonly Remedy[] = [
   },
   {
     obstacle: 'URLs have tracking parameters',
-    remedy: 'key.query',
+    remedy: 'strip.query',
     isAffected: ({ tracking }) => tracking !== 0,
     change: { ignoresTracking: true },
-    confirm: 'The backend does not have to see every request with tracking parameters.',
+    confirm: 'The backend does not need the tracking parameters. They are removed from cacheable requests.',
   },
   {
     obstacle: 'Responses have Vary: User-Agent',
@@ -50,7 +50,7 @@ export const REFUSALS: Readonly<Record<string, string>> = {
   status: 'Responses are errors or temporary redirects',
   private: 'Responses are private',
   'no-store': 'Responses say no-store',
-  'no-cache': 'Responses must be revalidated (no-cache or max-age=0)',
+  'no-cache': 'Responses have no-cache or max-age=0, and no ETag or Last-Modified',
   vary: 'Responses have Vary: *',
   stream: 'Responses are event streams',
   authenticated: 'Requests are authenticated',

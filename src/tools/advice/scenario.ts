@@ -1,28 +1,44 @@
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
+import type { SharingSettings } from '../../shared/ir/cache-sharing.js';
 
 /** The default of `max_object_size_bytes`. */
 const MAX_OBJECT_BYTES = 8 * 1024 * 1024;
 export const SUGGESTED_TTL_MS = 60_000;
 
 /** A cache policy whose effect is simulated. */
-export interface Scenario {
+export interface Scenario extends SharingSettings {
   readonly ignoresTracking?: boolean;
-  readonly ignoresSetCookie?: boolean;
-  readonly hasDefaultTtl?: boolean;
-  readonly ignoresVary?: boolean;
-  readonly bypassesCookies?: boolean;
+  /** Cookies and credentials are in the key, as time series need it, instead of bypassing the cache. */
+  readonly keysByTenant?: boolean;
 }
 
-/** Why the policy would not cache a response; `''` if it would. Requests with credentials always bypass the cache. */
+/** Why the policy would not cache a response; `''` if it would. */
 export function refusalUnder(scenario: Scenario, sample: TrafficSample): string {
   if (sample.refusal !== '') return sample.refusal;
-  if (sample.credential !== '' || sample.isIdentified) return 'authenticated';
-  if (sample.hasCookie && scenario.bypassesCookies) return 'cookie';
+  const bypass = bypassUnder(scenario, sample);
+  if (bypass !== '') return bypass;
   if (sample.setsCookie && !scenario.ignoresSetCookie) return 'set-cookie';
-  if (sample.lifetimeMs === undefined && !scenario.hasDefaultTtl) return 'no-lifetime';
+  if (sample.lifetimeMs === undefined && !scenario.hasDefaultTtl && !sample.hasValidator)
+    return 'no-lifetime';
   return sample.bytes > MAX_OBJECT_BYTES ? 'too-large' : '';
 }
 
-export function keyUnder({ ignoresTracking, ignoresVary }: Scenario, sample: TrafficSample): string {
-  return `${sample.url} ${ignoresTracking ? 0 : sample.tracking} ${sample.encodingVariant} ${ignoresVary ? 0 : sample.variant}`;
+/** Why the request would not be served from the cache, whatever is stored; `''` if it could be. */
+export function bypassUnder({ keysByTenant, bypassesCookies }: Scenario, sample: TrafficSample): string {
+  if (sample.isIdentified || (sample.credentials !== '' && !keysByTenant)) return 'authenticated';
+  return sample.hasCookie && bypassesCookies && !keysByTenant ? 'cookie' : '';
+}
+
+/** 0 if the response is revalidated on every request. */
+export function lifetimeUnder({ hasDefaultTtl }: Scenario, { lifetimeMs }: TrafficSample): number {
+  return lifetimeMs ?? (hasDefaultTtl ? SUGGESTED_TTL_MS : 0);
+}
+
+/** The key without the headers in Vary. */
+export function uriKeyUnder({ ignoresTracking, keysByTenant }: Scenario, sample: TrafficSample): string {
+  return `${sample.url} ${ignoresTracking ? 0 : sample.tracking} ${keysByTenant ? sample.tenant : sample.customValues}`;
+}
+
+export function keyUnder(scenario: Scenario, sample: TrafficSample): string {
+  return `${uriKeyUnder(scenario, sample)} ${sample.encodingVariant} ${scenario.ignoresVary ? 0 : sample.variant}`;
 }

@@ -1,49 +1,81 @@
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
 import type { RouteTraffic } from './sample-store.js';
-import { keyUnder, refusalUnder, type Scenario } from './scenario.js';
+import { bypassUnder, keyUnder, refusalUnder, type Scenario, uriKeyUnder } from './scenario.js';
+import { settingsRisk } from '../../shared/ir/cache-sharing.js';
 
 /** Why a policy might give one client's response to another. Undefined if the samples show no such risk. */
 export function sharingRisk({ byUrl, atRandom }: RouteTraffic, scenario: Scenario): string | undefined {
   const samples = [...new Set([...byUrl, ...atRandom])].sort((a, b) => a.atMs - b.atMs);
-  const stored = samples.filter((sample) => refusalUnder(scenario, sample) === '');
+  const inherited = samples.find(({ inheritedField }) => inheritedField !== '')?.inheritedField;
+  if (inherited !== undefined)
+    return `the route inherits ${inherited} from another policy, which would share more responses than were checked`;
   // No field of a policy keeps these from the cache.
-  if (samples.some((sample) => isSharedByBackend(sample) && sample.credential === ''))
+  if (samples.some((sample) => isSharedByBackend(sample) && sample.credentials === ''))
     return 'the backend marks responses to authenticated users as cacheable';
-  if (stored.some(({ setsCookie, isStatic }) => setsCookie && !isStatic))
-    return 'pages set cookies too, not only static files';
-  if (
-    stored.some(({ hasCookie, isStatic, lifetimeMs }) => hasCookie && !isStatic && lifetimeMs === undefined)
-  ) {
-    return 'pages without a lifetime are requested with cookies';
-  }
-  if (
-    scenario.ignoresVary &&
-    stored.some(({ varyNames }) => varyNames !== '' && varyNames !== 'user-agent')
-  ) {
-    return 'responses also vary by other headers';
-  }
+  const { queries = [], objects = [] } = Object.groupBy(samples, ({ provider }) =>
+    scenario.keysByTenant && provider ? 'queries' : 'objects',
+  );
+  return seriesRisk(queries) ?? objectRisk(objects, scenario);
+}
+
+const DENIED =
+  'the backend denies some clients what it allows others, for a reason that is not in their headers';
+const DIFFERENT = 'responses for the same URL differ between clients';
+
+/** Stored series serve every query of a tenant, whatever the backend says about caching. */
+function seriesRisk(queries: readonly TrafficSample[]): string | undefined {
+  const anonymous = queries.filter(({ isIdentified }) => !isIdentified);
+  const isMixed = (group: readonly TrafficSample[]): boolean =>
+    clientsOf(group) > 1 && new Set(group.map(({ isDenied }) => isDenied)).size > 1;
+  if ([...Map.groupBy(anonymous, ({ tenant }) => tenant).values()].some(isMixed)) return DENIED;
+  // The newest points change all the time, so only a version that comes back shows a difference between clients.
+  const compared = anonymous.filter(({ refusal }) => refusal === '');
+  const byUrl = Map.groupBy(compared, (sample) => keyUnder({ keysByTenant: true }, sample));
+  return [...byUrl.values()].some((group) => clientsOf(group) > 1 && hasReturningVersion(group))
+    ? DIFFERENT
+    : undefined;
+}
+
+function objectRisk(samples: readonly TrafficSample[], scenario: Scenario): string | undefined {
+  const stored = samples.filter((sample) => refusalUnder(scenario, sample) === '');
+  const risk = settingsRisk(
+    scenario.keysByTenant ? { ...scenario, bypassesCookies: true } : scenario,
+    stored,
+  );
+  if (risk !== undefined) return risk;
+  const allowed = new Set(
+    stored.filter(({ isDenied }) => !isDenied).map((sample) => uriKeyUnder(scenario, sample)),
+  );
+  const wouldHit = (sample: TrafficSample): boolean =>
+    sample.refusal !== 'method' &&
+    bypassUnder(scenario, sample) === '' &&
+    allowed.has(uriKeyUnder(scenario, sample));
+  if (samples.some((sample) => sample.isDenied && wouldHit(sample))) return DENIED;
   const byKey = Map.groupBy(
     stored.filter(({ digest }) => digest !== 0),
     (sample) => keyUnder(scenario, sample),
   );
-  return [...byKey.values()].some(differsBetweenClients)
-    ? 'responses for the same URL differ between clients'
-    : undefined;
+  return [...byKey.values()].some(differsBetweenClients) ? DIFFERENT : undefined;
 }
 
-function isSharedByBackend({ isIdentified, refusal, lifetimeMs }: TrafficSample): boolean {
-  return isIdentified && refusal === '' && lifetimeMs !== undefined;
+function isSharedByBackend({ isIdentified, refusal, lifetimeMs = 0 }: TrafficSample): boolean {
+  return isIdentified && refusal === '' && lifetimeMs > 0;
 }
 
 /** Content may change with time. It has, only if several clients got each version and no version came back. */
 function differsBetweenClients(responses: readonly TrafficSample[]): boolean {
   const versions = [...Map.groupBy(responses, ({ digest }) => digest).values()];
   if (versions.length === 1) return false;
+  return hasReturningVersion(responses) || versions.some((version) => clientsOf(version) < 2);
+}
+
+function hasReturningVersion(responses: readonly TrafficSample[]): boolean {
   const changes = responses.filter(
     ({ digest }, index) => index > 0 && digest !== responses[index - 1]?.digest,
-  ).length;
-  return (
-    changes >= versions.length ||
-    versions.some((version) => new Set(version.map(({ client }) => client)).size < 2)
   );
+  return changes.length >= new Set(responses.map(({ digest }) => digest)).size;
+}
+
+function clientsOf(samples: readonly TrafficSample[]): number {
+  return new Set(samples.map(({ client }) => client)).size;
 }

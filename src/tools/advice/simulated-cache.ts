@@ -39,6 +39,11 @@ export class SimulatedCache {
     };
   }
 
+  /** Whether a response is stored, fresh or not. */
+  has(key: string): boolean {
+    return this.#entries.has(key);
+  }
+
   /** Returns true for a hit. */
   lookUp(key: string, atMs: number): boolean {
     const entry = this.#entries.get(key);

@@ -122,7 +122,7 @@ function describeLastMiss(
   { said, atMs }: NonNullable<AddressReport['last']>,
   nowMs: number,
 ): readonly string[] {
-  const [, word] = /detail=([\w-]+)/.exec(said) ?? [];
+  const [, word] = /detail=([\w-]+)/.exec(said) ?? /fwd=(bypass|request|method)/.exec(said) ?? [];
   const [, status] = /fwd-status=(\d+)/.exec(said) ?? [];
   return [
     `Last miss, ${ageText((nowMs - atMs) / 1000)} ago: ${said}`,

@@ -7,26 +7,8 @@ import {
   sumRouteHits,
   type TierReport,
 } from '../management/api/cache.js';
-import { refusalMeaning } from '../../control-plane/status/storing-refusals.js';
+import { missMeaning } from '../../control-plane/status/storing-refusals.js';
 import { routeId } from './object-ids.js';
-
-/** For the `fwd` values of `Cache-Status` (RFC 9211 §2.2), which say why the cache had no response to serve. */
-const FORWARD_REASONS = new Map([
-  [
-    'uri-miss',
-    'The URL was not in the cache yet, or was evicted. If this stays high, leave needless query parameters out of the cache key, or enlarge the cache.',
-  ],
-  ['vary-miss', 'The URL was cached for other request headers. Have the backend list fewer headers in Vary.'],
-  ['stale', 'The cached response had expired. A longer lifetime or stale-while-revalidate avoids the wait.'],
-  ['partial', 'Only a part of the range was cached. The rest was fetched.'],
-  ['method', 'The method is not cacheable. Only GET and HEAD are served from the cache.'],
-  ['request', 'The request’s Cache-Control demanded a response from the backend.'],
-  ['bypass', 'A bypass rule of the policy matched the request.'],
-  [
-    'error-response',
-    'The backend sent an error without a lifetime. Set freshness.statusTTLs in the policy to cache errors.',
-  ],
-]);
 
 export function cacheReport(
   survey: CacheOverview,
@@ -69,7 +51,7 @@ export function tierReport({ cache, provider, usage, operations, problem }: Tier
 }
 
 function remedyFor(reason: string): string {
-  const meaning = refusalMeaning(reason);
+  const meaning = missMeaning(reason);
   if (meaning !== undefined) return `${meaning.charAt(0).toUpperCase()}${meaning.slice(1)}.`;
-  return FORWARD_REASONS.get(reason) ?? 'See the detail parameter of Cache-Status in the caching guide.';
+  return 'See the detail parameter of Cache-Status in the caching guide.';
 }

@@ -80,11 +80,15 @@ export interface ManagementServerOptions {
    * The POST handlers. If the `namespace` parameter is present, their changes are limited to that namespace.
    */
   readonly actions?: Readonly<Record<string, Action>>;
+  /** POST handlers that verify a signature in their parameters instead of a token. */
+  readonly signedActions?: Readonly<Record<string, (parameters: URLSearchParams) => Promise<Reply>>>;
   /** Checked before each action. Without a gate, all actions are denied. */
   readonly gate?: ActionGate;
 }
 
-type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'gate'>;
+type Paths = Pick<ManagementServerOptions, 'handlers' | 'actions' | 'signedActions' | 'gate'>;
+
+const OPEN_GATE: ActionGate = { admit: () => Promise.resolve({ caller: 'replica' }) };
 
 /** Longer forms are refused. */
 const MAX_FORM_BYTES = 1024 * 1024;
@@ -147,14 +151,16 @@ async function respond(paths: Paths, request: IncomingMessage, response: ServerR
 }
 
 async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
-  const { handlers, actions = {} } = paths;
+  const { handlers, actions = {}, signedActions = {} } = paths;
   try {
     const url = new URL(request.url ?? '/', 'http://management');
-    const action = Object.hasOwn(actions, url.pathname) ? actions[url.pathname] : undefined;
+    const action = entryAt(actions, url);
     if (action) return await act(action, paths, { request, url });
+    const signed = entryAt(signedActions, url);
+    if (signed) return await act(signed, { ...paths, gate: OPEN_GATE }, { request, url });
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return { status: 405, body: 'method not allowed: use GET\n' };
-    const handler = Object.hasOwn(handlers, url.pathname) ? handlers[url.pathname] : undefined;
+    const handler = entryAt(handlers, url);
     const known = [...Object.keys(handlers), ...Object.keys(actions)];
     if (!handler) return { status: 404, body: `known paths: ${known.join(' ')}\n` };
     const caller = { remoteAddress: request.socket.remoteAddress, headers: request.headers };
@@ -162,6 +168,10 @@ async function replyTo(paths: Paths, request: IncomingMessage): Promise<Reply> {
   } catch (error) {
     return { status: 500, body: `${messageOf(error)}\n` };
   }
+}
+
+function entryAt<T>(table: Readonly<Record<string, T>>, { pathname }: URL): T | undefined {
+  return Object.hasOwn(table, pathname) ? table[pathname] : undefined;
 }
 
 async function act(

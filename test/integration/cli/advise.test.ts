@@ -3,7 +3,7 @@ import { Pool } from 'undici';
 
 import { adviseCommand } from '../../../src/tools/cli/advise-command.js';
 import type { AdviceState, RouteAdvice } from '../../../src/tools/management/api/advice.js';
-import { seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
+import { type GeneratedRequest, seeded, type Workload, WORKLOADS } from '../../support/advice-workloads.js';
 import { yamlOf } from '../../support/diff.js';
 import { FixtureGateway } from '../../support/ingress/fixture-gateway.js';
 import { FixtureService } from '../../support/ingress/fixture-service.js';
@@ -16,6 +16,8 @@ const REQUESTS: Readonly<Record<Name, number>> = {
   assets: 1500,
   store: 1500,
   careless: 300,
+  cart: 300,
+  customers: 300,
   metrics: 300,
   quiet: 20,
 };
@@ -79,10 +81,15 @@ function hostOf(name: Name): string {
 }
 
 /** Sends a workload, and checks that each client gets the response that the backend has for it. */
-async function replay({ ports }: FixtureGateway, name: Name, seed: number): Promise<void> {
+async function replay(
+  { ports }: FixtureGateway,
+  name: Name,
+  seed: number,
+  change = (request: GeneratedRequest) => request,
+): Promise<void> {
   const workload: Workload = WORKLOADS[name];
   const random = seeded(seed);
-  const requests = Array.from({ length: REQUESTS[name] }, () => workload.request(random)).values();
+  const requests = Array.from({ length: REQUESTS[name] }, () => change(workload.request(random))).values();
   const pool = new Pool(`http://127.0.0.${name === 'assets' ? 1 : 2}:${ports.http}`);
   const client = async (): Promise<void> => {
     for (const { path, headers } of requests) {
@@ -155,13 +162,32 @@ describe('advise', function () {
   it('names each obstacle with the gain of its remedy', () => {
     const remedies = (name: Name) =>
       advice.get(name)?.obstacles.flatMap(({ remedy, gain = 0 }) => (gain > 0.1 ? [remedy] : []));
-    expect(remedies('campaign')).to.deep.equal(['key.query']);
+    expect(remedies('campaign')).to.deep.equal(['strip.query']);
     expect(remedies('assets')).to.deep.equal([
       'freshness.defaultTTL',
       'bypass.setCookie: Ignore',
       'key.vary: Ignore',
     ]);
-    expect(advice.get('store')?.policy).to.contain('- cookie\n      - x-api-key');
+    expect(advice.get('store')?.policy).to.match(/cookies:\s+- "\*"\s+headers:\s+- x-api-key/);
+  });
+
+  for (const name of ['store', 'customers', 'metrics'] as const)
+    it(`prints a policy for the ${name} workload that gives no client a response that it would not get without the cache`, async () => {
+      expect(advice.get(name)).to.have.property('policy');
+      const random = seeded(5);
+      // Clients that the observation has not seen: some lack a header, some have another value, and some are logged in.
+      await replay(gateways[1]!, name, 13, ({ path, headers }) => {
+        const kept = Object.entries(headers).filter(() => random() < 0.8);
+        const changed = kept.map(([header, value]) => [header, random() < 0.2 ? 'other' : value] as const);
+        return {
+          path,
+          headers: { ...Object.fromEntries(changed), ...(random() < 0.1 && { cookie: 'admin=1' }) },
+        };
+      });
+    });
+
+  it('does not suggest ignoring the cookie of a page', () => {
+    expect(advice.get('cart')).to.include({ verdict: 'no-gain' }).and.not.have.property('policy');
   });
 
   it('suggests nothing where responses differ between clients', () => {

@@ -41,7 +41,7 @@ describeOverProtocols('snippets together with other features', function (protoco
     `old ${'.'.repeat(2000)}`,
   );
   const uncached = ingress('uncached', {
-    'configuration-snippet': 'proxy_cache static; proxy_cache_valid 1h; proxy_cache_key $remote_addr;',
+    'configuration-snippet': 'proxy_cache static; proxy_cache_valid 1h; proxy_cache_key $geoip_city;',
   });
   const large = ingress(
     'large',
@@ -118,7 +118,7 @@ spec:
   it('cache nothing if the key cannot be translated', async () => {
     for (let i = 0; i < 2; i++) await uncached.sendRequest();
     expect(uncached.service.requests).to.have.length(2);
-    expect(uncached.problems()).to.match(/not \$remote_addr, so nothing is cached/);
+    expect(uncached.problems()).to.match(/\$geoip_city is not available, so nothing is cached/);
   });
 
   it('substitute in a body that is larger than the windows of HTTP/1.1 and HTTP/2', async () => {

@@ -26,7 +26,8 @@ const key = Type.Optional(
             sort: flag('Sorts the parameters, so that their order does not affect the key.'),
           },
           {
-            description: 'How the query string contributes to the cache key.',
+            description:
+              'How the query string contributes to the cache key. The backend still receives all parameters; see strip.query.',
             'x-kubernetes-validations': [
               {
                 rule: "has(self.names) == (has(self.mode) && self.mode in ['Include', 'Exclude'])",
@@ -50,6 +51,23 @@ const key = Type.Optional(
       ),
     },
     { description: 'The cache key, which determines the requests that share a cached response.' },
+  ),
+);
+
+const strip = Type.Optional(
+  Type.Object(
+    {
+      query: names(
+        'Query parameters to remove from the backend request and the cache key. A trailing * matches any suffix.',
+      ),
+      cookies: names(
+        'Cookies to remove from the backend request, except those in key.cookies. A trailing * matches any suffix.',
+      ),
+    },
+    {
+      description:
+        'What is removed from a request before the cache handles it. Requests that bypass the cache are not changed.',
+    },
   ),
 );
 
@@ -122,7 +140,12 @@ const bypass = Type.Optional(
           description: 'Client IPs or CIDRs that can force a reload, such as 10.0.0.0/8.',
         }),
       ),
-      cookies: names('Requests with any of these cookies bypass the cache. A trailing * matches any suffix.'),
+      cookies: names(
+        'Requests with any of these cookies bypass the cache. A trailing * matches any suffix. * alone matches every cookie that is not in exceptCookies or strip.cookies.',
+      ),
+      exceptCookies: names(
+        'Cookies that * in cookies does not match. They reach the backend, so they must be in key.cookies if they change the response.',
+      ),
       headers: headerNames('Requests with any of these headers bypass the cache.'),
       setCookie: choice(
         ['Honor', 'Ignore'],
@@ -176,9 +199,38 @@ const invalidation = Type.Optional(
       tagHeaders: headerNames(
         'Response headers that contain purge tags. Defaults to Cache-Tag and Surrogate-Key.',
       ),
+      purgeRequests: Type.Optional(
+        Type.Object(
+          {
+            allowFrom: Type.Optional(
+              atomicList(Type.String({ minLength: 1, maxLength: 64 }), {
+                maxItems: 64,
+                description: 'Client IPs or CIDRs that can purge without a token.',
+              }),
+            ),
+            tokenSHA256: Type.Optional(
+              atomicList(
+                Type.String({
+                  maxLength: 64,
+                  pattern: '^[0-9a-f]{64}$',
+                  form: 'a SHA-256 digest in lower-case hex',
+                }),
+                {
+                  maxItems: 8,
+                  description: 'SHA-256 digests, in hex, of the tokens that can purge from any address.',
+                },
+              ),
+            ),
+          },
+          {
+            description:
+              'Handles PURGE and BAN requests on the routes of this policy. Clients that match neither field get 403. If omitted, these requests go to the backend.',
+          },
+        ),
+      ),
     },
     { description: 'How purges find cached responses.' },
   ),
 );
 
-export const cachingGroups = { key, freshness, stale, bypass, collapse, limits, invalidation };
+export const cachingGroups = { key, strip, freshness, stale, bypass, collapse, limits, invalidation };

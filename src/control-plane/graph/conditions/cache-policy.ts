@@ -35,6 +35,13 @@ export const cachePolicyConditions = {
       'NotCaching',
       `Caching is off for ${target}, so these fields have no effect: ${fields}; set handler: proxycache`,
     ),
+  noSettings: (): Condition =>
+    condition(
+      'Effective',
+      'False',
+      'NoSettings',
+      'The policy has no settings; set handler: proxycache to enable caching',
+    ),
   overridden: (target: string): Condition =>
     condition(
       'Effective',

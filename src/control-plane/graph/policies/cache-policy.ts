@@ -33,13 +33,16 @@ export function resolveCachePolicy(
   const { targets, read, fault } = policy.check ?? checkTricksterCachePolicy(policy);
   const unknown = findUnknownName(read.settings, names);
   const refused = refuse(targets, fault ?? unknown);
+  const id = `${metadata.namespace}/${metadata.name}`;
+  const { purgeRequests } = read.settings;
   return {
-    id: `${metadata.namespace}/${metadata.name}`,
+    id,
     createdAt: createdAtOf(policy),
     ref: objectRefOf('TricksterCachePolicy', policy),
     generation: metadata.generation ?? 0,
     targets,
     ...read,
+    ...(purgeRequests && { settings: { ...read.settings, purgeRequests: { ...purgeRequests, scope: id } } }),
     backends: settingsOfCachePolicy(spec),
     ...(refused && { refused }),
     resolvedRefs:

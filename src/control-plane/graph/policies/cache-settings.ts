@@ -47,6 +47,9 @@ export interface CacheSettings {
   /** The clients whose Cache-Control applies: all, or those with these addresses. */
   readonly reloadsFrom?: 'all' | readonly string[];
   readonly bypassCookies?: readonly string[];
+  readonly bypassExceptCookies?: readonly string[];
+  readonly stripQuery?: readonly string[];
+  readonly stripCookies?: readonly string[];
   readonly bypassHeaders?: readonly string[];
   readonly storesWithoutCookies?: boolean;
   readonly collapsedForwarding?: 'basic' | 'progressive' | 'off';
@@ -54,6 +57,12 @@ export interface CacheSettings {
   readonly hitForMissMs?: number;
   readonly maxObjectBytes?: number;
   readonly tagHeaders?: readonly string[];
+  /** `scope` is the `namespace/name` of the policy that has the field. */
+  readonly purgeRequests?: {
+    readonly scope: string;
+    readonly allowFrom: readonly string[];
+    readonly tokenDigests: readonly string[];
+  };
 }
 
 /** Which query parameters are in the key: those named, or all but those named. */

@@ -63,6 +63,17 @@ export const CACHING_FIELDS: readonly SettingField[] = [
   ),
 
   field(
+    'strip.query',
+    ({ strip }) => strip?.query,
+    (names) => ({ stripQuery: sortedOnce(names) }),
+  ),
+  field(
+    'strip.cookies',
+    ({ strip }) => strip?.cookies,
+    (names) => ({ stripCookies: sortedOnce(names) }),
+  ),
+
+  field(
     'freshness.maxTTL',
     ({ freshness }) => freshness?.maxTTL,
     duration((maxTtlMs) => ({ maxTtlMs })),
@@ -133,6 +144,11 @@ export const CACHING_FIELDS: readonly SettingField[] = [
     (cookies) => ({ bypassCookies: sortedOnce(cookies) }),
   ),
   field(
+    'bypass.exceptCookies',
+    ({ bypass }) => bypass?.exceptCookies,
+    (names) => ({ bypassExceptCookies: sortedOnce(names) }),
+  ),
+  field(
     'bypass.headers',
     ({ bypass }) => bypass?.headers,
     headerNames((bypassHeaders) => ({ bypassHeaders })),
@@ -176,6 +192,17 @@ export const CACHING_FIELDS: readonly SettingField[] = [
     'invalidation.tagHeaders',
     ({ invalidation }) => invalidation?.tagHeaders,
     headerNames((tagHeaders) => ({ tagHeaders })),
+  ),
+  field(
+    'invalidation.purgeRequests',
+    ({ invalidation }) => invalidation?.purgeRequests,
+    ({ allowFrom = [], tokenSHA256 = [] }) => {
+      const bad = allowFrom.find((range) => parseIpRange(range) === undefined);
+      if (bad !== undefined) return `"${bad}" in allowFrom is not an IP address or CIDR`;
+      return {
+        purgeRequests: { scope: '', allowFrom: sortedOnce(allowFrom), tokenDigests: sortedOnce(tokenSHA256) },
+      };
+    },
   ),
 
   field(

@@ -21,9 +21,9 @@ import { variablesIn } from '../annotations/nginx/request-variables.js';
 import type { ServedIngress } from '../served-ingress.js';
 import { isPolicyDirective, withPolicyDirectives } from './policy-directives.js';
 import { toStaticFilters } from './static-filters.js';
+import { toCachePolicy, withoutIdleCacheDirectives } from './cache-directives.js';
 
 type NginxSpec = NonNullable<NonNullable<IngressFeatures['traffic']>['nginx']>;
-type Report = (directive: Directive, reason: string) => void;
 
 /**
  * Translates the snippets of one Ingress, with the server snippets of its hosts. What standard filters and policy fields
@@ -35,26 +35,26 @@ export function applySnippets(
   regexProblem: RegexCheck,
 ): IngressFeatures {
   const parts = member.features.snippets ?? [];
-  const problems: SnippetProblem[] = [];
-  const report: Report = (directive, reason) => problems.push({ directive, reason, removedHeaders: [] });
   const own = [...directivesOf(parts, 'server'), ...directivesOf(parts, 'location')];
   const { features, snippets } = withAddressRules(
-    withPolicyDirectives(member.features, own, report),
-    toSnippets(member, servers),
+    withPolicyDirectives(member.features, own),
+    withoutIdleCacheDirectives(toSnippets(member, servers)),
   );
   const compiled = compileSnippets(snippets, regexProblem);
+  const { cache, problem } = toCachePolicy(snippets, compiled.program);
   const filters = staticFiltersOf(snippets, compiled);
   const nginx = { ...features.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
   // The default header is set after the program has run, so it would undo the snippet.
   const setsHsts = /strict-transport-security/i.test(JSON.stringify(nginx));
   return {
     ...features,
+    ...(cache && { cache: { ...cache, ...features.cache } }),
     ...(setsHsts && { strictTransport: undefined }),
     traffic: { ...features.traffic, ...(Object.keys(nginx).length > 0 && { nginx }) },
     filters: joinFilters([...(filters ?? []), ...(features.filters ?? [])]),
     problems: [
       ...(features.problems ?? []),
-      ...[...problems, ...compiled.problems].flatMap((one) => describeProblem(one, parts)),
+      ...[...(problem ? [problem] : []), ...compiled.problems].flatMap((one) => describeProblem(one, parts)),
     ],
   };
 }
@@ -136,14 +136,14 @@ function toSpec({ maps, servers, location, auth }: Snippets): NginxSpec {
   };
 }
 
-/** A directive of another Ingress is reported here only if it closes the whole host. */
+/** A directive of another Ingress is reported here only if it closes the whole host or turns caching off. */
 function describeProblem(
   problem: SnippetProblem,
   parts: readonly SnippetPart[],
 ): readonly AnnotationProblem[] {
-  const { directive, closes } = problem;
+  const { directive, closes, disablesCache } = problem;
   const part = parts.find(({ directives }) => allDirectives(directives).includes(directive));
-  if (!part && closes !== '') return [];
+  if (!part && closes !== '' && disablesCache !== true) return [];
   const message = describeSnippetProblem(problem);
   return [
     {

@@ -1,104 +1,82 @@
-import { parseNginxTime } from '../../snippets/nginx-values.js';
-import type { Directive } from '../../snippets/parse-directives.js';
+/**
+ * Derives the cache policy that `proxy_cache` needs. The snippet program decides for each request on the key, on bypassing
+ * and on lifetimes. The policy has only the settings that apply to stored responses.
+ */
+import type { Block, BlockSettings, SnippetProgram } from '../../../shared/ir/snippet.js';
+import type { SnippetProblem } from '../../snippets/block-compiler.js';
+import { isCacheDirective } from '../../snippets/compile-cache-settings.js';
+import type { Snippets } from '../../snippets/compile-snippets.js';
+import { allDirectives, type Directive } from '../../snippets/parse-directives.js';
 import type { IngressFeatures } from '../annotations/ingress-features.js';
-import { variablesIn } from '../annotations/nginx/request-variables.js';
 
 type Cache = NonNullable<IngressFeatures['cache']>;
 
 /** nginx keeps an unused entry for 10 minutes by default, so it can serve one stale for that long. */
 const STALE_FOR = '10m';
 
-/** Parts of a cache key that the gateway's key always has. */
-const IN_EVERY_KEY =
-  /^(scheme|host|http_host|proxy_host|server_name|server_port|request_uri|uri|args|is_args|query_string|request_method)$/;
-
-export function isCacheDirective({ name }: Directive): boolean {
-  return /^proxy_(cache(_\w+)?|no_cache|ignore_headers)$/.test(name);
+/** Drops cache directives that have no effect, such as defaults from the ConfigMap, so that they cost no snippet program. */
+export function withoutIdleCacheDirectives(snippets: Snippets): Snippets {
+  const all = directivesIn(snippets);
+  if (
+    !all.some(isCacheDirective) ||
+    all.some(({ name }) => /^proxy_(cache|cache_bypass|no_cache)$/.test(name))
+  )
+    return snippets;
+  const others = (directives: readonly Directive[]) => directives.filter((one) => !isCacheDirective(one));
+  const servers = snippets.servers.map((server) => ({ ...server, directives: others(server.directives) }));
+  return {
+    ...snippets,
+    location: others(snippets.location),
+    servers: servers.some(({ directives }) => directives.length > 0) ? servers : [],
+  };
 }
 
-/** Translates `proxy_cache…` to a cache policy. Nothing is cached if the key or a bypass condition cannot be translated. */
+/** Returns no policy if no block caches, or if the blocks need different policies. */
 export function toCachePolicy(
-  directives: readonly Directive[],
-  report: (directive: Directive, reason: string) => void,
-): Cache | undefined {
-  const named = (pattern: RegExp) => directives.filter(({ name }) => pattern.test(name));
-  if ((named(/^proxy_cache$/).at(-1)?.words[0] ?? 'off') === 'off') return undefined;
-  const key = requestParts(named(/^proxy_cache_key$/), report, IN_EVERY_KEY);
-  const bypass = requestParts(named(/^proxy_(cache_bypass|no_cache)$/), report);
-  if (!key || !bypass) return undefined;
-  const ignored = named(/^proxy_ignore_headers$/).flatMap(({ words }) =>
-    words.map((word) => word.toLowerCase()),
+  snippets: Snippets,
+  { servers }: SnippetProgram,
+): { readonly cache?: Cache; readonly problem?: SnippetProblem } {
+  const policies = servers
+    .flatMap((server) => [server.route, ...nestedBlocks(server)])
+    .filter(isCaching)
+    .map(({ settings }) => policyOf(settings));
+  const [cache] = policies;
+  if (!cache) return {};
+  const directive = directivesIn(snippets).findLast(({ name }) =>
+    /^proxy_(cache_use_stale|ignore_headers)$/.test(name),
   );
+  if (!directive || new Set(policies.map((policy) => JSON.stringify(policy))).size === 1) return { cache };
+  const reason =
+    'all cached locations need the same proxy_cache_use_stale, and must all honor or all ignore Vary';
+  return { problem: { directive, reason, removedHeaders: [], disablesCache: true } };
+}
+
+function directivesIn({ servers, location }: Snippets): readonly Directive[] {
+  return allDirectives([...servers.flatMap(({ directives }) => directives), ...location]);
+}
+
+function nestedBlocks({ locations }: Block): readonly Block[] {
+  return locations.flatMap(({ block }) => (block ? [block, ...nestedBlocks(block)] : []));
+}
+
+function isCaching({ isProxied, settings: { cacheZone, isCacheDisabled } }: Block): boolean {
+  const isOff = !cacheZone || (cacheZone.name.length === 1 && cacheZone.name[0] === 'off');
+  return isProxied && !isOff && isCacheDisabled !== true;
+}
+
+function policyOf({ cacheUseStale: conditions = [], ignoredHeaders = [] }: BlockSettings): Cache {
+  const ifErrorCodes = conditions
+    .flatMap((word) => (word.startsWith('http_') ? [Number(word.slice(5))] : []))
+    .sort((a, b) => a - b);
+  const serveOnOriginDown = conditions.includes('error') || conditions.includes('timeout');
   return {
     handler: 'proxycache',
-    key: { ...key, ...(ignored.includes('vary') && { vary: 'Ignore' }) },
-    freshness: toFreshness(named(/^proxy_cache_valid$/), ignored.includes('cache-control'), report),
-    stale: toStale(named(/^proxy_cache_use_stale$/).flatMap(({ words }) => words)),
-    bypass: {
-      ...bypass,
-      requestCacheControl: 'Ignore',
-      ...(ignored.includes('set-cookie') && { setCookie: 'Ignore' }),
+    ...(ignoredHeaders.includes('vary') && { key: { vary: 'Ignore' } }),
+    stale: {
+      serveOnOriginDown,
+      ...(conditions.includes('updating') && { whileRevalidate: STALE_FOR }),
+      ...((serveOnOriginDown || ifErrorCodes.length > 0) && { ifError: STALE_FOR, ifErrorCodes }),
     },
-  };
-}
-
-/** The headers and cookies that the variables of some directives read. */
-function requestParts(
-  directives: readonly Directive[],
-  report: (directive: Directive, reason: string) => void,
-  implicit?: RegExp,
-): { readonly headers?: readonly string[]; readonly cookies?: readonly string[] } | undefined {
-  const headers: string[] = [];
-  const cookies: string[] = [];
-  for (const directive of directives) {
-    for (const variable of variablesIn(directive.words.join(' ')).filter(
-      (one) => implicit?.test(one) !== true,
-    )) {
-      if (variable.startsWith('http_')) headers.push(variable.slice('http_'.length).replaceAll('_', '-'));
-      else if (variable.startsWith('cookie_')) cookies.push(variable.slice('cookie_'.length));
-      else {
-        report(
-          directive,
-          `only $http_NAME and $cookie_NAME can be used, not $${variable}, so nothing is cached`,
-        );
-        return undefined;
-      }
-    }
-  }
-  return { ...(headers.length > 0 && { headers }), ...(cookies.length > 0 && { cookies }) };
-}
-
-function toFreshness(
-  directives: readonly Directive[],
-  overrides: boolean,
-  report: (directive: Directive, reason: string) => void,
-): NonNullable<Cache['freshness']> {
-  let lifetime: string | undefined;
-  const statusTTLs: Record<string, string> = {};
-  for (const directive of directives) {
-    const statuses = directive.words.slice(0, -1);
-    const seconds = parseNginxTime(directive.words.at(-1) ?? '');
-    if (seconds === undefined) report(directive, 'the last argument must be a time such as 10m');
-    if (!seconds) continue;
-    if (/^$|200|any/.test(statuses.join())) lifetime ??= `${seconds}s`;
-    for (const status of statuses.filter((one) => /^[45]\d\d$/.test(one)))
-      statusTTLs[status] ??= `${seconds}s`;
-  }
-  return {
-    // nginx never derives a lifetime from Last-Modified.
-    heuristicPercent: 0,
-    ...(lifetime !== undefined && (overrides ? { overrideTTL: lifetime } : { defaultTTL: lifetime })),
-    ...(Object.keys(statusTTLs).length > 0 && { statusTTLs }),
-  };
-}
-
-function toStale(conditions: readonly string[]): NonNullable<Cache['stale']> {
-  const ifErrorCodes = conditions.flatMap((word) =>
-    /^http_[45]\d\d$/.test(word) ? [Number(word.slice(5))] : [],
-  );
-  return {
-    serveOnOriginDown: conditions.includes('error') || conditions.includes('timeout'),
-    ...(conditions.includes('updating') && { whileRevalidate: STALE_FOR }),
-    ...(ifErrorCodes.length > 0 && { ifError: STALE_FOR, ifErrorCodes }),
+    bypass: { requestCacheControl: 'Ignore' },
   };
 }

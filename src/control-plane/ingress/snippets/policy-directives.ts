@@ -1,6 +1,5 @@
 import type { Directive } from '../../snippets/parse-directives.js';
 import type { IngressFeatures } from '../annotations/ingress-features.js';
-import { isCacheDirective, toCachePolicy } from './cache-directives.js';
 
 /** ingress-nginx repeats these in every location, so they have no effect in a server snippet. */
 const SET_BY_EVERY_LOCATION =
@@ -12,26 +11,23 @@ const isCompression = ({ name }: Directive): boolean => /^gzip(_\w+)?$/.test(nam
 
 /** Whether a directive at the top of a snippet becomes a field of a policy, rather than part of the snippet program. */
 export function isPolicyDirective(directive: Directive): boolean {
-  return isCacheDirective(directive) || isCompression(directive) || isSatisfy(directive);
+  return isCompression(directive) || isSatisfy(directive);
 }
 
 export function isOverriddenByLocations({ name }: Directive): boolean {
   return SET_BY_EVERY_LOCATION.test(name);
 }
 
-/** Adds the policy fields for `proxy_cache…`, `gzip…` and `satisfy`. Annotations win over them. */
+/** Adds the policy fields for `gzip…` and `satisfy`. Annotations win over them. */
 export function withPolicyDirectives(
   features: IngressFeatures,
   directives: readonly Directive[],
-  report: (directive: Directive, reason: string) => void,
 ): IngressFeatures {
-  const cache = toCachePolicy(directives.filter(isCacheDirective), report);
   const compression = toCompression(directives.filter(isCompression));
   const authentication = features.traffic?.authentication;
   const isAny = directives.findLast(isSatisfy)?.words[0] === 'any';
   return {
     ...features,
-    ...(cache && { cache: { ...cache, ...features.cache } }),
     traffic: {
       ...features.traffic,
       ...(compression && { compression }),

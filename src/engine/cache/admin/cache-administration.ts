@@ -13,6 +13,7 @@ import { currentAge, type StoredResponse } from '../stored-response.js';
 import type { CacheStore } from '../stores/cache-store.js';
 import { SurveyBuilder } from './survey-builder.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
+import { scopeOfTag } from '../stores/purge.js';
 
 /** All spellings of one URL are purged from memory together, without waiting for a slow tier in between. */
 const PURGES_AT_ONCE = 16;
@@ -106,7 +107,7 @@ function variantOf(response: StoredResponse, nowMs: number): StoredVariant {
     bytes: length,
     ageSeconds: Math.round(ageMs / 1000),
     freshSeconds: Math.round((terms.lifetimeMs - ageMs) / 1000),
-    tags,
+    tags: tags.filter((tag) => scopeOfTag(tag) === undefined),
     varies: selectors.map(({ name }) => name),
   };
 }

@@ -4,6 +4,7 @@ import { dateOf, initialAge } from '../semantics/lifetime.js';
 import type { StoringTerms } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
 import { selectorsOf } from '../keys/vary.js';
+import { withScopeTag } from '../semantics/response-tags.js';
 
 /** A response that arrived and may be stored. */
 interface Arrival {
@@ -43,7 +44,7 @@ export function describeResponse(fields: Fields, arrival: Arrival): Omit<StoredR
     dateMs: dateOf(fields, receivedAtMs),
     etag: fields.get('etag'),
     lastModified: fields.get('last-modified'),
-    tags,
+    tags: withScopeTag(tags, plan.policy),
     namespace: plan.namespace,
     selectors: selectorsOf(varyOf(fields, plan.policy), requestFields),
   };

@@ -1,6 +1,6 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
-import { queryChoiceOf, withChosenQuery } from '../keys/key-query.js';
+import { uriReducerOf } from '../keys/key-query.js';
 import { asHeaderText, normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { Purge, PurgeTarget } from '../stores/purge.js';
 
@@ -14,12 +14,17 @@ interface PurgeTerms {
 
 /** Converts a valid purge request into purges for the stores. */
 export function purgesOf(request: PurgeRequest, { nowMs, policies }: PurgeTerms): readonly Purge[] {
-  const { soft: isSoft, namespace, atMs = nowMs } = request;
-  return targetsOf(request, [...policies]).map((target) => ({
+  const { soft: isSoft, namespace, scope, pattern, atMs = nowMs } = request;
+  const inScope = [...policies].filter(
+    ({ purgeRequests }) => scope === undefined || purgeRequests?.scope === scope,
+  );
+  return targetsOf(request, inScope).map((target) => ({
     ...target,
     isSoft,
     atMs,
     ...(namespace !== undefined && { namespace }),
+    ...(scope !== undefined && { scope }),
+    ...(pattern !== undefined && { pattern }),
   }));
 }
 
@@ -56,10 +61,10 @@ function tagFormsOf(tag: string): readonly string[] {
 /** Returns the forms under which a URL may be stored. */
 export function storedFormsOf(url: string, policies: Iterable<CachePolicy>): readonly string[] {
   const uris = writtenFormsOf(url);
-  const others = Array.from(policies, ({ keyQuery, provider }) => [
-    ...uris.map((uri) => withChosenQuery(uri, queryChoiceOf(keyQuery))),
+  const others = Array.from(policies, (policy) => [
+    ...uris.map(uriReducerOf(policy)),
     // One stored series serves many queries.
-    ...(provider === undefined ? [] : uris.map((uri) => uri.replace(/\?.*/s, ''))),
+    ...(policy.provider === undefined ? [] : uris.map((uri) => uri.replace(/\?.*/s, ''))),
   ]);
   return [...new Set([...uris, ...others.flat()])];
 }

@@ -2,11 +2,10 @@ import type { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { CacheRequest } from '../cache-request.js';
 import { FileFill, type FillEvents } from '../disk/file-fill.js';
 import { FilledObject, isDownload } from '../disk/fill-target.js';
+import { type CacheRequest, storabilityOf } from '../cache-request.js';
 import { describeResponse } from '../admin/describe-response.js';
-import { assess } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { BodyWriter, StoredObject } from '../stores/cache-store.js';
 import { isStream } from './endless-responses.js';
@@ -67,7 +66,7 @@ export class ArrivingResponse {
   ): ArrivingResponse | string {
     const { plan, store, uriKey } = request;
     const { status, fields, contentLength } = head;
-    const terms = assess({ status, fields, receivedAtMs }, request.authorized, plan.rules);
+    const terms = storabilityOf(request, { status, fields, receivedAtMs });
     if ('refusal' in terms) return terms.refusal;
     if (isStream(head)) return 'stream';
     const description = describeResponse(fields, {

@@ -292,10 +292,15 @@ export class FetchTap implements ResponseTap {
   /** Handles a response that will not be stored. */
   #decline(status: number, refusal: string): void {
     const { request, stale } = this.#fetch;
+    // The response is specific to this request, so it says nothing about the stored one or those of waiting requests.
+    if (refusal === 'ignored-query') {
+      this.#handOver();
+      return;
+    }
     // A policy is not meant to store errors, and the slice server has already looked at partial responses.
     if (status < 400 && status !== 206) request.plan.record.recordRefusal(refusal);
     // The stored response no longer matches the origin's.
-    if (stale && status < 400) request.store.remove(stale);
+    if (stale && status < 400 && refusal !== 'proxy-no-cache') request.store.remove(stale);
     if (status < 500) this.#takeFlight()?.end(refusal === 'stream' ? ENDLESS : ALONE);
     else this.#handOver();
   }

@@ -1,9 +1,8 @@
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
-import type { CacheRequest } from '../cache-request.js';
+import { type CacheRequest, storabilityOf } from '../cache-request.js';
 import { updatedFields } from '../admin/describe-response.js';
 import { dateOf, initialAge } from '../semantics/lifetime.js';
-import { tagsOf } from '../semantics/response-tags.js';
-import { assess } from '../semantics/storability.js';
+import { tagsOf, withScopeTag } from '../semantics/response-tags.js';
 import type { StoredResponse } from '../stored-response.js';
 
 interface Renewal {
@@ -19,15 +18,15 @@ export interface RenewalTimes {
 
 /** Updates a stored response after a 304 or a HEAD response confirmed that it is current (RFC 9111 §4.3.4, §4.3.5). */
 export function renewedResponse(
-  { authorized, plan }: CacheRequest,
+  request: CacheRequest,
   stored: StoredResponse,
   reply: Fields,
   { requestedAtMs, receivedAtMs }: RenewalTimes,
 ): Renewal {
   const fields = new FieldList(updatedFields(stored, reply));
-  const storability = assess({ status: stored.status, fields, receivedAtMs }, authorized, plan.rules);
+  const storability = storabilityOf(request, { status: stored.status, fields, receivedAtMs });
   const isWithdrawn = 'refusal' in storability;
-  const tags = tagsOf(reply, plan.tagFields);
+  const tags = tagsOf(reply, request.plan.tagFields);
   const response: StoredResponse = {
     ...stored,
     terms: isWithdrawn ? stored.terms : storability,
@@ -37,7 +36,7 @@ export function renewedResponse(
     dateMs: dateOf(fields, receivedAtMs),
     etag: fields.get('etag'),
     lastModified: fields.get('last-modified'),
-    tags: tags.length > 0 ? tags : stored.tags,
+    tags: tags.length > 0 ? withScopeTag(tags, request.plan.policy) : stored.tags,
   };
   return { response, isWithdrawn };
 }

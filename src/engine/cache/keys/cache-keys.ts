@@ -4,9 +4,10 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
-import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
-import { type QueryChoice, queryChoiceOf, withChosenQuery } from './key-query.js';
+import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
+import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
+import { anyNameTest, type NameTest } from './name-test.js';
 
 /** The number of hosts whose key prefixes are cached. */
 const KEPT_HOSTS = 1024;
@@ -30,13 +31,21 @@ function isRepeated({ hash }: CacheKey): boolean {
   return before === hash;
 }
 
+const urlDerivedTargets = new WeakMap<Exchange, string>();
+
+/** Records that a step has rewritten the target `before` in a way that depends on nothing but that target. */
+export function noteUrlDerivedRewrite(exchange: Exchange, before: string): void {
+  if (before === (urlDerivedTargets.get(exchange) ?? exchange.originalPath))
+    urlDerivedTargets.set(exchange, exchange.request.path);
+}
+
 /** Returns the name of the listener that received a request. It is the same in every process that shares the cache. */
 export type EntryPointOf = (exchange: Exchange) => string;
 
 /** The fallback if no listener names are known. Sockets have different addresses on other replicas. */
 export const socketOf: EntryPointOf = ({ context }) => context.listener;
 
-type KeyPolicy = Pick<CachePolicy, 'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode'>;
+type KeyPolicy = Pick<CachePolicy, 'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode' | 'stripQuery'>;
 
 interface KnownKey {
   readonly beginning: string;
@@ -45,7 +54,7 @@ interface KnownKey {
 
 /**
  * Builds the cache keys of GET requests for one backend and policy. A key consists of the owner, the
- * Gateway's listener, the URL as the client requested it, the forwarded path if a filter changed it, and the
+ * Gateway's listener, the URL as the client requested it, the forwarded path and query if a filter changed them, and the
  * parts that the policy adds. Every part is prefixed with its length.
  *
  * Where possible, the previous key object is reused, so that it need not be joined, hashed and compared
@@ -54,6 +63,7 @@ interface KnownKey {
 export class CacheKeys {
   readonly #owner: string;
   readonly #query: QueryChoice | undefined;
+  readonly #isStripped: NameTest | undefined;
   readonly #headers: readonly string[];
   readonly #cookies: readonly string[];
   /** The key depends on the whole URL and on no other part of the request. */
@@ -69,12 +79,13 @@ export class CacheKeys {
 
   constructor(
     owner: string,
-    { keyQuery, keyHeaders, keyCookies = [], corsMode }: KeyPolicy,
+    { keyQuery, keyHeaders, keyCookies = [], corsMode, stripQuery }: KeyPolicy,
     entryPointOf: EntryPointOf = socketOf,
   ) {
     this.#owner = owner;
     this.#entryPointOf = entryPointOf;
     this.#query = queryChoiceOf(keyQuery);
+    this.#isStripped = stripQuery && anyNameTest(stripQuery);
     // The backend's CORS headers may apply to only one origin, whether or not Vary names Origin.
     const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
     this.#headers = isCorsKept ? [...keyHeaders, 'origin'] : keyHeaders;
@@ -95,9 +106,15 @@ export class CacheKeys {
       this.#authority = originalAuthority;
       this.#beginning = this.#beginningOf(exchange);
     }
-    return this.#isUrlAll && request.path === originalPath
-      ? this.#keyOfPath(originalPath)
-      : this.#keyOfParts(exchange);
+    const target = withoutParameters(originalPath, this.#isStripped);
+    const isUrlAll = this.#isUrlAll && (exchange.cacheDirectives?.key ?? '') === '';
+    return isUrlAll && request.path === target ? this.#keyOfPath(target) : this.#keyOfParts(exchange, target);
+  }
+
+  /** Whether the backend receives a query that differs from the one in the key, in its parameters or their order. */
+  ignoresPartOfQuery({ originalPath }: Exchange): boolean {
+    const target = withoutParameters(originalPath, this.#isStripped);
+    return withChosenQuery(target, this.#query) !== target;
   }
 
   /** Returns the URI by which purges and invalidation find a response. It has only the query parameters in the key. */
@@ -106,7 +123,7 @@ export class CacheKeys {
   }
 
   normalUri(uri: string): string {
-    return withChosenQuery(uri, this.#query);
+    return withChosenQuery(withoutParameters(uri, this.#isStripped), this.#query);
   }
 
   #keyOfPath(path: string): CacheKey {
@@ -119,13 +136,24 @@ export class CacheKeys {
     return key;
   }
 
-  #keyOfParts({ request, originalPath }: Exchange): CacheKey {
+  #keyOfParts(exchange: Exchange, target: string): CacheKey {
+    const { request } = exchange;
     let key = this.#beginning;
-    key += this.#query ? chosenQuery(originalPath, this.#query) : keyPart(originalPath);
-    if (request.path !== originalPath) key += keyPart(request.path.slice(0, request.queryStart));
+    key += this.#query ? chosenQuery(target, this.#query) : keyPart(target);
+    if (request.path !== target)
+      key += keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, target);
     for (const name of this.#headers) key += headerPart(request.fields, name);
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
-    return cacheKeyOf(key);
+    const directed = exchange.cacheDirectives?.key ?? '';
+    return cacheKeyOf(directed === '' ? key : `${key}s${directed}`);
+  }
+
+  /** A rewritten query may carry a user or tenant. It adds nothing to the key if the URL alone determines it. */
+  #rewrittenQueryPart(exchange: Exchange, target: string): string {
+    const queryOf = (path: string): string => withChosenQuery(path, this.#query).replace(/^[^?]*\??/, '');
+    const expected = (this.#isStripped ? undefined : urlDerivedTargets.get(exchange)) ?? target;
+    const query = queryOf(exchange.request.path);
+    return query === queryOf(expected) ? '' : `q${keyPart(query)}`;
   }
 
   /** Returns the key prefix for a listener and host. It is kept short, because every uncached key has to be hashed. */

@@ -1,5 +1,5 @@
-import type { KeyQuery } from '../../../shared/ir/cache-policy.js';
-import { type NameTest, nameTest } from './name-test.js';
+import type { CachePolicy, KeyQuery } from '../../../shared/ir/cache-policy.js';
+import { anyNameTest, type NameTest, nameTest } from './name-test.js';
 
 /** The query parameters that a policy puts into the key. */
 export class QueryChoice {
@@ -36,6 +36,28 @@ export function withChosenQuery(uri: string, choice: QueryChoice | undefined): s
   if (!choice || at < 0) return uri;
   const query = choice.of(uri.slice(at + 1)).join('&');
   return uri.slice(0, at) + (query === '' ? '' : `?${query}`);
+}
+
+/** Removes the matching parameters from a URI or request target. Without a match, the text is returned unchanged. */
+export function withoutParameters(uri: string, isRemoved: NameTest | undefined): string {
+  const at = isRemoved ? uri.indexOf('?') : -1;
+  if (!isRemoved || at < 0) return uri;
+  const pairs = uri
+    .slice(at + 1)
+    .split('&')
+    .filter((pair) => pair !== '');
+  const kept = pairs.filter((pair) => !isRemoved(nameOf(pair)));
+  if (kept.length === pairs.length) return uri;
+  return kept.length === 0 ? uri.slice(0, at) : `${uri.slice(0, at)}?${kept.join('&')}`;
+}
+
+/** Returns a function that reduces a URI to the form under which a policy stores it. */
+export function uriReducerOf({
+  keyQuery,
+  stripQuery,
+}: Pick<CachePolicy, 'keyQuery' | 'stripQuery'>): (uri: string) => string {
+  const [choice, isStripped] = [queryChoiceOf(keyQuery), stripQuery && anyNameTest(stripQuery)];
+  return (uri) => withChosenQuery(withoutParameters(uri, isStripped), choice);
 }
 
 function nameOf(pair: string): string {

@@ -6,3 +6,8 @@ export function nameTest(pattern: string): NameTest {
   const beginning = pattern.slice(0, -1);
   return (name) => name.startsWith(beginning);
 }
+
+export function anyNameTest(patterns: readonly string[]): NameTest {
+  const tests = patterns.map(nameTest);
+  return (name) => tests.some((matches) => matches(name));
+}

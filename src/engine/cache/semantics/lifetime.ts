@@ -31,11 +31,16 @@ export function lifetimeOf(
   control: CacheControl,
   rules: FreshnessRules,
 ): number | undefined {
-  const isGood = GUESSABLE.has(response.status) && response.status < 400;
+  const isGood = takesDefaultLifetime(response.status);
   if (isGood && rules.overrideTtlMs !== undefined) return rules.overrideTtlMs;
   const given = givenLifetime(response, control) ?? guessedLifetime(response, control, rules);
   if (!isGood) return given;
   return given === undefined ? rules.defaultTtlMs : Math.max(given, rules.minTtlMs ?? 0);
+}
+
+/** Whether the policy's `defaultTTL`, `minTTL` and `overrideTTL` apply to a status. */
+export function takesDefaultLifetime(status: number): boolean {
+  return GUESSABLE.has(status) && status < 400;
 }
 
 /** `s-maxage`, then `max-age`, then Expires. */

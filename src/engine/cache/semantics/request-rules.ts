@@ -1,30 +1,75 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { TrustedProxies } from '../../exchange/client/trusted-proxies.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import { cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
-import { type NameTest, nameTest } from '../keys/name-test.js';
+import { anyNameTest, type NameTest } from '../keys/name-test.js';
+import { cookieNameOf, cookiePairsOf } from '../../exchange/message/cookies.js';
+import type { RequestHead } from '../../exchange/message/heads.js';
+import { signedHeadersOf } from '../../exchange/message/request-signature.js';
+import { withoutParameters } from '../keys/key-query.js';
 
 /** Matches the requests that bypass the cache under a policy. */
 export class Bypass {
   readonly #headers: readonly string[];
-  readonly #cookies: readonly NameTest[];
+  readonly #isBypassCookie: NameTest | undefined;
 
-  private constructor(headers: readonly string[], cookies: readonly string[]) {
-    this.#headers = headers;
-    this.#cookies = cookies.map(nameTest);
+  private constructor(policy: CachePolicy) {
+    const { bypassHeaders = [], bypassCookies = [], bypassExceptCookies = [], stripCookies = [] } = policy;
+    this.#headers = bypassHeaders;
+    // The exceptions apply only to `*`, so that a session cookie that is listed by name always bypasses the cache.
+    const isListed = anyNameTest(bypassCookies.filter((pattern) => pattern !== '*'));
+    const isExcepted = anyNameTest([...bypassExceptCookies, ...stripCookies]);
+    if (bypassCookies.includes('*')) this.#isBypassCookie = (name) => isListed(name) || !isExcepted(name);
+    else this.#isBypassCookie = bypassCookies.length > 0 ? isListed : undefined;
   }
 
   /** Returns undefined if the policy has no bypass rules. */
-  static of({ bypassHeaders = [], bypassCookies = [] }: CachePolicy): Bypass | undefined {
-    const isAny = bypassHeaders.length > 0 || bypassCookies.length > 0;
-    return isAny ? new Bypass(bypassHeaders, bypassCookies) : undefined;
+  static of(policy: CachePolicy): Bypass | undefined {
+    const { bypassHeaders = [], bypassCookies = [] } = policy;
+    return bypassHeaders.length > 0 || bypassCookies.length > 0 ? new Bypass(policy) : undefined;
   }
 
   concerns(request: Fields): boolean {
     if (this.#headers.some((name) => request.has(name))) return true;
-    if (this.#cookies.length === 0 || !request.has('cookie')) return false;
-    return cookiesOf(request).some(([name]) => this.#cookies.some((isMeant) => isMeant(name)));
+    if (!this.#isBypassCookie || !request.has('cookie')) return false;
+    return cookiePairsOf(request.getAll('cookie')).map(cookieNameOf).some(this.#isBypassCookie);
+  }
+}
+
+/** Removes the query parameters and cookies in a policy's `strip`, so that they cannot shape a stored response. */
+export class RequestStripper {
+  readonly #isStrippedParameter: NameTest | undefined;
+  readonly #isStrippedCookie: NameTest | undefined;
+
+  private constructor({ stripQuery, stripCookies, keyCookies = [] }: CachePolicy) {
+    const isListed = stripCookies && anyNameTest(stripCookies);
+    this.#isStrippedParameter = stripQuery && anyNameTest(stripQuery);
+    this.#isStrippedCookie = isListed && ((name) => isListed(name) && !keyCookies.includes(name));
+  }
+
+  /** Returns undefined if the policy removes nothing. */
+  static of(policy: CachePolicy): RequestStripper | undefined {
+    return (policy.stripQuery ?? policy.stripCookies) && new RequestStripper(policy);
+  }
+
+  /** Returns false, and changes nothing, if the signature of the request covers a cookie that would be removed. */
+  apply(request: RequestHead): boolean {
+    if (!this.#stripCookies(request)) return false;
+    const path = withoutParameters(request.path, this.#isStrippedParameter);
+    if (path !== request.path) request.path = path;
+    return true;
+  }
+
+  #stripCookies(request: RequestHead): boolean {
+    const [{ fields }, isStripped] = [request, this.#isStrippedCookie];
+    if (!isStripped || !fields.has('cookie')) return true;
+    const pairs = cookiePairsOf(fields.getAll('cookie'));
+    const kept = pairs.filter((pair) => !isStripped(cookieNameOf(pair)));
+    if (kept.length === pairs.length) return true;
+    if (signedHeadersOf(request)?.includes('cookie') === true) return false;
+    if (kept.length === 0) fields.remove('cookie');
+    else fields.set('cookie', kept.join('; '));
+    return true;
   }
 }
 

@@ -1,4 +1,6 @@
 import type { Fields } from '../../exchange/message/fields.js';
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import { scopeTag } from '../stores/purge.js';
 
 /** The headers that carry a response's tags. A purge by tag removes all responses with that tag. */
 export const DEFAULT_TAG_FIELDS: readonly string[] = ['cache-tag', 'surrogate-key'];
@@ -11,4 +13,9 @@ export function tagsOf(fields: Fields, names: readonly string[]): readonly strin
   const lines = names.flatMap((name) => fields.getAll(name));
   const tags = lines.flatMap((line) => line.split(/[ \t,]+/)).filter((tag) => tag !== '');
   return [...new Set(tags)];
+}
+
+/** Adds the tag by which PURGE and BAN requests recognize the responses of their policy. */
+export function withScopeTag(tags: readonly string[], { purgeRequests }: CachePolicy): readonly string[] {
+  return purgeRequests ? [...tags, scopeTag(purgeRequests.scope)] : tags;
 }

@@ -1,7 +1,7 @@
 import type { Fields } from '../../exchange/message/fields.js';
 import { cacheControlOf } from './cache-control.js';
 import { type Directives, fieldNamesOf, secondsOf } from './directives.js';
-import { type ArrivedResponse, type FreshnessRules, lifetimeOf } from './lifetime.js';
+import { type ArrivedResponse, type FreshnessRules, lifetimeOf, takesDefaultLifetime } from './lifetime.js';
 
 /** The caching rules for a response, determined once when it arrives. Durations are in ms. */
 export interface StoringTerms {
@@ -55,11 +55,12 @@ export function assess(
   const refusal = refusalOf(response, directives, withheld) ?? authorizationRefusal(directives, authorized);
   if (refusal !== undefined) return { refusal };
   const statusTtl = rules.statusTtls?.[status] ?? rules.negativeTtls.get(status);
-  const lifetimeMs = statusTtl ?? lifetimeOf(response, control, rules) ?? 0;
+  const given = statusTtl ?? lifetimeOf(response, control, rules);
+  const lifetimeMs = given ?? 0;
   const alwaysValidate = isBare(directives, 'no-cache');
   // A response with neither a freshness lifetime nor a validator could never be reused.
   if ((lifetimeMs === 0 || alwaysValidate) && !hasValidator(fields))
-    return { refusal: alwaysValidate ? 'no-cache' : 'no-lifetime' };
+    return { refusal: alwaysValidate ? 'no-cache' : lifetimeRefusal(status, given) };
   return {
     lifetimeMs,
     alwaysValidate,
@@ -67,6 +68,13 @@ export function assess(
     withheld,
     ...staleTerms(directives),
   };
+}
+
+/** Each reason has another fix: `defaultTTL` changes neither a lifetime of zero nor a temporary redirect. */
+function lifetimeRefusal(status: number, givenMs: number | undefined): string {
+  if (status >= 400) return 'no-lifetime';
+  if (givenMs !== undefined) return 'zero-lifetime';
+  return takesDefaultLifetime(status) ? 'no-lifetime' : 'temporary-status';
 }
 
 function staleTerms(

@@ -4,12 +4,11 @@ import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { SWALLOW, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
-import type { CacheRequest } from '../cache-request.js';
+import { type CacheRequest, storabilityOf } from '../cache-request.js';
 import { describeResponse } from '../admin/describe-response.js';
 import { ALONE, FAILED, type FlightOutcome, STORED } from '../flights/flight-table.js';
 import { receiveFields } from '../semantics/received-fields.js';
 import { renewedResponse } from '../fetch/renewed-response.js';
-import { assess } from '../semantics/storability.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -150,7 +149,7 @@ export class SliceTap implements ResponseTap {
     if (length > (request.plan.policy.maxObjectBytes ?? Infinity)) return undefined;
     const receivedAtMs = this.#now();
     // Slices are stored under the same rules as the whole response.
-    const terms = assess({ status: 200, fields, receivedAtMs }, request.authorized, request.plan.rules);
+    const terms = storabilityOf(request, { status: 200, fields, receivedAtMs });
     if ('refusal' in terms) {
       request.plan.record.recordRefusal(terms.refusal);
       return undefined;

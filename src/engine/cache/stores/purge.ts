@@ -1,4 +1,5 @@
 import { currentAge, type StoredResponse } from '../stored-response.js';
+import { matchesPattern } from './purge-pattern.js';
 
 /** A request to remove stored responses. It covers those that arrived up to `atMs`, in ms since the Unix epoch. */
 export type Purge = {
@@ -7,6 +8,13 @@ export type Purge = {
   readonly isSoft: boolean;
   /** Restricts the purge to responses fetched by routes of this namespace. If absent, all namespaces are covered. */
   readonly namespace?: string;
+  /**
+   * Restricts the purge to responses with the {@link scopeTag} of this scope. Earlier versions ignore this field and
+   * `pattern`, and so purge more, never less.
+   */
+  readonly scope?: string;
+  /** Restricts the purge to responses whose path and query match this regular expression. */
+  readonly pattern?: string;
 } & PurgeTarget;
 
 export type PurgeTarget =
@@ -16,9 +24,27 @@ export type PurgeTarget =
 /** The parts of a response that purges match against. */
 export type Purgeable = Pick<StoredResponse, 'uri' | 'arrivedAtMs' | 'tags' | 'namespace'>;
 
-export function isMeant({ uri, arrivedAtMs, tags, namespace }: Purgeable, purge: Purge): boolean {
+const SCOPE_PREFIX = 'policy ';
+
+/** The tag that marks the responses of a policy with PURGE requests. No backend can send it, because it has a space. */
+export function scopeTag(scope: string): string {
+  return SCOPE_PREFIX + scope;
+}
+
+/** Returns undefined for any other tag. */
+export function scopeOfTag(tag: string): string | undefined {
+  return tag.startsWith(SCOPE_PREFIX) ? tag.slice(SCOPE_PREFIX.length) : undefined;
+}
+
+export function isMeant(response: Purgeable, purge: Purge): boolean {
+  const { uri, arrivedAtMs, tags, namespace } = response;
   if (arrivedAtMs > purge.atMs) return false;
   if (purge.namespace !== undefined && purge.namespace !== namespace) return false;
+  if (purge.scope !== undefined && !tags.includes(scopeTag(purge.scope))) return false;
+  return isTarget(response, purge) && (purge.pattern === undefined || matchesPattern(purge.pattern, uri));
+}
+
+function isTarget({ uri, tags }: Purgeable, purge: PurgeTarget): boolean {
   switch (purge.by) {
     case 'uri':
       return uri === purge.value;

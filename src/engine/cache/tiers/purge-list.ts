@@ -1,6 +1,6 @@
 import type { StoredResponse } from '../stored-response.js';
 import { ObjectSets } from '../stores/object-sets.js';
-import { expiredAt, isMeant, type Purge } from '../stores/purge.js';
+import { expiredAt, isMeant, type Purge, scopeOfTag } from '../stores/purge.js';
 
 const MAX_PURGES = 20_000;
 /** The limit for all remembered URLs together. */
@@ -56,8 +56,9 @@ export class PurgeList {
 
   *#candidates({ uri, tags, namespace }: StoredResponse): Generator<Purge> {
     const target = { by: 'uri', value: uri } as const;
+    const scopes = tags.flatMap((tag) => scopeOfTag(tag) ?? []).map((scope) => ({ scope }));
     for (const isSoft of [false, true]) {
-      for (const limits of [{}, { namespace }]) {
+      for (const limits of [{}, { namespace }, ...scopes]) {
         const purge = this.#uris.get(nameOf({ ...target, ...limits, isSoft, atMs: 0 }));
         if (purge) yield purge;
       }
@@ -92,5 +93,7 @@ function nameOf(purge: Purge): string {
     purge.by === 'everything' ? null : purge.value,
     purge.namespace ?? null,
     purge.isSoft,
+    purge.scope,
+    purge.pattern,
   ]);
 }

@@ -1,5 +1,6 @@
 import type { Compression, ContentCoding } from '../../../shared/ir/http.js';
 import type { RequestHead } from './heads.js';
+import { signedHeadersOf } from './request-signature.js';
 
 /**
  * The offered codings that a client accepts by its Accept-Encoding (RFC 9110 §12.5.3), in its order of
@@ -22,8 +23,11 @@ const MAX_CHOICES = 64;
 const LONGEST_KEPT = 128;
 
 /** The coding in which a request gets a compressible response. */
-export function codingFor(compression: Compression, { fields }: RequestHead): ContentCoding | undefined {
+export function codingFor(compression: Compression, request: RequestHead): ContentCoding | undefined {
+  const { fields } = request;
   if (!fields.has('accept-encoding')) return undefined;
+  // Clients of object stores take Content-Encoding for a property of the object, and save the compressed bytes.
+  if (signedHeadersOf(request)) return undefined;
   const lines = fields.getAll('accept-encoding');
   const header = lines.length === 1 ? (lines[0] ?? '') : lines.join();
   let known = choices.get(compression);

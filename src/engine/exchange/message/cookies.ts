@@ -41,3 +41,8 @@ function nameOf(pair: string): string {
 function valueOf(pair: string): string {
   return pair.slice(pair.indexOf('=') + 1).trimStart();
 }
+
+export function cookieNameOf(pair: string): string {
+  const at = pair.indexOf('=');
+  return at < 0 ? pair : pair.slice(0, at).trim();
+}

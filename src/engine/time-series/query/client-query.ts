@@ -8,6 +8,7 @@ import { SERIES_KEY_PREFIX } from '../../cache/stores/series-key.js';
 import { TextMemo } from '../text-memo.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
+import { withScopeTag } from '../../cache/semantics/response-tags.js';
 
 /** A client's query, and the scope in which its response may be shared. */
 export interface ClientQuery {
@@ -29,6 +30,8 @@ export interface SeriesIdentity {
   readonly uri: string;
   /** The namespace of the route that received the query. */
   readonly namespace: string;
+  /** For purges. */
+  readonly tags?: readonly string[];
   /** How long a point may be used, in ms. */
   readonly ttlMs: number;
 }
@@ -45,7 +48,7 @@ export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query
   const key = digests.get([...owner, query, tenant].map(keyPart).join(''), digestOf);
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;
-  return { store, key, uri, namespace: plan.namespace, ttlMs };
+  return { store, key, uri, namespace: plan.namespace, tags: withScopeTag([], plan.policy), ttlMs };
 }
 
 function digestOf(text: string): string {

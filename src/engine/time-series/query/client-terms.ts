@@ -1,6 +1,7 @@
 import type { CachePlan } from '../../cache/cache-plan.js';
 import { NO_TERMS, requestTermsOf } from '../../cache/semantics/request-terms.js';
 import type { Exchange } from '../../exchange/exchange.js';
+import { signedHeadersOf } from '../../exchange/message/request-signature.js';
 
 export interface ClientTerms {
   /** Forces a fetch from the backend. */
@@ -12,11 +13,25 @@ export interface ClientTerms {
 const PLAIN: ClientTerms = { isReload: false, refusal: undefined };
 
 /** The cache directives of a request, independent of its query. */
-export function clientTermsOf(exchange: Exchange, { bypass, reloads }: CachePlan): ClientTerms {
-  const { fields } = exchange.request;
-  if (bypass?.concerns(fields) === true) return { ...PLAIN, refusal: 'policy' };
+export function clientTermsOf(exchange: Exchange, plan: CachePlan): ClientTerms {
+  const [{ fields }, { reloads }] = [exchange.request, plan];
+  const refusal = bypassOf(exchange, plan);
+  if (refusal !== undefined) return { ...PLAIN, refusal };
   const terms = reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(fields);
   if (terms === NO_TERMS) return PLAIN;
   if (terms.noStore) return { ...PLAIN, refusal: 'no-store' };
   return { isReload: terms.noCache || terms.maxAgeMs === 0, refusal: undefined };
+}
+
+/** Returns why the request bypasses the store. Otherwise it removes what the policy strips. */
+function bypassOf(
+  { request, cacheDirectives: directives }: Exchange,
+  { bypass, stripper }: CachePlan,
+): string | undefined {
+  if (bypass?.concerns(request.fields) === true) return 'policy';
+  // Series are assembled from several responses, so only the plain policy can apply to them.
+  if (directives && (directives.mode !== 'use' || directives.key !== '' || directives.hasConditions))
+    return 'snippet';
+  // Fetching only the missing points changes the query, which a signature covers.
+  return signedHeadersOf(request) || stripper?.apply(request) === false ? 'signed' : undefined;
 }

@@ -32,6 +32,7 @@ export interface RouteAdvice {
 }
 
 export interface Savings {
+  /** Includes responses that are served after revalidation. `requests` does not. */
   readonly hitRatio: number;
   readonly requests: number;
   readonly bytes: number;
@@ -42,7 +43,7 @@ export interface Obstacle {
   readonly obstacle: string;
   /** Of the route's requests. */
   readonly share: number;
-  /** The setting in the policy that overcomes it, and by how much the hit ratio would be lower without it. */
+  /** The setting in the policy that overcomes it, and the share of all requests that it keeps from the backend. */
   readonly remedy?: string;
   readonly gain?: number;
   /** Why the usual remedy is not suggested. */

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { passwordOf } from '../../../support/access/access-fixture.js';
@@ -38,6 +39,12 @@ function firstForNobody(request: IncomingMessage, response: ServerResponse): voi
 async function fetchesForTwo(visitor: Visitor): Promise<number> {
   await Promise.all([visitor.sendRequest(), visitor.sendRequest()]);
   return visitor.fetches;
+}
+
+async function afterPurge(visitor: Visitor, headers: Record<string, string>): Promise<string> {
+  await visitor.sendRequest();
+  const { status } = await visitor.sendRequest('/', { method: 'PURGE', headers });
+  return `${status} ${await visitor.results(['/'])}`;
 }
 
 const byParameter = (visitor: Visitor): Promise<string> =>
@@ -98,6 +105,43 @@ export const CACHING_FIELDS: FieldRows = {
     look: (visitor) => visitor.results(['/?a=1&b=2'], ['/?b=2&a=1']),
     sees: 'kmiss hit',
     otherwise: 'kmiss kmiss',
+  },
+  'strip.query': {
+    policy: 'strip: {query: ["utm_*"]}',
+    look: async (visitor) => [await byParameter(visitor), visitor.backends[0]?.requests[0]?.url],
+    sees: ['kmiss hit kmiss hit', '/?page=1'],
+    otherwise: ['kmiss kmiss kmiss hit', '/?page=1&utm_source=a'],
+  },
+  'strip.cookies': {
+    policy: 'strip: {cookies: ["_ga_*"]}',
+    look: async (visitor) => {
+      await visitor.sendRequest('/', { headers: { cookie: '_ga_1=a; theme=dark' } });
+      return visitor.backends[0]?.requests[0]?.headers.cookie;
+    },
+    sees: 'theme=dark',
+    otherwise: '_ga_1=a; theme=dark',
+  },
+  'bypass.exceptCookies': {
+    policy: 'bypass: {cookies: ["*"], exceptCookies: [consent]}',
+    instead: 'bypass: {cookies: ["*"]}',
+    look: (visitor) =>
+      visitor.results(['/'], ['/', { cookie: 'consent=1' }], ['/', { cookie: 'consent=1; id=2' }]),
+    sees: 'kmiss hit proxy-only',
+    otherwise: 'kmiss proxy-only proxy-only',
+  },
+  'invalidation.purgeRequests.allowFrom': {
+    policy: 'invalidation: {purgeRequests: {allowFrom: [127.0.0.0/8]}}',
+    instead: 'invalidation: {purgeRequests: {allowFrom: [192.0.2.0/24]}}',
+    look: (visitor) => afterPurge(visitor, {}),
+    sees: '200 kmiss',
+    otherwise: '403 hit',
+  },
+  'invalidation.purgeRequests.tokenSHA256': {
+    policy: `invalidation: {purgeRequests: {tokenSHA256: ["${hash('sha256', 'right')}"]}}`,
+    instead: `invalidation: {purgeRequests: {tokenSHA256: ["${hash('sha256', 'other')}"]}}`,
+    look: (visitor) => afterPurge(visitor, { 'x-purge-token': 'right' }),
+    sees: '200 kmiss',
+    otherwise: '403 hit',
   },
   cacheKeyParams: {
     policy: 'cacheKeyParams: [page]',

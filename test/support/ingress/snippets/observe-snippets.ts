@@ -9,10 +9,10 @@ export type Observations = Readonly<Record<string, Readonly<Record<string, unkno
 
 /** Headers that the gateway or ingress-nginx add by themselves. */
 const OWN = /^x-(forwarded-|real-ip|request-id|scheme|status)/;
-const COMPARED = /^(x-.*|location|set-cookie|cache-control|content-type|expires|etag)$/;
+const COMPARED = /^(x-(?!accel-|trickster-).*|location|set-cookie|cache-control|content-type|expires|etag)$/;
 const PAGE = ['<html><head></HE', 'AD><body>word, Wo', 'rd and w', 'ord</head>wor'];
 
-/** Responds with the target and the `X-` headers of the request. */
+/** Responds with the target and the `X-` headers of the request. `X-Reply: name=value` adds a response header. */
 export function snippetBackend({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
   response.writeHead(Number(headers['x-status'] ?? 200), {
     'content-type': url.endsWith('.json') ? 'application/json' : 'text/html',
@@ -20,6 +20,7 @@ export function snippetBackend({ url = '', headers }: IncomingMessage, response:
     'x-backend': 'old',
     'x-other': 'first',
     'x-powered-by': 'test',
+    ...Object.fromEntries(new URLSearchParams(String(headers['x-reply'] ?? ''))),
     ...(url === '/cookies' && {
       'set-cookie': ['session=1; Path=/app; SameSite=Lax', 'theme=2; Secure', 'x=3'],
     }),

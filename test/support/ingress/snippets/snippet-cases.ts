@@ -1,3 +1,5 @@
+import { CACHE_CASES } from './snippet-cache-cases.js';
+
 /** Directives, and requests to send both to nginx and to the gateway. */
 export interface SnippetCase {
   readonly http?: string;
@@ -10,6 +12,7 @@ export interface SnippetCase {
 }
 
 export const SNIPPET_CASES: Readonly<Record<string, SnippetCase>> = {
+  ...CACHE_CASES,
   'location-order': {
     server: String.raw`
       location = /a { return 200 exact; }

@@ -17,7 +17,15 @@ const SAMPLE: TrafficSample = {
   trackingNames: 0,
   client: 0,
   hasCookie: false,
-  credential: '',
+  analyticsCookies: 0,
+  credentials: '',
+  customHeaders: '',
+  customValues: 0,
+  tenant: 0,
+  inheritedField: '',
+  isPublic: false,
+  isDenied: false,
+  hasValidator: false,
   isIdentified: false,
   isReload: false,
   provider: undefined,
@@ -70,6 +78,43 @@ describe('cache advice', () => {
       bytes: 40_000,
       backendMs: 20,
     });
+  });
+
+  it('counts a revalidation as a hit, as the cache command does, but not as a saved request', () => {
+    const traffic = trafficOf(
+      [1, 1, 1, 2].map((digest, atMs) => ({ ...SAMPLE, atMs, digest, lifetimeMs: 0, hasValidator: true })),
+    );
+    expect(predict(traffic, {}, 2 ** 20)).to.deep.equal({
+      hitRatio: 0.5,
+      requests: 0,
+      bytes: 40_000,
+      backendMs: 0,
+    });
+  });
+
+  it('finds a backend that denies clients by their address, for objects and for time series', () => {
+    for (const provider of [undefined, 'prometheus'] as const) {
+      const denied = { ...SAMPLE, provider, client: 1, isDenied: true, refusal: 'status' };
+      const scenario = { keysByTenant: provider !== undefined };
+      expect(sharingRisk(trafficOf([{ ...SAMPLE, provider }, denied]), scenario)).to.contain(
+        'denies some clients',
+      );
+      expect(
+        sharingRisk(
+          trafficOf([
+            { ...SAMPLE, provider },
+            { ...denied, tenant: 1, customValues: 1 },
+          ]),
+          scenario,
+        ),
+      ).to.equal(undefined);
+    }
+  });
+
+  it('suggests nothing that an inherited policy would make unsafe', () => {
+    expect(sharingRisk(trafficOf([{ ...SAMPLE, inheritedField: 'key.query' }]), {})).to.contain(
+      'inherits key.query',
+    );
   });
 
   const riskOf = (digests: string) =>

@@ -37,11 +37,11 @@ function isMessage(given: unknown): given is PurgeMessage {
 
 function isPurge(given: unknown): boolean {
   if (!isRecord(given)) return false;
-  const { by, value, atMs, isSoft, namespace } = given;
+  const { by, value, atMs, isSoft, namespace, scope, pattern } = given;
   return (
     typeof atMs === 'number' &&
     typeof isSoft === 'boolean' &&
-    isOptionalText(namespace) &&
+    [namespace, scope, pattern].every(isOptionalText) &&
     (by === 'everything' ||
       (['uri', 'prefix', 'host', 'tag'].includes(String(by)) && typeof value === 'string'))
   );

@@ -124,7 +124,16 @@ export class PurgeStream {
 
 function nameOf({ from, digest, purge }: PurgeMessage): string {
   const value = digest ?? (purge.by === 'everything' ? null : purge.value);
-  return JSON.stringify([from, purge.by, value, purge.namespace, purge.isSoft, purge.atMs]);
+  return JSON.stringify([
+    from,
+    purge.by,
+    value,
+    purge.namespace,
+    purge.scope,
+    purge.pattern,
+    purge.isSoft,
+    purge.atMs,
+  ]);
 }
 
 /** Stream IDs are `<milliseconds>-<sequence>`. */

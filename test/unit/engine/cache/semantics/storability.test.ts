@@ -48,8 +48,8 @@ describe('assess', () => {
     { name: '304', flat: cc('max-age=60'), status: 304, word: 'status' },
     { name: '103', flat: cc('max-age=60'), status: 103, word: 'status' },
     { name: 'nothing to be fresh by', flat: [], word: 'no-lifetime' },
-    { name: 'max-age=0 without a validator', flat: cc('max-age=0'), word: 'no-lifetime' },
-    { name: 'Expires: 0', flat: ['expires', '0'], word: 'no-lifetime' },
+    { name: 'max-age=0 without a validator', flat: cc('max-age=0'), word: 'zero-lifetime' },
+    { name: 'Expires: 0', flat: ['expires', '0'], word: 'zero-lifetime' },
     { name: 'Authorization', flat: cc('max-age=60'), authorized: true, word: 'authorization' },
     {
       name: 'must-understand of an unknown status',
@@ -76,7 +76,7 @@ describe('assess', () => {
       flat: ['x', 'y'],
       status: 202,
       rules: { heuristicPercent: 10, defaultTtlMs: 5_000 },
-      word: 'no-lifetime',
+      word: 'temporary-status',
     },
     {
       name: 'a negative answer that is private',

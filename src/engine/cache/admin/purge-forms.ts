@@ -1,0 +1,77 @@
+/**
+ * Reads PURGE and BAN requests. HTTP does not define them, so this follows what CMS plugins send to Varnish and nginx.
+ */
+import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import { patternProblem } from '../stores/purge-pattern.js';
+
+export interface PurgeMessage {
+  readonly method: string;
+  /** As `cacheUriOf` spells it. */
+  readonly uri: string;
+  /** The path and query as they were sent. */
+  readonly target: string;
+  readonly fields: Fields;
+}
+
+const TAG_HEADERS =
+  `cache-tag cache-tags purge-cache-tags surrogate-key x-cache-tags x-cache-tags-pattern xkey
+  xkey-purge xkey-softpurge`.split(/\s+/);
+const METHOD_HEADERS = ['x-purge-method', 'x-vc-purge-method'];
+const PATTERN_HEADERS = ['x-url', 'x-ban-url'];
+const SOFT_HEADERS = ['fastly-soft-purge', 'xkey-softpurge'];
+const MAX_TAGS = 1024;
+const MAX_PATTERN_LENGTH = 1024;
+
+/** For Varnish, a list of tags is a regular expression, so clients put these around the tags. */
+const TAG_DELIMITERS = /\((?:\?:)?\^\|(?:,|\\s| )\)|\((?:\?:)?(?:,|\\s| )\|\$\)|\(,\.\+\)\?\$|\\b/g;
+const MATCHES_ALL = /^\^?\/?(\(?\.\*\)?\$?)?$/;
+
+const NOTHING: PurgeRequest = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
+
+/** Returns what to purge, or what is wrong with the request. `tagHeaders` are further headers that list tags. */
+export function readPurge(message: PurgeMessage, tagHeaders: readonly string[]): PurgeRequest | string {
+  const { fields } = message;
+  const tagLines = [...new Set([...TAG_HEADERS, ...tagHeaders])].flatMap((name) => fields.getAll(name));
+  const selection = tagLines.length > 0 ? byTags(tagLines.join(' ')) : byUrl(message);
+  if (typeof selection === 'string') return selection;
+  return { ...NOTHING, ...selection, soft: SOFT_HEADERS.some((name) => fields.has(name)) };
+}
+
+type Selection = Partial<PurgeRequest> | string;
+
+function byTags(text: string): Selection {
+  if (text === '.*' || text === '.+') return { everything: true };
+  const listed = text
+    .replaceAll(TAG_DELIMITERS, ' ')
+    .split(/[ \t,|()]+/)
+    .filter((tag) => tag !== '');
+  if (listed.length === 0) return 'the tag header is empty';
+  if (listed.length > MAX_TAGS) return `a request can purge at most ${MAX_TAGS} tags`;
+  if (listed.some((tag) => /\.[*+]|^\^|\$$/.test(tag)))
+    return 'tags must be listed, not matched by a regular expression';
+  return { tags: [...new Set(listed.map((tag) => tag.replaceAll(/\\(.)/g, '$1')))] };
+}
+
+function byUrl({ method, uri, target, fields }: PurgeMessage): Selection {
+  const valuesOf = (names: readonly string[]): readonly string[] =>
+    names.flatMap((name) => fields.getAll(name));
+  const [given] = method === 'BAN' ? valuesOf(PATTERN_HEADERS) : [];
+  const kind = valuesOf(METHOD_HEADERS)[0]?.toLowerCase();
+  if (kind === 'tags') return 'a purge by tags needs a header such as X-Cache-Tags';
+  const host = uri.split('/', 3)[2] ?? '';
+  // `X-Host` is a pattern too. Purging on all hosts of the policy covers whatever it matches.
+  if (method === 'BAN') return byPattern(given ?? target, fields.has('x-host') ? undefined : host);
+  if (kind === 'regex' || target.endsWith('.*')) return byPattern(target, host);
+  return target.endsWith('*') ? { prefixes: [uri.slice(0, -1)] } : { urls: [uri] };
+}
+
+function byPattern(pattern: string, host: string | undefined): Selection {
+  const where = host === undefined ? { everything: true } : { hosts: [host] };
+  if (MATCHES_ALL.test(pattern)) return where;
+  const problem =
+    pattern.length > MAX_PATTERN_LENGTH
+      ? `it is longer than ${MAX_PATTERN_LENGTH} characters`
+      : patternProblem(pattern);
+  return problem === undefined ? { ...where, pattern } : `the regular expression cannot be used: ${problem}`;
+}

@@ -1,0 +1,136 @@
+/** Responds to PURGE and BAN requests on the routes of a policy with `invalidation.purgeRequests`. */
+import { hash, randomUUID } from 'node:crypto';
+
+import type { CachePolicy, PurgeAccess } from '../../../shared/ir/cache-policy.js';
+import { describePurge, type PurgeRequest } from '../../../shared/ir/purge-request.js';
+import type { Logger } from '../../../shared/telemetry/logger.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import { TrustedProxies } from '../../exchange/client/trusted-proxies.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { FieldList } from '../../exchange/message/fields.js';
+import { PlainResponseHead } from '../../exchange/message/heads.js';
+import { type MessageBus, Topic } from '../../threads/message-bus.js';
+import { cacheUriOf } from '../keys/cache-keys.js';
+import { readPurge } from './purge-forms.js';
+
+/** What came of passing a purge to the other replicas. */
+export interface ReplicaOutcome {
+  /** The replicas that have purged, without this one, and the responses that they removed. */
+  readonly replicas: number;
+  readonly objects: number;
+  /** Why some replica may still serve the responses; empty if all were reached. */
+  readonly problems: readonly string[];
+}
+
+/** The main thread announces that this process is one of several replicas, and relays purges to the others. */
+export const RELAYS_PURGES = new Topic<true>('relays purges', { keepsLast: true });
+export const PURGE_TO_RELAY = new Topic<{ readonly id: string; readonly request: PurgeRequest }>(
+  'purge to relay',
+);
+export const PURGE_RELAYED = new Topic<{ readonly id: string; readonly outcome: ReplicaOutcome }>(
+  'purge relayed',
+);
+
+interface PurgeServices {
+  /** Resolves with the number of removed responses. */
+  readonly purge: (request: PurgeRequest) => Promise<number>;
+  /** Whether a cache has a tier that delivers its purges to all replicas. */
+  readonly isShared: (cacheName: string) => boolean;
+  readonly bus: MessageBus;
+  readonly logger: Logger;
+}
+
+const TOKEN_HEADERS = ['x-purge-token', 'x-vc-purge-key'];
+/** For each policy and worker. */
+const MAX_RUNNING = 64;
+const ALONE: ReplicaOutcome = { replicas: 0, objects: 0, problems: [] };
+
+export class PurgeResponder {
+  readonly #services: PurgeServices;
+  readonly #states = new WeakMap<PurgeAccess, { readonly networks: TrustedProxies; running: number }>();
+  readonly #relayed = new Map<string, (outcome: ReplicaOutcome) => void>();
+  #hasReplicas = false;
+
+  constructor(services: PurgeServices) {
+    this.#services = services;
+    services.bus.subscribe(RELAYS_PURGES, () => (this.#hasReplicas = true));
+    services.bus.subscribe(PURGE_RELAYED, ({ id, outcome }) => {
+      this.#relayed.get(id)?.(outcome);
+      this.#relayed.delete(id);
+    });
+  }
+
+  /** Returns false if the request is no purge. */
+  takes(exchange: Exchange, policy: CachePolicy, access: PurgeAccess): boolean {
+    const { method, fields } = exchange.request;
+    if (method !== 'PURGE' && method !== 'BAN') return false;
+    const state = this.#states.get(access) ?? { networks: new TrustedProxies(access.allowFrom), running: 0 };
+    this.#states.set(access, state);
+    if (!state.networks.has(exchange.client.address) && !hasToken(exchange, access)) {
+      exchange.refuse(403, 'the client has neither an address nor a token of invalidation.purgeRequests');
+      return true;
+    }
+    const message = { method, uri: cacheUriOf(exchange), target: exchange.originalPath, fields };
+    const request = URL.canParse(message.uri)
+      ? readPurge(message, policy.tagHeaders ?? [])
+      : 'the URL is invalid';
+    if (typeof request === 'string') respond(exchange, 400, { complete: false, problems: [request] });
+    else if (state.running >= MAX_RUNNING) exchange.refuse(429, 'too many purges are in progress');
+    else {
+      state.running++;
+      void this.#purge(exchange, { ...request, scope: access.scope }, policy).finally(() => state.running--);
+    }
+    return true;
+  }
+
+  async #purge(exchange: Exchange, request: PurgeRequest, { cacheName }: CachePolicy): Promise<void> {
+    const { purge, isShared, logger } = this.#services;
+    const by = `${exchange.request.method} from ${exchange.client.address}`;
+    const [own, others] = await Promise.all([purge(request).catch(messageOf), this.#relay(request)]);
+    const problems =
+      typeof own === 'string' ? [own, ...others.problems] : isShared(cacheName) ? [] : others.problems;
+    const objects = (typeof own === 'string' ? 0 : own) + others.objects;
+    const facts = { by, policy: request.scope, purged: describePurge(request), objects };
+    if (problems.length === 0) logger.debug(facts, 'cache purged');
+    else logger.warn({ ...facts, problem: problems.join('; ') }, 'cache purge is incomplete');
+    const complete = problems.length === 0;
+    respond(exchange, complete ? 200 : 503, {
+      complete,
+      objects,
+      replicas: others.replicas + 1,
+      ...(!complete && { problems }),
+    });
+  }
+
+  /** The main thread always replies, within a time limit of its own. */
+  #relay(request: PurgeRequest): Promise<ReplicaOutcome> {
+    if (!this.#hasReplicas) return Promise.resolve(ALONE);
+    return new Promise((resolve) => {
+      const id = randomUUID();
+      this.#relayed.set(id, resolve);
+      this.#services.bus.publish(PURGE_TO_RELAY, { id, request });
+    });
+  }
+}
+
+/** Comparing digests reveals nothing about a token through timing. */
+function hasToken({ request: { fields } }: Exchange, { tokenDigests }: PurgeAccess): boolean {
+  const bearer = /^bearer +(\S+)$/i.exec(fields.get('authorization') ?? '')?.[1];
+  return [bearer, ...TOKEN_HEADERS.map((name) => fields.get(name))].some(
+    (token = '') => token !== '' && tokenDigests.includes(hash('sha256', Buffer.from(token, 'latin1'))),
+  );
+}
+
+function respond(exchange: Exchange, status: number, result: object): void {
+  if (exchange.closed) return;
+  const body = Buffer.from(`${JSON.stringify(result)}\n`);
+  const fields = [
+    'content-type',
+    'application/json',
+    'cache-control',
+    'no-store',
+    'content-length',
+    String(body.length),
+  ];
+  exchange.sendResponse(new PlainResponseHead(status, new FieldList(fields), body.length), body);
+}

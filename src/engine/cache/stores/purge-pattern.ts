@@ -1,0 +1,43 @@
+/** The regular expressions of purges. They are searched anywhere in a URL's path and query, as in a Varnish ban. */
+import { rejectHugePattern } from '../../../shared/formats/regex/pattern-size.js';
+import { compileWholeText, type WholeTextRegex } from '../../../shared/formats/regex/metered-regex.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import { cpuMeter } from '../../../shared/util/cpu-meter.js';
+
+const MAX_INSTRUCTIONS = 200;
+/** Matching holds the lock of the store. A URL for which it could take more steps is purged without a check. */
+const MAX_STEPS = 40_000;
+const MAX_COMPILED = 512;
+
+const compiled = new Map<string, WholeTextRegex | string>();
+
+/** Returns the expression, or what is wrong with it. */
+function compile(pattern: string): WholeTextRegex | string {
+  let result = compiled.get(pattern);
+  if (result !== undefined) return result;
+  try {
+    rejectHugePattern(pattern);
+    const regex = compileWholeText(`.*(?:${pattern}).*`);
+    result =
+      regex.size > MAX_INSTRUCTIONS ? `it compiles to more than ${MAX_INSTRUCTIONS} instructions` : regex;
+  } catch (error) {
+    result = messageOf(error);
+  }
+  if (compiled.size >= MAX_COMPILED) compiled.clear();
+  compiled.set(pattern, result);
+  return result;
+}
+
+export function patternProblem(pattern: string): string | undefined {
+  const regex = compile(pattern);
+  return typeof regex === 'string' ? regex : undefined;
+}
+
+/** If in doubt, a URI matches: purging too much costs a fetch, and purging too little serves outdated content. */
+export function matchesPattern(pattern: string, uri: string): boolean {
+  const regex = compile(pattern);
+  const target = uri.slice(uri.indexOf('/', uri.indexOf('://') + 3));
+  if (typeof regex === 'string' || regex.size * target.length > MAX_STEPS) return true;
+  // Each URL has its own account, because the CPU limit of the request must not interrupt a purge.
+  return cpuMeter.run({ cpuMs: -Infinity }, () => regex.test(target));
+}
