@@ -4,6 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 
 import { SERIES_RANGE } from './backends.js';
 import { send, type Sending } from './send.js';
+import { Http3Client, requestFrame } from '../../../test/support/engine/http3-client.js';
 
 const UPLOAD = Buffer.alloc(200_000, 'x');
 const NOISE = Array.from({ length: 1_000 }, (_, i) => ((i * 2654435761) >>> 17).toString(2)).join('');
@@ -15,6 +16,8 @@ export class Attacks {
   readonly outcomes = new Map<string, Map<number | string, number>>();
   readonly #port: number;
   readonly #held: { destroy(): unknown }[] = [];
+  /** Requests that were sent over HTTP/3 to a backend that never responds. */
+  http3Requests = 0;
   #isStopped = false;
 
   constructor(port: number) {
@@ -44,6 +47,12 @@ export class Attacks {
     );
     this.#repeat(250, () => this.#send('nested query', 'clickhouse', { body: Buffer.from(NESTED_SQL) }));
     this.#repeat(1_000, () => this.#send('slow patterns', 'patterns', { path: `/${NOISE}` }));
+    this.#repeat(2_000, () =>
+      this.#send('slow snippet pattern', 'snippets', { headers: { 'x-text': `b${'a'.repeat(60_000)}` } }),
+    );
+    this.#repeat(2_000, () =>
+      this.#send('slow snippet variables', 'snippets', { path: `/?slow=1${'&a'.repeat(7_000)}` }),
+    );
     this.#repeat(20, (n) =>
       this.#send('wrong passwords', 'private', {
         headers: { authorization: `Basic ${btoa(`admin:${n}`)}` },
@@ -57,7 +66,8 @@ export class Attacks {
   }
 
   /** Uploads that stall at a backend that never responds. They get the team throttled, which blunts its other attacks. */
-  takeDescriptors(): void {
+  takeDescriptors(http3Port: number): void {
+    this.#repeat(500, () => this.#holdOverHttp3(http3Port).catch(() => undefined));
     const rest = `Content-Length: 100000\r\n\r\n${'x'.repeat(60_000)}`;
     this.#repeat(20, () => Array.from({ length: 6 }, () => this.#hold('PUT /', 'silent', rest)));
   }
@@ -88,6 +98,20 @@ export class Attacks {
     if (!line.includes('/large')) socket.resume();
     this.#held.push(socket);
     return socket.write(`${line} HTTP/1.1\r\nHost: ${route}.hostile.test\r\n${rest}`);
+  }
+
+  async #holdOverHttp3(port: number): Promise<void> {
+    const host = 'silent.hostile.test';
+    const client = await Http3Client.connect(port, { serverName: host });
+    this.#held.push({
+      destroy: () => {
+        client.close();
+      },
+    });
+    for (let i = 0; i < 90; i++) {
+      await client.open(requestFrame('/', { ':authority': host }), true);
+      this.http3Requests++;
+    }
   }
 
   #unreadRanges(): void {

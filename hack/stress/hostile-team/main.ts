@@ -73,9 +73,9 @@ function reportDefence(name: string, count: number): boolean {
 }
 
 async function choosePorts(): Promise<Ports> {
-  const [gateway = 0, management = 0, metrics = 0, redis = 0, own = 0, hostile = 0, silent = 0] =
-    await freePorts(7);
-  return { gateway, management, metrics, redis, victim: own, hostile, silent };
+  const [gateway = 0, management = 0, metrics = 0, redis = 0, own = 0, hostile = 0, silent = 0, secure = 0] =
+    await freePorts(8);
+  return { gateway, secure, management, metrics, redis, victim: own, hostile, silent };
 }
 
 async function main(): Promise<boolean[]> {
@@ -94,7 +94,7 @@ async function main(): Promise<boolean[]> {
   redisServer.kill('SIGSTOP');
   attacks.start();
   setTimeout(() => {
-    attacks.takeDescriptors();
+    attacks.takeDescriptors(ports.secure);
   }, SECONDS * 600);
   const attacked = await measure(victim, SECONDS);
   const liveness = await send(management, 'localhost', { path: '/trickster/ping', timeoutMs: 5_000 });
@@ -115,6 +115,8 @@ async function main(): Promise<boolean[]> {
       'idle connections closed',
       await metric('engine_descriptor_limit_closed_total{connection="idle"'),
     ),
+    reportDefence('requests held over HTTP/3', attacks.http3Requests),
+    reportDefence('snippets stopped with 503', attacks.outcomes.get('slow snippet pattern')?.get(503) ?? 0),
     reportDefence('loops ended with 508', attacks.outcomes.get('loop')?.get(508) ?? 0),
   ];
   attacks.stop();

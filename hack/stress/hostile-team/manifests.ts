@@ -1,7 +1,10 @@
 import { hashSync } from 'bcryptjs';
+import { selfSigned } from '../../../test/support/certificates.js';
 
 export interface Ports {
   readonly gateway: number;
+  /** HTTPS and HTTP/3. */
+  readonly secure: number;
   readonly management: number;
   readonly metrics: number;
   readonly redis: number;
@@ -87,6 +90,13 @@ function hostileObjects(ports: Ports): object[] {
     users(`admin:$2b$12${hashSync('right', 4).slice(6)}`),
     traffic('private', BASIC),
     route('patterns', ...slowPatterns),
+    route('snippets'),
+    traffic('snippets', {
+      nginx: {
+        httpSnippet: 'map $http_x_text $kind { "~.*a.{990}b" 1; }',
+        locationSnippet: `add_header X-Kind $kind; if ($arg_slow) { ${'set $a $arg_last; '.repeat(5_000)} }`,
+      },
+    }),
     route('mirrored', { filters: [mirrorTo('silent')] }),
     route('loop', { backendRefs: to('self') }),
     traffic('loop', { requestRewriter: ['Via', 'CDN-Loop'].map((name) => ['header', 'delete', name]) }),
@@ -102,6 +112,21 @@ export function manifests(ports: Ports): string {
     protocol: 'HTTP',
     allowedRoutes: { namespaces: { from: 'All' } },
   };
+  const secure = {
+    ...listener,
+    name: 'https',
+    port: ports.secure,
+    protocol: 'HTTPS',
+    tls: { certificateRefs: [{ name: 'tls' }] },
+  };
+  const { certificate, privateKey } = selfSigned(['*.hostile.test']);
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    type: 'kubernetes.io/tls',
+    metadata: { namespace: 'infra', name: 'tls' },
+    stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
+  };
   const shared = [
     {
       kind: 'GatewayClass',
@@ -110,8 +135,8 @@ export function manifests(ports: Ports): string {
     },
     {
       kind: 'Gateway',
-      metadata: { namespace: 'infra', name: 'edge' },
-      spec: { gatewayClassName: 'edge', listeners: [listener] },
+      metadata: { namespace: 'infra', name: 'edge', annotations: { 'trickstercache.org/http3': 'true' } },
+      spec: { gatewayClassName: 'edge', listeners: [listener, secure] },
     },
   ].map((object) => ({ apiVersion: `${GROUP}/v1`, ...object }));
   const pool = {
@@ -120,7 +145,7 @@ export function manifests(ports: Ports): string {
     metadata: { name: 'loopback' },
     spec: { addresses: ['127.0.0.1'] },
   };
-  return [pool, ...shared, ...victimObjects(ports), ...hostileObjects(ports)]
+  return [pool, secret, ...shared, ...victimObjects(ports), ...hostileObjects(ports)]
     .map((object) => JSON.stringify(object))
     .join('\n---\n');
 }

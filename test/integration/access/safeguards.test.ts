@@ -9,7 +9,7 @@ import {
   passwordOf,
   type FixtureResponse,
 } from '../../support/access/access-fixture.js';
-import { describeOverProtocols } from '../../support/client-protocols.js';
+import { type ClientProtocol, describeOverProtocols } from '../../support/client-protocols.js';
 import { until } from '../../support/until.js';
 
 const APP = { name: 'app', port: 80 };
@@ -70,9 +70,28 @@ const WAYS: Readonly<Record<string, Way>> = {
   'snippet-location': snippet(`location /in { proxy_pass http://upstream_balancer; ${COPY_PASSWORD} }`),
 };
 
+const LISTENER_FILTERS = {
+  requests: [
+    {
+      type: 'ExternalAuth',
+      externalAuth: { protocol: 'HTTP', backendRef: { name: 'login', port: 80 }, http: {} },
+    },
+  ],
+};
+
 describeOverProtocols('the safeguards of the pipeline', function (protocol) {
   this.timeout(60_000);
+  describe('without listener filters', () => {
+    testSafeguards(protocol, undefined);
+  });
+  describe('behind a listener filter', () => {
+    testSafeguards(protocol, LISTENER_FILTERS);
+  });
+});
+
+function testSafeguards(protocol: ClientProtocol, listenerFilters: object | undefined): void {
   const fixture = new AccessFixture(protocol);
+  fixture.listenerFilters = listenerFilters;
   const received: IncomingHttpHeaders[] = [];
 
   before(async () => {
@@ -154,4 +173,4 @@ describeOverProtocols('the safeguards of the pipeline', function (protocol) {
           expect(counted).to.have.length(name === 'rate-limit' ? 2 : 1);
         });
       });
-});
+}

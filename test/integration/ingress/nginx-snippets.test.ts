@@ -42,7 +42,7 @@ describe('snippets of ingress-nginx', function () {
   );
   const costly = snippet(
     'costly',
-    ...Array.from({ length: 30 }, () => `if ($http_x_long ~ ^${'b'.repeat(100)}) { return 204; }`),
+    ...Array.from({ length: 30 }, () => 'if ($http_x_long ~ ".*a.{990}b") { return 204; }'),
   );
   const certified = snippet('certified', 'if ($ssl_client_s_dn != "CN=root") { return 403; }');
   const splitting = snippet('splitting', 'return 302 https://other.test$uri;');
@@ -157,7 +157,9 @@ describe('snippets of ingress-nginx', function () {
   });
 
   it('limit the size of a variable and the work of regular expressions', async () => {
-    expect((await costly.sendRequest('/', { headers: { 'x-long': 'a'.repeat(8000) } })).status).to.equal(500);
+    expect(
+      (await costly.sendRequest('/', { headers: { 'x-long': `b${'a'.repeat(8000)}` } })).status,
+    ).to.equal(503);
     expect((await growing.sendRequest('/a')).status).to.equal(500);
   });
 

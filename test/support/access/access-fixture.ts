@@ -59,6 +59,8 @@ export class TestIssuer {
 export class AccessFixture {
   /** Issues the client certificates that `caFrom: { name: 'clients' }` verifies. */
   readonly authority = new TestAuthority();
+  /** The `filters` of both listeners. */
+  listenerFilters: object | undefined = undefined;
   readonly #objects: object[] = [];
   readonly #services: FixtureService[] = [];
   readonly #protocol: ClientProtocol;
@@ -182,7 +184,7 @@ export class AccessFixture {
         listeners: [
           { name: 'http', port: http, protocol: 'HTTP' },
           { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'server' }] } },
-        ],
+        ].map((listener) => ({ ...listener, filters: this.listenerFilters })),
         tls: { frontend: { default: { validation: { caCertificateRefs, mode: 'AllowInsecureFallback' } } } },
       },
     });
