@@ -76,8 +76,8 @@ export async function measureScenario(scenario: Scenario, effort: Effort): Promi
 }
 
 /** nginx writes a file for each miss. It gets a memory file system where one has room, so that no disk slows it down. */
-function parentDirectoryOf({ traffic }: Scenario): string {
-  if (traffic !== 'site') return BUILD;
+function parentDirectoryOf({ traffic, tier }: Scenario): string {
+  if (traffic !== 'site' || tier) return BUILD;
   const { bavail, bsize } = statfsSync(MEMORY_FILES);
   return bavail * bsize > 1e9 ? MEMORY_FILES : BUILD;
 }
@@ -103,6 +103,7 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
       hosts,
       workers,
       hasHttp3,
+      tier: scenario.tier,
     };
     contenders.set(name, await CONTENDERS[name](setup));
   }

@@ -36,6 +36,8 @@ export interface Scenario {
   /** Workers of each contender; 1 by default. Several workers run on both cores, beside the load. */
   readonly workers?: number;
   readonly hasHttp3?: boolean;
+  /** The second tier of a `site` cache. */
+  readonly tier?: 'filesystem';
   /** Of the certificate; `ec` unless said. */
   readonly keyType?: 'ec' | 'rsa';
   /** Where few requests fit into a second, V8 is still compiling after the usual warm-up. For all lanes. */

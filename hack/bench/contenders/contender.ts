@@ -27,6 +27,8 @@ export interface Setup {
   readonly workers?: number;
   /** The HTTPS port also serves HTTP/3. */
   readonly hasHttp3?: boolean;
+  /** A `site` cache also has 4 GiB on disk. */
+  readonly tier?: 'filesystem' | undefined;
 }
 
 export interface Contender {

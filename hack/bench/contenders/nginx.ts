@@ -123,7 +123,8 @@ ${virtualHosts(hosts, http)}`;
  * nginx enforces `max_size` lazily, and under this load its cache would grow by gigabytes. A key zone of 1 MB has room for
  * about 8,000 keys, which makes it evict at about 160 MB.
  */
-function siteServer({ directory, origin, certificate }: Setup, http: number, https: number): string {
+function siteServer({ directory, origin, certificate, tier }: Setup, http: number, https: number): string {
+  const size = tier ? 'levels=1:2 keys_zone=c:32m max_size=4g' : `keys_zone=c:1m max_size=${SITE_CACHE_MIB}m`;
   return `
   upstream origin { server 127.0.0.1:${origin}; keepalive 512; keepalive_requests 100000000; }
   proxy_http_version 1.1;
@@ -133,7 +134,7 @@ function siteServer({ directory, origin, certificate }: Setup, http: number, htt
   proxy_buffers 16 32k;
   proxy_buffer_size 32k;
   proxy_busy_buffers_size 64k;
-  proxy_cache_path ${directory}/cache keys_zone=c:1m max_size=${SITE_CACHE_MIB}m use_temp_path=off;
+  proxy_cache_path ${directory}/cache ${size} use_temp_path=off;
   gzip on;
   gzip_proxied any;
   gzip_vary on;

@@ -56,7 +56,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       kubernetes: { defaults: classDefaults(setup) },
       // A baseline may be a release that knows only the former name of the key.
       engine: { workers: setup.workers ?? 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
-      ...SETTINGS[setup.traffic],
+      ...(setup.tier ? diskCache(setup) : SETTINGS[setup.traffic]),
       mgmt: { listen_port: management },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'warn' },
@@ -89,6 +89,12 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup, certificate }));
     },
   };
+}
+
+function diskCache({ directory }: Setup): object {
+  const filesystem = { cache_path: path.join(directory, 'cache'), max_size_bytes: '4Gi' };
+  const memory = { max_size_bytes: `${SITE_CACHE_MIB}Mi` };
+  return { caches: { default: { provider: 'filesystem', memory, filesystem } } };
 }
 
 function classDefaults({ hasHttp3 }: Setup): object {

@@ -11,6 +11,7 @@ import { newConnection } from './new-connection.js';
 import { relays } from './relays.js';
 import { series } from './series.js';
 import { site } from './site.js';
+import { tiers } from './tiers.js';
 import { tlsHandshakes } from './tls-handshakes.js';
 import { tlsKeepAlive } from './tls.js';
 import { websocket } from './websocket.js';
@@ -21,6 +22,7 @@ export const SCENARIOS: readonly Scenario[] = [
   newConnection,
   ...cacheHits,
   ...site,
+  ...tiers,
   tlsKeepAlive,
   ...tlsHandshakes,
   ...http2,
