@@ -18,7 +18,10 @@ function fill(count: number, prefix: string, isSecure = false): NonNullable<Scen
       const pool = new Pool(origin, { connect: { rejectUnauthorized: false } });
       let next = 0;
       const client = async (): Promise<void> => {
-        while (next < 2 * count) await (await pool.request({ method: 'GET', path: `${prefix}${next++ % count}` })).body.arrayBuffer();
+        while (next < 2 * count)
+          await (
+            await pool.request({ method: 'GET', path: `${prefix}${next++ % count}` })
+          ).body.arrayBuffer();
       };
       await Promise.all(Array.from({ length: FILLING_CLIENTS }, client));
       await pool.close();
@@ -30,7 +33,10 @@ function fill(count: number, prefix: string, isSecure = false): NonNullable<Scen
 function spread(count: number, prefix: string, { connections = 32, isSecure = false } = {}): Lane['load'] {
   return ({ http, https, name }, seconds) => {
     const script = path.join(BUILD, `tiers-${name}.lua`);
-    writeFileSync(script, `function request() return wrk.format("GET", "${prefix}" .. math.random(0, ${count - 1})) end`);
+    writeFileSync(
+      script,
+      `function request() return wrk.format("GET", "${prefix}" .. math.random(0, ${count - 1})) end`,
+    );
     const url = isSecure ? `https://127.0.0.1:${https}` : `http://127.0.0.1:${http}`;
     return wrk({ url, connections, seconds, script });
   };
