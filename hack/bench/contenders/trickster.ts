@@ -56,7 +56,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       kubernetes: { defaults: classDefaults(setup) },
       // A baseline may be a release that knows only the former name of the key.
       engine: { workers: setup.workers ?? 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
-      ...(setup.tier ? diskCache(setup) : SETTINGS[setup.traffic]),
+      ...cacheSettings(setup),
       mgmt: { listen_port: management },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'warn' },
@@ -91,7 +91,8 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   };
 }
 
-function diskCache({ directory }: Setup): object {
+function cacheSettings({ directory, traffic, tier }: Setup): object | undefined {
+  if (!tier) return SETTINGS[traffic];
   const filesystem = { cache_path: path.join(directory, 'cache'), max_size_bytes: '4Gi' };
   const memory = { max_size_bytes: `${SITE_CACHE_MIB}Mi` };
   return { caches: { default: { provider: 'filesystem', memory, filesystem } } };
