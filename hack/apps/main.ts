@@ -2,6 +2,7 @@
 import { messageOf } from '../../src/shared/util/errors.js';
 import { Checklist } from '../testing/checklist.js';
 import { git } from './git.js';
+import { keycloak } from './keycloak.js';
 import { type Application, TestRun } from './support/test-run.js';
 import { uploads } from './uploads.js';
 import { mediawiki } from './mediawiki.js';
@@ -16,6 +17,7 @@ const APPLICATIONS: readonly Application[] = [
   wordpress,
   mediawiki,
   registry,
+  keycloak,
 ];
 
 function select(names: readonly string[]): readonly Application[] {
