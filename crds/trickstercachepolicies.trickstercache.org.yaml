@@ -62,6 +62,8 @@ spec:
               description: The policy's targets and settings. Omitted fields are inherited from policies on less specific
                 targets.
               x-kubernetes-validations:
+                - rule: has(self.targetRefs) || has(self.targetSelectors)
+                  message: targetRefs or targetSelectors is required
                 - rule: "!has(self.maxTTL) || !has(self.freshness) || !has(self.freshness.maxTTL)"
                   message: maxTTL and freshness.maxTTL are the same setting; set only one
                 - rule: "!has(self.collapsedForwarding) || !has(self.collapse) || !has(self.collapse.mode)"
@@ -114,6 +116,65 @@ spec:
                     required:
                       - kind
                       - name
+                targetSelectors:
+                  description: Selects targets in the policy's namespace by their labels. An entry with only a kind selects all
+                    objects of that kind.
+                  minItems: 1
+                  maxItems: 16
+                  x-kubernetes-list-type: atomic
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        description: The kind of the objects.
+                        type: string
+                        enum:
+                          - Gateway
+                          - HTTPRoute
+                          - Ingress
+                      matchLabels:
+                        description: Labels that an object must have.
+                        maxProperties: 64
+                        type: object
+                        additionalProperties:
+                          minLength: 0
+                          maxLength: 63
+                          pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                          type: string
+                      matchExpressions:
+                        description: Further requirements, as in a Kubernetes label selector.
+                        maxItems: 16
+                        x-kubernetes-list-type: atomic
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            key:
+                              minLength: 1
+                              maxLength: 317
+                              type: string
+                            operator:
+                              type: string
+                              enum:
+                                - In
+                                - NotIn
+                                - Exists
+                                - DoesNotExist
+                            values:
+                              maxItems: 64
+                              x-kubernetes-list-type: atomic
+                              type: array
+                              items:
+                                minLength: 0
+                                maxLength: 63
+                                pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                type: string
+                          required:
+                            - key
+                            - operator
+                    required:
+                      - kind
                 handler:
                   description: proxycache enables caching, and proxy disables it.
                   type: string
@@ -623,13 +684,54 @@ spec:
                 explain:
                   description: Adds the reason, the cache name and a digest of the key to X-Trickster-Result.
                   type: boolean
-              required:
-                - targetRefs
             status:
               type: object
               required:
                 - ancestors
               properties:
+                conditions:
+                  type: array
+                  maxItems: 8
+                  items:
+                    type: object
+                    required:
+                      - lastTransitionTime
+                      - message
+                      - reason
+                      - status
+                      - type
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 316
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                      reason:
+                        type: string
+                        maxLength: 1024
+                        minLength: 1
+                        pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      message:
+                        type: string
+                        maxLength: 32768
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  minimum: 0
                 ancestors:
                   type: array
                   maxItems: 16

@@ -53,12 +53,14 @@ spec:
               description: The policy's targets and settings. If several policies apply, all of their access controls are
                 enforced.
               x-kubernetes-validations:
-                - rule: self.targetRefs.all(t, t.kind != 'Service') || !(has(self.nginx) || has(self.ipACL) ||
-                    has(self.denyHeaders) || has(self.rateLimits) || has(self.requestBody) ||
-                    has(self.responseRate) || has(self.authentication) || has(self.errorPages) ||
+                - rule: has(self.targetRefs) || has(self.targetSelectors)
+                  message: targetRefs or targetSelectors is required
+                - rule: "!has(self.targetRefs) || self.targetRefs.all(t, t.kind != 'Service') || !(has(self.nginx) ||
+                    has(self.ipACL) || has(self.denyHeaders) || has(self.rateLimits) || has(self.requestBody)
+                    || has(self.responseRate) || has(self.authentication) || has(self.errorPages) ||
                     has(self.mirror) || has(self.answer) || has(self.requestRewriter) ||
                     has(self.responseRewriter) || has(self.compression) || has(self.redirects) ||
-                    has(self.telemetry))
+                    has(self.telemetry))"
                   message: a Service must not be the target of nginx, ipACL, denyHeaders, rateLimits, requestBody, responseRate,
                     authentication, errorPages, mirror, answer, requestRewriter, responseRewriter,
                     compression, redirects, telemetry
@@ -107,6 +109,67 @@ spec:
                     required:
                       - kind
                       - name
+                targetSelectors:
+                  description: Selects targets in the policy's namespace by their labels. An entry with only a kind selects all
+                    objects of that kind.
+                  minItems: 1
+                  maxItems: 16
+                  x-kubernetes-list-type: atomic
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      kind:
+                        description: The kind of the objects.
+                        type: string
+                        enum:
+                          - Gateway
+                          - ListenerSet
+                          - HTTPRoute
+                          - GRPCRoute
+                          - Ingress
+                      matchLabels:
+                        description: Labels that an object must have.
+                        maxProperties: 64
+                        type: object
+                        additionalProperties:
+                          minLength: 0
+                          maxLength: 63
+                          pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                          type: string
+                      matchExpressions:
+                        description: Further requirements, as in a Kubernetes label selector.
+                        maxItems: 16
+                        x-kubernetes-list-type: atomic
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            key:
+                              minLength: 1
+                              maxLength: 317
+                              type: string
+                            operator:
+                              type: string
+                              enum:
+                                - In
+                                - NotIn
+                                - Exists
+                                - DoesNotExist
+                            values:
+                              maxItems: 64
+                              x-kubernetes-list-type: atomic
+                              type: array
+                              items:
+                                minLength: 0
+                                maxLength: 63
+                                pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                type: string
+                          required:
+                            - key
+                            - operator
+                    required:
+                      - kind
                 nginx:
                   description: nginx snippets and other behavior of ingress-nginx. The migrate command writes this field.
                   type: object
@@ -1818,13 +1881,54 @@ spec:
                       minimum: 0
                       maximum: 100
                       type: integer
-              required:
-                - targetRefs
             status:
               type: object
               required:
                 - ancestors
               properties:
+                conditions:
+                  type: array
+                  maxItems: 8
+                  items:
+                    type: object
+                    required:
+                      - lastTransitionTime
+                      - message
+                      - reason
+                      - status
+                      - type
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 316
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                      reason:
+                        type: string
+                        maxLength: 1024
+                        minLength: 1
+                        pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      message:
+                        type: string
+                        maxLength: 32768
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  minimum: 0
                 ancestors:
                   type: array
                   maxItems: 16

@@ -50,29 +50,29 @@ rules:
       - backendtlspolicies.gateway.networking.k8s.io
       - xbackends.gateway.networking.x-k8s.io
     verbs: [get]
-  # Policies of other products: if one targets a route or Gateway that is served here, an Event warns that it is not
-  # enforced. Only the kinds listed here are checked.
+  # Policies of other implementations. A route whose access one of them restricts fails closed, and any other causes an
+  # Event. Only the kinds listed here are watched.
   - apiGroups: [gateway.envoyproxy.io]
     resources: [securitypolicies, clienttrafficpolicies, backendtrafficpolicies, envoyextensionpolicies]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [security.istio.io]
     resources: [authorizationpolicies, requestauthentications]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [kuadrant.io]
     resources: [authpolicies, ratelimitpolicies, tokenratelimitpolicies]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [gateway.nginx.org]
     resources: [clientsettingspolicies, ratelimitpolicies, snippetspolicies]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [gateway.kgateway.dev]
     resources: [trafficpolicies]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [networking.gke.io]
     resources: [gcpgatewaypolicies]
-    verbs: [list]
+    verbs: [list, watch]
   - apiGroups: [application-networking.k8s.aws]
     resources: [iamauthpolicies]
-    verbs: [list]
+    verbs: [list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

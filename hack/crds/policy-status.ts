@@ -33,6 +33,8 @@ export const policyStatus: OpenApiSchema = {
   type: 'object',
   required: ['ancestors'],
   properties: {
+    conditions,
+    observedGeneration: { type: 'integer', format: 'int64', minimum: 0 },
     ancestors: {
       type: 'array',
       maxItems: 16,

@@ -98,7 +98,7 @@ function boundaries(folders: Readonly<Record<string, Boundary>>): string {
 }
 
 function fields(settings: TProperties): string {
-  const schema: TSchema = Type.Omit(Type.Object(settings), ['targetRefs']);
+  const schema: TSchema = Type.Omit(Type.Object(settings), ['targetRefs', 'targetSelectors']);
   return table(
     ['Field', 'Value', 'Meaning'],
     fieldRows(schema).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),

@@ -3,6 +3,7 @@ import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rx
 
 import type { PassOutcome, Translate } from '../control-plane/aggregation/control-pass.js';
 import { registerOutcome } from '../control-plane/aggregation/outcome-metrics.js';
+import type { ClusterSnapshot } from '../control-plane/apis/cluster-snapshot.js';
 import { ManagementServer } from '../tools/management/management-server.js';
 import { overlayStoring } from '../control-plane/status/overlay-storing.js';
 import { Readiness } from '../tools/management/readiness.js';
@@ -150,6 +151,7 @@ export class GatewayProcess {
         accessControls$: watchControls(options$, container.get(TOKENS.Logger)),
         libraries: this.#libraries,
         translate: this.#createTranslate(),
+        readSecrets: (translated) => this.#readSecrets(translated),
         sources: resolvingExternalNames(
           environment.sources,
           options$.value.kubernetes,
@@ -333,8 +335,7 @@ export class GatewayProcess {
   }
 
   #publish(outcome: PassOutcome): void {
-    const { kubernetes, tls } = this.#options$.value;
-    const { sources } = this.#environment;
+    const { kubernetes } = this.#options$.value;
     this.#outcome = outcome;
     this.#certificates.update(outcome.configuration.certificates, this.#container.get(TOKENS.Clock).now());
     if (outcome.result) {
@@ -344,10 +345,24 @@ export class GatewayProcess {
     }
     this.#publishStatuses(outcome);
     this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
-    sources.requestSecrets(
-      this.#namedSecrets.of(outcome, kubernetes.controllerName, secretsOf(tls.defaultCertificate)),
-    );
+
     if (outcome.result) this.#onApplied(outcome);
+  }
+
+  async #readSecrets(
+    translated: Pick<PassOutcome, 'cluster' | 'statuses'>,
+  ): Promise<ClusterSnapshot['Secret'] | undefined> {
+    const { kubernetes, tls } = this.#options$.value;
+    const keys = this.#namedSecrets.of(
+      translated,
+      kubernetes.controllerName,
+      secretsOf(tls.defaultCertificate),
+    );
+    const secrets = await this.#environment.sources.requestSecrets(keys);
+    const known = translated.cluster.Secret;
+    return secrets !== known && [...keys].some((key) => secrets.has(key) && !known.has(key))
+      ? secrets
+      : undefined;
   }
 
   #findMissing(): readonly string[] {

@@ -1,5 +1,8 @@
 import { parseAllDocuments, stringify } from 'yaml';
 
+import { withForeignPolicies } from '../../src/control-plane/apis/cluster-snapshot.js';
+import { type ForeignPolicy, readForeignPolicy } from '../../src/control-plane/apis/foreign-policy.js';
+import { KINDS } from '../../src/control-plane/apis/kinds.js';
 import type { AnyObject } from '../../src/control-plane/apis/objects.js';
 import type { Condition } from '../../src/control-plane/apis/meta.js';
 import type { StatusAddress } from '../../src/control-plane/graph/addresses/address-outcome.js';
@@ -34,6 +37,7 @@ interface CaseOptions {
 export interface GoldenCase {
   readonly options: CaseOptions;
   readonly objects: readonly AnyObject[];
+  readonly foreignPolicies: readonly ForeignPolicy[];
 }
 
 export function readCase(text: string): GoldenCase {
@@ -44,8 +48,15 @@ export function readCase(text: string): GoldenCase {
   const raw = hasOptions ? rest : documents;
   return {
     options,
-    objects: raw.map((one) => objectFrom(withUid(one), options.invalid === true ? 'tolerant' : 'strict')),
+    foreignPolicies: raw.filter(isForeign).flatMap((one) => readForeignPolicy(one) ?? []),
+    objects: raw
+      .filter((one) => !isForeign(one))
+      .map((one) => objectFrom(withUid(one), options.invalid === true ? 'tolerant' : 'strict')),
   };
+}
+
+function isForeign({ kind }: Record<string, unknown>): boolean {
+  return KINDS.every((known) => known.kind !== kind);
 }
 
 /** What the API server fills in. */
@@ -53,7 +64,10 @@ function withUid(raw: Record<string, unknown>): Record<string, unknown> {
   return { ...raw, metadata: { generation: 1, ...(raw['metadata'] as object) } };
 }
 
-export function runCase({ options }: GoldenCase, objects: readonly AnyObject[]): Translation {
+export function runCase(
+  { options, foreignPolicies }: GoldenCase,
+  objects: readonly AnyObject[],
+): Translation {
   const settings = testSettings({
     defaults: { ...DEFAULT_CLASS_PARAMETERS, ...options.defaults },
     ...(options.nginxConfigMap !== undefined && {
@@ -65,7 +79,7 @@ export function runCase({ options }: GoldenCase, objects: readonly AnyObject[]):
   });
   const libraries = fakeLibraries({ lastGoodCertificate: (secret) => options.lastGood?.[secret] });
   const { published, ports } = options;
-  const input = testInput(clusterFrom(objects), {
+  const input = testInput(withForeignPolicies(clusterFrom(objects), foreignPolicies), {
     ...(published !== undefined && { publishedAddresses: published ?? undefined }),
     ...(ports && { publishedPorts: { service: 'infra/edge', ports } }),
   });

@@ -93,6 +93,7 @@ rules:
       - envoyextensionpolicies
     verbs:
       - list
+      - watch
   - apiGroups:
       - security.istio.io
     resources:
@@ -100,6 +101,7 @@ rules:
       - requestauthentications
     verbs:
       - list
+      - watch
   - apiGroups:
       - kuadrant.io
     resources:
@@ -108,6 +110,7 @@ rules:
       - tokenratelimitpolicies
     verbs:
       - list
+      - watch
   - apiGroups:
       - gateway.nginx.org
     resources:
@@ -116,21 +119,25 @@ rules:
       - snippetspolicies
     verbs:
       - list
+      - watch
   - apiGroups:
       - gateway.kgateway.dev
     resources:
       - trafficpolicies
     verbs:
       - list
+      - watch
   - apiGroups:
       - networking.gke.io
     resources:
       - gcpgatewaypolicies
     verbs:
       - list
+      - watch
   - apiGroups:
       - application-networking.k8s.aws
     resources:
       - iamauthpolicies
     verbs:
       - list
+      - watch

@@ -21,4 +21,26 @@ data:
   {{ $key }}: {{ include "trickster-gateway.text" $value | quote }}
   {{- end }}
   {{- end }}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata:
+  name: {{ .Values.gatewayClass.name }}-dedicated
+spec:
+  controllerName: {{ .Values.controllerName }}
+  parametersRef:
+    group: ''
+    kind: ConfigMap
+    namespace: {{ .Release.Namespace }}
+    name: {{ .Values.gatewayClass.name }}-dedicated-class
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Values.gatewayClass.name }}-dedicated-class
+data:
+  addressing: service
+  {{- range $key, $value := omit .Values.gatewayClass.parameters "addressing" }}
+  {{ $key }}: {{ $value | toString | quote }}
+  {{- end }}
 {{- end }}

@@ -1,13 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { EMPTY, map, type Observable, type Subscription, switchMap } from 'rxjs';
+import type { Observable } from 'rxjs';
 
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
-import { targetsOf } from '../../control-plane/files/target-refs.js';
 import type { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
-import { textAt } from '../../control-plane/kube/client/json.js';
 import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
 import { apiVersionOf } from '../../control-plane/kube/client/resource-path.js';
 import type { Discovery } from '../../control-plane/kube/discovery/discovery.js';
@@ -19,14 +17,6 @@ import {
   withoutElection,
 } from '../../control-plane/kube/election/leadership.js';
 import { EventRecorder } from '../../control-plane/kube/events/event-recorder.js';
-import {
-  foreignPolicies,
-  type ForeignPoliciesOptions,
-} from '../../control-plane/kube/watch/foreign-policies.js';
-import {
-  type ForeignPolicy,
-  foreignPolicyEvents,
-} from '../../control-plane/planning/foreign-policy-events.js';
 import { NO_REPORTS, type PurgeReports } from '../../control-plane/purges/purge-report.js';
 import { PurgeStatusWriter } from '../../control-plane/purges/purge-status-writer.js';
 import { replicaNames } from '../../control-plane/purges/replica-names.js';
@@ -37,7 +27,6 @@ import type { StatusMetrics } from '../../control-plane/status/status-metrics.js
 import { StatusWriter } from '../../control-plane/status/status-writer.js';
 import { tracedClient } from '../../control-plane/status/traced-client.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
-import { isRecord } from '../../shared/util/is-record.js';
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import type { OutcomeWriters } from './environment.js';
 
@@ -52,10 +41,6 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #infrastructure: InfrastructureWriter;
   /** Undefined where nothing is written. */
   readonly #purges: PurgeStatusWriter | undefined;
-  readonly #foreign$: Observable<readonly ForeignPolicy[]>;
-  #foreign: readonly ForeignPolicy[] = [];
-  #foreignSubscription: Subscription | undefined;
-  #outcome: PassOutcome | undefined;
 
   constructor(connection: ClusterConnection, { client, discovery, statuses }: ClusterAccess) {
     const { options, clock, logger, metrics, spanConsumer } = connection;
@@ -102,11 +87,6 @@ export class ClusterWriters implements OutcomeWriters {
           clock,
           logger: logger.child({ component: 'purges' }),
         });
-    this.#foreign$ = watchForeignPolicies(leadership$, {
-      client,
-      namespace: ownNamespace(loadKubeConfig(connection.input)),
-      logger: eventLogger,
-    });
   }
 
   get purges(): PurgeReports {
@@ -114,10 +94,9 @@ export class ClusterWriters implements OutcomeWriters {
   }
 
   publish(outcome: PassOutcome): void {
-    this.#outcome = outcome;
     this.#purges?.follow(outcome.cluster.CachePurge);
     this.#statuses.publish(outcome.statuses);
-    this.#publishEvents(outcome);
+    this.#patientEvents.publish(outcome.events, existsIn(outcome.cluster));
     this.#infrastructure.publish(outcome);
   }
 
@@ -127,17 +106,9 @@ export class ClusterWriters implements OutcomeWriters {
     this.#events.start();
     this.#purges?.start();
     this.#election.start();
-    this.#foreignSubscription = this.#foreign$.subscribe({
-      next: (policies) => {
-        this.#foreign = policies;
-        if (this.#outcome) this.#publishEvents(this.#outcome);
-      },
-      error: () => undefined, // it never fails
-    });
   }
 
   async stop(): Promise<void> {
-    this.#foreignSubscription?.unsubscribe();
     this.#infrastructure.stop();
     this.#patientEvents.stop();
     this.#events.stop();
@@ -145,11 +116,6 @@ export class ClusterWriters implements OutcomeWriters {
     this.#recorder.stop();
     await this.#statuses.stop();
     await this.#election.stop();
-  }
-
-  #publishEvents({ cluster, statuses, events }: PassOutcome): void {
-    const all = [...events, ...foreignPolicyEvents(this.#foreign, statuses)];
-    this.#patientEvents.publish(all, existsIn(cluster));
   }
 }
 
@@ -189,25 +155,4 @@ function statusMetrics(metrics: Metrics): StatusMetrics {
       metrics.increment('statusWriteConflicts', { kind });
     },
   };
-}
-
-/** Watches the policies of other products while this replica leads, because only the leader reports them. */
-export function watchForeignPolicies(
-  leadership$: Observable<Leadership>,
-  options: ForeignPoliciesOptions,
-): Observable<readonly ForeignPolicy[]> {
-  return leadership$.pipe(
-    switchMap(({ leading }) => (leading ? foreignPolicies(options) : EMPTY)),
-    map((objects) => objects.flatMap(toForeignPolicy)),
-  );
-}
-
-function toForeignPolicy(object: unknown): readonly ForeignPolicy[] {
-  if (!isRecord(object)) return [];
-  const targets = targetsOf(object);
-  if (targets.length === 0) return [];
-  const text = (...path: readonly string[]): string => textAt(object, ...path) ?? '';
-  const [group = ''] = text('apiVersion').split('/');
-  const name = `${text('metadata', 'namespace')}/${text('metadata', 'name')}`;
-  return [{ description: `${text('kind')} ${name} of ${group}`, targets }];
 }

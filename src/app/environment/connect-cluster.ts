@@ -1,4 +1,4 @@
-import { EMPTY, map } from 'rxjs';
+import { EMPTY, map, combineLatest } from 'rxjs';
 
 import type { Kind } from '../../control-plane/apis/kinds.js';
 import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
@@ -9,6 +9,7 @@ import { reviewToken } from '../../control-plane/kube/client/token-access.js';
 import { Discovery } from '../../control-plane/kube/discovery/discovery.js';
 import { sharedKeys } from '../../control-plane/kube/keys/key-secret.js';
 import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
+import { watchForeignPolicies } from '../../control-plane/kube/watch/foreign-policies.js';
 import { KubeSources, type NamespaceScope } from '../../control-plane/kube/watch/kube-sources.js';
 import { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
 import { findMissingListeners } from '../../control-plane/status/missing-listeners.js';
@@ -67,7 +68,7 @@ export function connectCluster(connection: ClusterConnection): Environment {
 
 /** Watches the objects of the API server. */
 function clusterSources(
-  { options, logger, metrics }: ClusterConnection,
+  { input, options, logger, metrics }: ClusterConnection,
   { client, discovery, statuses }: ClusterAccess,
 ): ObjectSources {
   const published = options.publishedService;
@@ -85,13 +86,20 @@ function clusterSources(
   return {
     sourceOf: (kind) => sources.source(kind),
     debounceMs: options.debounceMs,
+    foreignPolicies$: watchForeignPolicies({
+      client,
+      namespace: ownNamespace(loadKubeConfig(input)),
+      watchedNamespaces: options.watchNamespaces,
+      logger: logger.child({ component: 'reflector' }),
+    }),
     installedKinds$: discovery.served$.pipe(map((served): ReadonlySet<Kind> => new Set(served.keys()))),
-    problems$: sources.faults$.pipe(
-      map((faults) => faults.map(({ kind, key, problem }) => `${kind} ${key}: ${problem}`)),
+    problems$: combineLatest([client.missingPermissions.messages$, sources.faults$]).pipe(
+      map(([denied, faults]) => [
+        ...denied,
+        ...faults.map(({ kind, key, problem }) => `${kind} ${key}: ${problem}`),
+      ]),
     ),
-    requestSecrets: (keys) => {
-      sources.requestNamedSecrets(keys);
-    },
+    requestSecrets: (keys) => sources.requestNamedSecrets(keys),
   };
 }
 

@@ -1,6 +1,6 @@
-import { EMPTY, combineLatest, map, of } from 'rxjs';
+import { EMPTY, combineLatest, map, of, distinctUntilChanged } from 'rxjs';
 
-import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
+import { existsIn, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { FileSource } from '../../control-plane/files/file-source.js';
@@ -30,10 +30,14 @@ export function connectFiles({ directory, debounceMs, clock, logger }: FilesOpti
       sourceOf: (kind) => source.sourceOf(kind),
       debounceMs: 0, // the source waits until nothing is written any more
       installedKinds$: of(new Set<Kind>(KINDS.map(({ kind }) => kind))),
+      foreignPolicies$: source.state$.pipe(
+        map(({ foreignPolicies }) => foreignPolicies),
+        distinctUntilChanged(),
+      ),
       problems$: combineLatest([source.problems$, source.state$.pipe(map(watchMissingParents()))]).pipe(
         map((problems) => problems.flat().map(formatProblem)),
       ),
-      requestSecrets: () => undefined, // every Secret is in the files
+      requestSecrets: () => Promise.resolve(EMPTY_CLUSTER.Secret), // every Secret is in the snapshot already
     },
     writers: {
       leadership$: neverLeading().leadership$,

@@ -1,6 +1,8 @@
 import type { Observable } from 'rxjs';
 
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import type { ForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
 import type { SharedKeys } from '../../control-plane/kube/keys/key-secret.js';
 import type { Leadership } from '../../control-plane/kube/election/leadership.js';
@@ -39,10 +41,12 @@ export interface ObjectSources {
   readonly debounceMs: number;
   /** Kinds whose objects can exist. State. */
   readonly installedKinds$: Observable<ReadonlySet<Kind>>;
+  /** State: the policies of other Gateway API implementations. */
+  readonly foreignPolicies$: Observable<readonly ForeignPolicy[]>;
   /** State: the problems of the input that no status reports, one sentence each. */
   readonly problems$: Observable<readonly string[]>;
-  /** Secrets (`namespace/name`) that something refers to. */
-  requestSecrets(keys: ReadonlySet<string>): void;
+  /** Sets the Secrets (`namespace/name`) that something refers to. Resolves once they are read, with the newest Secrets. */
+  requestSecrets(keys: ReadonlySet<string>): Promise<ClusterSnapshot['Secret']>;
 }
 
 /** Writes the outcomes of passes: statuses, Events, and the objects that are created for Gateways. */

@@ -3,7 +3,11 @@ import type { Observable } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
 import { Aggregator, type AggregatorInputs } from '../../control-plane/aggregation/aggregator.js';
-import { ControlPass, type Translate } from '../../control-plane/aggregation/control-pass.js';
+import {
+  ControlPass,
+  type Translate,
+  type ControlPassDependencies,
+} from '../../control-plane/aggregation/control-pass.js';
 import { TracedPass } from '../../control-plane/aggregation/traced-pass.js';
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
@@ -24,6 +28,7 @@ interface PipelineParts {
   readonly accessControls$: AggregatorInputs['accessControls$'];
   readonly libraries: Libraries;
   readonly translate: Translate;
+  readonly readSecrets: NonNullable<ControlPassDependencies['readSecrets']>;
   readonly sources: ObjectSources;
   readonly spanConsumer: SpanConsumer;
 }
@@ -35,6 +40,7 @@ export function pipelineModule({
   accessControls$,
   libraries,
   translate,
+  readSecrets,
   sources: input,
   spanConsumer: consumer,
 }: PipelineParts): ContainerModule {
@@ -55,11 +61,17 @@ export function pipelineModule({
       .toResolvedValue(
         (sources: ResourceSource[], engine: ProxyEngine, { logger, metrics, clock }: Tools) =>
           new Aggregator(
-            { sources, installedKinds$: input.installedKinds$, settings$, accessControls$ },
+            {
+              sources,
+              installedKinds$: input.installedKinds$,
+              foreignPolicies$: input.foreignPolicies$,
+              settings$,
+              accessControls$,
+            },
             new TracedPass(
               { translate, engine },
               { clock, consumer },
-              (parts) => new ControlPass({ ...parts, logger, metrics, clock }),
+              (parts) => new ControlPass({ ...parts, readSecrets, logger, metrics, clock }),
             ),
             { debounceMs: input.debounceMs },
           ),

@@ -21,10 +21,12 @@ import {
   switchMap,
   tap,
   timer,
+  of,
 } from 'rxjs';
 
 import { type BurstTimes, gatherBursts } from '../../shared/util/async/gather-bursts.js';
-import { type ClusterSnapshot, EMPTY_CLUSTER } from '../apis/cluster-snapshot.js';
+import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
+import type { ForeignPolicy } from '../apis/foreign-policy.js';
 import { processLatest } from '../kube/queue/process-latest.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
@@ -41,6 +43,7 @@ export interface Pass {
 export interface AggregatorInputs {
   readonly sources: readonly ResourceSource[];
   readonly installedKinds$: Observable<PassInput['installedKinds']>;
+  readonly foreignPolicies$?: Observable<readonly ForeignPolicy[]>;
   readonly settings$: Observable<PassInput['settings']>;
   readonly accessControls$: Observable<PassInput['accessControls']>;
 }
@@ -59,7 +62,7 @@ export class Aggregator {
   readonly outcomes$: Observable<PassOutcome>;
 
   constructor(
-    { sources, installedKinds$, settings$, accessControls$ }: AggregatorInputs,
+    { sources, installedKinds$, foreignPolicies$ = of([]), settings$, accessControls$ }: AggregatorInputs,
     pass: Pass,
     { debounceMs, scheduler = asyncScheduler }: AggregatorSettings,
   ) {
@@ -67,10 +70,16 @@ export class Aggregator {
     const snapshots$ = combineLatest(
       sources.map(({ kind, snapshots$ }) => snapshots$.pipe(map((objects) => [kind, objects] as const))),
     );
-    const input$ = combineLatest([snapshots$, installedKinds$, settings$, accessControls$]).pipe(
+    const input$ = combineLatest([
+      snapshots$,
+      installedKinds$,
+      settings$,
+      accessControls$,
+      foreignPolicies$,
+    ]).pipe(
       debounce({ quietMs: debounceMs, maxMs: debounceMs * 5 }, scheduler),
-      map(([snapshots, installedKinds, settings, accessControls]): PassInput => ({
-        cluster: toCluster(snapshots),
+      map(([snapshots, installedKinds, settings, accessControls, foreignPolicies]): PassInput => ({
+        cluster: withForeignPolicies(toCluster(snapshots), foreignPolicies),
         installedKinds,
         settings,
         accessControls,

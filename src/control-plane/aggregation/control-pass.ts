@@ -47,6 +47,10 @@ export interface PassOutcome {
 
 export interface ControlPassDependencies {
   readonly translate: Translate;
+  /** Reads the Secrets that a translation refers to. Resolves with all Secrets if the snapshot lacked one that exists. */
+  readonly readSecrets?: (
+    translated: Pick<PassOutcome, 'cluster' | 'statuses'>,
+  ) => Promise<ClusterSnapshot['Secret'] | undefined>;
   readonly engine: Pick<ProxyEngine, 'apply'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -72,8 +76,7 @@ export class ControlPass {
   async run(input: PassInput): Promise<PassOutcome | undefined> {
     const { metrics, logger, clock } = this.#dependencies;
     const started = clock.now();
-    const { cluster } = input;
-    const translation = await this.#translate(input);
+    const { cluster, translation } = await this.#translateWithSecrets(input);
     if (!translation) return undefined;
     const { configuration, statuses, events, infrastructure, obsoleteServices } = translation;
     try {
@@ -120,6 +123,19 @@ export class ControlPass {
         result: undefined,
       };
     }
+  }
+
+  /** Only a translation tells which Secrets are needed. One that is not read yet must not be served as missing. */
+  async #translateWithSecrets(
+    input: PassInput,
+  ): Promise<{ readonly cluster: ClusterSnapshot; readonly translation: Translation | undefined }> {
+    const translation = await this.#translate(input);
+    const secrets =
+      translation &&
+      (await this.#dependencies.readSecrets?.({ cluster: input.cluster, statuses: translation.statuses }));
+    if (!secrets) return { cluster: input.cluster, translation };
+    const cluster = { ...input.cluster, Secret: secrets };
+    return { cluster, translation: await this.#translate({ ...input, cluster }) };
   }
 
   async #translate(input: PassInput): Promise<Translation | undefined> {

@@ -1,9 +1,22 @@
+import type { ForeignPolicy } from './foreign-policy.js';
 import { byKind, type Kind } from './kinds.js';
 import type { ObjectRef } from './object-ref.js';
 import type { ObjectsByKind } from './objects.js';
 
 /** All objects of all kinds at one moment, each map by `namespace/name` or, for cluster-scoped kinds, `name`. */
-export type ClusterSnapshot = { readonly [K in Kind]: ReadonlyMap<string, ObjectsByKind[K]> };
+export type ObjectMaps = { readonly [K in Kind]: ReadonlyMap<string, ObjectsByKind[K]> };
+
+export type ClusterSnapshot = ObjectMaps & {
+  /** The policies of other Gateway API implementations. Absent if there are none. */
+  readonly foreignPolicies?: readonly ForeignPolicy[];
+};
+
+export function withForeignPolicies(
+  cluster: ClusterSnapshot,
+  foreignPolicies: readonly ForeignPolicy[] = [],
+): ClusterSnapshot {
+  return foreignPolicies.length === 0 ? cluster : { ...cluster, foreignPolicies };
+}
 
 const NOTHING: ReadonlyMap<string, never> = new Map<string, never>();
 

@@ -1,10 +1,10 @@
-import { defer, distinctUntilChanged, map, scan, shareReplay, type Observable } from 'rxjs';
+import { distinctUntilChanged, map, scan, shareReplay, type Observable } from 'rxjs';
 
+import type { ObjectMaps } from '../apis/cluster-snapshot.js';
 import { KINDS, type Kind } from '../apis/kinds.js';
 import type { ObjectsByKind } from '../apis/objects.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
 import type { FileProblem } from './file-problem.js';
-import { watchInertPolicies } from './inert-policies.js';
 import { foldFiles, NO_FILES } from './fold-files.js';
 import type { FilesState } from './files-state.js';
 import { DEFAULT_TIMING, watchFiles, type WatchTiming } from './watch-files.js';
@@ -34,23 +34,17 @@ export class FileSource {
       scan((state, files) => foldFiles(state, files, appearance()), NO_FILES),
       shareReplay({ bufferSize: 1, refCount: true }),
     );
-    this.problems$ = defer(() => {
-      const inertPolicies = watchInertPolicies();
-      return this.state$.pipe(
-        map((state) => {
-          const inert = inertPolicies(state);
-          return inert.length === 0 ? state.problems : [...state.problems, ...inert];
-        }),
-        distinctUntilChanged(),
-      );
-    });
+    this.problems$ = this.state$.pipe(
+      map(({ problems }) => problems),
+      distinctUntilChanged(),
+    );
   }
 
   sourceOf<K extends Kind>(kind: K): ResourceSource<ObjectsByKind[K]> {
     return {
       kind,
       snapshots$: this.state$.pipe(
-        map(({ cluster }) => cluster[kind]),
+        map(({ cluster }: { readonly cluster: ObjectMaps }) => cluster[kind]),
         distinctUntilChanged(),
       ),
     };

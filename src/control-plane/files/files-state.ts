@@ -1,4 +1,5 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { ForeignPolicy } from '../apis/foreign-policy.js';
 import type { Derived } from './derive.js';
 import type { FileProblem } from './file-problem.js';
 import type { TrackedObject } from './tracked-object.js';
@@ -9,6 +10,7 @@ export interface FilesState {
   /** Keys of objects with more than one description, or with a faulty one. */
   readonly disputed: ReadonlySet<string>;
   readonly cluster: ClusterSnapshot;
+  readonly foreignPolicies: readonly ForeignPolicy[];
   /** The problems of all files, sorted by file and line. */
   readonly problems: readonly FileProblem[];
   /** The served objects, by `kind/namespace/name`. */

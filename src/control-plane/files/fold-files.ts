@@ -1,4 +1,5 @@
-import { clusterOf, EMPTY_CLUSTER, type ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { clusterOf, EMPTY_CLUSTER, type ClusterSnapshot, type ObjectMaps } from '../apis/cluster-snapshot.js';
+import { type ForeignPolicy, describeForeignPolicy } from '../apis/foreign-policy.js';
 import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { compareText, groupBy } from '../../shared/util/collections/collections.js';
@@ -15,6 +16,7 @@ export const NO_FILES: FilesState = {
   files: new Map(),
   disputed: new Set(),
   cluster: EMPTY_CLUSTER,
+  foreignPolicies: [],
   problems: [],
   objects: new Map(),
   derived: NOTHING_DERIVED,
@@ -73,6 +75,7 @@ export function foldAllFiles(
   return {
     files,
     disputed: new Set([...faulty, ...repeated]),
+    foreignPolicies: foreignPoliciesOf(before, files),
     objects: toAmendable(objects),
     derived,
     problems:
@@ -128,7 +131,7 @@ function keepLastGood(
 }
 
 function toCluster(
-  { cluster }: FilesState,
+  { cluster }: { readonly cluster: ObjectMaps },
   byKind: ReadonlyMap<Kind, readonly TrackedObject[]>,
 ): ClusterSnapshot {
   return clusterOf((kind) => snapshotOf(kind, cluster[kind], byKind.get(kind) ?? []));
@@ -144,4 +147,20 @@ function snapshotOf<K extends Kind>(
   const now = new Map<string, ObjectsByKind[K]>();
   for (const { id, object } of all) if (isOfKind(kind, object)) now.set(id, object);
   return toAmendable(now);
+}
+
+/** While a file cannot be read, no policy is dropped: it may be in that file, and dropping it would open its targets. */
+function foreignPoliciesOf(
+  before: FilesState,
+  files: ReadonlyMap<string, FileReading>,
+): readonly ForeignPolicy[] {
+  const readings = inOrder(files);
+  const kept = readings.some(({ unclear }) => unclear) ? before.foreignPolicies : [];
+  const policies = [
+    ...kept,
+    ...readings.flatMap(({ foreign }) => foreign.flatMap(({ policy }) => policy ?? [])),
+  ];
+  return shareStructure(before.foreignPolicies, [
+    ...new Map(policies.map((one) => [describeForeignPolicy(one), one])).values(),
+  ]);
 }

@@ -1,5 +1,6 @@
 import { toExactLength } from '../../shared/util/collections/collections.js';
 import { isRecord } from '../../shared/util/is-record.js';
+import { type ForeignPolicy, readForeignPolicy } from '../apis/foreign-policy.js';
 import type { KindDescription } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
 import type { AnyObject } from '../apis/objects.js';
@@ -10,7 +11,6 @@ import type { FileProblem } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { type ParsedDocument, parseDocuments } from './parse-document.js';
-import { targetsOf } from './target-refs.js';
 import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
@@ -41,8 +41,8 @@ export interface ForeignObject {
   readonly namespace?: string;
   readonly name?: string;
   readonly line: number;
-  /** The keys of this gateway's objects that it targets as a policy. */
-  readonly targets: readonly string[];
+  /** Set if it is a policy for objects of the Gateway API. */
+  readonly policy?: ForeignPolicy | undefined;
 }
 
 /** Reads the objects in the text of a document. Never throws: unusable input is reported as a problem. */
@@ -81,7 +81,7 @@ class ReadingBuilder {
 
   /** A document that does not parse and names no kind. It may belong to another program, so it is only a warning. */
   unknown(text: string, [first]: ParsedDocument['errors']): void {
-    this.foreign.push({ kind: NO_OBJECT, line: 1, targets: [] });
+    this.foreign.push({ kind: NO_OBJECT, line: 1 });
     if (!first || isOtherFormat(text)) return;
     const message = `is not valid YAML and is ignored: ${first.message}`;
     this.problems.push({ severity: 'warning', line: first.line, path: '', message });
@@ -119,7 +119,7 @@ function readDocumentValue(text: string, { value, lineOf }: ParsedDocument, buil
       path: '',
       message: 'has characters that are not UTF-8: save the file as UTF-8',
     });
-  } else if (Array.isArray(value)) builder.foreign.push({ kind: NO_OBJECT, line: lineOf(''), targets: [] });
+  } else if (Array.isArray(value)) builder.foreign.push({ kind: NO_OBJECT, line: lineOf('') });
   else readValue(value, '', lineOf, builder);
 }
 
@@ -164,7 +164,12 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
   if ('foreign' in identity) {
-    builder.foreign.push({ ...names, kind: identity.foreign, line: lineOf(''), targets: targetsOf(raw) });
+    builder.foreign.push({
+      ...names,
+      kind: identity.foreign,
+      line: lineOf(''),
+      policy: readForeignPolicy(raw),
+    });
     return;
   }
   if ('problem' in identity) {
@@ -266,8 +271,22 @@ function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObje
   if (!Object.keys(spec).some(mayRestrict)) return undefined;
   const { name, namespace } = metadata;
   const targetRefs = usableTargets(spec['targetRefs'] ?? spec['targetRef']);
-  if (targetRefs.length === 0 || typeof name !== 'string') return undefined;
-  const closing = { targetRefs, ipACL: { default: 'deny', status: 500 } };
+  // An invalid selector closes all objects of its kind.
+  const selectors: unknown = spec['targetSelectors'];
+  const targetSelectors = (Array.isArray(selectors) ? selectors : [selectors])
+    .filter(isRecord)
+    .map((selector) =>
+      'problems' in
+      parseObject(kind, { metadata: { name, namespace }, spec: { targetSelectors: [selector] } })
+        ? { kind: selector['kind'] }
+        : selector,
+    );
+  if (targetRefs.length + targetSelectors.length === 0 || typeof name !== 'string') return undefined;
+  const closing = {
+    ...(targetRefs.length > 0 && { targetRefs }),
+    ...(targetSelectors.length > 0 && { targetSelectors }),
+    ipACL: { default: 'deny', status: 500 },
+  };
   // Not strict: the graph closes a target that is still invalid.
   const parsed = parseObject(kind, { apiVersion, kind, metadata: { name, namespace }, spec: closing });
   return 'problems' in parsed ? undefined : parsed.object;
@@ -276,7 +295,8 @@ function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObje
 /** An unknown field may be a misspelled access control, such as `ipAcl`. */
 function mayRestrict(field: string): boolean {
   return (
-    ACCESS_CONTROL_FIELDS.includes(field) || ![...ROUTE_FIELDS, 'targetRefs', 'backends'].includes(field)
+    ACCESS_CONTROL_FIELDS.includes(field) ||
+    ![...ROUTE_FIELDS, 'targetRefs', 'targetSelectors', 'backends'].includes(field)
   );
 }
 

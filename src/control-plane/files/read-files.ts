@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 
+import { withForeignPolicies } from '../apis/cluster-snapshot.js';
 import { decodeText } from './decode-text.js';
 import { FileReader } from './file-reader.js';
 import { joinDocuments, unreadableFile, type FileReading } from './file-reading.js';
@@ -32,7 +33,8 @@ export function readFiles(
   for (const path of streams)
     if (path === STANDARD_INPUT) all.set('standard input', readBytes('standard input', standardInput, read));
     else all.set(path, readStream(path, read));
-  return foldFiles(NO_FILES, all, EPOCH);
+  const state = foldFiles(NO_FILES, all, EPOCH);
+  return { ...state, cluster: withForeignPolicies(state.cluster, state.foreignPolicies) };
 }
 
 /** Whether a path is a stream, such as `/dev/stdin` or the result of the shell's `<(kustomize build)`. */

@@ -1,4 +1,4 @@
-import { clusterOf } from '../apis/cluster-snapshot.js';
+import { clusterOf, type ObjectMaps } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import { isOfKind, type ObjectsByKind } from '../apis/objects.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
@@ -88,11 +88,12 @@ function dropRest(
 /** Every object in the file is valid or belongs to another controller, and there is nothing to report. */
 function isPlain(reading: FileReading | undefined): boolean {
   if (!reading) return true;
-  const { problems, faulty, unclear, leaving } = reading;
+  const { problems, faulty, unclear, leaving, foreign } = reading;
+  if (foreign.some(({ policy }) => policy)) return false;
   return problems.length === 0 && faulty.length === 0 && !unclear && !leaving;
 }
 
-type FoldedFiles = Pick<FilesState, 'objects' | 'derived' | 'cluster'>;
+type FoldedFiles = Pick<FilesState, 'objects' | 'derived'> & { readonly cluster: ObjectMaps };
 
 function updateCluster(
   before: FoldedFiles,

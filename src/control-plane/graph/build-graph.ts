@@ -29,6 +29,7 @@ import { Memo, sameItems, StableValues } from './memory/memo.js';
 import type { GatewayNode } from './nodes/gateway-node.js';
 import type { ListenerNode } from './nodes/listener-node.js';
 import { RouteKindsResolver } from './nodes/route-kinds-resolver.js';
+import { ForeignRestrictions } from './policies/foreign/foreign-restrictions.js';
 import { PolicyResolver } from './policies/policies.js';
 import { findNearMisses, type NearMiss } from './references/near-misses.js';
 import type { GraphSettings } from './settings.js';
@@ -51,6 +52,7 @@ export class GraphBuilder {
   readonly #routeNodes: RouteKindsResolver;
   readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
+  readonly #foreign = this.#caches.keep(new ForeignRestrictions());
   readonly #gatewayResults = this.#caches.keep(new Memo<ResolvedGateway>());
   readonly #setResults = this.#caches.keep(new Memo<ResolvedListenerSet>());
   readonly #nearMisses = this.#caches.keep(new StableValues<readonly NearMiss[]>());
@@ -84,8 +86,9 @@ export class GraphBuilder {
     const gateways = sortedValues(tables.gateways);
     const listenerSets = sortedValues(tables.listenerSets);
     const addresses = this.#addresses.assign(gateways, { ...input, tables });
-    const resolution = this.#listeners.get('all', [...gateways, ...listenerSets], () =>
-      resolveListeners(gateways, listenerSets),
+    const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
+    const resolution = this.#listeners.get('all', [...gateways, ...listenerSets, ...withheld], () =>
+      resolveListeners(gateways, listenerSets, new Set(withheld)),
     );
     const { routes: resolved, foreignParentRoutes } = this.#routeNodes.resolve(cluster, tables);
     const routes = this.#resolver.resolve(resolved, resolution);
@@ -99,17 +102,17 @@ export class GraphBuilder {
       routes: routes.routes,
       backendTls,
     });
+    const restricted = this.#foreign.apply({ cluster, tables, routes: routes.routes, policies });
     const nearMisses = this.#nearMisses.keep('all', findNearMisses(foreignParentRoutes, cluster, tables));
     this.#caches.endGeneration();
     return {
       classes: sortedValues(tables.classes),
       gateways: resolvedGateways,
       listenerSets: resolvedSets,
-      routes: routes.routes,
+      ...restricted,
       attachedRoutes: routes.attachedRoutes,
       attachedListenerSets: countAccepted(resolvedSets),
       backends: sortedValues(tables.backends),
-      policies,
       nearMisses,
     };
   }

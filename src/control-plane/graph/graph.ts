@@ -6,6 +6,7 @@ import type { GatewayNode } from './nodes/gateway-node.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
 import type { ListenerNode } from './nodes/listener-node.js';
 import type { ListenerSetNode } from './nodes/listener-set-node.js';
+import type { UnappliedPolicy } from './policies/foreign/foreign-restrictions.js';
 import type { Policies } from './policies/policies.js';
 import type { ResolvedRoute } from './nodes/route.js';
 import type { NearMiss } from './references/near-misses.js';
@@ -29,6 +30,7 @@ export interface Graph {
   readonly backends: readonly XBackendNode[];
   readonly policies: Policies;
   readonly nearMisses: readonly NearMiss[];
+  readonly unappliedPolicies: readonly UnappliedPolicy[];
 }
 
 export interface ResolvedGateway {

@@ -4,6 +4,7 @@ import type { Ingress } from '../apis/ingress/index.js';
 import type { TlsOptions } from '../graph/references/tls-options.js';
 import type { IngressClaim } from './claim-ingress.js';
 import { GATEWAY_NAMESPACE, impliedName } from '../apis/ingress/implied-names.js';
+import { type IngressHost, isSolverHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 import type { IngressSettings } from './settings.js';
 
@@ -70,6 +71,25 @@ export function certificatesOf(
   return new Map([...secrets].map(([host, names]) => [host, [...names]]));
 }
 
+/**
+ * Several namespaces can have a certificate for one wildcard, but only one can have its listener. So each host gets a
+ * listener of its own, and the wildcard keeps one only where a rule needs it.
+ */
+export function withoutSharedWildcards(
+  certificates: CertificatesByHost,
+  hosts: readonly IngressHost[],
+  isShared: (wildcard: string) => boolean,
+): CertificatesByHost {
+  const result = new Map(certificates);
+  for (const [wildcard, secrets] of certificates) {
+    if (!wildcard.startsWith('*.') || !isShared(wildcard)) continue;
+    for (const { host } of hosts)
+      if (!result.has(host) && host !== '' && covers(wildcard, host)) result.set(host, secrets);
+    if (!hosts.some(({ host }) => host === wildcard || host === '')) result.delete(wildcard);
+  }
+  return result;
+}
+
 type Pair = readonly [host: string, secret: string];
 
 /** An alias has the certificates of its main host, unless it has its own. */
@@ -118,7 +138,7 @@ export function hostsWithout(
   ingresses: readonly ServedIngress[],
 ): ReadonlySet<string> {
   const hosts = ingresses.flatMap(({ ingress, hosts: own, features }) => [
-    ...(features.passesTls === true ? [] : own.map(({ host }) => host)),
+    ...(features.passesTls === true ? [] : own.filter((one) => !isSolverHost(one)).map(({ host }) => host)),
     ...(ingress.spec.defaultBackend ? [''] : []),
   ]);
   return new Set(hosts.filter((host) => !hasCertificate(host, certificates)));

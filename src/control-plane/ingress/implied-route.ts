@@ -5,13 +5,18 @@ import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
 import type { HttpBackendRef, HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
 import type { ParentRef } from '../apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../apis/groups.js';
-import { GATEWAY_NAMESPACE, impliedName, routeNameOf } from '../apis/ingress/implied-names.js';
+import {
+  GATEWAY_NAMESPACE,
+  impliedName,
+  routeNameOf,
+  type WithWildcardKinds,
+} from '../apis/ingress/implied-names.js';
 import type { Ingress, IngressBackend, IngressPath } from '../apis/ingress/index.js';
 import type { CanaryFeatures, HttpsRedirect, IngressFeatures } from './annotations/ingress-features.js';
 import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
 import { EVERY_HOST, listenerNameOf } from './implied-listeners.js';
-import type { IngressHost } from './ingress-hosts.js';
+import { type IngressHost, wildcardKindsOf } from './ingress-hosts.js';
 import { forOneLabel } from './one-label.js';
 import { rewriteOf, toPathMatch } from './path-match.js';
 
@@ -28,6 +33,7 @@ export interface RouteParts {
   readonly isBehindProxy: boolean;
   /** The HTTPS listeners to attach to. Defaults to all. */
   readonly listeners?: readonly string[];
+  readonly supportsNginx: boolean;
   /** Whether its paths are regular expressions. */
   readonly isRegexHost: boolean;
   /** Serves the requests that no path of the host matches. */
@@ -123,10 +129,11 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
 }
 
 function toRoute(
-  { ingress: { metadata }, index, host }: RouteParts,
+  { ingress: { metadata }, index, host, supportsNginx }: RouteParts,
   { parentRefs, rules, suffix = '' }: Served,
-): HttpRoute {
+): HttpRoute & WithWildcardKinds {
   return {
+    ...(supportsNginx && host.host.startsWith('*.') && { wildcardKinds: wildcardKindsOf([host]) }),
     apiVersion: `${GATEWAY_GROUP}/v1`,
     kind: 'HTTPRoute',
     metadata: { ...metadata, name: `${routeNameOf(metadata.name, index)}${suffix}` },

@@ -1,3 +1,5 @@
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { CHALLENGE_PREFIX, type WildcardKind } from '../apis/ingress/implied-names.js';
 import type { Canary } from './canary.js';
 import type { Ingress, IngressPath } from '../apis/ingress/index.js';
 
@@ -33,4 +35,29 @@ export function hostsOf({ spec }: Ingress): readonly IngressHost[] {
     hosts.set(host, [...(hosts.get(host) ?? []), ...paths]);
   }
   return [...hosts].map(([host, paths]) => ({ host, paths }));
+}
+
+export function wildcardKindsOf(
+  hosts: readonly Pick<IngressHost, 'host' | 'pattern'>[],
+): Readonly<Record<string, WildcardKind>> {
+  const wildcards = groupBy(
+    hosts.filter(({ host }) => host.startsWith('*.')),
+    ({ host }) => host,
+  );
+  return Object.fromEntries(
+    [...wildcards].map(([host, uses]) => [
+      host,
+      uses.every(({ pattern }) => pattern !== undefined) ? 'pattern' : 'wildcard',
+    ]),
+  );
+}
+
+/** A token has at least 128 bits in base64url (RFC 8555 section 8.3). */
+export function isChallengePath(path: string): boolean {
+  return path.startsWith(CHALLENGE_PREFIX) && /^[\w-]{22,}$/.test(path.slice(CHALLENGE_PREFIX.length));
+}
+
+/** Whether an Ingress has the host only to respond to an ACME challenge. */
+export function isSolverHost({ paths }: IngressHost): boolean {
+  return paths.length > 0 && paths.every(({ path }) => isChallengePath(path));
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '../../shared/util/collections/collections.js';
 import type { HttpRoute } from '../apis/gateway/index.js';
 import { keyOf } from '../apis/meta.js';
 import type { Memo } from '../graph/memory/memo.js';
@@ -25,12 +26,25 @@ export function hostUses(served: readonly ServedIngress[]): ReadonlyMap<string, 
       uses.set(host, (uses.get(host) ?? 0) | (isRooted ? ROOTED : 0) | (hasRegex ? REGEX : 0));
     }
   }
+  const wildcards = served.flatMap(({ ingress: { metadata, spec }, hosts }) =>
+    [...hosts.map(({ host }) => host), ...(spec.tls ?? []).flatMap((tls) => tls.hosts ?? [])].flatMap(
+      (host) => (host.startsWith('*.') ? [{ host, namespace: metadata.namespace }] : []),
+    ),
+  );
+  for (const [host, users] of groupBy(wildcards, (one) => one.host))
+    if (users.some(({ namespace }) => namespace !== users[0]?.namespace))
+      uses.set(sharedWildcardKey(host), ROOTED);
   return uses;
+}
+
+/** The key that {@link hostUses} has for a wildcard in the rules, aliases or certificates of several namespaces. */
+export function sharedWildcardKey(wildcard: string): string {
+  return `shared ${wildcard}`;
 }
 
 /** The HTTPRoutes of an Ingress. */
 export function routesOf(
-  { ingress, className, hosts, features }: ServedIngress,
+  { ingress, className, hosts, features, supportsNginx }: ServedIngress & { readonly supportsNginx: boolean },
   {
     isStrict,
     certificates,
@@ -68,6 +82,7 @@ export function routesOf(
       ingress,
       className,
       features,
+      supportsNginx,
       index,
       host,
       isSecure: host.host === '' ? leftOver.length > 0 : hasCertificate(host.host, certificates),

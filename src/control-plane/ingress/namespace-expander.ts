@@ -5,10 +5,17 @@ import { type Lookup, type Recorded, renew, viewOf, type Views } from '../graph/
 import { Memo } from '../graph/memory/memo.js';
 import type { ClaimedIngress } from './claimed-ingresses.js';
 import { certificatePolicies } from './implied-client-certificates.js';
-import { certificatesOf, hostsWithout, impliedListenerSet, tlsOptionsOf } from './implied-listeners.js';
+import {
+  certificatesOf,
+  hostsWithout,
+  impliedListenerSet,
+  tlsOptionsOf,
+  withoutSharedWildcards,
+} from './implied-listeners.js';
 import type { ImpliedObject } from './implied-objects.js';
 import { impliedCachePolicy, impliedMirror, impliedTrafficPolicy } from './implied-policies.js';
-import { type HostUse, routesOf } from './ingress-routes.js';
+import { wildcardKindsOf } from './ingress-hosts.js';
+import { type HostUse, routesOf, sharedWildcardKey } from './ingress-routes.js';
 import type { IngressSettings } from './settings.js';
 
 /** The inputs besides the Ingresses themselves. */
@@ -42,20 +49,29 @@ export class NamespaceExpander {
   #expand(members: readonly ClaimedIngress[], lookup: Lookup<Environment>): ExpandedNamespace {
     const ordered = [...members].sort((a, b) => compareAge(agedOf(a), agedOf(b)));
     const [oldest] = ordered;
+    if (!oldest) return { policies: [], routes: [] };
     const { httpsPort, nginxStrict, isBehindProxy = false } = this.#settings;
-    const defaultCertificate = oldest?.defaultCertificate;
-    const certificates = certificatesOf(
+    const { defaultCertificate } = oldest;
+    const hosts = oldest.supportsNginx ? ordered.flatMap((member) => member.hosts) : undefined;
+    const listed = certificatesOf(
       ordered.filter(({ features }) => !features.passesTls),
       defaultCertificate,
     );
+    const certificates = hosts
+      ? withoutSharedWildcards(
+          listed,
+          hosts,
+          (wildcard) => lookup.find('hosts', sharedWildcardKey(wildcard)) !== undefined,
+        )
+      : listed;
     // ingress-nginx serves every host over TLS as well.
     const unsecured =
-      defaultCertificate !== undefined && oldest?.supportsNginx
+      defaultCertificate !== undefined && oldest.supportsNginx
         ? hostsWithout(certificates, ordered)
         : new Set<string>();
     const around = {
       isBehindProxy,
-      isStrict: nginxStrict === true && oldest?.supportsNginx === true,
+      isStrict: nginxStrict === true && oldest.supportsNginx,
       certificates,
       unsecured,
       uses: viewOf(lookup, 'hosts'),
@@ -65,7 +81,7 @@ export class NamespaceExpander {
     const policies = members.flatMap((member) => this.#policiesOf(member));
     this.#routes.endGeneration();
     this.#policies.endGeneration();
-    if (!oldest || certificates.size + unsecured.size === 0) return { policies, routes };
+    if (certificates.size + unsecured.size === 0) return { policies, routes };
     const usual = [...unsecured].map((host) => [host, [defaultCertificate ?? '']] as const);
     const parts = {
       namespace: oldest.ingress.metadata.namespace,
@@ -74,7 +90,15 @@ export class NamespaceExpander {
       options: tlsOptionsOf(ordered),
       httpsPort,
     };
-    return { policies, routes, listenerSet: impliedListenerSet(parts, oldest.ingress) };
+    // A wildcard that only a certificate names is a listener too.
+    const wildcardKinds = hosts
+      ? { ...wildcardKindsOf([...certificates.keys()].map((host) => ({ host }))), ...wildcardKindsOf(hosts) }
+      : {};
+    const listenerSet = {
+      ...impliedListenerSet(parts, oldest.ingress),
+      ...(Object.keys(wildcardKinds).length > 0 && { wildcardKinds }),
+    };
+    return { policies, routes, listenerSet };
   }
 
   #policiesOf(one: ClaimedIngress): readonly ImpliedObject[] {

@@ -1,4 +1,5 @@
 import { groupBy } from '../../shared/util/collections/collections.js';
+import { isSolverHost } from './ingress-hosts.js';
 import type { ServedIngress } from './served-ingress.js';
 
 /**
@@ -8,7 +9,9 @@ import type { ServedIngress } from './served-ingress.js';
 export function withOtherNames<T extends ServedIngress>(members: readonly T[]): readonly T[] {
   const pairs = members.flatMap(aliasesOf);
   if (pairs.length === 0 && !members.some(({ features }) => features.redirectsWww)) return members;
-  const ruled = new Set(members.flatMap(({ hosts }) => hosts.map(({ host }) => host)));
+  const ruled = new Set(
+    members.flatMap(({ hosts }) => hosts.filter((one) => !isSolverHost(one)).map(({ host }) => host)),
+  );
   const aliases = groupBy(
     pairs.filter(({ alias }) => alias.pattern !== undefined || !ruled.has(alias.host)),
     ({ host }) => host,

@@ -4,6 +4,7 @@ import type { IngressPath } from '../apis/ingress/index.js';
 import { isUnsupported } from '../apis/unsupported-value.js';
 import { textPrefixPattern } from '../../shared/formats/http/text-prefix.js';
 import type { IngressFeatures, PathFeatures } from './annotations/ingress-features.js';
+import { isChallengePath } from './ingress-hosts.js';
 
 /** How the paths of a host are read. */
 export interface PathReading {
@@ -14,6 +15,16 @@ export interface PathReading {
 
 /** `ImplementationSpecific` is a text prefix for ingress-nginx, and otherwise a prefix of whole segments. */
 export function toPathMatch(
+  given: Pick<IngressPath, 'path' | 'pathType'>,
+  reading: PathReading,
+): HttpPathMatch {
+  const { paths, ownPaths } = reading.features;
+  // A solver's path is exact also on a host with regular expressions, so that it is recognized as one.
+  const isSolver = !paths && !ownPaths && !isUnsupported(given.pathType) && isChallengePath(given.path);
+  return isSolver ? { type: 'Exact', value: given.path } : toOrdinaryMatch(given, reading);
+}
+
+function toOrdinaryMatch(
   { path, pathType }: Pick<IngressPath, 'path' | 'pathType'>,
   { features, isRegexHost }: PathReading,
 ): HttpPathMatch {

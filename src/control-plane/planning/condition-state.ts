@@ -21,6 +21,11 @@ export function isWarning({ type }: Condition): boolean {
   return WARNINGS.has(type);
 }
 
+/** The Gateway is served as written, but is not as separate from others as its author may assume. */
+export function isSharingNote({ type }: Condition): boolean {
+  return type === 'SharedAddress';
+}
+
 export function isBad({ type, status }: Condition): boolean {
   return status !== (NEGATIVE.has(type) ? 'False' : 'True');
 }

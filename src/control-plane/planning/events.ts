@@ -5,7 +5,8 @@ import type { ObjectRef } from '../apis/object-ref.js';
 export const EVENT_REASONS = {
   Accepted: 'This controller serves the class.',
   AddressNotAssigned: 'The published Service or the AddressPool has no address for the Gateway yet.',
-  AddressNotUsable: 'The address named in the message cannot be assigned. Fix `spec.addresses`.',
+  AddressNotUsable:
+    'The Gateway asks for an address or a load balancer that its class cannot provide. The message names the fix.',
   Conflicted: 'An older policy has the same target, so this one is not applied there.',
   EndpointsFailing:
     'All endpoints of a Service are failing health checks or requests. They still receive requests.',
@@ -27,7 +28,7 @@ export const EVENT_REASONS = {
     'An older route or an earlier rule has the same match on the same host and receives the requests.',
   PortUnavailable: "The published Service does not expose a listener's port. Add the port to the Service.",
   PolicyNotApplied:
-    "Another product's policy targets the object. Its settings, such as authentication or limits, are not enforced.",
+    "Another product's policy targets the object. It is not enforced. If it restricts access, the route [fails closed](../migrate/other-gateways.md#access-policies-fail-closed).",
   ProtocolConflict: 'Another listener uses a different protocol on the port.',
   Rejected: 'The field named in the message is invalid or unsupported.',
   Resolved: 'The problem reported by an earlier Event has ended.',

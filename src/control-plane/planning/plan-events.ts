@@ -22,6 +22,13 @@ export function planEvents(graph: Graph): readonly PlannedEvent[] {
     ...graph.classes.map(({ ref, accepted }) => classEvent(ref, accepted)),
     ...graph.gateways.flatMap(gatewayEvents),
     ...graph.listenerSets.flatMap(listenerSetEvents),
+    ...graph.unappliedPolicies.map(({ ref, description }) =>
+      warning(
+        ref,
+        'PolicyNotApplied',
+        `${description} targets this ${ref.kind} but is not enforced, because trickster-gateway does not support it`,
+      ),
+    ),
     ...graph.nearMisses.map(({ ref, message }) => warning(ref, 'TargetNotFound', message)),
     ...graph.policies.traffic.flatMap(({ ref, accepted, gateways }) =>
       accepted.status === 'True' || gateways.length === 0 ? [] : [warningOf(ref, accepted)],
@@ -101,6 +108,10 @@ export function routeEvents(resolved: ResolvedRoute): readonly PlannedEvent[] {
     events.push(warning(route.ref, reason, unresolved.message));
   }
   events.push(...lostHostEvents(route.ref, refusals));
+  const closed = parents.flatMap(({ conditions }) =>
+    conditions.filter(({ reason }) => reason === 'PolicyNotApplied'),
+  );
+  events.push(...closed.map((condition) => warningOf(route.ref, condition)));
   for (const { accepted, conditions } of parents) {
     const [condition] = conditions;
     const isWildcard = condition?.reason === 'NotAllowedByListeners' && refusals.length > 0;
@@ -123,6 +134,7 @@ function lostHostEvents(object: ObjectRef, refusals: readonly HostRefusal[]): re
 /** Reasons that another Event reports already. */
 const OWN_EVENT: ReadonlySet<string> = new Set([
   'HostnameConflict',
+  'PolicyNotApplied',
   'RouteConflict',
   'UnsupportedValue',
   'IncompatibleFilters',

@@ -3,6 +3,8 @@ import { KeptOrder } from '../../shared/util/collections/kept-order.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import type { Kind } from '../apis/kinds.js';
+import type { Condition } from '../apis/meta.js';
+import { type AddressScope, findSharedAddresses, scopeOfAddress } from '../graph/addresses/address-scope.js';
 import type { Graph, ResolvedGateway, ResolvedListenerSet } from '../graph/graph.js';
 import { GraphCaches } from '../graph/memory/graph-caches.js';
 import { JoinedLists } from '../graph/memory/joined-lists.js';
@@ -33,6 +35,8 @@ interface ResolutionInputs {
   readonly hasListenerSets: boolean;
   /** By Gateway. */
   readonly siblings: ReadonlyMap<string, readonly ResolvedListenerSet[]>;
+  /** The SharedAddress conditions, by Gateway. */
+  readonly sharing: ReadonlyMap<string, Condition>;
   /** Of all listeners of a Gateway, among themselves and with those of others. */
   readonly overlapsOf: (gateway: ResolvedGateway) => TlsOverlaps;
 }
@@ -50,6 +54,7 @@ export class StatusPlanner {
   readonly #ownerEvents = this.#buffers.keep(new Memo<readonly PlannedEvent[]>());
   readonly #overlapsAcross = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
   readonly #overlaps = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
+  readonly #sharing = this.#buffers.keep(new Memo<ReadonlyMap<string, Condition>>(keepConditions));
   readonly #statuses = new JoinedLists<PlannedStatus>();
   readonly #order = new KeptOrder<PlannedStatus>((a, b) => compareObjects(a.object, b.object));
   readonly #policies: PolicyStatusPlanner;
@@ -70,6 +75,9 @@ export class StatusPlanner {
       graph,
       hasListenerSets: installedKinds.has('ListenerSet'),
       siblings,
+      sharing: this.#sharing.get('all', [...graph.gateways, ...graph.listenerSets], () =>
+        findSharedAddresses(graph),
+      ),
       overlapsOf: (gateway) => {
         const sets = siblings.get(gateway.node.id) ?? [];
         return this.#overlaps.get(gateway.node.id, [across, gateway, ...sets], () => {
@@ -104,16 +112,18 @@ export class StatusPlanner {
 
   #planGateway(
     gateway: ResolvedGateway,
-    { graph, hasListenerSets, siblings, overlapsOf }: ResolutionInputs,
+    { graph, hasListenerSets, siblings, sharing, overlapsOf }: ResolutionInputs,
   ): PlannedStatus {
     const { node, address, listeners } = gateway;
     const sets = siblings.get(node.id) ?? [];
     const overlaps = overlapsOf(gateway);
     const counts = listeners.map((one) => graph.attachedRoutes.get(one.node.key) ?? 0);
     const attachedSets = hasListenerSets ? (graph.attachedListenerSets.get(node.id) ?? 0) : undefined;
+    const shared = sharing.get(node.id);
     const inputs = [
       gateway,
       attachedSets,
+      shared,
       ...counts,
       ...sets,
       ...listeners.map((one) => overlaps.get(one.node.key)),
@@ -124,7 +134,8 @@ export class StatusPlanner {
         generation: node.generation,
         status: {
           shape: 'gateway',
-          conditions: gatewayConditionsOf(gateway, sets),
+          conditions: [...gatewayConditionsOf(gateway, sets), ...(shared ? [shared] : [])],
+          ...scopeOf(gateway),
           // Also while no listener is valid: what is assigned is adopted from here after a restart.
           addresses: node.refused ? [] : address.addresses,
           listeners: listeners.map((listener, index) =>
@@ -161,6 +172,7 @@ export class StatusPlanner {
         status: {
           shape: 'listenerset',
           conditions: [accepted, programmed],
+          ...scopeOf(gateway),
           listeners: listeners.map((listener, index) =>
             listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
           ),
@@ -185,6 +197,7 @@ export class StatusPlanner {
       ...graph.listenerSets,
       ...graph.policies.traffic,
       ...graph.nearMisses,
+      ...graph.unappliedPolicies,
     ];
     return this.#ownerEvents.get('all', inputs, () => planEvents(graph));
   }
@@ -268,4 +281,9 @@ export function supportedFeatures(installedKinds: ReadonlySet<Kind>): readonly s
     if (installedKinds.has(kind)) features.push(...names);
   }
   return features.sort();
+}
+
+function scopeOf({ node, address }: ResolvedGateway): { readonly scope?: AddressScope } {
+  const scope = scopeOfAddress(node, address);
+  return scope === 'shared' ? {} : { scope };
 }

@@ -1,6 +1,7 @@
 import type { Condition } from '../apis/meta.js';
 import type { ObjectRef, ParentReference } from '../apis/object-ref.js';
 import type { StatusAddress } from '../graph/addresses/address-outcome.js';
+import type { AddressScope } from '../graph/addresses/address-scope.js';
 import type { OwnService } from '../graph/addresses/own-service.js';
 import type { PodSelection } from '../graph/nodes/backend-node.js';
 import type { List } from '../../shared/util/collections/list.js';
@@ -38,6 +39,8 @@ export interface GatewayClassStatus {
 
 export interface GatewayStatus {
   readonly shape: 'gateway';
+  /** Which clients can reach it; absent at the shared address. It is not written to the API server. */
+  readonly scope?: AddressScope;
   readonly conditions: readonly Condition[];
   readonly addresses: readonly StatusAddress[];
   readonly listeners: readonly ListenerStatus[];
@@ -47,6 +50,8 @@ export interface GatewayStatus {
 
 export interface ListenerSetStatus {
   readonly shape: 'listenerset';
+  /** Which clients can reach it; absent at the shared address. It is not written to the API server. */
+  readonly scope?: AddressScope;
   readonly conditions: readonly Condition[];
   readonly listeners: readonly ListenerStatus[];
 }

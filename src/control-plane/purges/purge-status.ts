@@ -49,7 +49,12 @@ export function evaluate(status: unknown, expected: readonly string[] | undefine
 
 export function withVerdict(status: unknown, { condition, isFinal }: Verdict, nowMs: number): JsonObject {
   const now = timeOf(nowMs);
-  const conditions = mergeConditions(listAt(status, 'conditions'), [condition], 'all', {
+  // Flux and other users of kstatus read these two types.
+  const progress: readonly Condition[] =
+    condition.status === 'True'
+      ? []
+      : [{ ...condition, type: isFinal ? 'Stalled' : 'Reconciling', status: 'True' }];
+  const conditions = mergeConditions(listAt(status, 'conditions'), [condition, ...progress], 'all', {
     generation: 1,
     now,
   });

@@ -1,4 +1,7 @@
+import { TRICKSTER_GROUP } from '../apis/groups.js';
+import { DEFINITIONS } from '../apis/kinds.js';
 import type { StatusAddress } from '../graph/addresses/address-outcome.js';
+import { condition } from '../graph/conditions/condition.js';
 import type {
   DesiredStatus,
   GatewayClassStatus,
@@ -29,6 +32,7 @@ const OWNED = {
     'ResolvedRefs',
     'AddressesAssigned',
     'AttachedListenerSets',
+    'SharedAddress',
     'InsecureFrontendValidationMode',
     'Scheduled',
     'Ready',
@@ -53,7 +57,7 @@ const OWNED = {
  */
 export function mergeStatus(
   current: unknown,
-  planned: Pick<PlannedStatus, 'generation' | 'status'>,
+  planned: Pick<PlannedStatus, 'generation' | 'status'> & Partial<Pick<PlannedStatus, 'object'>>,
   { controllerName, now }: MergeContext,
 ): JsonObject | undefined {
   const before: JsonObject = isJsonObject(current) ? current : {};
@@ -62,7 +66,12 @@ export function mergeStatus(
     generation: planned.generation,
     now: new Date(now).toISOString().replace(/\.\d+Z$/, 'Z'),
   };
-  const merged = withoutEmpty({ ...before, ...fieldsOf(before, planned.status, owner) }, before);
+  const fields = { ...before, ...fieldsOf(before, planned.status, owner) };
+  const isOwnPolicy =
+    planned.status.shape === 'policy' &&
+    planned.object !== undefined &&
+    DEFINITIONS[planned.object.kind].group === TRICKSTER_GROUP;
+  const merged = withoutEmpty(isOwnPolicy ? { ...fields, ...stalledFields(fields, owner) } : fields, before);
   return sameValue(before, merged) ? undefined : merged;
 }
 
@@ -81,6 +90,27 @@ function fieldsOf(before: JsonObject, desired: DesiredStatus, owner: EntryOwner)
     case 'policy':
       return entryFields(before, desired.ancestors, ANCESTORS, owner);
   }
+}
+
+/**
+ * Flux and other users of kstatus read only top-level conditions, and take `Stalled` for a failure. It follows from the
+ * entries of all controllers, so two installations agree on it. `observedGeneration` tells that a fix has not been checked yet.
+ */
+function stalledFields(status: JsonObject, time: MergeTime): JsonObject {
+  const failure = listAt(status, 'ancestors')
+    .flatMap((ancestor) => listAt(ancestor, 'conditions'))
+    .find((one) => textAt(one, 'type') === 'Accepted' && textAt(one, 'status') === 'False');
+  if (failure === undefined) return { conditions: undefined, observedGeneration: undefined };
+  const stalled = condition(
+    'Stalled',
+    'True',
+    textAt(failure, 'reason') ?? 'Invalid',
+    textAt(failure, 'message') ?? '',
+  );
+  return {
+    conditions: mergeConditions(listAt(status, 'conditions'), [stalled], 'all', time),
+    observedGeneration: time.generation,
+  };
 }
 
 /** It belongs to one controller as a whole. */

@@ -7,7 +7,9 @@ import { SERVED_KINDS, statusesOf } from './statuses-of-kind.js';
 
 /**
  * The listeners that another replica's status reports as served but that cannot be served here, each with a
- * human-readable reason. The other replica may hold a certificate whose Secret has since become invalid.
+ * human-readable reason: the other replica holds a certificate whose Secret has since become invalid, or a port cannot
+ * be opened here. No other difference counts. The leader may be an older release that decides differently, or that does
+ * not create what this release needs, and waiting for it would block the rollout that replaces it.
  */
 export function findMissingListeners(
   plan: StatusPlan,
@@ -17,9 +19,12 @@ export function findMissingListeners(
     if (status.shape !== 'gateway' && status.shape !== 'listenerset') return [];
     const key = objectKey(object);
     const served = servedListeners(statusOf({ kind: object.kind, key }), generation);
-    return status.listeners.flatMap(({ name, conditions }) => {
+    return status.listeners.flatMap(({ name, conditions, sockets }) => {
+      const isLocal =
+        sockets.length > 0 ||
+        conditions.some(({ type, status }) => type === 'ResolvedRefs' && status === 'False');
       const problem = conditions.find(isProgrammed);
-      return served.has(name) && problem?.status === 'False'
+      return isLocal && served.has(name) && problem?.status === 'False'
         ? [`listener ${name} of ${object.kind} ${key}: ${causeOf(conditions, problem)}`]
         : [];
     });

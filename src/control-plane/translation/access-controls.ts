@@ -51,10 +51,11 @@ export function guardRules(
   const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
   const guarded = rules.map((rule): HttpRule => {
     if (rule.refusal) return rule;
-    const { policies: attached = [], levels = [] } = policiesOf.get(rule.index) ?? {};
+    const traffic: Omit<RuleTraffic, 'index'> = policiesOf.get(rule.index) ?? { policies: [], levels: [] };
+    const { policies: attached, levels } = traffic;
     const policies = withoutOverriddenBodyLimit(attached);
-    const closing = policies.find(({ closes }) => closes);
-    if (closing) return closeRule(rule, closing);
+    const refusal = refusalOf({ ...traffic, policies });
+    if (refusal !== undefined) return closeRule(rule, refusal);
     // A redirect requires no authentication, least of all one to https: the password would be sent in clear
     // text first.
     const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
@@ -141,8 +142,7 @@ function isExempt({ matches }: HttpRule, { settings }: TricksterTrafficNode): bo
  * Invariant 6: fail closed. A client that would have been denied must not get in because the control is
  * unusable.
  */
-function closeRule({ index, name, matches }: HttpRule, { id, refused }: TricksterTrafficNode): HttpRule {
-  const reason = `TricksterTrafficPolicy ${id} cannot be applied: ${refused?.message ?? ''}`;
+function closeRule({ index, name, matches }: HttpRule, reason: string): HttpRule {
   return {
     index,
     ...(name !== undefined && { name }),
@@ -276,4 +276,13 @@ function toCompression({
     contentTypes: contentTypes.map((type) => type.toLowerCase()),
     minBytes: parseSize(minSize) ?? 256,
   };
+}
+
+/** Why a rule fails closed. */
+function refusalOf({ policies, refusal }: Pick<RuleTraffic, 'policies' | 'refusal'>): string | undefined {
+  const closing = policies.find(({ closes }) => closes);
+  return (
+    refusal ??
+    (closing && `TricksterTrafficPolicy ${closing.id} cannot be applied: ${closing.refused?.message ?? ''}`)
+  );
 }

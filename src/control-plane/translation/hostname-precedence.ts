@@ -1,3 +1,5 @@
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { compareAge } from '../graph/conflicts/precedence.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 
@@ -10,6 +12,8 @@ export function byHostnamePrecedence<
   T extends { readonly route: RouteNode; readonly listener: ListenerNode },
 >(routes: readonly T[], hostname: string): readonly (readonly T[])[] {
   if (routes.length < 2 || hostname === '') return [routes];
+  if (hostname.startsWith('*') && routes.some(({ route }) => route.wildcardKind === 'pattern'))
+    return byNamespace(routes);
   const ranks = routes.map(({ route, listener }) => rankOf(route, listener, hostname));
   const levels = [...new Set(ranks.filter((rank) => rank !== undefined))].sort((a, b) => b - a);
   if (levels.length < 2) return [routes];
@@ -27,4 +31,13 @@ function rankOf(
     .flatMap(({ attached }) => attached)
     .find((one) => one.listener.key === listener.key);
   return attachment?.wildcard?.length ?? Number.MAX_SAFE_INTEGER;
+}
+
+/** As in nginx, a wildcard precedes regular expressions, and these are tried in order. The paths of two namespaces do not mix. */
+function byNamespace<T extends { readonly route: RouteNode }>(
+  routes: readonly T[],
+): readonly (readonly T[])[] {
+  const rank = ({ route }: T): number => Number(route.wildcardKind === 'pattern');
+  const ordered = routes.toSorted((a, b) => rank(a) - rank(b) || compareAge(a.route, b.route));
+  return [...groupBy(ordered, ({ route }) => route.namespace).values()];
 }

@@ -1,8 +1,9 @@
+import { servesChallenges } from '../graph/conflicts/challenge-routes.js';
 import { GenerationCache, sameItems } from '../graph/memory/memo.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import type { PlannedEvent } from '../planning/events.js';
 import { intersectHostnames, printHostname } from '../graph/references/hostname.js';
-import type { ListenerNode } from '../graph/nodes/listener-node.js';
+import type { ListenerNode, TerminationSpec } from '../graph/nodes/listener-node.js';
 import { updateSorted, updateSortedArray } from '../../shared/util/collections/update-sorted.js';
 import { sortedBy, toExactLength } from '../../shared/util/collections/collections.js';
 import { changedKeys } from '../../shared/util/collections/differences.js';
@@ -129,8 +130,16 @@ export class HttpServerWriter {
       );
     if (!isSimilar) return undefined;
     const { known } = before;
+    const changed = [...changedHosts(before.draft, draft)];
+    // The host of an ACME solver also has the routes of a wildcard above it.
+    const hasSolver = (hostname: string): boolean =>
+      responding.some(({ routes }) => routes.get(hostname)?.some(servesChallenges));
+    const dependent = changed.some((hostname) => hostname === '' || hostname.startsWith('*'))
+      ? [...changed, ...known.keys()]
+      : changed;
+    if (dependent.some(hasSolver)) return undefined;
     const changes = new Map<string, WrittenHost | undefined>();
-    for (const hostname of changedHosts(before.draft, draft)) {
+    for (const hostname of changed) {
       const hostRoutes = responding.flatMap(({ listener, features, routes }) => {
         const own = routes.get(hostname);
         return own ? [{ listener, features, routes: own }] : [];
@@ -236,7 +245,7 @@ function writeServer(
   before: WrittenServer | undefined,
 ): WrittenServer {
   const virtualHosts = hosts.map(({ virtualHost }) => virtualHost);
-  const ending = listeners[0]?.tls;
+  const ending = terminationOf(listeners);
   const tls = ending && toServerTls(ending);
   const server: Server = {
     hostname,
@@ -303,4 +312,13 @@ function withHosts(server: Server, keys: ReadonlyMap<string, string | undefined>
   if (application.type !== 'http') return server;
   const virtualHosts = updateSortedArray(application.virtualHosts, keys, (key) => key);
   return { ...server, application: { ...application, virtualHosts } };
+}
+
+/** That of the oldest listener. Regular expression aliases add their certificates to it, and clients get the one for their name. */
+function terminationOf(listeners: readonly ListenerNode[]): TerminationSpec | undefined {
+  const patterns = listeners.filter(({ wildcardKind }) => wildcardKind === 'pattern');
+  const { tls } = listeners.find((listener) => !patterns.includes(listener)) ?? patterns[0] ?? {};
+  if (!tls || patterns.length === 0) return tls;
+  const all = [...tls.certificates, ...patterns.flatMap((listener) => listener.tls?.certificates ?? [])];
+  return { ...tls, certificates: [...new Map(all.map((one) => [one.key, one])).values()] };
 }

@@ -1,3 +1,4 @@
+import { servesChallenges } from '../graph/conflicts/challenge-routes.js';
 import {
   coversHostname,
   hostnameChain,
@@ -85,14 +86,17 @@ function respondingFor(
   hostname: string,
   byHostname: ReadonlyMap<string, readonly RoutesOfListener[]>,
 ): readonly RoutesOfListener[] {
-  const byGateway = new Map<string, RoutesOfListener>();
+  const byGateway = new Map<string, RoutesOfListener[]>();
   for (const candidate of hostnameChain(hostname)) {
     for (const member of byHostname.get(candidate) ?? []) {
       const { gateway } = member.listener;
-      if (!byGateway.has(gateway)) byGateway.set(gateway, member);
+      const known = byGateway.get(gateway);
+      if (!known) byGateway.set(gateway, [member]);
+      // Regular expression aliases of several namespaces each have a listener for their wildcard.
+      else if (known[0]?.listener.hostname === candidate) known.push(member);
     }
   }
-  return [...byGateway.values()];
+  return [...byGateway.values()].flat();
 }
 
 /** A virtual host before it is converted to IR. */
@@ -119,6 +123,10 @@ export function mergeVirtualHosts({
       }
     }
   }
+  const ofSolvers = [...hosts.values()].filter(({ hostRoutes }) =>
+    hostRoutes.every(({ routes }) => routes.every(servesChallenges)),
+  );
+  for (const { written, hostRoutes } of ofSolvers) hostRoutes.push(...broaderRoutes(written, responding));
   const filtering = soleFilteringListener(responding);
   if (filtering && !hosts.has(server))
     hosts.set(server, { written: server, hostRoutes: [{ ...filtering, routes: [] }] });
@@ -148,4 +156,17 @@ function hostnamesWithin(
 /** `<listener key>|<server hostname or *>|<hostname or *>`. */
 export function virtualHostKey(socket: string, server: string, hostname: string): string {
   return `${socket}|${printHostname(server)}|${printHostname(hostname)}`;
+}
+
+/** A host that only ACME solvers name keeps the routes that served it before, such as a redirect for its wildcard. */
+function broaderRoutes(written: string, responding: readonly RoutesOfListener[]): readonly HostRoutes[] {
+  const levels = hostnameChain(written)
+    .slice(1)
+    .map((hostname) =>
+      responding.flatMap(({ routes, ...member }) => {
+        const own = routes.get(hostname);
+        return own ? [{ ...member, routes: own }] : [];
+      }),
+    );
+  return levels.find((level) => level.length > 0) ?? [];
 }

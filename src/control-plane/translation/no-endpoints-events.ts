@@ -33,7 +33,12 @@ export class NoEndpointsEvents {
   }
 }
 
-function eventsOf({ ref, requests }: WrittenRoute, upstream: string): readonly PlannedEvent[] {
+function eventsOf({ ref, route, requests }: WrittenRoute, upstream: string): readonly PlannedEvent[] {
+  const uses = route.rules.flatMap(({ backends }) =>
+    backends.filter((backend) => backend.upstream === upstream),
+  );
+  // With weight 0 it has no share of the requests.
+  if (uses.length > 0 && uses.every(({ weight }) => weight === 0)) return [];
   return requests.flatMap(({ key, target: { namespace, service, port, backend } }): PlannedEvent[] => {
     if (key !== upstream) return [];
     const message = `${backend ? 'XBackend' : 'Service'} ${namespace}/${backend?.name ?? service} has no ready endpoint for port ${port}; its share of requests gets 503`;

@@ -1,3 +1,4 @@
+import { ingressOfRoute } from '../apis/ingress/implied-names.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import { warning, type PlannedEvent } from '../planning/events.js';
@@ -82,11 +83,12 @@ function hasSeveralRules({ rules }: RouteNode): boolean {
 }
 
 function conflict({ route, rule }: Holder, holder: Holder, hostname: string): PlannedEvent {
-  const { kind, id } = holder.route;
+  const { kind, id, namespace, name } = holder.route;
+  const ingress = ingressOfRoute(name)?.name;
   const whose =
     holder.route === route
       ? `of spec.rules[${holder.rule}]`
-      : `of the older ${kind} ${id} on host ${hostname}`;
+      : `of the older ${ingress === undefined ? `${kind} ${id}` : `Ingress ${namespace}/${ingress}`} on host ${hostname}`;
   const message = `A match in spec.rules[${rule}] duplicates one ${whose}, which takes precedence`;
   return warning(route.ref, 'PathConflict', message);
 }

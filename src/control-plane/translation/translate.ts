@@ -26,6 +26,7 @@ import type { Graph } from '../graph/graph.js';
 import type { Libraries } from '../graph/libraries.js';
 import { Memo, StableValues } from '../graph/memory/memo.js';
 import { controlsOfClass } from '../graph/nodes/class-controls.js';
+import { SelectedTargets } from '../graph/policies/selected-targets.js';
 import { hasOwnPolicies } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import type { CertificateNode } from '../graph/references/certificate-node.js';
 import type { GraphSettings } from '../graph/settings.js';
@@ -83,8 +84,9 @@ export function createTranslator(settings: TranslationSettings, libraries: Libra
   const state = new TranslatorState(settings, libraries);
   const ingresses = new IngressTranslation(settings, (pattern) => libraries.regexProblem(pattern));
   const leaving = new LeavingObjects();
+  const selected = new SelectedTargets(settings.controllerName);
   return (input) =>
-    ingresses.translate({ ...input, cluster: leaving.mark(input.cluster) }, (expanded) =>
+    ingresses.translate({ ...input, cluster: selected.addTo(leaving.mark(input.cluster)) }, (expanded) =>
       state.translate(expanded),
     );
 }

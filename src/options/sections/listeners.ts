@@ -69,6 +69,11 @@ const listenerSection = section(
       default: [],
       meaning: 'IP addresses and CIDRs whose `Forwarded` and `X-Forwarded-*` headers are trusted.',
     }),
+    trusted_hops: value(integerWithin(0, 16), {
+      default: 0,
+      meaning:
+        'The [number of proxies](../concepts/client-identity.md#trust-a-number-of-proxies) in front of the gateway, for proxies whose addresses are unknown. Without `trusted_proxies`, every peer counts as the last of them.',
+    }),
     client_address_header: Type.Optional(
       value(readHeaderName, {
         meaning: 'The header in which trusted proxies send the client IP, such as `CF-Connecting-IP`.',
@@ -88,7 +93,11 @@ const listenerSection = section(
     }),
     maxConcurrentStreams: given.max_concurrent_streams,
     proxyProtocol: given.proxy_protocol,
-    trustedProxies: given.trusted_proxies,
+    trustedProxies:
+      given.trusted_hops > 0 && given.trusted_proxies.length === 0
+        ? ['0.0.0.0/0', '::/0']
+        : given.trusted_proxies,
+    ...(given.trusted_hops > 0 && { trustedHops: given.trusted_hops }),
     ...(given.client_address_header !== undefined && { clientAddressHeader: given.client_address_header }),
   }),
 );

@@ -3,10 +3,10 @@ import { stringify } from 'yaml';
 import { objectId } from '../diagnostics/object-ids.js';
 import { ageText, labelOf } from '../management/api/format.js';
 import type { Overview, Problem } from '../management/api/overview.js';
-import { isBad } from '../../control-plane/planning/condition-state.js';
+import { isBad, isSharingNote } from '../../control-plane/planning/condition-state.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { kindNamed } from './kind-names.js';
-import { type ManagementAccess, queryManagement } from './query-management.js';
+import { type ManagementAccess, queryManagement, ManagementRefusal } from './query-management.js';
 import { type ShownStatus, type StatusRow, statusRows } from './status-rows.js';
 
 export interface StatusOptions extends ManagementAccess {
@@ -34,10 +34,7 @@ export async function statusCommand(name: string | undefined, options: StatusOpt
   if (output === 'yaml') return stringify(statuses);
   if (output !== undefined && output !== 'wide')
     throw new OperatorError('ERR_USAGE', `--output: ${output} is not supported. Use wide, yaml or json.`);
-  const { problems, problemCount } = await queryManagement<Overview>(
-    options,
-    '/trickster/overview?since=Infinity',
-  );
+  const { problems, problemCount } = await readProblems(options);
   const shown = new Set(statuses.map(({ object }) => objectId(object)));
   const bySubject = Map.groupBy(problems, ({ subject }) => subject);
   const uses = problems.flatMap((problem) => (problem.routes ?? []).map((route) => ({ route, problem })));
@@ -73,6 +70,16 @@ export async function statusCommand(name: string | undefined, options: StatusOpt
         .join('') + omitted;
 }
 
+/** Pods of an earlier release, which are there during an upgrade, have no overview and report conditions only. */
+async function readProblems(access: ManagementAccess): Promise<Pick<Overview, 'problems' | 'problemCount'>> {
+  try {
+    return await queryManagement<Overview>(access, '/trickster/overview?since=Infinity');
+  } catch (error) {
+    if (error instanceof ManagementRefusal && error.status === 404) return { problems: [], problemCount: 0 };
+    throw error;
+  }
+}
+
 function isSelected(
   id: string,
   kind: string | undefined,
@@ -92,15 +99,17 @@ function entryOf(
   isWide: boolean,
 ): Entry {
   const bad = conditions.filter(isBad);
+  const notes = conditions.filter(isSharingNote);
   const fixes = own.filter(
     ({ isCondition, cause }) => isCondition && bad.some(({ message }) => cause.endsWith(message)),
   );
   const others = isPart ? [] : own.filter(({ isCondition }) => !isCondition);
+  const verdict = bad.length > 0 ? 'BAD' : verdictOf([...others, ...backends]);
   return {
-    verdict: bad.length > 0 ? 'BAD' : verdictOf([...others, ...backends]),
+    verdict: verdict === 'ok' && notes.length > 0 ? 'WARN' : verdict,
     title,
     details: [
-      ...(isWide ? conditions : bad).map(
+      ...(isWide ? conditions : [...bad, ...notes]).map(
         ({ type, status, reason, message }) => `${type}=${status} ${reason}: ${message}`,
       ),
       ...new Set(fixes.map(({ fix }) => `Fix: ${fix}`)),

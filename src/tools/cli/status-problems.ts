@@ -1,4 +1,4 @@
-import { isBad, isWarning } from '../../control-plane/planning/condition-state.js';
+import { isBad, isWarning, isSharingNote } from '../../control-plane/planning/condition-state.js';
 import type { Condition } from '../../control-plane/apis/meta.js';
 import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
@@ -41,7 +41,8 @@ function describe(
   state: FilesState,
 ): Pick<FileProblem, 'severity' | 'message'> {
   if (isWarning(condition)) return { severity: 'warning', message };
-  if (NOTES.has(condition.type)) return { severity: 'note', message: `${part}${message}` };
+  if (NOTES.has(condition.type) || isSharingNote(condition))
+    return { severity: 'note', message: `${part}${message}` };
   const absent = absentObjectOf(message);
   if (absent) {
     const missing = describeMissing(absent.kind, absent.key, state);
@@ -75,9 +76,16 @@ function faultsOf(status: DesiredStatus): readonly Fault[] {
   const parts = partsOf(status).flatMap(({ part, conditions }) =>
     conditions.filter((one) => isBad(one) || isWarning(one)).map((condition) => ({ part, condition })),
   );
+  const notes =
+    'conditions' in status
+      ? status.conditions.filter(isSharingNote).map((condition) => ({ part: '', condition }))
+      : [];
   const causes = parts.filter(({ condition }) => !CONSEQUENCES.has(condition.reason));
-  if (causes.some(({ condition }) => !isWarning(condition))) return causes;
-  return parts.filter(({ condition }) => condition.type === 'Accepted' || isWarning(condition));
+  if (causes.some(({ condition }) => !isWarning(condition))) return [...causes, ...notes];
+  return [
+    ...parts.filter(({ condition }) => condition.type === 'Accepted' || isWarning(condition)),
+    ...notes,
+  ];
 }
 
 function partsOf(

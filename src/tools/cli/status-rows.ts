@@ -49,7 +49,8 @@ export function statusRows({ object, status }: ShownStatus): readonly StatusRow[
           },
         ]
       : []),
-    ...(conditions ? [{ title: name, conditions, isPart: false }] : []),
+    // The top-level conditions of a policy repeat those of its ancestors.
+    ...(conditions && ancestors.length === 0 ? [{ title: name, conditions, isPart: false }] : []),
     ...[...listeners, ...parents, ...ancestors].map((part) => ({
       title: `${name} ${describePart(part)}`,
       conditions: part.conditions ?? [],

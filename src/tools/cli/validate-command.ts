@@ -1,12 +1,16 @@
 import { ingressSettings } from '../../app/translation/translation-settings.js';
+import { describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
+import {
+  foreignAttachments,
+  ignoresPolicy,
+} from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { loadOptions } from '../../options/load-options.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { externalAuthWarnings } from '../../control-plane/files/external-auth-warnings.js';
-import { formatProblem, sortProblems } from '../../control-plane/files/file-problem.js';
+import { formatProblem, sortProblems, type FileProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
-import { inertPolicies } from '../../control-plane/files/inert-policies.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { authenticatorWarnings } from './authenticator-warnings.js';
 import { EXIT } from './exit-codes.js';
@@ -71,4 +75,25 @@ function verdict({ objects }: FilesState, errors: number, warnings: number): str
     objects.size === 0 ? 'no objects that trickster-gateway supports' : count(objects.size, 'object');
   const parts = [found, errors === 0 ? 'no problem' : count(errors, 'problem')];
   return [...parts, ...(warnings === 0 ? [] : [count(warnings, 'warning')])].join(', ');
+}
+
+/** Policies of other implementations that are not enforced. Those that restrict access show in the statuses of routes. */
+function inertPolicies({ files, objects, cluster }: FilesState): readonly FileProblem[] {
+  const targets = new Map<string, string>();
+  for (const [key, attachments] of foreignAttachments(cluster))
+    for (const { policy } of attachments)
+      if (
+        objects.has(key) &&
+        policy.restriction === undefined &&
+        !ignoresPolicy(objects.get(key)?.object, policy)
+      )
+        targets.set(describeForeignPolicy(policy), key);
+  return [...files].flatMap(([file, { foreign }]) =>
+    foreign.flatMap(({ line, policy, ...object }) => {
+      const target = policy && targets.get(describeForeignPolicy(policy));
+      if (target === undefined) return [];
+      const message = `is not supported by trickster-gateway: ${target.replace('/', ' ')} is served without it`;
+      return [{ severity: 'warning' as const, file, line, object, path: '', message }];
+    }),
+  );
 }

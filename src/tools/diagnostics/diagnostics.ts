@@ -91,8 +91,13 @@ export class Diagnostics {
 
   #backendProblems(served: Served): readonly Problem[] {
     const states = this.#endpointStates();
-    const problems = served.configuration.upstreams
-      .filter(({ key, endpoints }) => endpoints.length === 0 || states.suspects.has(key))
+    const suspects = served.configuration.upstreams.filter(
+      ({ key, endpoints }) => endpoints.length === 0 || states.suspects.has(key),
+    );
+    if (suspects.length === 0) return [];
+    const idle = idleUpstreams(served.configuration);
+    const problems = suspects
+      .filter(({ key, endpoints }) => endpoints.length > 0 || !idle.has(key))
       .flatMap((upstream) => backendProblems(upstream, states.of(upstream)));
     if (problems.length === 0) return [];
     const uses = this.#index(served)
@@ -205,4 +210,16 @@ function expiryProblems({ secret, validTo }: InventoryEntry, nowMs: number): rea
       fix: 'Renew the certificate and update the Secret. The gateway reloads it without a restart.',
     },
   ];
+}
+
+/** The upstreams that routes name only with weight 0, such as a canary at rest. They need no endpoints. */
+export function idleUpstreams({ routes, listeners }: ProxyConfiguration): ReadonlySet<string | undefined> {
+  const backends = [
+    ...routes.flatMap(({ rules }) => rules.flatMap((rule) => rule.backends)),
+    ...listeners.flatMap(({ servers }) =>
+      servers.flatMap(({ application }) => (application.type === 'stream' ? application.backends : [])),
+    ),
+  ];
+  const used = new Set(backends.flatMap(({ weight, upstream }) => (weight > 0 ? [upstream] : [])));
+  return new Set(backends.map(({ upstream }) => upstream).filter((upstream) => !used.has(upstream)));
 }

@@ -101,8 +101,9 @@ function summaryOf({
   }
 }
 
-function isEntryPoint({ port, protocol }: Listener, wanted: number, secure: boolean): boolean {
-  return port === wanted && protocol === (secure ? 'tls' : 'http');
+/** Behind a Gateway's own Service, clients connect to another port than the pod's. */
+function isEntryPoint({ port, publicPort, protocol }: Listener, wanted: number, secure: boolean): boolean {
+  return (port === wanted || publicPort === wanted) && protocol === (secure ? 'tls' : 'http');
 }
 
 /** What the rule that was found does. */

@@ -1,4 +1,5 @@
 /** Problems that follow from the objects alone: failing conditions, Warning Events and missing addresses. */
+import { SOLVER_NAMESPACES } from '../../control-plane/apis/ingress/implied-names.js';
 import type { Condition } from '../../control-plane/apis/meta.js';
 import type { Problem } from '../management/api/overview.js';
 import { isBad } from '../../control-plane/planning/condition-state.js';
@@ -16,7 +17,10 @@ const CONFLICT = 'Remove or change one of the conflicting objects. Until then th
 const FIXES = new Map([
   ['AddressNotAssigned', NO_ADDRESS],
   ['NotAssigned', NO_ADDRESS],
-  ['AddressNotUsable', 'Remove spec.addresses, or use an address of the AddressPool.'],
+  [
+    'AddressNotUsable',
+    'Give the Gateway a class that can provide the address (addressing: service or pool), or remove the request.',
+  ],
   ['BackendNotFound', NO_BACKEND],
   ['ServiceNotFound', NO_BACKEND],
   ['RefNotPermitted', 'Add a ReferenceGrant in the namespace of the referenced object.'],
@@ -34,7 +38,10 @@ const FIXES = new Map([
   ['PortUnavailable', 'Free the port, add it to the gateway’s Service, or give the listener another port.'],
   ['InvalidAnnotation', 'Correct or remove the annotation.'],
   ['UnsupportedAnnotation', 'Follow the message, or replace the annotation with a policy.'],
-  ['PolicyNotApplied', 'Replace that policy with a TricksterTrafficPolicy.'],
+  [
+    'PolicyNotApplied',
+    'Replace that policy with a TricksterTrafficPolicy, or list it in the annotation trickstercache.org/ignore-policies.',
+  ],
   ['NothingStored', 'Change the backend’s response headers or the policy, as the message describes.'],
 ]);
 
@@ -76,7 +83,7 @@ export function objectProblems(statuses: StatusPlan, events: readonly PlannedEve
       severity: reason === 'InvalidCertificate' || reason === 'Rejected' ? 'error' : 'warning',
       subject: objectId(object),
       cause: message,
-      fix: fixFor(reason),
+      fix: fixFor(reason, message),
     }));
   return [...ofStatuses, ...ofEvents];
 }
@@ -92,7 +99,7 @@ function conditionProblems({ object, status }: PlannedStatus): readonly Problem[
     severity: WARNING_TYPES.has(type) ? 'warning' : 'error',
     subject: objectId(object),
     cause: `${part}${message}`,
-    fix: fixFor(reason),
+    fix: fixFor(reason, message),
     // The status of an Ingress has no conditions.
     isCondition: status.shape !== 'ingress',
   }));
@@ -117,7 +124,11 @@ function faultsOf(status: DesiredStatus): readonly (Condition & { readonly part:
   ];
 }
 
-function fixFor(reason: string): string {
+function fixFor(reason: string, message: string): string {
+  if (message.includes(SOLVER_NAMESPACES))
+    return 'Move the Certificate, or have the owner of the host add the annotation in the message.';
+  if (message.includes('which another namespace owns'))
+    return 'Use a hostname outside that wildcard, or have its owner narrow it. The class parameter cross_namespace_paths lets namespaces share it.';
   if (reason.includes('Conflict')) return CONFLICT;
   return FIXES.get(reason) ?? `Correct what the message names. The reason is ${reason}.`;
 }

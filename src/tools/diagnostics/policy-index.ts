@@ -1,4 +1,5 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { selectedTargets } from '../../control-plane/graph/policies/selected-targets.js';
 import type { PolicyView } from '../management/api/routes.js';
 import type { PlannedStatus, StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { objectId } from './object-ids.js';
@@ -23,7 +24,9 @@ export class PolicyIndex {
     for (const kind of POLICY_KINDS) {
       for (const { metadata, spec } of cluster[kind].values()) {
         const id = objectId({ kind, ...metadata });
-        const targets = spec.targetRefs.map((ref) => targetKey(metadata.namespace, ref));
+        const targets = [...(spec.targetRefs ?? []), ...selectedTargets({ metadata, spec }, cluster)].map(
+          (ref) => targetKey(metadata.namespace, ref),
+        );
         for (const target of targets.filter((each) => !losers.has(id) && !losers.has(`${id} ${each}`)))
           this.#byTarget.set(target, [...(this.#byTarget.get(target) ?? []), id]);
       }

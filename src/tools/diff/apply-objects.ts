@@ -1,4 +1,10 @@
-import { type ClusterSnapshot, clusterOf } from '../../control-plane/apis/cluster-snapshot.js';
+import {
+  type ClusterSnapshot,
+  clusterOf,
+  withForeignPolicies,
+  type ObjectMaps,
+} from '../../control-plane/apis/cluster-snapshot.js';
+import { describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
 import type { KubernetesObject } from '../../control-plane/apis/meta.js';
 
 /** The time that files give to an object without a creationTimestamp. */
@@ -9,15 +15,22 @@ const UNDATED = '1970-01-01T00:00:00Z';
  * is the youngest. Age decides conflicts between routes and between policies.
  */
 export function withAges(after: ClusterSnapshot, before: ClusterSnapshot, now: string): ClusterSnapshot {
-  return clusterOf(
+  const [old, changed]: readonly [ObjectMaps, ObjectMaps] = [before, after];
+  const cluster = clusterOf(
     (kind) =>
-      new Map([...after[kind]].map(([key, object]) => [key, dated(object, before[kind].get(key), now)])),
+      new Map([...changed[kind]].map(([key, object]) => [key, dated(object, old[kind].get(key), now)])),
   );
+  return withForeignPolicies(cluster, after.foreignPolicies);
 }
 
 /** `base` with the objects of `applied` added or replaced. */
 export function overlay(base: ClusterSnapshot, applied: ClusterSnapshot): ClusterSnapshot {
-  return clusterOf((kind) => new Map([...base[kind], ...applied[kind]]));
+  const policies = [...(base.foreignPolicies ?? []), ...(applied.foreignPolicies ?? [])];
+  const [under, over]: readonly [ObjectMaps, ObjectMaps] = [base, applied];
+  return withForeignPolicies(
+    clusterOf((kind) => new Map([...under[kind], ...over[kind]])),
+    [...new Map(policies.map((one) => [describeForeignPolicy(one), one])).values()],
+  );
 }
 
 function dated<T extends KubernetesObject>(

@@ -4,6 +4,7 @@
  * In: two translations. Out: findings, each with a request that shows it. Requests are routed with the engine's own tables.
  */
 import type { Translation } from '../../control-plane/translation/translation.js';
+import { compareAddresses } from './compare-addresses.js';
 import { compareConditions } from './compare-conditions.js';
 import { compareSocket } from './compare-socket.js';
 import { FindingSet } from './finding-set.js';
@@ -15,6 +16,7 @@ export function diffTranslations(before: Translation, after: Translation): Diff 
   const findings = new FindingSet();
   for (const name of new Set(sides.flatMap(({ sockets }) => [...sockets.keys()])))
     compareSocket(name, sides, findings);
+  compareAddresses(before.statuses, after.statuses, findings);
   compareConditions(before.statuses, after.statuses, findings);
   return findings.toDiff();
 }

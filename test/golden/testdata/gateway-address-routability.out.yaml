@@ -33,6 +33,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/partly, Gateway infra/sentinel, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -59,6 +60,7 @@ statuses:
       - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-internal-0tds388763 has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-internal-0tds388763 has not been created yet"
+    scope: cluster
     addresses: []
     listeners:
       - name: http
@@ -79,6 +81,7 @@ statuses:
       - 'Programmed False AddressNotAssigned: spec.addresses[0]: routability "example.com/vpn" is not supported'
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - 'AddressesAssigned False NotAssigned: spec.addresses[0]: routability "example.com/vpn" is not supported'
+    scope: dedicated
     addresses: []
     listeners:
       - name: http
@@ -99,6 +102,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False PartiallyAssigned: spec.addresses: 10.96.9.9 is not a ClusterIP of the Gateway's Service"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/both, Gateway infra/sentinel, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -122,6 +126,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/both, Gateway infra/partly, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -146,6 +151,7 @@ statuses:
       - "Programmed False AddressNotAssigned: spec.addresses[0]: audience is not supported"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: spec.addresses[0]: audience is not supported"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http

@@ -22,6 +22,7 @@ statuses:
       - "Programmed False AddressNotAssigned: The published Service has no address yet; check that the cluster has a load balancer"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The published Service has no address yet; check that the cluster has a load balancer"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/b-any, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses: []
     listeners:
       - name: http
@@ -43,6 +44,7 @@ statuses:
       - "Programmed False AddressNotAssigned: spec.addresses: no address of type IPAddress can be assigned"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: spec.addresses: no address of type IPAddress can be assigned"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/a-no-wish, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses: []
     listeners:
       - name: http

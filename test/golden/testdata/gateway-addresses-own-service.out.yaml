@@ -35,6 +35,7 @@ statuses:
       - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http
@@ -55,6 +56,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    scope: private
     addresses:
       - type: IPAddress
         value: 198.51.100.7

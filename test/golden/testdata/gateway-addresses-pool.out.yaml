@@ -105,6 +105,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    scope: private
     addresses:
       - type: IPAddress
         value: 127.9.0.1
@@ -128,6 +129,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    scope: private
     addresses:
       - type: IPAddress
         value: 127.9.0.2
@@ -151,6 +153,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    scope: private
     addresses:
       - type: IPAddress
         value: 127.9.1.2
@@ -188,6 +191,7 @@ statuses:
       - "Programmed False AddressNotUsable: spec.addresses: 203.0.113.1 is already in use or not in an AddressPool available to the Gateway"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False PartiallyAssigned: spec.addresses: 203.0.113.1 is already in use or not in an AddressPool available to the Gateway"
+    scope: dedicated
     addresses:
       - type: IPAddress
         value: 127.9.1.1
@@ -211,6 +215,7 @@ statuses:
       - "Programmed False AddressNotUsable: spec.addresses: 127.9.1.2 is already in use or not in an AddressPool available to the Gateway"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: spec.addresses: 127.9.1.2 is already in use or not in an AddressPool available to the Gateway"
+    scope: private
     addresses: []
     listeners:
       - name: http
@@ -231,6 +236,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    scope: private
     addresses:
       - type: IPAddress
         value: 127.9.0.3
@@ -254,6 +260,7 @@ statuses:
       - "Programmed False AddressNotAssigned: spec.addresses: no address of type Hostname can be assigned"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: spec.addresses: no address of type Hostname can be assigned"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http
@@ -274,6 +281,7 @@ statuses:
       - "Programmed False AddressNotAssigned: No AddressPool has a free address for the Gateway; add addresses to a pool"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: No AddressPool has a free address for the Gateway; add addresses to a pool"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http

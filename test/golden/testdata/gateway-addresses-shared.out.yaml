@@ -24,6 +24,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/b-usable, Gateway infra/c-unusable-and-usable, Gateway infra/e-any-of-a-type, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -49,6 +50,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/a-no-wish, Gateway infra/c-unusable-and-usable, Gateway infra/e-any-of-a-type, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -72,6 +74,7 @@ statuses:
       - "Programmed False AddressNotUsable: spec.addresses: 203.0.113.1 is not an address of the published Service"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False PartiallyAssigned: spec.addresses: 203.0.113.1 is not an address of the published Service"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/a-no-wish, Gateway infra/b-usable, Gateway infra/e-any-of-a-type, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -114,6 +117,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/a-no-wish, Gateway infra/b-usable, Gateway infra/c-unusable-and-usable, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: Hostname
         value: lb.example.test

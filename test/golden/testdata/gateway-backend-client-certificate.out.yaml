@@ -100,6 +100,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/b-missing, Gateway infra/c-other-kind, Gateway infra/d-no-grant, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -123,6 +124,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs False InvalidClientCertificateRef: spec.tls.backend.clientCertificateRef: Secret infra/ghost does not exist"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/a-good, Gateway infra/c-other-kind, Gateway infra/d-no-grant, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -146,6 +148,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - 'ResolvedRefs False InvalidClientCertificateRef: spec.tls.backend.clientCertificateRef: ConfigMap of group "" is not supported for certificates; use a core Secret'
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/a-good, Gateway infra/b-missing, Gateway infra/d-no-grant, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -169,6 +172,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs False RefNotPermitted: spec.tls.backend.clientCertificateRef: no ReferenceGrant in namespace web permits Secret web/client"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/a-good, Gateway infra/b-missing, Gateway infra/c-other-kind, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

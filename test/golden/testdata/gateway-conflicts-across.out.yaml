@@ -126,6 +126,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway red/older, Gateway red/same-namespace, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -167,6 +168,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 443/TCP, 80/TCP with Gateway red/same-namespace, Gateway blue/other-namespace, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -211,6 +213,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 443/TCP, 80/TCP with Gateway red/older, Gateway blue/other-namespace, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

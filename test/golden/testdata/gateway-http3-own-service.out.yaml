@@ -46,6 +46,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+    scope: dedicated
     addresses:
       - type: IPAddress
         value: 198.51.100.7

@@ -96,6 +96,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway a-b/c, Gateway infra/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.one, Gateway infra/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.two, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -119,6 +120,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway a/b-c, Gateway infra/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.one, Gateway infra/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.two, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -142,6 +144,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway a-b/c, Gateway a/b-c, Gateway infra/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.two, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -165,6 +168,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway a-b/c, Gateway a/b-c, Gateway infra/aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.one, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

@@ -8,6 +8,7 @@ statuses:
       - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-adds-20ct20v7bk has not been created yet"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http
@@ -28,6 +29,7 @@ statuses:
       - "Programmed False AddressNotAssigned: The Gateway's Service infra/gateway-address-may-override-09o7wcen5h has not been created yet"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: The Gateway's Service infra/gateway-address-may-override-09o7wcen5h has not been created yet"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http
@@ -48,6 +50,7 @@ statuses:
       - "Programmed False AddressNotAssigned: spec.infrastructure.annotations: team must be listed in service_annotations of GatewayClass listed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: spec.infrastructure.annotations: team must be listed in service_annotations of GatewayClass listed"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http
@@ -68,6 +71,7 @@ statuses:
       - "Programmed False AddressNotAssigned: spec.infrastructure.annotations: example.com/scheme must be listed in service_annotations of GatewayClass usual"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned False NotAssigned: spec.infrastructure.annotations: example.com/scheme must be listed in service_annotations of GatewayClass usual"
+    scope: dedicated
     addresses: []
     listeners:
       - name: http

@@ -108,7 +108,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False HostnameConflict: Hostname shop.test belongs to routes in namespace shop"
+          - "Accepted False HostnameConflict: Hostname shop.test belongs to routes in namespace shop. To respond to its ACME challenges, move the Certificate to the namespace of the host, or add the annotation trickstercache.org/acme-solver-namespaces: elsewhere to the Ingress or route that serves the host"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute infra/early-solver
     generation: 1
@@ -164,5 +164,5 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
 events:
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute elsewhere/solver HostnameConflict: Hostname shop.test belongs to routes in namespace shop"
+  - "Warning HTTPRoute elsewhere/solver HostnameConflict: Hostname shop.test belongs to routes in namespace shop. To respond to its ACME challenges, move the Certificate to the namespace of the host, or add the annotation trickstercache.org/acme-solver-namespaces: elsewhere to the Ingress or route that serves the host"
   - "Warning HTTPRoute infra/more-than-challenges HostnameConflict: Hostname shop.test belongs to routes in namespace shop"

@@ -72,6 +72,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway red/of-red, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1
@@ -95,6 +96,7 @@ statuses:
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs True ResolvedRefs: All references of the Gateway are resolved"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
+      - "SharedAddress True SharedAddress: The Gateway shares its address and port 80/TCP with Gateway infra/shared, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service"
     addresses:
       - type: IPAddress
         value: 192.0.2.1

@@ -1,52 +1,50 @@
 import { expect } from 'chai';
-import { Subject, type Subscription } from 'rxjs';
-
-import { watchForeignPolicies } from '../../../src/app/environment/cluster-writers.js';
+import type { Subscription } from 'rxjs';
 import type { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
-import { NOT_LEADING, type Leadership } from '../../../src/control-plane/kube/election/leadership.js';
-import {
-  foreignPolicyEvents,
-  type ForeignPolicy,
-} from '../../../src/control-plane/planning/foreign-policy-events.js';
+import { watchForeignPolicies } from '../../../src/control-plane/kube/watch/foreign-policies.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { connect } from '../../support/kube/connect.js';
 import { silentLogger } from '../../support/kube/objects.js';
-import { planned, routeStatus } from '../../support/status/plans.js';
 import { until } from '../../support/until.js';
 
-const LEADING: Leadership = {
-  leading: true,
-  term: { number: 1, signal: new AbortController().signal, isCurrent: () => true },
-};
 const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews';
-const POLICIES = '/apis/gateway.envoyproxy.io/v1alpha1/namespaces/ns/securitypolicies';
-
+const VERSION = 'gateway.envoyproxy.io/v1alpha1';
+const POLICIES = `/apis/${VERSION}/namespaces/ns/securitypolicies`;
+const ALWAYS = Number.MAX_SAFE_INTEGER;
 const rule = (group: string, resource: string, verb = 'list') => ({
   verbs: [verb],
   apiGroups: [group],
   resources: [resource],
 });
-
 const policy = (targetRefs: readonly object[]) => ({
-  apiVersion: 'gateway.envoyproxy.io/v1alpha1',
+  apiVersion: VERSION,
   kind: 'SecurityPolicy',
-  spec: { targetRefs },
+  spec: { targetRefs, jwt: {} },
 });
+const ROUTE = { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'x' };
 
-const forRoute = (name: string) => ({ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name });
-
-describe('policies of other products in a cluster', () => {
+describe('policies of other implementations in a cluster', () => {
   let api: FakeApiServer;
   let client: HttpKubeClient;
   let subscription: Subscription;
-  let found: (readonly ForeignPolicy[])[];
-  let leadership$: Subject<Leadership>;
+  let found: string[];
+
+  function watch(): void {
+    subscription = watchForeignPolicies({
+      client,
+      namespace: 'ns',
+      logger: silentLogger,
+      intervalMs: 20,
+    }).subscribe({
+      next: (policies) => found.push(policies.map(({ metadata }) => metadata.name).join()),
+      error: () => found.push('error'),
+    });
+  }
 
   beforeEach(async () => {
     api = await FakeApiServer.start();
     client = connect(api.url);
     found = [];
-    leadership$ = new Subject();
     const resourceRules = [
       rule('gateway.envoyproxy.io', 'securitypolicies'),
       rule('kuadrant.io', 'authpolicies'),
@@ -54,56 +52,54 @@ describe('policies of other products in a cluster', () => {
       rule('*', '*'),
       rule('coordination.k8s.io', 'leases', 'get'),
     ];
-    const always = Number.MAX_SAFE_INTEGER;
-    api.plan(({ path }) => path === REVIEWS, { body: JSON.stringify({ status: { resourceRules } }) }, always);
-    const preferredVersion = { groupVersion: 'gateway.envoyproxy.io/v1alpha1' };
+    api.plan(({ path }) => path === REVIEWS, { body: JSON.stringify({ status: { resourceRules } }) }, ALWAYS);
     api.plan(
       ({ path }) => path === '/apis/gateway.envoyproxy.io',
-      { body: JSON.stringify({ preferredVersion }) },
-      always,
+      { body: JSON.stringify({ versions: [{ groupVersion: VERSION }] }) },
+      ALWAYS,
     );
-    api.put(`${POLICIES}/login`, policy([forRoute('x'), forRoute('x'), { kind: 'Service', name: 'x' }]));
+    api.served.set(VERSION, ['securitypolicies', 'envoyproxies']);
+    api.put(`${POLICIES}/login`, policy([ROUTE]));
     api.put(`${POLICIES}/other`, policy([{ group: '', kind: 'Pod', name: 'x' }]));
-    subscription = watchForeignPolicies(leadership$, {
-      client,
-      namespace: 'ns',
-      logger: silentLogger,
-      intervalMs: 20,
-    }).subscribe({ next: (policies) => found.push(policies), error: () => found.push([]) });
   });
-
   afterEach(async () => {
     subscription.unsubscribe();
     await client.close();
     await api.stop();
   });
 
-  it('are told about on the objects that they are for, by the leader', async () => {
-    leadership$.next(LEADING);
+  it('are complete in the first value, and are watched', async () => {
+    watch();
     await until(() => found.length > 0);
-    const events = foreignPolicyEvents(found[0] ?? [], [planned(routeStatus())]);
-    expect(events).to.have.length(1);
-    expect(events[0]).to.deep.include({ type: 'Warning', reason: 'PolicyNotApplied' });
-    expect(events[0]?.message).to.match(
-      /^SecurityPolicy ns\/login of gateway\.envoyproxy\.io targets this HTTPRoute but is not enforced/,
-    );
-    expect(foreignPolicyEvents(found[0] ?? [], [])).to.deep.equal([]);
     api.remove(`${POLICIES}/login`);
-    await until(() => found.at(-1)?.length === 0);
+    await until(() => found.length > 1);
+    expect(found).to.deep.equal(['login', '']);
   });
 
-  it('are looked for by nobody else, and only where a role names them', async () => {
-    leadership$.next(NOT_LEADING);
-    expect(api.requests).to.have.length(0);
-    leadership$.next(LEADING);
-    await until(() => found.length > 1);
+  it('are requested only where a role names them', async () => {
+    watch();
+    await until(() => found.length > 0);
     expect(new Set(api.requests.map(({ path }) => path))).to.deep.equal(
       new Set([
         REVIEWS,
         '/apis/gateway.envoyproxy.io',
-        '/apis/gateway.envoyproxy.io/v1alpha1/securitypolicies',
+        `/apis/${VERSION}`,
+        `/apis/${VERSION}/securitypolicies`,
         '/apis/kuadrant.io',
       ]),
     );
+  });
+
+  it('are polled under a role that does not allow watching, which is reported', async () => {
+    const message =
+      'securitypolicies is forbidden: User "gateway" cannot watch resource "securitypolicies" in API group "gateway.envoyproxy.io" at the cluster scope';
+    api.plan(({ query }) => query.get('watch') === 'true', { status: 403, message }, ALWAYS);
+    watch();
+    await until(() => client.missingPermissions.messages$.value.length > 0);
+    expect(client.missingPermissions.messages$.value.join()).to.contain(
+      'cannot watch resource "securitypolicies"',
+    );
+    api.put(`${POLICIES}/second`, policy([ROUTE]));
+    await until(() => found.at(-1) === 'login,second');
   });
 });

@@ -32,3 +32,19 @@ export function shownName(name: string): string {
 export function isImplied({ namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>): boolean {
   return name.startsWith(MARK) || namespace === GATEWAY_NAMESPACE;
 }
+
+/**
+ * How a wildcard host of an ingress-nginx class competes with other namespaces. As in nginx, a `wildcard` does not keep
+ * them from the names below it. A `pattern` stands for a regular expression, and does not own the wildcard either.
+ */
+export type WildcardKind = 'wildcard' | 'pattern';
+
+/** Only implied objects have this field. The parser drops it from real ones. */
+export interface WithWildcardKinds {
+  readonly wildcardKinds?: Readonly<Record<string, WildcardKind>>;
+}
+
+export const CHALLENGE_PREFIX = '/.well-known/acme-challenge/';
+
+/** The annotation with which the owner of a host lets other namespaces respond to its ACME challenges. */
+export const SOLVER_NAMESPACES = 'trickstercache.org/acme-solver-namespaces';

@@ -1,7 +1,18 @@
 import { Type } from '@sinclair/typebox';
 
 import { GATEWAY_GROUP } from '../groups.js';
-import { atomicList, group, kindName, objectName, subdomain, type Described } from '../schema.js';
+import {
+  atomicList,
+  group,
+  kindName,
+  objectName,
+  subdomain,
+  type Described,
+  type Validation,
+  labelValue,
+  mapOf,
+  oneOf,
+} from '../schema.js';
 
 /** The kinds that a policy of ours may govern, with the group of each. */
 const GROUPS = {
@@ -45,7 +56,7 @@ export const PolicyTargetRefSchema = Type.Object({
 export type PolicyTargetRef = Described<typeof PolicyTargetRefSchema>;
 
 /** `spec.targetRefs` of a policy that may govern these kinds. */
-export function policyTargetRefs(kinds: readonly PolicyTargetKind[]) {
+function policyTargetRefs(kinds: readonly PolicyTargetKind[]) {
   const sectioned = kinds.filter((kind) => hasSections(kind, groupsOf(kinds)));
   return atomicList(
     Type.Object(PolicyTargetRefSchema.properties, {
@@ -82,3 +93,42 @@ function listed(kinds: readonly string[]): string {
 function describeSections(kinds: readonly string[]): string {
   return kinds.map((kind) => `${kind} (${SECTIONS.get(kind) ?? ''})`).join(' and ');
 }
+
+/** The fields of `spec` that choose the targets of a policy for these kinds. */
+export function policyTargets(kinds: readonly PolicyTargetKind[]) {
+  const selector = Type.Object({
+    kind: oneOf(
+      kinds.filter((kind) => kind !== 'Service'),
+      { description: 'The kind of the objects.' },
+    ),
+    matchLabels: Type.Optional(
+      mapOf(labelValue(), { maxProperties: 64, description: 'Labels that an object must have.' }),
+    ),
+    matchExpressions: Type.Optional(
+      atomicList(
+        Type.Object({
+          key: Type.String({ minLength: 1, maxLength: 317 }),
+          operator: oneOf(['In', 'NotIn', 'Exists', 'DoesNotExist']),
+          values: Type.Optional(atomicList(labelValue(), { maxItems: 64 })),
+        }),
+        { maxItems: 16, description: 'Further requirements, as in a Kubernetes label selector.' },
+      ),
+    ),
+  });
+  return {
+    targetRefs: Type.Optional(policyTargetRefs(kinds)),
+    targetSelectors: Type.Optional(
+      atomicList(selector, {
+        minItems: 1,
+        maxItems: 16,
+        description:
+          "Selects targets in the policy's namespace by their labels. An entry with only a kind selects all objects of that kind.",
+      }),
+    ),
+  };
+}
+
+export const HAS_TARGETS: Validation = {
+  rule: 'has(self.targetRefs) || has(self.targetSelectors)',
+  message: 'targetRefs or targetSelectors is required',
+};

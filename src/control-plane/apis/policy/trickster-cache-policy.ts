@@ -4,7 +4,7 @@ import { namespaced, type Described } from '../schema.js';
 import { balancingMethod, requestKey } from './balancing.js';
 import { choice, flag, headerOperations, name, names, tricksterDuration } from './cache-policy-parts.js';
 import { cachingGroups } from './caching-groups.js';
-import { groupsOf, policyTargetRefs } from './policy-targets.js';
+import { groupsOf, HAS_TARGETS, policyTargets } from './policy-targets.js';
 
 const TARGETS = ['Gateway', 'HTTPRoute', 'Service', 'Ingress'] as const;
 export const CACHE_POLICY_TARGETS = groupsOf(TARGETS);
@@ -122,16 +122,19 @@ export const SAME_SETTINGS = [
 export const TricksterCachePolicySchema = namespaced('TricksterCachePolicy', 'trickstercache.org/v1alpha1', {
   spec: Type.Object(
     {
-      targetRefs: policyTargetRefs(TARGETS),
+      ...policyTargets(TARGETS),
       ...cachePolicySettings,
     },
     {
       description:
         "The policy's targets and settings. Omitted fields are inherited from policies on less specific targets.",
-      'x-kubernetes-validations': SAME_SETTINGS.map(([field, group, inGroup]) => ({
-        rule: `!has(self.${field}) || !has(self.${group}) || !has(self.${group}.${inGroup})`,
-        message: `${field} and ${group}.${inGroup} are the same setting; set only one`,
-      })),
+      'x-kubernetes-validations': [
+        HAS_TARGETS,
+        ...SAME_SETTINGS.map(([field, group, inGroup]) => ({
+          rule: `!has(self.${field}) || !has(self.${group}) || !has(self.${group}.${inGroup})`,
+          message: `${field} and ${group}.${inGroup} are the same setting; set only one`,
+        })),
+      ],
     },
   ),
 });

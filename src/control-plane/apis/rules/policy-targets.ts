@@ -3,12 +3,16 @@ import { itemPath, type FieldProblem } from '../validation/field-problem.js';
 import { problemWhen, type Rule } from './rule.js';
 
 interface Targeting {
-  readonly spec: { readonly targetRefs: readonly PolicyTargetRef[] };
+  readonly spec: {
+    readonly targetRefs?: readonly PolicyTargetRef[];
+    readonly targetSelectors?: readonly object[];
+  };
 }
 
 /** Each target is one that the policy can govern, and is there once. */
 export function usableTargets(groups: PolicyTargetGroups): Rule<Targeting> {
-  return function* ({ spec: { targetRefs } }) {
+  return function* ({ spec: { targetRefs = [], targetSelectors } }) {
+    yield* problemWhen(targetRefs.length === 0 && !targetSelectors, 'spec.targetRefs', 'is required');
     const seen = new Map<string, number>();
     for (const [index, ref] of targetRefs.entries()) {
       const path = itemPath('spec.targetRefs', index);

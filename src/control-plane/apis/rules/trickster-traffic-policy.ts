@@ -16,7 +16,7 @@ export function* trafficPolicyProblems(policy: TricksterTrafficPolicy): Generato
 }
 
 function* controlsOfServices({ spec }: TricksterTrafficPolicy): Generator<FieldProblem> {
-  const index = spec.targetRefs.findIndex(({ kind }) => kind === 'Service');
+  const index = (spec.targetRefs ?? []).findIndex(({ kind }) => kind === 'Service');
   const control = ROUTE_FIELDS.find((field) => Object.hasOwn(spec, field));
   yield* problemWhen(
     index >= 0 && control !== undefined,

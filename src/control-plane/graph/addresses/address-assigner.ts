@@ -7,7 +7,7 @@ import type { GatewayNode } from '../nodes/gateway-node.js';
 import { assignPoolAddresses, type HeldAddresses } from './address-pool.js';
 import { wantsAddress } from './address-requests.js';
 import { assignOwnServices } from './own-services.js';
-import { sharedAddress, type PublishedAddresses } from './gateway-address.js';
+import { sharedAddress, type PublishedAddresses, refuseSharedAddress } from './gateway-address.js';
 import type { AddressOutcome, PublishedPorts } from './address-outcome.js';
 import { withRoutability } from './routability.js';
 
@@ -72,6 +72,8 @@ export class AddressAssigner {
           const service = own.service && cluster.Service.get(`${own.service.namespace}/${own.service.name}`);
           return withRoutability(node, own, service, this.#libraries);
         }
+        const refusal = refuseSharedAddress(node, published);
+        if (refusal) return refusal;
         const shared = {
           ...sharedAddress(node, publishedAddresses, this.#libraries),
           ...(publishedPorts && { reachable: publishedPorts }),

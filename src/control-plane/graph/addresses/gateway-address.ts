@@ -1,3 +1,4 @@
+import type { Service } from '../../apis/core/service.js';
 import type { GatewayAddress } from '../../apis/gateway/gateway.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
@@ -5,6 +6,7 @@ import { listenerConditions } from '../conditions/listener.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { Libraries } from '../libraries.js';
+import { loadBalancerAnnotations } from './address-scope.js';
 import { portKeyOf } from './socket.js';
 import type { AddressOutcome, StatusAddress } from './address-outcome.js';
 
@@ -40,13 +42,55 @@ export function sharedAddress(
     if (found.length === 0) missing.push(wanted);
     for (const address of found) if (!chosen.includes(address)) chosen.push(address);
   }
-  return {
-    bind: EVERYWHERE,
-    addresses: chosen,
-    ...(missing.length > 0 && {
-      problem: notUsable(missing, `is not an address of ${source.replace(/^The/, 'the')}`),
-    }),
-  };
+  return missing.length === 0
+    ? { bind: EVERYWHERE, addresses: chosen }
+    : withMissing(node, chosen, missing, source);
+}
+
+function withMissing(
+  node: GatewayNode,
+  chosen: readonly StatusAddress[],
+  missing: readonly GatewayAddress[],
+  source: string,
+): AddressOutcome {
+  const why = `is not an address of ${source.replace(/^The/, 'the')}`;
+  // An entry without a value accepts any address.
+  const isUnmet = chosen.length === 0 && missing.every(({ value = '' }) => value !== '');
+  if (!isUnmet || node.parameters.addressFallback === true)
+    return { bind: EVERYWHERE, addresses: chosen, problem: notUsable(missing, why) };
+  const fix =
+    node.parameters.addressing === 'shared'
+      ? 'Use a GatewayClass with addressing: service or pool'
+      : 'Request the address with the annotation of your load balancer in spec.infrastructure.annotations';
+  return withheld(
+    notUsable(missing, `${why}, so the Gateway is not served. ${fix}, or remove spec.addresses. ${OPT_OUT}`),
+  );
+}
+
+const OPT_OUT = 'To serve it there regardless, set the class parameter address_fallback: true';
+
+function withheld(problem: Condition): AddressOutcome {
+  return { bind: [], addresses: [], problem, isWithheld: true };
+}
+
+/** Refuses the shared address to a Gateway that asks for another kind of load balancer, such as an internal one. */
+export function refuseSharedAddress(
+  node: GatewayNode,
+  published: Service | undefined,
+): AddressOutcome | undefined {
+  if (node.parameters.addressFallback === true) return undefined;
+  const provided = published?.metadata.annotations ?? {};
+  const unmet = loadBalancerAnnotations(node).filter(([key, value]) => provided[key] !== value);
+  if (unmet.length === 0) return undefined;
+  const keys = unmet
+    .map(([key]) => key)
+    .sort()
+    .join(', ');
+  return withheld(
+    gatewayConditions.addressNotUsable(
+      `spec.infrastructure.annotations: the Service of the shared address does not have ${keys} with the same value, so the Gateway is not served. Use a GatewayClass with addressing: service, such as trickster-dedicated. ${OPT_OUT}`,
+    ),
+  );
 }
 
 /** An entry without a value takes every address of its type. */

@@ -64,6 +64,13 @@ export const gatewayConditions = {
   clientCertificateNotPermitted: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
 
+  sharedAddress: (ports: readonly string[], others: string): Condition =>
+    condition(
+      'SharedAddress',
+      'True',
+      'SharedAddress',
+      `The Gateway shares its address and port ${ports.join(', ')} with ${others}, so every client that reaches one can reach the routes of the other. To separate them, use a GatewayClass with addressing: service`,
+    ),
   insecureFrontendValidation: (): Condition =>
     condition(
       'InsecureFrontendValidationMode',

@@ -25,6 +25,9 @@ export const routeConditions = {
   /** HTTPRoute and GRPCRoute with a common hostname on one listener: the older one is accepted. */
   routeConflict: (problem: string): Condition => condition('Accepted', 'False', 'RouteConflict', problem),
 
+  /** Another implementation's policy restricts access, so the route fails closed. */
+  policyNotApplied: (problem: string): Condition =>
+    condition('Accepted', 'False', 'PolicyNotApplied', problem),
   resolvedRefs: (): Condition =>
     condition('ResolvedRefs', 'True', 'ResolvedRefs', 'All references of the route are resolved'),
   invalidKind: (problem: string): Condition => condition('ResolvedRefs', 'False', 'InvalidKind', problem),
@@ -37,6 +40,8 @@ export const routeConditions = {
     condition('ResolvedRefs', 'False', 'UnsupportedProtocol', problem),
 
   /** The message must start with `Dropped Rule` (RouteConditionPartiallyInvalid). */
-  partiallyInvalid: (reason: 'UnsupportedValue' | 'IncompatibleFilters', problem: string): Condition =>
-    condition('PartiallyInvalid', 'True', reason, `Dropped ${problem}`),
+  partiallyInvalid: (
+    reason: 'UnsupportedValue' | 'IncompatibleFilters' | 'PolicyNotApplied',
+    problem: string,
+  ): Condition => condition('PartiallyInvalid', 'True', reason, `Dropped ${problem}`),
 } as const;

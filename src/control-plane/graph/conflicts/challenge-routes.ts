@@ -1,6 +1,5 @@
+import { CHALLENGE_PREFIX } from '../../apis/ingress/implied-names.js';
 import type { RouteNode } from '../nodes/route.js';
-
-const CHALLENGES = '/.well-known/acme-challenge/';
 
 /**
  * Whether a route only serves ACME challenges (RFC 8555 section 8.3), each at its exact path. The certificate
@@ -9,8 +8,9 @@ const CHALLENGES = '/.well-known/acme-challenge/';
 export function servesChallenges(route: RouteNode): boolean {
   return (
     route.kind === 'HTTPRoute' &&
+    route.rules.rules.length > 0 &&
     route.rules.rules.every(({ matches }) =>
-      matches.every(({ path }) => path.type === 'Exact' && path.value.startsWith(CHALLENGES)),
+      matches.every(({ path }) => path.type === 'Exact' && path.value.startsWith(CHALLENGE_PREFIX)),
     )
   );
 }
@@ -25,7 +25,7 @@ export function isChallengeSolver(route: RouteNode): boolean {
     servesChallenges(route) &&
     route.rules.rules.every(
       ({ matches, filters, backends }) =>
-        matches.every(({ path }) => /^[\w-]+$/.test(path.value.slice(CHALLENGES.length))) &&
+        matches.every(({ path }) => /^[\w-]+$/.test(path.value.slice(CHALLENGE_PREFIX.length))) &&
         filters.length === 0 &&
         backends.every((backend) => backend.filters.length === 0),
     )

@@ -25,6 +25,8 @@ export interface HostClaim {
   readonly mayShare: boolean;
   /** Serves beside the owner and never becomes the owner, so a later claim finds the hostname free. */
   readonly isGuest?: boolean;
+  /** A wildcard that does not block the hostnames below it. */
+  readonly yields?: boolean;
   readonly createdAt: number;
   /** Breaks ties between claims of the same age. */
   readonly id: string;
@@ -64,7 +66,7 @@ export function isSameOwner(a: Owner | undefined, b: Owner | undefined): boolean
 function isSameClaim(a: HostClaim | undefined, b: HostClaim | undefined): boolean {
   if (!a || !b) return a === b;
   const isSameTenant = a.gatewayNamespace === b.gatewayNamespace && a.routeNamespace === b.routeNamespace;
-  return isSameTenant && byPrecedence(a, b) === 0;
+  return isSameTenant && a.yields === b.yields && byPrecedence(a, b) === 0;
 }
 
 /** The refusal caused by the owner of the hostname itself. */
@@ -94,7 +96,7 @@ export function refusalByWildcard(
 ): ClaimRefusal | undefined {
   const { delegatedBelow, gatewayNamespace, routeNamespace, mayShare } = claim;
   const isDelegated = delegatedBelow !== '' && coversHostname(wildcard, delegatedBelow);
-  if (isDelegated || byPrecedence(owner.first, claim) > 0) return undefined;
+  if (isDelegated || owner.first.yields === true || byPrecedence(owner.first, claim) > 0) return undefined;
   const known = routesSeenBy(owner, claim);
   const isKeptOut =
     owner.first.gatewayNamespace === gatewayNamespace

@@ -156,6 +156,8 @@ function claimOfListener({ listener, address, crossNamespacePaths }: SharedListe
     // The certificates of Ingresses are in the namespace of those Ingresses.
     ...(isOfIngresses && { routeNamespace: namespace }),
     delegatedBelow: '',
+    isGuest: listener.wildcardKind === 'pattern',
+    yields: listener.wildcardKind !== undefined,
     mayShare: crossNamespacePaths,
     createdAt,
     id: `${isOfIngresses ? FIRST : '0'}/${namespace}/${name}/${listener.name}`, // Gateways before routes
@@ -169,12 +171,15 @@ function claimOfRoute(
   { hostname, position }: Pick<Claim, 'hostname' | 'position'>,
   { listener, address, crossNamespacePaths }: SharedListener,
 ): Claim {
-  const isGuest = route.namespace === listener.owner.namespace && servesChallenges(route);
+  const isGuest =
+    route.wildcardKind === 'pattern' ||
+    (route.namespace === listener.owner.namespace && servesChallenges(route));
   return {
     port: listener.port,
     address,
     hostname,
     isGuest,
+    yields: route.wildcardKind !== undefined,
     gatewayNamespace: gatewayNamespaceOf(listener),
     routeNamespace: route.namespace,
     delegatedBelow: listener.hostname,

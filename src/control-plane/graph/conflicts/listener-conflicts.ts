@@ -131,7 +131,14 @@ interface PortHolder {
  * nothing by themselves, with one they must be of one namespace. TLS must end the same way for both.
  */
 function canShare(older: ListenerNode, newer: ListenerNode): boolean {
-  if (older.gateway === newer.gateway) return false;
+  // Regular expressions of several namespaces can match different names below one wildcard.
+  if (older.gateway === newer.gateway)
+    return (
+      [older, newer].some(({ wildcardKind }) => wildcardKind === 'pattern') &&
+      older.tls !== undefined &&
+      newer.tls !== undefined &&
+      sameTlsEnd(older.tls, newer.tls)
+    );
   if (older.protocol === 'tcp' || older.protocol === 'udp') return false;
   if (older.hostname !== '' && older.owner.namespace !== newer.owner.namespace) return false;
   return older.tls === undefined || newer.tls === undefined || sameTlsEnd(older.tls, newer.tls);

@@ -15,6 +15,8 @@ export interface ListenerResolution {
   readonly verdicts: ReadonlyMap<string, Verdict>;
   /** By ListenerSet: only those whose listeners count. */
   readonly joined: ReadonlySet<string>;
+  /** The Gateways that are refused their address. They take no port or hostname from others. */
+  readonly withheld: ReadonlySet<string>;
 }
 
 /**
@@ -24,12 +26,13 @@ export interface ListenerResolution {
 export function resolveListeners(
   gateways: readonly GatewayNode[],
   listenerSets: readonly ListenerSetNode[],
+  withheld: ReadonlySet<string> = new Set(),
 ): ListenerResolution {
   const verdicts = new Map<string, Verdict>();
   const nodes = new Map(gateways.map((node) => [node.id, node]));
   const claims = new Map<string, PortClaims>();
   const claimsOf = (node: GatewayNode): PortClaims => {
-    const key = node.parameters.addressing === 'shared' ? '' : node.id;
+    const key = node.parameters.addressing === 'shared' && !withheld.has(node.id) ? '' : node.id;
     const known = claims.get(key) ?? new PortClaims();
     claims.set(key, known);
     return known;
@@ -44,7 +47,7 @@ export function resolveListeners(
     joined.add(set.id);
     admitAll(set.listeners, claimsOf(parent), verdicts);
   }
-  return { gateways, listenerSets, verdicts, joined };
+  return { gateways, listenerSets, verdicts, joined, withheld };
 }
 
 /**

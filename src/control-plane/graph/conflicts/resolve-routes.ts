@@ -6,6 +6,7 @@ import { isImplied } from '../../apis/ingress/implied-names.js';
 import { sameItems } from '../memory/memo.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { type HostRefusal, type ResolvedRoute, resolveRoute, type RouteNode } from '../nodes/route.js';
+import { ChallengeAccess } from './challenge-access.js';
 import { servesChallenges } from './challenge-routes.js';
 import type { SharedListener, SharedListeners } from './host-ownership.js';
 import { hostnameConflict, type Verdict } from './listener-conflicts.js';
@@ -39,6 +40,8 @@ export class RouteResolver {
   readonly #counts = new AttachedCounts();
   readonly #ownership = new OwnershipRounds();
   readonly #resolved = new Map<string, ResolvedRoute>();
+  /** The keys of the routes that serve only ACME challenges. */
+  readonly #solvers = new Set<string>();
   #mixed = new MixedRoutes();
   #listenerConflicts: ListenerConflicts | undefined;
   #routes: List<RouteNode> = [];
@@ -57,7 +60,15 @@ export class RouteResolver {
     for (const route of difference.added) changes.set(route.key, route);
     for (const key of this.#compare(difference, resolution))
       if (!changes.has(key)) changes.set(key, this.#resolved.get(key)?.route);
-    this.#sorted = updateSorted(this.#sorted, this.#renew(changes), ({ route }) => route.key);
+    for (const [key, route] of changes) {
+      if (route && servesChallenges(route)) this.#solvers.add(key);
+      else this.#solvers.delete(key);
+    }
+    // Any route or listener can change who may respond to a challenge, and there are few solvers at a time.
+    for (const key of this.#solvers) if (!changes.has(key)) changes.set(key, this.#resolved.get(key)?.route);
+    const challenges = new ChallengeAccess({ routes, resolution, ownership: this.#ownership });
+
+    this.#sorted = updateSorted(this.#sorted, this.#renew(changes, challenges), ({ route }) => route.key);
     return {
       routes: this.#sorted,
       verdicts: this.#mergeVerdicts(resolution.verdicts),
@@ -94,11 +105,14 @@ export class RouteResolver {
     return isSame ? [...decided, ...mixed] : routes.map(({ key }) => key);
   }
 
-  #renew(changes: ReadonlyMap<string, RouteNode | undefined>): Map<string, ResolvedRoute | undefined> {
+  #renew(
+    changes: ReadonlyMap<string, RouteNode | undefined>,
+    challenges: ChallengeAccess,
+  ): Map<string, ResolvedRoute | undefined> {
     const renewed = new Map<string, ResolvedRoute | undefined>();
     for (const [key, route] of changes) {
       const before = this.#resolved.get(key);
-      const after = route && this.#renewRoute(route, before);
+      const after = route && this.#renewRoute(route, before, challenges);
       if (after === before) continue;
       renewed.set(key, after);
       if (after) this.#resolved.set(key, after);
@@ -107,8 +121,15 @@ export class RouteResolver {
     return renewed;
   }
 
-  #renewRoute(route: RouteNode, before: ResolvedRoute | undefined): ResolvedRoute {
-    const refusals = [...this.#ownership.refusalsOf(route), ...this.#mixed.refusalsOf(route)];
+  #renewRoute(
+    route: RouteNode,
+    before: ResolvedRoute | undefined,
+    challenges: ChallengeAccess,
+  ): ResolvedRoute {
+    const ofOwners = this.#solvers.has(route.key)
+      ? challenges.refusalsOf(route)
+      : this.#ownership.refusalsOf(route);
+    const refusals = [...ofOwners, ...this.#mixed.refusalsOf(route)];
     const own = refusals.length === 0 ? NONE : shareStructure(before?.refusals, refusals);
     return before?.route === route && before.refusals === own
       ? before
@@ -138,6 +159,7 @@ function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDi
       const isSame =
         is.parents === was?.parents &&
         is.createdAt === was.createdAt &&
+        is.wildcardKind === was.wildcardKind &&
         servesChallenges(is) === servesChallenges(was);
       return isSame ? [is.key] : [];
     }),
@@ -161,12 +183,13 @@ function sharedListeners({
   listenerSets,
   verdicts,
   joined,
+  withheld,
 }: ListenerResolution): ReadonlyMap<string, SharedListener> {
   const members = new Map<string, SharedListener>();
   const parents = new Map<string, GatewayNode>();
   const add = (node: { readonly listeners: GatewayNode['listeners'] }, parent: GatewayNode): void => {
     const isShared = parent.parameters.addressing === 'shared';
-    if (parent.refused || !(isShared || isImplied(parent.ref))) return;
+    if (parent.refused || withheld.has(parent.id) || !(isShared || isImplied(parent.ref))) return;
     const address = isShared ? '' : parent.id;
     for (const listener of node.listeners) {
       // A TCP or UDP port belongs to one listener and is served by its oldest route, so there is no hostname

@@ -15,6 +15,8 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   /** `service` dials the ClusterIP, `endpoint` the addresses of the EndpointSlices. */
   readonly routingMode: 'endpoint' | 'service';
   readonly addressing: Addressing;
+  /** A Gateway is served even if its address is not the one that it asks for. */
+  readonly addressFallback?: boolean;
   /** Keys, or prefixes that end in `*`, of the annotations that a Gateway may put on its Service. */
   readonly serviceAnnotations?: readonly string[];
   /** Lifts the ownership of hosts between the namespaces of one Gateway namespace. */
@@ -39,6 +41,7 @@ type Addressing = 'shared' | 'service' | 'pool';
 export const DEFAULT_CLASS_PARAMETERS: ClassParameters = {
   routingMode: 'endpoint',
   addressing: 'shared',
+  addressFallback: false,
   crossNamespacePaths: false,
   allowMixedRoutes: false,
   optionalTelemetry: false,
@@ -111,6 +114,15 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       default: 'shared',
       meaning:
         "The source of a [Gateway's address](../getting-started/install.md#gateway-addresses): the published Service (`shared`), its own Service (`service`) or an AddressPool (`pool`).",
+    },
+  ],
+  [
+    'address_fallback',
+    {
+      read: flag((addressFallback) => ({ addressFallback })),
+      default: 'false',
+      meaning:
+        'Serves a Gateway even if its address lacks the `spec.addresses` or the load balancer annotations that it [asks for](../getting-started/install.md#internal-gateways).',
     },
   ],
   [

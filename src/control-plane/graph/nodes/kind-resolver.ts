@@ -3,6 +3,7 @@ import type { HttpRoute } from '../../apis/gateway/http-route.js';
 import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
 import type { TlsRoute } from '../../apis/gateway/tls-route.js';
 import type { UdpRoute } from '../../apis/gateway/udp-route.js';
+import { SOLVER_NAMESPACES, type WithWildcardKinds } from '../../apis/ingress/implied-names.js';
 import { objectRefOf } from '../../apis/object-ref.js';
 import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
@@ -160,8 +161,10 @@ function toAttaching(kind: RouteKind, { metadata, spec }: AnyRoute) {
   };
 }
 
-function describe(kind: RouteKind, route: AnyRoute) {
-  const { namespace, name, generation = 0 } = route.metadata;
+function describe(kind: RouteKind, route: AnyRoute & WithWildcardKinds) {
+  const { namespace, name, generation = 0, annotations } = route.metadata;
+  const [wildcardKind] = Object.values(route.wildcardKinds ?? {});
+  const solverNamespaces = annotations?.[SOLVER_NAMESPACES]?.split(/[\s,]+/);
   return {
     key: `${kind}/${namespace}/${name}`,
     id: `${namespace}/${name}`,
@@ -171,6 +174,8 @@ function describe(kind: RouteKind, route: AnyRoute) {
     ref: objectRefOf(kind, route),
     generation,
     hasHostnames: 'hostnames' in route.spec && (route.spec.hostnames ?? []).length > 0,
+    ...(wildcardKind && { wildcardKind }),
+    ...(solverNamespaces && { solverNamespaces }),
     ...ignoredFieldsOf(route),
   };
 }

@@ -1,3 +1,4 @@
+import type { WildcardKind } from '../../apis/ingress/implied-names.js';
 import type { LabelSelector } from '../../apis/label-selector.js';
 import type { Condition } from '../../apis/meta.js';
 import type { CertificateNode } from '../references/certificate-node.js';
@@ -17,6 +18,7 @@ export interface ListenerNode {
   readonly port: number;
   /** Normalised; `''` where the protocol knows no hostnames. */
   readonly hostname: string;
+  readonly wildcardKind?: WildcardKind;
   /** Absent when the protocol is not served at all. */
   readonly protocol?: PortProtocol;
   /** The protocol family on its port, if the protocol is known but not served. */
@@ -51,6 +53,8 @@ export interface TerminationSpec {
   /** What the protocol is after TLS: HTTPS listeners carry HTTP, TLS listeners bytes. */
   readonly carries: 'http' | 'stream';
   readonly certificates: readonly CertificateNode[];
+  /** The namespaces of `certificateRefs`, also of missing Secrets. Absent if all are in the listener's own. */
+  readonly certificateNamespaces?: readonly string[];
   readonly clientValidation?: ClientValidationNode;
   readonly parameters?: TlsParameters;
   /** Whether it can offer HTTP/3 if it gets the UDP port; absent where HTTP/3 is off. */

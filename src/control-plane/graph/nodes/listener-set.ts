@@ -1,6 +1,7 @@
 import type { Gateway } from '../../apis/gateway/gateway.js';
 import type { ListenerSet } from '../../apis/gateway/listener-set.js';
 import { GATEWAY_GROUP } from '../../apis/groups.js';
+import type { WithWildcardKinds } from '../../apis/ingress/implied-names.js';
 import type { Scope } from '../context.js';
 import type { GatewayNode } from './gateway-node.js';
 import type { GatewayScope } from './gateway-scope.js';
@@ -22,7 +23,7 @@ export function parentOf({ metadata, spec }: ListenerSet): string | undefined {
 }
 
 export function toListenerSetNode(
-  listenerSet: Checked<ListenerSet, readonly ListenerCheck[]>,
+  listenerSet: Checked<ListenerSet, readonly ListenerCheck[]> & WithWildcardKinds,
   parent: { readonly node: GatewayNode; readonly gateway: Gateway },
   scope: Scope,
 ): ListenerSetNode {
@@ -41,7 +42,12 @@ export function toListenerSetNode(
     generation: metadata.generation ?? 0,
     gateway: parent.node.id,
     allowed: isAllowed(metadata.namespace, parent, scope),
-    listeners: toListenerNodes(listenerSet.check ?? checkListeners(listenerSet), owner, inner),
+    listeners: toListenerNodes(listenerSet.check ?? checkListeners(listenerSet), owner, inner).map(
+      (listener) => {
+        const wildcardKind = listenerSet.wildcardKinds?.[listener.hostname];
+        return wildcardKind ? { ...listener, wildcardKind } : listener;
+      },
+    ),
     ...ignoredFieldsOf(listenerSet),
   };
 }

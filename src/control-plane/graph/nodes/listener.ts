@@ -132,6 +132,7 @@ function resolveTls(listener: Listener, owner: ListenerOwner, scope: GatewayScop
     mode: 'terminate',
     carries,
     certificates,
+    ...certificateNamespacesOf(listener, owner),
     ...(clients.validation && { clientValidation: clients.validation }),
     ...(parameters && { parameters }),
     ...(http3 && { http3 }),
@@ -238,4 +239,14 @@ function findFault(
   return isUnsupported(externalAuth.protocol)
     ? `protocol "${writtenValue(externalAuth.protocol)}" is not supported`
     : responseHeadersProblem(externalAuth);
+}
+
+function certificateNamespacesOf(
+  { tls }: Listener,
+  owner: ListenerOwner,
+): Pick<TerminationSpec, 'certificateNamespaces'> {
+  const namespaces = [...new Set(tls?.certificateRefs?.map(({ namespace }) => namespace ?? owner.namespace))];
+  return namespaces.some((namespace) => namespace !== owner.namespace)
+    ? { certificateNamespaces: namespaces }
+    : {};
 }

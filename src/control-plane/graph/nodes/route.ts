@@ -1,3 +1,4 @@
+import type { WildcardKind } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import type { AttachedListener, ParentNode } from './attachment.js';
 import { cutMessage } from '../conditions/condition.js';
@@ -28,6 +29,9 @@ export interface RouteBase extends Aged, WithIgnoredFields {
   readonly ref: ObjectRef;
   readonly generation: number;
   readonly hasHostnames: boolean;
+  readonly wildcardKind?: WildcardKind;
+  /** The other namespaces that may respond to ACME challenges for its hostnames. */
+  readonly solverNamespaces?: readonly string[];
   readonly parents: readonly ParentNode[];
 }
 

@@ -111,7 +111,7 @@ export function gatewaysOf({ parents }: ResolvedRoute): ReadonlySet<string> {
   return new Set(parents.flatMap(({ attached }) => attached.map(({ listener }) => listener.gateway)));
 }
 
-function updateRules<Rule>(
+export function updateRules<Rule>(
   rules: RulesByGateway<Rule>,
   changes: ReadonlyMap<string, ReadonlyMap<string, readonly Rule[] | undefined>>,
 ): RulesByGateway<Rule> {

@@ -23,7 +23,7 @@ export interface PolicyTarget {
 
 interface Targeting {
   readonly metadata: { readonly namespace: string; readonly name: string };
-  readonly spec: { readonly targetRefs: readonly PolicyTargetRef[] };
+  readonly spec: { readonly targetRefs?: readonly PolicyTargetRef[] };
 }
 
 export function policyTargetsOf(
@@ -31,7 +31,7 @@ export function policyTargetsOf(
   groups: PolicyTargetGroups,
 ): readonly PolicyTarget[] {
   const seen = new Set<string>();
-  return spec.targetRefs.map((ref, index) => {
+  return (spec.targetRefs ?? []).map((ref, index) => {
     const { kind, name, sectionName, group = groups.get(kind) ?? '' } = ref;
     const id = `${metadata.namespace}/${name}`;
     const section = sectionName === undefined ? {} : { sectionName };

@@ -139,7 +139,7 @@ function retarget(
 ): readonly PrintedObject[] {
   if (!('targetRefs' in policy.spec)) return [policy];
   const { namespace = '' } = policy.metadata as KubernetesObject['metadata'];
-  const targets = policy.spec.targetRefs.flatMap((target): readonly object[] =>
+  const targets = (policy.spec.targetRefs ?? []).flatMap((target): readonly object[] =>
     target.kind === 'Ingress'
       ? (routes.get(`${namespace}/${target.name}`) ?? []).map(({ metadata }) => ({
           group: 'gateway.networking.k8s.io',

@@ -7,6 +7,7 @@ import { isJsonObject, listAt, textAt } from './json.js';
 import { KubeApiError, refusal } from './kube-api-error.js';
 import type { KubeAuthentication } from './kube-authentication.js';
 import type { KubeClient, KubePatch, ListPage, ListQuery, Selection, WatchQuery } from './kube-client.js';
+import { MissingPermissions } from './missing-permissions.js';
 import { Reachability } from './reachability.js';
 
 /** The API server times out after a minute. A slightly longer limit lets its own response through. */
@@ -40,6 +41,7 @@ interface Call {
  */
 export class HttpKubeClient implements KubeClient {
   readonly recovered$: Observable<void>;
+  readonly missingPermissions = new MissingPermissions();
   readonly #reachability = new Reachability();
   readonly #authentication: KubeAuthentication;
   readonly #userAgent: string;
@@ -135,11 +137,15 @@ export class HttpKubeClient implements KubeClient {
       throw pending(call, error);
     }
     this.#reachability.saw(response.statusCode);
+    const permission = `${describe(call)}${call.streams === true ? ' watch' : ''}`;
+    if (response.statusCode !== 403) this.missingPermissions.allowed(permission);
     if (response.statusCode < 300) return response;
 
     if (response.statusCode === 401) this.#authentication.refused();
     const retryAfter = response.headers['retry-after'];
     const status = parseStatus(await response.body.text().catch(() => ''));
+    if (response.statusCode === 403)
+      this.missingPermissions.denied(permission, textAt(status, 'message') ?? '');
     throw refusal(
       describe(call),
       response.statusCode,

@@ -10,8 +10,13 @@ import {
   tap,
   type Observable,
   type SchedulerLike,
+  filter,
+  firstValueFrom,
+  of,
+  timeout,
 } from 'rxjs';
 
+import type { Secret } from '../../apis/core/secret.js';
 import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP } from '../../apis/groups.js';
 import { KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
@@ -92,6 +97,7 @@ const TLS_SECRETS: Selection = { fieldSelector: 'type=kubernetes.io/tls' };
 const SECRET_KEY = /^[a-z0-9-]+\/[a-z0-9.-]+$/;
 /** Each named Secret needs its own connection. */
 const MAX_NAMED_SECRETS = 256;
+const SECRET_WAIT_MS = 5_000;
 
 /** Makes the source of every kind from one API server: discovery, namespaces, Secrets by name, health and faults. */
 export class KubeSources {
@@ -103,6 +109,9 @@ export class KubeSources {
   readonly #faults$ = new BehaviorSubject<ReadonlyMap<string, readonly KindFault[]>>(new Map());
   readonly #wantedSecrets$ = new BehaviorSubject<ReadonlySet<string>>(new Set());
   readonly #namespaces$: Observable<ReadonlySet<string>>;
+  readonly #secrets$ = new BehaviorSubject<ResourceSnapshot<Secret>>(new Map());
+  /** The named Secrets whose first list has not arrived. */
+  readonly #unreadSecrets$ = new BehaviorSubject<ReadonlySet<string>>(new Set());
 
   constructor(options: KubeSourcesOptions) {
     this.#options = options;
@@ -125,10 +134,17 @@ export class KubeSources {
 
   /**
    * Sets the referenced Secrets (`namespace/name`). Those not of type kubernetes.io/tls are watched
-   * individually.
+   * individually. Resolves with all known Secrets once each of these has been read, so that a Secret that is not among them
+   * does not exist. A slow API server delays that only once for each Secret.
    */
-  requestNamedSecrets(keys: ReadonlySet<string>): void {
+  async requestNamedSecrets(keys: ReadonlySet<string>): Promise<ResourceSnapshot<Secret>> {
     if (keys !== this.#wantedSecrets$.value) this.#wantedSecrets$.next(keys);
+    if (this.#unreadSecrets$.value.size > 0) {
+      const read$ = this.#unreadSecrets$.pipe(filter(({ size }) => size === 0));
+      await firstValueFrom(read$.pipe(timeout({ first: SECRET_WAIT_MS, with: () => of(undefined) })));
+      this.#unreadSecrets$.next(new Set());
+    }
+    return this.#secrets$.value;
   }
 
   #follow<K extends Kind>(kind: K): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
@@ -188,12 +204,25 @@ export class KubeSources {
         map(([wanted, tls]) => this.#namedOnly(wanted, tls)),
         distinctUntilChanged((a, b) => sameValue([...a], [...b])),
       ),
-      (key) => this.#openOne(kind, served, key),
+      (key) => this.#untilRead(key, this.#openOne(kind, served, key)),
     );
     return combineLatest([named$, shared$]).pipe(
       map(([named, tls]) => (named.size === 0 ? tls : new Map([...named, ...tls]))),
       distinctUntilChanged(sameSnapshot),
+      tap((secrets) => {
+        // This is called only for Secrets.
+        this.#secrets$.next(secrets as ResourceSnapshot<Secret>);
+      }),
     );
+  }
+
+  #untilRead<T>(key: string, snapshots$: Observable<T>): Observable<T> {
+    const settle = (): void => {
+      const unread = this.#unreadSecrets$.value;
+      if (unread.has(key)) this.#unreadSecrets$.next(new Set([...unread].filter((other) => other !== key)));
+    };
+    this.#unreadSecrets$.next(new Set([...this.#unreadSecrets$.value, key]));
+    return snapshots$.pipe(tap(settle), finalize(settle));
   }
 
   #namedOnly(wanted: ReadonlySet<string>, tls: ReadonlyMap<string, unknown>): ReadonlySet<string> {

@@ -30,13 +30,13 @@ import { isStatus, KubeApiError, WatchBrokenError } from '../client/kube-api-err
 import type { KubeMetrics, RelistReason } from '../client/kube-metrics.js';
 import type { ListWatch } from './list-watch.js';
 import { type Decode, FEW_ITEMS, type ObjectFault, ObjectStore } from './object-store.js';
-import type { ResourceSnapshot, ResourceSource } from './resource-source.js';
+import type { ResourceSnapshot } from './resource-source.js';
 import { RetryPauses } from '../queue/retry-pauses.js';
 import type { RawObserver } from './status-cache.js';
 import { parseWatchEvent } from './watch-event.js';
 
-export interface ReflectorOptions<T extends KubernetesObject> {
-  readonly kind: Kind;
+export interface ReflectorOptions<T extends KubernetesObject, K extends string = Kind> {
+  readonly kind: K;
   readonly listWatch: ListWatch;
   readonly decode: Decode<T>;
   readonly metrics: KubeMetrics;
@@ -44,6 +44,8 @@ export interface ReflectorOptions<T extends KubernetesObject> {
   readonly observer?: RawObserver;
   /** Without permission to list, the kind is treated as empty until permission is granted. */
   readonly mayBeForbidden?: boolean;
+  /** A kind that the API server does not serve is treated as empty. */
+  readonly mayBeMissing?: boolean;
   /** The API server says that the kind is not there (any more). */
   readonly onMissing?: () => void;
   /** The interval of the full relist that serves as a backstop. Default: 10 minutes, ±10 %. */
@@ -75,17 +77,17 @@ const SILENCE_MS = 90_000;
  * only after a complete list. It resumes a watch where it ended, lists again if it cannot, and never
  * completes or fails. It does not interpret the objects.
  */
-export class Reflector<T extends KubernetesObject> implements ResourceSource<T> {
-  readonly kind: Kind;
+export class Reflector<T extends KubernetesObject, K extends string = Kind> {
+  readonly kind: K;
   readonly snapshots$: Observable<ResourceSnapshot<T>>;
   /** Objects that cannot be read, by key. State: starts with none. */
   readonly faults$: Observable<ReadonlyMap<string, ObjectFault>>;
   readonly health$: Observable<SourceHealth>;
-  readonly #options: ReflectorOptions<T>;
+  readonly #options: ReflectorOptions<T, K>;
   readonly #faults$ = new BehaviorSubject<ReadonlyMap<string, ObjectFault>>(new Map());
   readonly #health$ = new BehaviorSubject<SourceHealth>({ synced: false });
 
-  constructor(options: ReflectorOptions<T>) {
+  constructor(options: ReflectorOptions<T, K>) {
     this.kind = options.kind;
     this.#options = options;
     this.faults$ = this.#faults$.asObservable();
@@ -104,7 +106,7 @@ export class Reflector<T extends KubernetesObject> implements ResourceSource<T> 
 
 /** The state of one subscription, including the position of its watch. */
 class ReflectorRun<T extends KubernetesObject> {
-  readonly #options: ReflectorOptions<T>;
+  readonly #options: ReflectorOptions<T, string>;
   readonly #faults$: BehaviorSubject<ReadonlyMap<string, ObjectFault>>;
   readonly #health$: BehaviorSubject<SourceHealth>;
   readonly #store: ObjectStore<T>;
@@ -118,7 +120,7 @@ class ReflectorRun<T extends KubernetesObject> {
   #resyncAt = 0;
 
   constructor(
-    options: ReflectorOptions<T>,
+    options: ReflectorOptions<T, string>,
     faults$: BehaviorSubject<ReadonlyMap<string, ObjectFault>>,
     health$: BehaviorSubject<SourceHealth>,
   ) {
@@ -148,6 +150,8 @@ class ReflectorRun<T extends KubernetesObject> {
     if (isStatus(error, 410)) this.#relist('expired');
     // The position in the stream and the lost events are both unknown.
     else if (!(error instanceof KubeApiError)) this.#relist('broken');
+    // A role that allows list but not watch still gets the changes, by polling.
+    if (isStatus(error, 403)) this.#relist('resync');
     return this.#pauses.afterFailure(error);
   }
 
@@ -187,7 +191,9 @@ class ReflectorRun<T extends KubernetesObject> {
 
   #listFailed(error: unknown): Observable<ResourceSnapshot<T>> {
     const failure = throwError(() => (error instanceof Error ? error : new Error(messageOf(error))));
-    if (this.#listed || this.#options.mayBeForbidden !== true || !isStatus(error, 403)) return failure;
+    const { mayBeForbidden = false, mayBeMissing = false } = this.#options;
+    const isEmpty = (mayBeForbidden && isStatus(error, 403)) || (mayBeMissing && isStatus(error, 404));
+    if (this.#listed || !isEmpty) return failure;
     this.#listed = true;
     return concat(this.#publish(), failure);
   }

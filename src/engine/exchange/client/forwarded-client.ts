@@ -13,6 +13,8 @@ export interface ProxyTrust {
   readonly proxies: TrustedProxies;
   /** The header that carries the client's address, in lower case. Default: `X-Forwarded-For`, then `Forwarded`. */
   readonly addressHeader: string | undefined;
+  /** How many of the last addresses were added by proxies. Default: as many as are in `proxies`. */
+  readonly hops?: number | undefined;
 }
 
 const DEFAULT_PORTS = { http: 80, https: 443 } as const;
@@ -30,7 +32,7 @@ const SCHEMES: ReadonlyMap<string, Client['scheme']> = new Map([
 export function forwardedClient(peer: Client, fields: Fields, trust: ProxyTrust): Client {
   const elements = forwardedElements(fields);
   const origin = originOf(peer, fields, elements[0]);
-  const address = addressOf(peer.address, hopsOf(fields, elements, trust), trust.proxies);
+  const address = addressOf(peer.address, hopsOf(fields, elements, trust), trust);
   return { address, ...origin, forwardedOrigin: describeOrigin(origin, peer, elements) };
 }
 
@@ -47,7 +49,13 @@ export function alignForwardedFields({ address, scheme, authority, port }: Clien
  * Walks from the peer towards the client and stops at the first address that is not a trusted proxy, because earlier entries
  * may be forged. The peer itself is untrusted if a PROXY header named it: the headers are then the client's own.
  */
-function addressOf(peer: string, hops: readonly string[], proxies: TrustedProxies): string {
+function addressOf(peer: string, hops: readonly string[], { proxies, hops: count }: ProxyTrust): string {
+  // A request with fewer addresses has not passed all proxies, so none of its addresses is trusted.
+  if (count !== undefined)
+    return (
+      (proxies.has(peer) ? canonicalAddress(withoutPort(hops.at(-count)?.trim() ?? '')) : undefined) ?? peer
+    );
+
   let client = peer;
   for (let index = hops.length - 1; index >= 0 && proxies.has(client); index--) {
     const hop = canonicalAddress(withoutPort(hops[index]?.trim() ?? ''));

@@ -32,7 +32,7 @@ function trustOf(settings: ListenerSettings): ProxyTrust {
   let trust = trusts.get(settings);
   if (!trust) {
     const proxies = new TrustedProxies(settings.trustedProxies);
-    trust = { proxies, addressHeader: settings.clientAddressHeader };
+    trust = { proxies, addressHeader: settings.clientAddressHeader, hops: settings.trustedHops };
     trusts.set(settings, trust);
   }
   return trust;

@@ -74,7 +74,8 @@ describe('ExternalName Services', () => {
       debounceMs: 0,
       installedKinds$: EMPTY,
       problems$: EMPTY,
-      requestSecrets: () => undefined,
+      foreignPolicies$: of([]),
+      requestSecrets: () => Promise.resolve(new Map()),
     };
     const seen$ = new ReplaySubject<ReadonlyMap<string, unknown>>(Infinity);
     const { snapshots$ } = withExternalNames(

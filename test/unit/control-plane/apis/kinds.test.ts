@@ -19,13 +19,17 @@ const documents = parseAllDocuments(
 );
 
 describe('kinds', () => {
-  it('may each be read by the role that is installed, and nothing else may', () => {
+  it('may each be read by the role that is installed, and nothing else but the policies of other implementations may', () => {
     const rules = documents.flatMap((document) => (document.toJS() as Role).rules ?? []);
     const readable = rules
       .filter(({ verbs }) => verbs.includes('list') && verbs.includes('watch'))
       .flatMap(({ apiGroups, resources }) =>
         apiGroups.flatMap((group) => resources.map((resource) => `${group}/${resource}`)),
       );
-    expect(readable.sort()).to.deep.equal(KINDS.map(({ group, plural }) => `${group}/${plural}`).sort());
+    const isForeignPolicy = (name: string): boolean =>
+      /(policies|authentications)$/.test(name) && KINDS.every(({ group }) => !name.startsWith(`${group}/`));
+    expect(readable.filter((name) => !isForeignPolicy(name)).sort()).to.deep.equal(
+      KINDS.map(({ group, plural }) => `${group}/${plural}`).sort(),
+    );
   });
 });

@@ -1,7 +1,11 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 
-import { clusterOf, type ClusterSnapshot } from '../../../../src/control-plane/apis/cluster-snapshot.js';
+import {
+  clusterOf,
+  type ClusterSnapshot,
+  type ObjectMaps,
+} from '../../../../src/control-plane/apis/cluster-snapshot.js';
 import {
   joinDocuments,
   unreadableFile,
@@ -113,7 +117,7 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
     const faulty = fold(first, { 'p.yaml': policy('10.0.0.0/8') });
     expect(specOf(faulty)?.ipACL).to.deep.equal({ default: 'deny', status: 500 });
     const stillFaulty = fold(faulty, { 'p.yaml': policy('[10.0.0.0/99]', 'b') });
-    expect(specOf(stillFaulty)?.targetRefs[0]?.name).to.equal('b');
+    expect(specOf(stillFaulty)?.targetRefs?.[0]?.name).to.equal('b');
     const good = fold(stillFaulty, { 'p.yaml': policy('[10.0.0.0/8]') });
     expect(specOf(good)?.ipACL?.allow).to.deep.equal(['10.0.0.0/8']);
     expect(specOf(fold(good, { 'p.yaml': policy('{}') }))).to.equal(specOf(good));
@@ -263,7 +267,7 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
 
 /** Without functions. */
 /** Versions of a map are equal when they hold the same. */
-function plain(cluster: ClusterSnapshot): ClusterSnapshot {
+function plain(cluster: ObjectMaps): ClusterSnapshot {
   return clusterOf((kind) => new Map(cluster[kind]));
 }
 

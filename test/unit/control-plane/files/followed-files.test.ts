@@ -4,7 +4,6 @@ import fc from 'fast-check';
 import { FileReader } from '../../../../src/control-plane/files/file-reader.js';
 import { foldFiles, NO_FILES } from '../../../../src/control-plane/files/fold-files.js';
 import type { FilesState } from '../../../../src/control-plane/files/files-state.js';
-import { watchInertPolicies, inertPolicies } from '../../../../src/control-plane/files/inert-policies.js';
 import { watchMissingParents, missingParents } from '../../../../src/control-plane/files/missing-parents.js';
 import { TemporaryDirectory } from '../../../support/temporary-directory.js';
 
@@ -52,7 +51,7 @@ describe('files that are followed', () => {
       fc.property(fc.array(step, { maxLength: 15 }), (steps) => {
         const folder = new TemporaryDirectory();
         const reader = new FileReader([folder.path], { graceMs: 0 });
-        const [followedParents, followedPolicies] = [watchMissingParents(), watchInertPolicies()];
+        const followedParents = watchMissingParents();
         let state = NO_FILES;
         for (const { name, isThere, label } of steps) {
           const { annotations, ...object } = { annotations: {}, ...OBJECTS[name] };
@@ -64,7 +63,9 @@ describe('files that are followed', () => {
             keysOf(foldFiles(NO_FILES, state.files, '2026-01-01T00:00:00Z')),
           );
           expect(followedParents(state)).to.deep.equal(missingParents(state));
-          expect(followedPolicies(state)).to.deep.equal(inertPolicies(state));
+          expect(state.foreignPolicies).to.deep.equal(
+            foldFiles(NO_FILES, state.files, '2026-01-01T00:00:00Z').foreignPolicies,
+          );
         }
         folder.remove();
       }),

@@ -5,7 +5,7 @@ import { CONTROLS } from '../../../../controls/definitions.js';
 import { flag } from '../../../../controls/schema-parts.js';
 import { atomicList, type Described, namespaced, oneOf } from '../../schema.js';
 import { size } from '../cache-policy-parts.js';
-import { groupsOf, policyTargetRefs } from '../policy-targets.js';
+import { groupsOf, HAS_TARGETS, policyTargets } from '../policy-targets.js';
 import { backends } from './backends.js';
 
 /** Which responses are compressed. */
@@ -82,13 +82,14 @@ export const TricksterTrafficPolicySchema = namespaced(
   'trickstercache.org/v1alpha1',
   {
     spec: Type.Object(
-      { targetRefs: policyTargetRefs(TARGETS), ...accessControls, ...routeSettings, backends },
+      { ...policyTargets(TARGETS), ...accessControls, ...routeSettings, backends },
       {
         description:
           "The policy's targets and settings. If several policies apply, all of their access controls are enforced.",
         'x-kubernetes-validations': [
+          HAS_TARGETS,
           {
-            rule: `self.targetRefs.all(t, t.kind != 'Service') || !(${has.join(' || ')})`,
+            rule: `!has(self.targetRefs) || self.targetRefs.all(t, t.kind != 'Service') || !(${has.join(' || ')})`,
             message: `a Service must not be the target of ${Object.keys({ ...accessControls, ...routeSettings }).join(', ')}`,
           },
         ],

@@ -14,7 +14,10 @@ type ControlSettings = SettingsByField<PolicyOf<KnownControl>>;
 export interface TrafficSettings
   extends
     ControlSettings,
-    Omit<TricksterTrafficPolicy['spec'], 'targetRefs' | 'backends' | keyof ControlSettings> {
+    Omit<
+      TricksterTrafficPolicy['spec'],
+      'targetRefs' | 'targetSelectors' | 'backends' | keyof ControlSettings
+    > {
   readonly backends?: BackendSettings;
 }
 

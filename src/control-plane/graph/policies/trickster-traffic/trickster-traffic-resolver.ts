@@ -30,6 +30,8 @@ export interface RuleTraffic {
   readonly policies: readonly TricksterTrafficNode[];
   /** The owner of each policy. It follows from the target through which the policy reaches this rule. */
   readonly levels: readonly TrustLevel[];
+  /** Why the rule fails closed, whatever its policies are. */
+  readonly refusal?: string;
 }
 
 /**

@@ -6,7 +6,15 @@ import { readCaching } from './caching.js';
 /** The gateway's own annotations. */
 export const TRICKSTER_DIALECT: Dialect = {
   prefix: 'trickstercache.org/',
-  readers: [readCaching, readPaths],
+  readers: [
+    readCaching,
+    readPaths,
+    // The graph reads this one from the implied routes.
+    (annotations) => {
+      annotations.ignore('acme-solver-namespaces');
+      return {};
+    },
+  ],
 };
 
 /** `use-regex` for paths of type `ImplementationSpecific`, and `rewrite-target` for what a path has matched. */

@@ -1,0 +1,162 @@
+/** Reads the policies of other Gateway API implementations, as far as needed to tell what they protect. */
+
+import { isRecord } from '../../shared/util/is-record.js';
+import { GATEWAY_GROUP } from './groups.js';
+import type { LabelSelector } from './label-selector.js';
+import type { KubernetesObject } from './meta.js';
+
+export interface ForeignPolicy extends KubernetesObject {
+  readonly metadata: { readonly namespace: string; readonly name: string };
+  /** In the namespace of the policy. */
+  readonly targetRefs: readonly ForeignTargetRef[];
+  readonly targetSelectors: readonly ForeignTargetSelector[];
+  /** Istio's `selector`: labels of the pods of a gateway. Empty selects every pod. */
+  readonly workloadLabels?: Readonly<Record<string, string>>;
+  /** Set if the policy restricts access. A `deny-list` allows all clients but the listed ones. */
+  readonly restriction?: 'allow-list' | 'deny-list';
+}
+
+interface ForeignTargetRef {
+  readonly kind: string;
+  readonly name: string;
+  readonly sectionName?: string;
+}
+
+export interface ForeignTargetSelector {
+  readonly kind: string;
+  readonly selector: LabelSelector;
+  /** Set if it also selects in other namespaces, as far as their ReferenceGrants allow. */
+  readonly namespaces?: LabelSelector;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+type Classify = (spec: Fields) => ForeignPolicy['restriction'];
+
+/** The fields of a SecurityPolicy that restrict nothing. Any other may, including those of future versions. */
+const UNRESTRICTING = new Set(['targetRef', 'targetRefs', 'targetSelectors', 'mergeType', 'cors']);
+const KGATEWAY_RESTRICTING = ['extAuth', 'jwt', 'jwtAuth', 'basicAuth', 'apiKeyAuth', 'oauth2', 'rbac'];
+const ISTIO_AUTHORIZATION = 'AuthorizationPolicy.security.istio.io';
+
+/** By `Kind.group`. */
+const RESTRICTIONS = new Map<string, Classify>([
+  [
+    'SecurityPolicy.gateway.envoyproxy.io',
+    (spec) => {
+      const fields = Object.keys(spec).filter((field) => !UNRESTRICTING.has(field));
+      if (fields.length === 0) return undefined;
+      return fields.join() === 'authorization' && recordOf(spec['authorization'])['defaultAction'] === 'Allow'
+        ? 'deny-list'
+        : 'allow-list';
+    },
+  ],
+  [
+    'ClientTrafficPolicy.gateway.envoyproxy.io',
+    ({ tls }) => {
+      const { clientValidation } = recordOf(tls);
+      return isRecord(clientValidation) && clientValidation['optional'] !== true ? 'allow-list' : undefined;
+    },
+  ],
+  [
+    ISTIO_AUTHORIZATION,
+    ({ action = 'ALLOW', rules }) => {
+      if (action === 'DENY') return 'deny-list';
+      const allowsAll = action === 'ALLOW' && recordsOf(rules).some((rule) => Object.keys(rule).length === 0);
+      return action === 'AUDIT' || allowsAll ? undefined : 'allow-list';
+    },
+  ],
+  [
+    'TrafficPolicy.gateway.kgateway.dev',
+    (spec) =>
+      KGATEWAY_RESTRICTING.some((field) => isRecord(spec[field]) && !('disable' in spec[field]))
+        ? 'allow-list'
+        : undefined,
+  ],
+  ['AuthPolicy.kuadrant.io', () => 'allow-list'],
+  ['IAMAuthPolicy.application-networking.k8s.aws', () => 'allow-list'],
+]);
+
+/** Undefined for an object that targets nothing of the Gateway API. */
+export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
+  const { apiVersion, kind, metadata, spec: given } = recordOf(raw);
+  const { name, namespace = 'default' } = recordOf(metadata);
+  if (
+    typeof apiVersion !== 'string' ||
+    typeof kind !== 'string' ||
+    typeof name !== 'string' ||
+    typeof namespace !== 'string'
+  )
+    return undefined;
+  const spec = recordOf(given);
+  const type = `${kind}.${groupOfVersion(apiVersion)}`;
+  const refs = recordsOf([spec['targetRef'], spec['targetRefs']].flat());
+  const targetRefs = refs.flatMap((ref) => toTargetRef(ref, namespace));
+  const targetSelectors = recordsOf(spec['targetSelectors']).flatMap(toTargetSelector);
+  const selectsPods = type === ISTIO_AUTHORIZATION && refs.length === 0;
+  if (targetRefs.length + targetSelectors.length === 0 && !selectsPods) return undefined;
+  const restriction = RESTRICTIONS.get(type)?.(spec);
+  return {
+    apiVersion,
+    kind,
+    metadata: { namespace, name },
+    targetRefs,
+    targetSelectors,
+    ...(selectsPods && { workloadLabels: textsOf(recordOf(spec['selector'])['matchLabels']) }),
+    ...(restriction && { restriction }),
+  };
+}
+
+export function groupOfVersion(apiVersion: string): string {
+  return apiVersion.slice(0, Math.max(apiVersion.indexOf('/'), 0));
+}
+
+/** Such as `SecurityPolicy shop/login of gateway.envoyproxy.io`. It is unique, so it is also the key of the policy. */
+export function describeForeignPolicy({ apiVersion, kind, metadata }: ForeignPolicy): string {
+  return `${kind} ${metadata.namespace}/${metadata.name} of ${groupOfVersion(apiVersion)}`;
+}
+
+/** A reference to another namespace is ignored. It would let one team close the routes of another. */
+function toTargetRef(
+  { group, kind, name, namespace, sectionName }: Fields,
+  own: string,
+): readonly ForeignTargetRef[] {
+  const isKnown = kind === 'Service' || kind === 'Ingress' || (group ?? GATEWAY_GROUP) === GATEWAY_GROUP;
+  if (!isKnown || typeof kind !== 'string' || typeof name !== 'string' || (namespace ?? own) !== own)
+    return [];
+  return [{ kind, name, ...(typeof sectionName === 'string' && { sectionName }) }];
+}
+
+function toTargetSelector(given: Fields): readonly ForeignTargetSelector[] {
+  const { group = GATEWAY_GROUP, kind } = given;
+  if (group !== GATEWAY_GROUP || typeof kind !== 'string') return [];
+  const { from = 'Same', selector } = recordOf(given['namespaces']);
+  return [
+    {
+      kind,
+      selector: toLabelSelector(given),
+      ...(from !== 'Same' && { namespaces: toLabelSelector(recordOf(selector)) }),
+    },
+  ];
+}
+
+function toLabelSelector({ matchLabels, matchExpressions }: Fields): LabelSelector {
+  return {
+    matchLabels: textsOf(matchLabels),
+    matchExpressions: recordsOf(matchExpressions).map(({ key, operator, values }) => ({
+      key: String(key),
+      operator: String(operator),
+      values: Array.isArray(values) ? values.map(String) : [],
+    })),
+  };
+}
+
+function recordOf(value: unknown): Fields {
+  return isRecord(value) ? value : {};
+}
+
+function recordsOf(value: unknown): readonly Fields[] {
+  return Array.isArray(value) ? value.filter(isRecord) : [];
+}
+
+function textsOf(value: unknown): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(recordOf(value)).map(([key, text]) => [key, String(text)]));
+}

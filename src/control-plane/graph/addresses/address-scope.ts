@@ -1,0 +1,89 @@
+/** Which clients can reach a Gateway, as far as its manifests tell. */
+
+import { groupBy } from '../../../shared/util/collections/collections.js';
+import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
+import type { Condition } from '../../apis/meta.js';
+import { gatewayConditions } from '../conditions/gateway.js';
+import type { Graph } from '../graph.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
+import type { AddressOutcome } from './address-outcome.js';
+import { isClusterInternal } from './address-requests.js';
+import { portKeyOf } from './socket.js';
+
+/** From the narrowest to the widest. `shared` is the address of the published Service. */
+export const ADDRESS_SCOPES = ['cluster', 'private', 'dedicated', 'shared'] as const;
+export type AddressScope = (typeof ADDRESS_SCOPES)[number];
+
+/** The keys with which cloud providers and bare-metal load balancers configure a Service. */
+const LOAD_BALANCER_KEY =
+  /load-?balanc|lb-?ipam|metallb|purelb|loxilb|kube-vip|tailscale|(^|[./_-])[aens]?lb([./_-]|$)|^(service\.(beta\.)?kubernetes\.io|networking\.gke\.io|cloud\.google\.com)\//i;
+const PRIVATE_WORD = /internal|private|intranet/i;
+/** These name DNS records, certificates and tools, whatever their values are. */
+const UNRELATED_KEY = /^(external-dns\.|cert-manager\.io\/|argocd\.|prometheus\.io\/|meta\.helm\.sh\/)/;
+const PRIVATE_ADDRESS =
+  /^(10\.|127\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|f[cd][\da-f]{2}:|::1$)/i;
+
+type Annotation = readonly [key: string, value: string];
+
+/** The entries of `spec.infrastructure.annotations` that choose or configure a load balancer. */
+export function loadBalancerAnnotations({ infrastructure }: GatewayNode): readonly Annotation[] {
+  return Object.entries(infrastructure.annotations).filter(
+    (entry) => !UNRELATED_KEY.test(entry[0]) && (LOAD_BALANCER_KEY.test(entry[0]) || isPrivate(entry)),
+  );
+}
+
+function isPrivate([key, value]: Annotation): boolean {
+  return /^(internal|private|intranet)$/i.test(value) || (value === 'true' && PRIVATE_WORD.test(key));
+}
+
+/** For a Gateway that is not served, this is the scope that it asks for. */
+export function scopeOfAddress(node: GatewayNode, address: AddressOutcome): AddressScope {
+  if (isClusterInternal(node)) return 'cluster';
+  if (node.parameters.addressing === 'shared' && address.bind.length > 0) return 'shared';
+  const addresses = [...node.requestedAddresses, ...address.addresses].flatMap(({ value }) => value ?? []);
+  const isInternal =
+    loadBalancerAnnotations(node).some((entry) => isPrivate(entry) || PRIVATE_ADDRESS.test(entry[1])) ||
+    (addresses.length > 0 && addresses.every((value) => PRIVATE_ADDRESS.test(value)));
+  return isInternal ? 'private' : 'dedicated';
+}
+
+/** How many of the other Gateways a message names. A count would change every status with each new Gateway. */
+const MAX_NAMED = 3;
+
+/** The SharedAddress condition of each Gateway that has an address and a port in common with another, by Gateway. */
+export function findSharedAddresses({
+  gateways,
+  listenerSets,
+}: Pick<Graph, 'gateways' | 'listenerSets'>): ReadonlyMap<string, Condition> {
+  const sharing = new Set(
+    gateways.filter(({ node }) => node.parameters.addressing === 'shared').map(({ node }) => node.id),
+  );
+  const served = [...gateways, ...listenerSets].flatMap(({ listeners }) =>
+    listeners.flatMap(({ node, served: isServed }) => (isServed && sharing.has(node.gateway) ? [node] : [])),
+  );
+  const users = new Map(
+    [...groupBy(served, portKeyOf)].map(([port, listeners]) => [
+      port,
+      [...new Set(listeners.map(({ gateway }) => gateway))].sort(),
+    ]),
+  );
+  const conditions = new Map<string, Condition>();
+  for (const [gateway, listeners] of groupBy(served, (listener) => listener.gateway)) {
+    const ports = [...new Set(listeners.map(portKeyOf))]
+      .filter((port) => (users.get(port)?.length ?? 0) > 1)
+      .sort();
+    const others = [
+      ...new Set(ports.flatMap((port) => users.get(port)?.slice(0, MAX_NAMED + 2) ?? [])),
+    ].filter((id) => id !== gateway);
+    const names =
+      others.slice(0, MAX_NAMED).map(describeGateway).join(', ') +
+      (others.length > MAX_NAMED ? ' and others' : '');
+    if (ports.length > 0) conditions.set(gateway, gatewayConditions.sharedAddress(ports, names));
+  }
+  return conditions;
+}
+
+function describeGateway(id: string): string {
+  const [namespace, name = ''] = id.split('/');
+  return namespace === GATEWAY_NAMESPACE ? `the Ingresses of class ${name}` : `Gateway ${id}`;
+}

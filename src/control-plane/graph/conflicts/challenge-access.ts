@@ -1,0 +1,188 @@
+/**
+ * Decides whether an ACME HTTP-01 solver may serve a host that another namespace owns. Whoever responds to a challenge
+ * gets a certificate for the host, so only namespaces that the owner already trusts with the host may.
+ */
+
+import { groupBy } from '../../../shared/util/collections/collections.js';
+import type { List } from '../../../shared/util/collections/list.js';
+import { SOLVER_NAMESPACES, isImplied } from '../../apis/ingress/implied-names.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
+import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { hostnameChain } from '../references/hostname.js';
+import { servesChallenges } from './challenge-routes.js';
+import type { OwnershipRounds } from './ownership-rounds.js';
+import type { ListenerResolution } from './resolve-listeners.js';
+
+interface ChallengeInput {
+  readonly routes: List<RouteNode>;
+  readonly resolution: ListenerResolution;
+  readonly ownership: Pick<OwnershipRounds, 'refusalsOf' | 'lostListeners'>;
+}
+
+/** A listener that has a hostname, by itself or through a route. */
+interface Holder {
+  readonly listener: ListenerNode;
+  readonly route?: RouteNode;
+}
+
+interface Index {
+  /** By address and hostname. */
+  readonly holders: ReadonlyMap<string, readonly Holder[]>;
+  /** By listener key; `''` is the shared address. Listeners that lost a conflict are absent. */
+  readonly addresses: ReadonlyMap<string, string>;
+}
+
+/** The ports that certificate authorities connect to, and follow redirects to (RFC 8555 section 8.3). */
+const [HTTP_PORT, HTTPS_PORT] = [80, 443];
+
+/** For one pass. */
+export class ChallengeAccess {
+  readonly #input: ChallengeInput;
+  #index: Index | undefined;
+
+  constructor(input: ChallengeInput) {
+    this.#input = input;
+  }
+
+  /** The refusals of host ownership that stand for a solver. */
+  refusalsOf(solver: RouteNode): readonly HostRefusal[] {
+    const refusals = this.#input.ownership.refusalsOf(solver);
+    if (refusals.length === 0) return refusals;
+    const attached = solver.parents.flatMap((parent) => parent.attached);
+    const listenerOf = (key: string): ListenerNode | undefined =>
+      attached.find(({ listener }) => listener.key === key)?.listener;
+    const standing = refusals.filter(
+      ({ listener, hostname }) => !this.#isTrusted(solver.namespace, listenerOf(listener), hostname),
+    );
+    const overHttp = standing.filter(({ listener }) => listenerOf(listener)?.protocol === 'http');
+    const fix = `. To respond to its ACME challenges, move the Certificate to the namespace of the host, or add the annotation ${SOLVER_NAMESPACES}: ${solver.namespace} to the Ingress or route that serves the host`;
+    // HTTPS alone cannot complete a challenge, so the solver is not accepted there either.
+    const explained = overHttp.flatMap(({ hostname, message }) =>
+      attached
+        .filter(
+          ({ listener, hostnames }) =>
+            hostnames.includes(hostname) &&
+            (listener.tls !== undefined || overHttp.some((one) => one.listener === listener.key)),
+        )
+        .map(({ listener }): HostRefusal => ({
+          listener: listener.key,
+          hostname,
+          reason: 'HostnameConflict',
+          message: message + fix,
+        })),
+    );
+    return [
+      ...explained,
+      ...standing.filter(({ hostname }) => overHttp.every((one) => one.hostname !== hostname)),
+    ];
+  }
+
+  #isTrusted(namespace: string, listener: ListenerNode | undefined, hostname: string): boolean {
+    const { holders, addresses } = (this.#index ??= indexHolders(this.#input));
+    const address = listener && addresses.get(listener.key);
+    if (!listener || address === undefined || hostname === '' || hostname.startsWith('*')) return false;
+    const levels = hostnameChain(hostname).map((name) => holders.get(`${address} ${name}`) ?? []);
+    return trustedNamespaces(levels, hostname, listener.protocol === 'http' ? listener.port : HTTP_PORT).has(
+      namespace,
+    );
+  }
+}
+
+/** @param levels the holders of the hostname and of each wildcard above it, most specific first */
+function trustedNamespaces(
+  levels: readonly (readonly Holder[])[],
+  hostname: string,
+  port: number,
+): ReadonlySet<string> {
+  // A listener or route without a hostname can be created by anyone, so it owns nothing.
+  const named = levels.slice(0, -1);
+  const mostSpecific = (test: (holder: Holder) => boolean): readonly Holder[] =>
+    named.map((level) => level.filter(test)).find((level) => level.length > 0) ?? [];
+  const isHttp = ({ listener }: Holder): boolean => listener.protocol === 'http' && listener.port === port;
+  const isHttps = ({ listener }: Holder): boolean =>
+    listener.protocol === 'tls' && (port !== HTTP_PORT || listener.port === HTTPS_PORT);
+
+  const http = mostSpecific(isHttp);
+  const trusted = new Set(http.flatMap(namespacesOf));
+
+  // Behind a redirect, whoever serves HTTPS could respond to the challenge there anyway.
+  if (http.every(({ route }) => !route || redirectsToHttps(route))) {
+    const served = mostSpecific((holder) => isHttps(holder) && holder.listener.servable);
+    // Before its first certificate, a listener is not served.
+    const https = served.length > 0 ? served : mostSpecific(isHttps);
+    if (new Set(https.map(({ listener }) => listener.port)).size === 1)
+      for (const namespace of https.flatMap(namespacesOf)) trusted.add(namespace);
+  }
+
+  // A listener that serves the certificates of several namespaces does not say which one is for this host.
+  const certificates = levels
+    .flat()
+    .filter(isHttps)
+    .flatMap(({ listener: { owner, tls, hostname: own } }) => {
+      const namespaces = tls?.certificateNamespaces ?? [];
+      return !isImplied(owner) &&
+        trusted.has(owner.namespace) &&
+        (own === hostname || namespaces.length === 1)
+        ? namespaces
+        : [];
+    });
+  return new Set([...trusted, ...certificates]);
+}
+
+function namespacesOf({ listener, route }: Holder): readonly string[] {
+  return [listener.owner.namespace, ...(route ? [route.namespace, ...(route.solverNamespaces ?? [])] : [])];
+}
+
+function redirectsToHttps(route: RouteNode): boolean {
+  return (
+    route.kind === 'HTTPRoute' &&
+    route.rules.rules.every(({ filters }) =>
+      filters.some(
+        ({ filter: { requestRedirect } }) =>
+          requestRedirect?.scheme === 'https' && requestRedirect.hostname === undefined,
+      ),
+    )
+  );
+}
+
+function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index {
+  const { gateways, listenerSets, verdicts, joined, withheld } = resolution;
+  const addressOfGateway = new Map(
+    gateways.flatMap(({ id, refused, parameters }) =>
+      refused || withheld.has(id) ? [] : [[id, parameters.addressing === 'shared' ? '' : id] as const],
+    ),
+  );
+  const listeners = [...gateways, ...listenerSets.filter(({ id }) => joined.has(id))]
+    .flatMap((owner) => owner.listeners)
+    .filter(
+      ({ key, gateway, notAccepted }) =>
+        addressOfGateway.has(gateway) &&
+        !notAccepted &&
+        !verdicts.has(key) &&
+        !ownership.lostListeners.has(key),
+    );
+  const addresses = new Map(listeners.map(({ key, gateway }) => [key, addressOfGateway.get(gateway) ?? '']));
+  const ofRoutes = routes.flatMap((route) => {
+    if (servesChallenges(route) || route.wildcardKind === 'pattern') return [];
+    const refusals = ownership.refusalsOf(route);
+    // On a listener that is not served, routes have not been compared with each other.
+    const attached = route.parents
+      .flatMap((parent) => parent.attached)
+      .filter(({ listener }) => listener.servable && addresses.has(listener.key));
+    return attached.flatMap(({ listener, hostnames }) =>
+      hostnames
+        .filter(
+          (hostname) => !refusals.some((one) => one.listener === listener.key && one.hostname === hostname),
+        )
+        .map((hostname) => ({ listener, route, hostname })),
+    );
+  });
+  const ofListeners = listeners
+    .filter(({ wildcardKind }) => wildcardKind !== 'pattern')
+    .map((listener) => ({ listener, hostname: listener.hostname }));
+  const holders = groupBy(
+    [...ofListeners, ...ofRoutes],
+    ({ listener, hostname }) => `${addresses.get(listener.key) ?? ''} ${hostname}`,
+  );
+  return { holders, addresses };
+}

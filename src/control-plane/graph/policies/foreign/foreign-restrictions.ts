@@ -1,0 +1,308 @@
+/**
+ * Fails closed where another implementation's policy restricts access (invariant 6). The gateway cannot enforce such a
+ * policy, so its targets stay closed until an access control of ours replaces it, or their owner ignores it by name.
+ */
+
+import { groupBy } from '../../../../shared/util/collections/collections.js';
+import type { List } from '../../../../shared/util/collections/list.js';
+import { updateSorted } from '../../../../shared/util/collections/update-sorted.js';
+import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
+import { type ForeignPolicy, describeForeignPolicy } from '../../../apis/foreign-policy.js';
+import type { ParentRef } from '../../../apis/gateway/references.js';
+import type { ObjectsByKind } from '../../../apis/objects.js';
+import type { ObjectRef } from '../../../apis/object-ref.js';
+import { routeConditions } from '../../conditions/route.js';
+import type { Tables } from '../../memory/lookup.js';
+import { StableValues } from '../../memory/memo.js';
+import type { Rows } from '../../memory/rows.js';
+import type { FilterNode } from '../../nodes/http-rule.js';
+import type { ListenerNode } from '../../nodes/listener-node.js';
+import { parentOf } from '../../nodes/listener-set.js';
+import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
+import { intersectHostnames } from '../../references/hostname.js';
+import { updateRules } from '../affected-routes.js';
+import type { Policies } from '../policies.js';
+import { sectionOf } from '../policy-target.js';
+import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffic-node.js';
+import { type RuleTraffic, hasOwnPolicies } from '../trickster-traffic/trickster-traffic-resolver.js';
+import {
+  type ForeignAttachment,
+  IGNORE_POLICIES,
+  foreignAttachments,
+  ignoresPolicy,
+  referenceTo,
+} from './foreign-targets.js';
+
+/** A policy of another implementation that restricts nothing, at an object of ours. */
+export interface UnappliedPolicy {
+  readonly ref: ObjectRef;
+  readonly description: string;
+}
+
+interface RestrictionInput {
+  readonly cluster: ClusterSnapshot;
+  readonly tables: Tables<Rows>;
+  readonly routes: List<ResolvedRoute>;
+  readonly policies: Policies;
+}
+
+interface Restricted extends Pick<RestrictionInput, 'routes' | 'policies'> {
+  readonly unappliedPolicies: readonly UnappliedPolicy[];
+}
+
+interface Environment extends RestrictionInput {
+  readonly attachments: ReadonlyMap<string, readonly ForeignAttachment[]>;
+}
+
+/** An access policy as it applies to one route. */
+interface Restriction {
+  readonly policy: ForeignPolicy;
+  /** The Gateway or ListenerSet that it targets; absent if it targets the route. */
+  readonly parent?: string;
+  /** The only rule that it applies to. */
+  readonly rule?: string | undefined;
+}
+
+/** A rule that fails closed on a listener. */
+interface Closure {
+  readonly listener: ListenerNode;
+  readonly index: number;
+  readonly reason: string;
+}
+
+const NONE: readonly UnappliedPolicy[] = [];
+
+export class ForeignRestrictions {
+  readonly #routes = new StableValues<ResolvedRoute>();
+  readonly #rules = new StableValues<readonly RuleTraffic[]>();
+  readonly #unapplied = new StableValues<readonly UnappliedPolicy[]>();
+
+  apply(input: RestrictionInput): Restricted {
+    const { cluster, routes, policies } = input;
+    if (!cluster.foreignPolicies) return { routes, policies, unappliedPolicies: NONE };
+    const environment = { ...input, attachments: foreignAttachments(cluster) };
+    const changed = new Map<string, ResolvedRoute>();
+    const closedRules = new Map<string, Map<string, readonly RuleTraffic[]>>();
+    for (const resolved of routes) {
+      const { key } = resolved.route;
+      const closures = closuresOf(resolved, environment);
+      if (closures.length === 0) continue;
+      changed.set(key, this.#routes.keep(key, closeRoute(resolved, closures)));
+      for (const [gateway, own] of groupBy(closures, ({ listener }) => listener.gateway)) {
+        const ofGateway = closedRules.get(gateway) ?? new Map<string, readonly RuleTraffic[]>();
+        const rules = closeRules(key, gateway, own, policies);
+        closedRules.set(gateway, ofGateway.set(key, this.#rules.keep(`${key}@${gateway}`, rules)));
+      }
+    }
+    const { tricksterTraffic } = policies;
+    return {
+      routes: updateSorted(routes, changed, ({ route }) => route.key),
+      policies: {
+        ...policies,
+        tricksterTraffic: { ...tricksterTraffic, rules: updateRules(tricksterTraffic.rules, closedRules) },
+      },
+      unappliedPolicies: this.#unapplied.keep('all', findUnapplied(environment)),
+    };
+  }
+
+  endGeneration(): void {
+    for (const values of [this.#routes, this.#rules, this.#unapplied]) values.endGeneration();
+  }
+}
+
+function closuresOf({ route, parents }: ResolvedRoute, environment: Environment): readonly Closure[] {
+  const { cluster, attachments } = environment;
+  const object = cluster[route.kind].get(route.id);
+  const ofRoute: readonly Restriction[] = [
+    ...(attachments.get(route.key) ?? []).map(({ policy, sectionName }) => ({ policy, rule: sectionName })),
+    ...(object?.spec.parentRefs ?? []).flatMap((ref) => ofOtherParent(ref, route, environment)),
+  ];
+  return parents
+    .flatMap(({ attached }) => attached)
+    .flatMap(({ listener }) => {
+      const gateway = cluster.Gateway.get(listener.gateway);
+      const restrictions = [...ofRoute, ...ofListener(listener, environment)].filter(
+        ({ policy, parent }) =>
+          policy.restriction !== undefined &&
+          !ignoresPolicy(object, policy) &&
+          !(parent !== undefined && ignoresPolicy(gateway, policy)),
+      );
+      return restrictions.length === 0 ? [] : closeOnListener(route, listener, restrictions, environment);
+    });
+}
+
+function ofListener(
+  { gateway, owner, name }: ListenerNode,
+  { attachments }: Environment,
+): readonly Restriction[] {
+  const own = `${owner.kind}/${owner.namespace}/${owner.name}`;
+  return [...new Set([own, `Gateway/${gateway}`])].flatMap((parent) =>
+    (attachments.get(parent) ?? [])
+      .filter(({ sectionName }) => sectionName === undefined || (parent === own && sectionName === name))
+      .map(({ policy }) => ({ policy, parent })),
+  );
+}
+
+/** During a migration, a route also has its old Gateway as a parent, and that one has the policies. */
+function ofOtherParent(
+  ref: ParentRef,
+  route: RouteNode,
+  { cluster, tables, attachments }: Environment,
+): readonly Restriction[] {
+  const id = `${ref.namespace ?? route.namespace}/${ref.name}`;
+  const isSet = ref.kind.endsWith('ListenerSet');
+  if (ref.kind !== 'Gateway' && !isSet) return [];
+  if ((isSet ? tables.listenerSets : tables.gateways).has(id)) return [];
+  const set = isSet ? cluster.ListenerSet.get(id) : undefined;
+  const usesListener = listenerTest(ref, set ?? cluster.Gateway.get(id), cluster[route.kind].get(route.id));
+  const own = `${ref.kind}/${id}`;
+  return [own, ...(set ? [`Gateway/${parentOf(set) ?? ''}`] : [])].flatMap((parent) =>
+    (attachments.get(parent) ?? [])
+      .filter(({ sectionName }) => sectionName === undefined || (parent === own && usesListener(sectionName)))
+      .map(({ policy }) => ({ policy, parent })),
+  );
+}
+
+/** Tells whether a route attaches to a listener of a parent that is not served here. If that is unknown, it does. */
+function listenerTest(
+  ref: ParentRef,
+  parent: ObjectsByKind['Gateway' | 'ListenerSet'] | undefined,
+  route: ObjectsByKind[RouteNode['kind']] | undefined,
+): (name: string) => boolean {
+  const hostnames = route && 'hostnames' in route.spec ? (route.spec.hostnames ?? []) : [];
+  return (name) => {
+    const { port = ref.port, hostname = '' } = parent?.spec.listeners.find((one) => one.name === name) ?? {};
+    const hasHost =
+      hostnames.length === 0 || hostnames.some((one) => intersectHostnames(one, hostname) !== undefined);
+    return (ref.sectionName ?? name) === name && (ref.port ?? port) === port && hasHost;
+  };
+}
+
+function closeOnListener(
+  route: RouteNode,
+  listener: ListenerNode,
+  restrictions: readonly Restriction[],
+  { tables, policies }: Environment,
+): readonly Closure[] {
+  const { authenticatorName } = tables.gateways.get(listener.gateway)?.parameters ?? {};
+  if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute')
+    return restrictions.slice(0, 1).map((one) => ({ listener, index: 0, reason: describe(one, route) }));
+  if (authenticatorName !== undefined || listener.filters?.some(isExternalAuth) === true) return [];
+
+  const section = sectionFor(listener, policies);
+  const traffic = policies.tricksterTraffic.rules.get(listener.gateway)?.get(route.key) ?? [];
+  const rules: readonly {
+    readonly index: number;
+    readonly name?: string;
+    readonly filters: readonly FilterNode[];
+  }[] = route.rules.rules;
+  const names = new Set(rules.map(({ name }) => name));
+  return rules.flatMap(({ index, name, filters }) => {
+    const own = traffic.find((one) => one.index === index && one.section === section)?.policies ?? [];
+    const uncovered = restrictions.find(
+      (one) =>
+        // If the named rule does not exist, the intended one is unknown.
+        (one.rule === undefined || one.rule === name || !names.has(one.rule)) &&
+        !own.some((policy) => replaces(policy, one)) &&
+        !isMetByHandshake(one, listener),
+    );
+    return uncovered && !filters.some(isExternalAuth)
+      ? [{ listener, index, reason: describe(uncovered, route) }]
+      : [];
+  });
+}
+
+function isExternalAuth({ filter }: FilterNode): boolean {
+  return filter.type === 'ExternalAuth';
+}
+
+/** A ClientTrafficPolicy restricts by client certificates, which only TLS listeners can ask for. */
+function isMetByHandshake({ policy }: Restriction, { tls }: ListenerNode): boolean {
+  return policy.kind === 'ClientTrafficPolicy' && (!tls || tls.clientValidation?.mode === 'require');
+}
+
+/** A deny list replaces no allow list, and an address list for a whole Gateway replaces no policy of one route. */
+function replaces(
+  { settings, targets, closes }: TricksterTrafficNode,
+  { policy, parent }: Restriction,
+): boolean {
+  const { authentication, ipACL, denyHeaders } = settings;
+  if (closes || authentication) return true;
+  if (parent === undefined && targets.every(({ kind }) => kind === 'Gateway' || kind === 'ListenerSet'))
+    return false;
+  if (policy.restriction === 'deny-list') return (ipACL ?? denyHeaders) !== undefined;
+  return ipACL !== undefined && (ipACL.default ?? (ipACL.allow ? 'deny' : 'allow')) === 'deny';
+}
+
+function describe({ policy, parent }: Restriction, route: RouteNode): string {
+  const target = parent === undefined ? 'this route' : `its parent ${parent.replace('/', ' ')}`;
+  const isHttp = route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute';
+  const effect = isHttp
+    ? 'requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or'
+    : 'connections are closed. To serve them,';
+  return `${describeForeignPolicy(policy)} restricts access to ${target} and cannot be enforced, so ${effect} accept the difference with the annotation ${IGNORE_POLICIES}: ${referenceTo(policy, route.namespace)}`;
+}
+
+function sectionFor(listener: ListenerNode, { tricksterTraffic }: Policies): string | undefined {
+  return hasOwnPolicies(listener, tricksterTraffic.byTarget) ? sectionOf(listener) : undefined;
+}
+
+function closeRules(
+  route: string,
+  gateway: string,
+  closures: readonly Closure[],
+  policies: Policies,
+): readonly RuleTraffic[] {
+  const before = policies.tricksterTraffic.rules.get(gateway)?.get(route) ?? [];
+  const closed = closures.map(({ listener, index, reason }): RuleTraffic => {
+    const section = sectionFor(listener, policies);
+    return { index, ...(section !== undefined && { section }), policies: [], levels: [], refusal: reason };
+  });
+  return [
+    ...new Map([...before, ...closed].map((rule) => [`${rule.index} ${rule.section ?? ''}`, rule])).values(),
+  ];
+}
+
+/** A stream route has no response to fail with, so it is detached. */
+function closeRoute(resolved: ResolvedRoute, closures: readonly Closure[]): ResolvedRoute {
+  const { route } = resolved;
+  const ruleCount =
+    route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute' ? route.rules.rules.length : undefined;
+  const parents = resolved.parents.map((parent) => {
+    const own = closures.filter(({ listener }) => parent.attached.some((one) => one.listener === listener));
+    const [first] = own;
+    if (!first) return parent;
+    const attached =
+      ruleCount === undefined
+        ? parent.attached.filter((one) => own.every(({ listener }) => listener !== one.listener))
+        : parent.attached;
+    const indexes = [...new Set(own.map(({ index }) => index))];
+    const isWhole = indexes.length >= (ruleCount ?? 1);
+    const condition = isWhole
+      ? routeConditions.policyNotApplied(first.reason)
+      : routeConditions.partiallyInvalid('PolicyNotApplied', `Rule ${indexes.join(', ')}: ${first.reason}`);
+    const others = parent.conditions.filter(({ type }) => type !== condition.type);
+    return {
+      ...parent,
+      attached,
+      accepted: parent.accepted && !isWhole,
+      conditions: isWhole ? [condition, ...others] : [...others, condition],
+    };
+  });
+  return { ...resolved, parents };
+}
+
+function findUnapplied({ cluster, tables, routes, attachments }: Environment): readonly UnappliedPolicy[] {
+  const owners = [
+    ...tables.gateways.values(),
+    ...tables.listenerSets.values(),
+    ...routes.map(({ route }) => route),
+  ];
+  return owners.flatMap(({ id, ref }) =>
+    (attachments.get(`${ref.kind}/${id}`) ?? [])
+      .filter(
+        ({ policy }) => policy.restriction === undefined && !ignoresPolicy(cluster[ref.kind].get(id), policy),
+      )
+      .map(({ policy }) => ({ ref, description: describeForeignPolicy(policy) })),
+  );
+}

@@ -1,0 +1,46 @@
+import { BehaviorSubject } from 'rxjs';
+
+/** A request that is not repeated for this long no longer needs its permission. Watches and writes retry sooner. */
+const EXPIRY_MS = 300_000;
+/** Bounds the list if a role is missing in many namespaces. */
+const MAX_ENTRIES = 64;
+
+/** The end of the API server's message when RBAC denies a request. Quotas and terminating namespaces also cause 403. */
+const DENIAL = /cannot \w+ resource "[^"]*" in API group "[^"]*"( in the namespace "[^"]*")?/;
+
+interface Denial {
+  readonly message: string;
+  readonly expiry: NodeJS.Timeout;
+}
+
+/** The permissions that the API server has denied to this process and has not granted since. */
+export class MissingPermissions {
+  /** State: one sentence for each permission. */
+  readonly messages$ = new BehaviorSubject<readonly string[]>([]);
+  /** By request. */
+  readonly #denials = new Map<string, Denial>();
+
+  denied(request: string, response: string): void {
+    const [denial] = DENIAL.exec(response) ?? [];
+    if (denial === undefined || (this.#denials.size >= MAX_ENTRIES && !this.#denials.has(request))) return;
+    clearTimeout(this.#denials.get(request)?.expiry);
+    const expiry = setTimeout(() => {
+      this.allowed(request);
+    }, EXPIRY_MS).unref();
+    this.#denials.set(request, {
+      message: `Missing RBAC permission: the gateway's service account ${denial}. Apply the roles of this release.`,
+      expiry,
+    });
+    this.#publish();
+  }
+
+  allowed(request: string): void {
+    clearTimeout(this.#denials.get(request)?.expiry);
+    if (this.#denials.delete(request)) this.#publish();
+  }
+
+  #publish(): void {
+    const messages = [...new Set([...this.#denials.values()].map(({ message }) => message))].sort();
+    if (messages.join() !== this.messages$.value.join()) this.messages$.next(messages);
+  }
+}

@@ -1,0 +1,109 @@
+/** Builds small manifests, and tells how their translation handles a request. */
+
+import { translateSnapshot } from '../../../src/app/translation/translate-files.js';
+import { ingressOfRoute } from '../../../src/control-plane/apis/ingress/implied-names.js';
+import { formatProblem } from '../../../src/control-plane/files/file-problem.js';
+import { readFiles } from '../../../src/control-plane/files/read-files.js';
+import { NGINX_CONTROLLER } from '../../../src/control-plane/ingress/settings.js';
+import type { Translation } from '../../../src/control-plane/translation/translation.js';
+import { FieldList } from '../../../src/engine/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../src/engine/exchange/message/heads.js';
+import { explainRoute } from '../../../src/engine/routing/explain-route.js';
+import { RoutingCompiler, sectionsOf } from '../../../src/engine/routing/routing-compiler.js';
+import { loadOptions } from '../../../src/options/load-options.js';
+import type { HttpRule } from '../../../src/shared/ir/http.js';
+import { servingControllers } from '../../../src/tools/cli/ingress-faults.js';
+import { yamlOf } from '../diff.js';
+import { CONTROLLER_NAME } from './settings.js';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+let seconds = 0;
+
+/** `id` is `namespace/name` or `name`. Objects that are built later are younger. */
+export function manifest(type: string, id: string, spec: Fields, metadata: Fields = {}): Fields {
+  const [name, namespace] = id.split('/').reverse();
+  const [kind, apiVersion = 'gateway.networking.k8s.io/v1'] = type.split(' ');
+  const creationTimestamp = new Date(Date.UTC(2026, 0, 1, 0, 0, seconds++)).toISOString().replace('.000', '');
+  return { apiVersion, kind, metadata: { name, namespace, creationTimestamp, ...metadata }, spec };
+}
+
+export const OUR_CLASS = manifest('GatewayClass', 'trickster', { controllerName: CONTROLLER_NAME });
+export const FROM_ALL = { allowedRoutes: { namespaces: { from: 'All' } } };
+export const HTTP_LISTENER = { name: 'http', port: 80, protocol: 'HTTP', ...FROM_ALL };
+
+export function gatewayManifest(id: string, spec: Fields = {}, metadata: Fields = {}): Fields {
+  return manifest(
+    'Gateway',
+    id,
+    { gatewayClassName: 'trickster', listeners: [HTTP_LISTENER], ...spec },
+    metadata,
+  );
+}
+
+export function routeManifest(
+  id: string,
+  host: string,
+  parents: readonly string[],
+  { metadata = {}, ...spec }: Fields & { readonly metadata?: Fields } = {},
+): Fields {
+  const parentRefs = parents.map((parent) => ({
+    namespace: parent.split('/')[0],
+    name: parent.split('/')[1],
+  }));
+  return manifest('HTTPRoute', id, { parentRefs, hostnames: [host], ...spec }, metadata);
+}
+
+export function trafficPolicyManifest(id: string, spec: Fields): Fields {
+  return manifest('TricksterTrafficPolicy trickstercache.org/v1alpha1', id, spec);
+}
+
+export class TranslatedManifests {
+  readonly translation: Translation;
+
+  constructor(objects: readonly Fields[]) {
+    const { cluster, problems } = readFiles(['-'], Buffer.from(yamlOf(objects)));
+    if (problems.length > 0) throw new Error(problems.map(formatProblem).join('\n'));
+    const { options } = loadOptions(undefined);
+    const published = cluster.Service.has('system/edge') && {
+      publishedService: { namespace: 'system', name: 'edge' },
+    };
+    const kubernetes = { ...options.kubernetes, ...published };
+    this.translation = translateSnapshot(
+      servingControllers({ ...options, kubernetes }, [NGINX_CONTROLLER]),
+      cluster,
+    );
+  }
+
+  /** `namespace/name` of the route or Ingress that serves a URL, `closed` if its rule fails closed, or else `none`. */
+  serverOf(url: string): string {
+    const { configuration } = this.translation;
+    const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sectionsOf(configuration));
+    const { protocol, hostname, pathname } = new URL(url);
+    const isSecure = protocol === 'https:';
+    const listener = configuration.listeners.find(({ port }) => port === (isSecure ? 443 : 80));
+    if (!listener) return 'none';
+    const head = new PlainRequestHead({
+      method: 'GET',
+      scheme: isSecure ? 'https' : 'http',
+      authority: hostname,
+      path: pathname,
+      fields: new FieldList(),
+    });
+    const found = explainRoute(tables, { listener: listener.key, ...(isSecure && { sni: hostname }) }, head);
+    const route = configuration.routes.find(({ key }) => key === found.route);
+    if (!route) return 'none';
+    const reason = route.rules.find(({ index }) => index === found.ruleIndex)?.refusal?.reason ?? '';
+    return reason.includes('cannot be enforced')
+      ? 'closed'
+      : `${route.namespace}/${ingressOfRoute(route.name)?.name ?? route.name}`;
+  }
+
+  /** The status of `Kind namespace/name`, as JSON. */
+  statusOf(object: string): string {
+    const found = [...this.translation.statuses].find(
+      ({ object: { kind, namespace, name } }) => `${kind} ${namespace}/${name}` === object,
+    );
+    return JSON.stringify(found?.status ?? {});
+  }
+}

@@ -1,0 +1,166 @@
+import { expect } from 'chai';
+import {
+  HTTP_LISTENER,
+  OUR_CLASS,
+  TranslatedManifests,
+  gatewayManifest,
+  manifest,
+  routeManifest,
+  trafficPolicyManifest,
+} from '../../../support/translation/manifests.js';
+
+const ENVOY = 'SecurityPolicy gateway.envoyproxy.io/v1alpha1';
+const ISTIO = 'AuthorizationPolicy security.istio.io/v1';
+const DENY = { authorization: { defaultAction: 'Deny' } };
+const ROUTE = { targetRefs: [{ kind: 'HTTPRoute', name: 'admin' }] };
+const GATEWAY = { targetRefs: [{ kind: 'Gateway', name: 'edge' }] };
+const OLD = { targetRefs: [{ kind: 'Gateway', name: 'old' }] };
+const OFFICE = { ipACL: { allow: ['10.0.0.0/8'] } };
+const ignoring = (value: string) => ({ annotations: { 'trickstercache.org/ignore-policies': value } });
+
+function isClosed(
+  objects: readonly Readonly<Record<string, unknown>>[],
+  metadata: { route?: object; gateway?: object } = {},
+): boolean {
+  const served = new TranslatedManifests([
+    OUR_CLASS,
+    gatewayManifest('shop/edge', {}, { ...metadata.gateway }),
+    gatewayManifest('shop/old', {
+      gatewayClassName: 'istio',
+      listeners: [HTTP_LISTENER, { ...HTTP_LISTENER, name: 'blog', hostname: 'blog.test' }],
+    }),
+    routeManifest('shop/admin', 'admin.test', ['shop/old', 'shop/edge'], {
+      metadata: { labels: { access: 'staff' }, ...metadata.route },
+    }),
+    ...objects,
+  ]);
+  const closed = served.serverOf('http://admin.test/') === 'closed';
+  expect(served.statusOf('HTTPRoute shop/admin').includes('PolicyNotApplied')).to.equal(closed);
+  return closed;
+}
+
+describe('an access policy of another implementation', () => {
+  const podsOf = (name: string) => ({
+    selector: { matchLabels: { 'gateway.networking.k8s.io/gateway-name': name } },
+  });
+  const cases: readonly (readonly [
+    title: string,
+    type: string,
+    id: string,
+    spec: object,
+    closes: boolean,
+  ])[] = [
+    ['on the route', ENVOY, 'shop/p', { ...ROUTE, ...DENY }, true],
+    ['on the Gateway', ENVOY, 'shop/p', { ...GATEWAY, jwt: {} }, true],
+    ['on the other parent', ENVOY, 'shop/p', { ...OLD, ...DENY }, true],
+    [
+      'on a listener of the other parent',
+      ENVOY,
+      'shop/p',
+      { targetRef: { kind: 'Gateway', name: 'old', sectionName: 'http' }, ...DENY },
+      true,
+    ],
+    [
+      'on a listener for another host',
+      ENVOY,
+      'shop/p',
+      { targetRef: { kind: 'Gateway', name: 'old', sectionName: 'blog' }, ...DENY },
+      false,
+    ],
+    [
+      'with a matching selector',
+      ENVOY,
+      'shop/p',
+      { targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { access: 'staff' } }], ...DENY },
+      true,
+    ],
+    [
+      'with another selector',
+      ENVOY,
+      'shop/p',
+      { targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { access: 'all' } }], ...DENY },
+      false,
+    ],
+    ['with a field of a future version', ENVOY, 'shop/p', { ...ROUTE, passkeys: {} }, true],
+    ['with only CORS', ENVOY, 'shop/p', { ...ROUTE, cors: {} }, false],
+    [
+      'that names the route from another namespace',
+      ENVOY,
+      'evil/p',
+      { targetRef: { kind: 'HTTPRoute', name: 'admin', namespace: 'shop' }, ...DENY },
+      false,
+    ],
+    [
+      'that selects in other namespaces without a grant',
+      ENVOY,
+      'evil/p',
+      { targetSelectors: [{ kind: 'HTTPRoute', namespaces: { from: 'All' } }], ...DENY },
+      false,
+    ],
+    ['of Istio on the pods of the other parent', ISTIO, 'shop/p', podsOf('old'), true],
+    ['of Istio in its root namespace', ISTIO, 'istio-system/p', podsOf('edge'), true],
+    ['of Istio for the whole namespace', ISTIO, 'shop/p', {}, true],
+    [
+      'of Istio on the pods of an application',
+      ISTIO,
+      'shop/p',
+      { selector: { matchLabels: { app: 'shop' } } },
+      false,
+    ],
+    ['of Istio that only audits', ISTIO, 'shop/p', { ...OLD, action: 'AUDIT' }, false],
+  ];
+  for (const [title, type, id, spec, closes] of cases) {
+    it(`${title} ${closes ? 'closes' : 'does not close'} the route`, () => {
+      expect(isClosed([manifest(type, id, { ...spec })])).to.equal(closes);
+    });
+  }
+
+  const [onRoute, onOld] = [
+    manifest(ENVOY, 'shop/login', { ...ROUTE, ...DENY }),
+    manifest(ENVOY, 'shop/login', { ...OLD, ...DENY }),
+  ];
+
+  it('is replaced by an access policy of ours, also by one with a selector', () => {
+    expect(isClosed([onRoute, trafficPolicyManifest('shop/p', { ...ROUTE, ...OFFICE })])).to.equal(false);
+    expect(isClosed([onOld, trafficPolicyManifest('shop/p', { ...GATEWAY, ...OFFICE })])).to.equal(false);
+    const selecting = (access: string) =>
+      trafficPolicyManifest('shop/p', {
+        targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { access } }],
+        ...OFFICE,
+      });
+    expect(isClosed([onRoute, selecting('staff')])).to.equal(false);
+    expect(isClosed([onRoute, selecting('all')])).to.equal(true);
+  });
+
+  it('is not replaced by a limit, a deny list, or the address list of the whole Gateway', () => {
+    for (const spec of [
+      { ...ROUTE, rateLimits: [{ limit: 1 }] },
+      { ...ROUTE, ipACL: { deny: ['192.0.2.1'] } },
+      { ...GATEWAY, ...OFFICE },
+    ])
+      expect(isClosed([onRoute, trafficPolicyManifest('shop/p', spec)])).to.equal(true);
+  });
+
+  it('can be ignored by name by the owner of its target', () => {
+    expect(isClosed([onRoute], { route: ignoring('SecurityPolicy/login') })).to.equal(false);
+    expect(isClosed([onOld], { gateway: ignoring('A/b, SecurityPolicy/shop/login') })).to.equal(false);
+    expect(isClosed([onRoute], { route: ignoring('SecurityPolicy/other') })).to.equal(true);
+    expect(isClosed([onRoute], { gateway: ignoring('SecurityPolicy/login') })).to.equal(true);
+  });
+
+  it('detaches a TCPRoute', () => {
+    const { translation } = new TranslatedManifests([
+      OUR_CLASS,
+      gatewayManifest('shop/edge', { listeners: [{ name: 'db', port: 5432, protocol: 'TCP' }] }),
+      manifest('TCPRoute', 'shop/db', {
+        parentRefs: [{ name: 'edge' }],
+        rules: [{ backendRefs: [{ name: 'db', port: 5432 }] }],
+      }),
+      manifest(ISTIO, 'shop/p', GATEWAY),
+    ]);
+    expect(translation.configuration.listeners[0]?.servers[0]?.application).to.deep.equal({
+      type: 'stream',
+      backends: [],
+    });
+  });
+});

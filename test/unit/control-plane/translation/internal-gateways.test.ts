@@ -1,0 +1,122 @@
+import { expect } from 'chai';
+import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
+import { diffOf, yamlOf } from '../../../support/diff.js';
+import {
+  OUR_CLASS,
+  TranslatedManifests,
+  gatewayManifest,
+  manifest,
+  routeManifest,
+} from '../../../support/translation/manifests.js';
+import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
+
+const SCHEME = { 'service.beta.kubernetes.io/aws-load-balancer-scheme': 'internal' };
+const INTERNAL = { infrastructure: { annotations: SCHEME } };
+
+const classWith = (data: object) => [
+  manifest('GatewayClass', 'other', {
+    controllerName: CONTROLLER_NAME,
+    parametersRef: { group: '', kind: 'ConfigMap', namespace: 'infra', name: 'other' },
+  }),
+  { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'infra', name: 'other' }, data },
+];
+const published = (annotations: object) => ({
+  ...manifest('Service v1', 'system/edge', { type: 'LoadBalancer', ports: [{ port: 80 }] }, { annotations }),
+  status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } },
+});
+const site = (internal: object, parent = 'infra/internal') => [
+  OUR_CLASS,
+  gatewayManifest('infra/internal', { ...internal }),
+  gatewayManifest('infra/external'),
+  routeManifest('ops/admin', 'admin.test', [parent]),
+  routeManifest('shop/shop', 'shop.test', ['infra/external']),
+];
+
+describe('a Gateway that asks for another address than the shared one', () => {
+  const cases: readonly (readonly [title: string, spec: object, isServed: boolean])[] = [
+    ['an internal load balancer', INTERNAL, false],
+    [
+      'an address of a Cilium pool',
+      { infrastructure: { annotations: { 'lbipam.cilium.io/ips': '10.0.0.9' } } },
+      false,
+    ],
+    [
+      'an unknown key with the value internal',
+      { infrastructure: { annotations: { 'example.com/scheme': 'internal' } } },
+      false,
+    ],
+    ['another address', { addresses: [{ value: '10.0.0.9' }] }, false],
+    ['the published address', { addresses: [{ value: '192.0.2.1' }] }, true],
+    ['any address', { addresses: [{ type: 'IPAddress' }] }, true],
+    [
+      'unrelated annotations',
+      {
+        infrastructure: {
+          annotations: { team: 'ops', 'external-dns.alpha.kubernetes.io/hostname': 'internal' },
+        },
+      },
+      true,
+    ],
+  ];
+  for (const [title, spec, isServed] of cases) {
+    it(`is ${isServed ? '' : 'not '}served with ${title}`, () => {
+      const served = new TranslatedManifests([published({}), ...site(spec)]);
+      expect(served.serverOf('http://admin.test/')).to.equal(isServed ? 'ops/admin' : 'none');
+      expect(served.serverOf('http://shop.test/')).to.equal('shop/shop');
+      expect(served.statusOf('Gateway infra/internal')).to.match(
+        isServed
+          ? /SharedAddress.*Gateway infra\/external/
+          : /AddressNotUsable.*addressing: service.*address_fallback/,
+      );
+    });
+  }
+
+  it('is served if the published Service has the same annotation', () => {
+    expect(
+      new TranslatedManifests([published(SCHEME), ...site(INTERNAL)]).serverOf('http://admin.test/'),
+    ).to.equal('ops/admin');
+  });
+
+  it('is served if the operator opts out', () => {
+    const objects = [
+      ...classWith({ address_fallback: 'true' }),
+      ...site({ ...INTERNAL, gatewayClassName: 'other' }),
+    ];
+    expect(new TranslatedManifests(objects).serverOf('http://admin.test/')).to.equal('ops/admin');
+  });
+
+  it('takes no hostname from a Gateway that is served', () => {
+    const objects = [...site(INTERNAL), routeManifest('shop/public', 'admin.test', ['infra/external'])];
+    expect(new TranslatedManifests(objects).serverOf('http://admin.test/')).to.equal('shop/public');
+  });
+
+  it('fails validate, which only notes that Gateways share an address', () => {
+    const validate = (spec: object) =>
+      validateCommand(['-'], { standardInput: Buffer.from(yamlOf(site(spec))), strict: true });
+    expect(validate(INTERNAL)).to.include({ exitCode: 1 });
+    expect(validate({}).text).to.contain('shares its address and port 80/TCP with Gateway infra/external');
+    expect(validate({})).to.include({ exitCode: 0 });
+  });
+});
+
+describe('diff of addresses', () => {
+  const dedicated = { ...INTERNAL, gatewayClassName: 'other' };
+  const unprotected = (before: readonly object[], after: readonly object[]): readonly string[] => {
+    const [old = '', changed = ''] = [before, after].map((objects) =>
+      yamlOf([...classWith({ addressing: 'service' }), ...objects]),
+    );
+    return diffOf(old, changed).findings.flatMap(({ kind, subject }) =>
+      kind === 'unprotected' ? [subject] : [],
+    );
+  };
+
+  it('reports every move to a wider address as lost protection', () => {
+    for (const wider of [site({}), site({ gatewayClassName: 'other' }), site(dedicated, 'infra/external')])
+      expect(unprotected(site(dedicated), wider)).to.deep.equal(['HTTPRoute ops/admin']);
+    expect(unprotected(site({ addresses: [{ routability: 'Cluster' }] }), site(dedicated))).to.have.length(1);
+  });
+
+  it('does not report a move to a narrower address', () => {
+    expect(unprotected(site({}), site(dedicated))).to.deep.equal([]);
+  });
+});
