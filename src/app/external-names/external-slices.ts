@@ -4,15 +4,12 @@ import { type EndpointSlice, SERVICE_NAME_LABEL } from '../../control-plane/apis
 import type { Service } from '../../control-plane/apis/core/service.js';
 import { impliedName } from '../../control-plane/apis/ingress/implied-names.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
-import { formatIp, parseIp } from '../../shared/formats/network/ip-range.js';
 import { isForbiddenLocalAddress } from '../../shared/formats/network/local-address.js';
+import { canonicalAddress, NameResolver, type ResolveName } from '../../shared/formats/network/name-resolver.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { messageOf } from '../../shared/util/errors.js';
-import type { ResolveName } from './resolve-name.js';
 
-/** More addresses of one name are ignored. */
-const MAX_ADDRESSES = 32;
 /** A slower lookup counts as failed. */
 const TIMEOUT_MS = 3000;
 
@@ -28,12 +25,13 @@ type Slices = ReadonlyMap<string, EndpointSlice>;
 /** Resolves ExternalName Services to EndpointSlices, which exist only in the snapshot. */
 export class ExternalSlices {
   readonly #options: ExternalNameOptions;
-  /** The last addresses of each name. They stay in use while DNS fails. */
-  #known: ReadonlyMap<string, readonly string[]> = new Map();
+  readonly #resolver: NameResolver;
   #warnings: ReadonlySet<string> = new Set();
 
   constructor(options: ExternalNameOptions) {
     this.#options = options;
+    this.#resolver = new NameResolver((name) =>
+ firstValueFrom(from(options.resolve(name)).pipe(timeout(TIMEOUT_MS)), { defaultValue: [] }));
   }
 
   /** Never rejects. */
@@ -44,13 +42,14 @@ export class ExternalSlices {
   ): Promise<Slices> {
     const warnings = new Set<string>();
     const names = [...new Set(external.map(nameOf))];
-    this.#known = new Map(
+    const known = new Map(
       await Promise.all(names.map(async (name) => [name, await this.#lookUp(name, warnings)] as const)),
     );
+    this.#resolver.retain(known);
     const owners =
       external.length > 0 ? clusterAddresses(services.values(), slices.values()) : new Map<string, never>();
     const resolved = external.map((service) => {
-      const addresses = (this.#known.get(nameOf(service)) ?? []).filter((address) => {
+      const addresses = (known.get(nameOf(service)) ?? []).filter((address) => {
         const fault = this.#faultOf(address, owners.get(address), service.metadata.namespace);
         if (fault !== undefined)
           warnings.add(`Service ${keyOf(service)}: ${nameOf(service)} resolves to ${address}, ${fault}`);
@@ -65,16 +64,11 @@ export class ExternalSlices {
   }
 
   async #lookUp(name: string, warnings: Set<string>): Promise<readonly string[]> {
-    try {
-      const addresses = await firstValueFrom(from(this.#options.resolve(name)).pipe(timeout(TIMEOUT_MS)), {
-        defaultValue: [],
-      });
-      if (addresses.length === 0) warnings.add(`${name} has no address`);
-      return [...new Set(addresses.map(canonicalAddress))].sort(compareText).slice(0, MAX_ADDRESSES);
-    } catch (error) {
+    const { addresses, error } = await this.#resolver.resolve(name);
+    if (error !== undefined)
       warnings.add(`${name} cannot be resolved, so its last addresses stay in use: ${messageOf(error)}`);
-      return this.#known.get(name) ?? [];
-    }
+    else if (addresses.length === 0) warnings.add(`${name} has no address`);
+    return addresses.toSorted(compareText);
   }
 
   #faultOf(address: string, owners: ReadonlySet<string> | undefined, namespace: string): string | undefined {
@@ -122,11 +116,4 @@ function clusterAddresses(
     if (metadata.labels?.[MANAGED_BY] === POD_SLICES)
       for (const address of endpoints.flatMap(({ addresses }) => addresses)) add(address, metadata.namespace);
   return owners;
-}
-
-/** One spelling for each address. A connection to `::ffff:a.b.c.d` goes to `a.b.c.d` (RFC 4291 section 2.5.5.2). */
-function canonicalAddress(address: string): string {
-  const ip = address.includes(':') ? parseIp(address.split('%', 1)[0] ?? '') : undefined;
-  if (!ip) return address;
-  return formatIp(ip.value >> 32n === 0xffffn ? { version: 4, value: ip.value & 0xffff_ffffn } : ip);
 }

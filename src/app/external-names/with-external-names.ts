@@ -22,10 +22,8 @@ import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import { JoinedMaps } from '../../shared/util/collections/joined-maps.js';
 import type { ObjectSources } from '../environment/environment.js';
 import { type ExternalNameOptions, ExternalSlices } from './external-slices.js';
-import { dnsResolver, resolveBySystem } from './resolve-name.js';
+import { dnsResolver, REFRESH_MS, resolveBySystem } from '../../shared/formats/network/name-resolver.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
-
-const REFRESH_MS = 10_000;
 
 type Snapshot<T> = ReadonlyMap<string, T>;
 

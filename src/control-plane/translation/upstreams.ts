@@ -35,7 +35,7 @@ export function toUpstream(request: UpstreamRequest, { backendTls, ...sources }:
 
 function endpointsOf(request: UpstreamRequest, sources: EndpointSources): Upstream['endpoints'] {
   const { service, slices } = sources;
-  if (service?.spec.type === 'ExternalName') return externalEndpoints(request.target, service, slices);
+  if (service?.spec.type === 'ExternalName') return externalEndpoints(request, service, slices);
   return request.routingMode === 'service'
     ? toClusterIp(request, sources)
     : selectEndpoints(request.target, sources);
@@ -62,7 +62,7 @@ function ofBackend(
 
 /** The addresses that the name of an ExternalName Service has resolved to. Slices that users wrote for it are ignored. */
 function externalEndpoints(
-  target: BackendTarget,
+  { target, protocol: application }: UpstreamRequest,
   { spec }: Service,
   slices: readonly EndpointSlice[],
 ): readonly UpstreamEndpoint[] {
@@ -70,8 +70,16 @@ function externalEndpoints(
     spec.ports.find(({ port, protocol }) => port === target.port && protocol === target.transport) ?? {};
   // ingress-nginx connects to `targetPort`, which the API server defaults to `port`.
   const port = typeof targetPort === 'number' && targetPort > 0 ? targetPort : target.port;
-  return slices
+  const all = slices
     .filter(({ metadata }) => isImplied(metadata))
-    .flatMap(({ endpoints }) => endpoints.flatMap(({ addresses }) => addresses))
-    .map((address) => ({ address, port }));
+    .flatMap(({ endpoints }) => endpoints.flatMap(({ addresses }) => addresses));
+  // Requests are balanced over IPv4 if the name has both families, because many clusters have no IPv6 route.
+  const ipv4 = all.filter((address) => !address.includes(':'));
+  // An endpoint is replaced when its fallbacks change, which would end the relayed connections to it.
+  const hasFallbacks = all.length > 1 && application !== 'stream';
+  return (ipv4.length > 0 ? ipv4 : all).map((address) => ({
+    address,
+    port,
+    ...(hasFallbacks && { fallbackAddresses: all.filter((other) => other !== address) }),
+  }));
 }

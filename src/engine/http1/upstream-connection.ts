@@ -160,6 +160,10 @@ export class Http1UpstreamConnection
     else this.#response.keeps = false;
   }
 
+  onAddressGone(): void {
+    this.retire();
+  }
+
   /** Closes immediately. A request in progress fails. */
   close(): void {
     if (this.#handler) this.#fail('truncated', 'the gateway is closing its connections');

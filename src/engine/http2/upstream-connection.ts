@@ -211,6 +211,10 @@ export class Http2UpstreamConnection
     this.#closeIfDone();
   }
 
+  onAddressGone(): void {
+    this.finish();
+  }
+
   destroy(): void {
     this.transport.destroy();
   }

@@ -54,8 +54,8 @@ export interface Transport {
   /** Binds and listens. Rejects with the system's code (`EADDRINUSE`, `EACCES`, `EADDRNOTAVAIL`). */
   listen(options: ListenOptions): Promise<Acceptor>;
   /**
-   * Starts to connect, after which `onConnect` or `onClose` follows. The address may be a name, which is resolved each
-   * time. Writes before `onConnect` are queued and return `PENDING`.
+   * Starts to connect, after which `onConnect` or `onClose` follows. The address may be a name, whose addresses are all
+   * tried. Writes before `onConnect` are queued and return `PENDING`.
    */
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection;
   createDatagramSocket(handler: DatagramHandler): DatagramSocket;
@@ -102,6 +102,8 @@ export interface ConnectOptions {
   readonly port: number;
   /** Present when a name must not resolve to a loopback or link-local address outside of these networks. */
   readonly allowedLocalNetworks?: readonly string[];
+  /** Further IP addresses of the same host, which are tried if `address` fails or is slow. */
+  readonly fallbackAddresses?: readonly string[];
   /** Time in ms for resolving, connecting and the handshake together. */
   readonly timeoutMs: number;
   readonly tls?: ClientTlsOptions;
@@ -236,6 +238,8 @@ export interface ConnectionHandler {
   readonly readsAfterWriteFailure?: boolean;
   /** Connected (and, with TLS, the handshake has succeeded). Only for connections made by `connect`. */
   onConnect(): void;
+  /** The host name no longer resolves to this peer, so the connection should take no new requests. May be repeated. */
+  onAddressGone?(): void;
   /** The handshake of {@link Connection.secure} has succeeded. */
   onSecure(): void;
   /** The last opportunity to call `readInto`. A connection calls this either before every read or never. */

@@ -207,6 +207,7 @@ function stillGood<C extends Connector>(
   endpoint: UpstreamEndpoint,
   { protocol }: Upstream,
 ): C | undefined {
+  if (known?.endpoint.fallbackAddresses?.join() !== endpoint.fallbackAddresses?.join()) return undefined;
   return protocol === 'stream' || known?.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
 }
 

@@ -28,6 +28,8 @@ export interface UpstreamEndpoint {
   readonly isLeaving?: true;
   /** Zone-aware routing: it is used only when no endpoint at a smaller distance is healthy. Absent: 0. */
   readonly distance?: number;
+  /** The other addresses of an ExternalName Service, which a connection tries if `address` fails. */
+  readonly fallbackAddresses?: readonly string[];
   /** Present when `address` must not resolve to a loopback or link-local address outside of these networks. */
   readonly allowedLocalNetworks?: readonly string[];
 }

@@ -1,4 +1,5 @@
-import { acceptWith, openResolved } from '../begin-connection.js';
+import { acceptWith } from '../begin-connection.js';
+import { hostDialer } from '../host-dialer.js';
 import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
 import { loadBindings } from '../handle/handle-bindings.js';
 import { HandleTransport } from '../handle/handle-transport.js';
@@ -79,10 +80,12 @@ export class EpollTransport implements Transport {
   }
 
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
+    const dialed = hostDialer.dial(this, options, handler, this.#reactor.report);
+    if (dialed) return dialed;
     if (options.tls !== undefined) return this.#handles.connect(options, handler);
     const connection = new EpollConnection(this.#services, options, handler);
     connection.limit(options.timeoutMs);
-    openResolved(connection, options);
+    connection.open(options.address, options.port);
     return connection;
   }
 

@@ -102,7 +102,7 @@ export class HandleConnection extends HandledConnection implements Connection, H
     return connection;
   }
 
-  /** The second half of `connecting`, called once the address is resolved to an IP address. */
+  /** The second half of `connecting`. */
   open(address: string, port: number): void {
     if (this.closed) return;
     this.remoteAddress = address;

@@ -1,4 +1,5 @@
-import { acceptWith, openResolved } from '../begin-connection.js';
+import { acceptWith } from '../begin-connection.js';
+import { hostDialer } from '../host-dialer.js';
 import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
 import { HandleDatagramSocket } from '../datagrams/handle-datagram-socket.js';
 import { loadUdpBindings } from '../datagrams/datagram-bindings.js';
@@ -52,8 +53,10 @@ export class HandleTransport implements Transport {
   }
 
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
+    const dialed = hostDialer.dial(this, options, handler, this.#context.report);
+    if (dialed) return dialed;
     const connection = HandleConnection.connecting(this.#context, options, handler);
-    openResolved(connection, options);
+    connection.open(options.address, options.port);
     return connection;
   }
 

@@ -1,8 +1,8 @@
-import { createServer, connect, type Server, type TcpNetConnectOpts } from 'node:net';
+import { createServer, connect, type Server } from 'node:net';
 import type { DatagramHandler, DatagramSocket } from '../datagrams/datagram-socket.js';
 import { NetDatagramSocket } from '../datagrams/net-datagram-socket.js';
 import { acceptWith } from '../begin-connection.js';
-import { resolveHost } from '../resolve-host.js';
+import { hostDialer } from '../host-dialer.js';
 import { ClientSessions } from '../tls/client-sessions.js';
 import { NodeServerContext } from '../tls/secure-contexts.js';
 import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
@@ -58,6 +58,8 @@ export class NetTransport implements Transport {
   }
 
   connect(options: ConnectOptions, handler: ConnectionHandler): Connection {
+    const dialed = hostDialer.dial(this, options, handler, this.#report);
+    if (dialed) return dialed;
     return NetConnection.connecting(
       (onread) =>
         connect({
@@ -65,7 +67,6 @@ export class NetTransport implements Transport {
           port: options.port,
           allowHalfOpen: true,
           ...SOCKET,
-          ...checkedLookup(options),
           onread,
         }),
       options,
@@ -95,15 +96,4 @@ class NetAcceptor implements Acceptor {
     this.#server.close();
     return Promise.resolve();
   }
-}
-
-/** Replaces Node's own resolution where the result has to be checked. */
-function checkedLookup(options: ConnectOptions): Pick<TcpNetConnectOpts, 'autoSelectFamily' | 'lookup'> {
-  if (!options.allowedLocalNetworks) return {};
-  return {
-    autoSelectFamily: false,
-    lookup: (_host, _options, done) => {
-      resolveHost(options, done);
-    },
-  };
 }

@@ -6,7 +6,7 @@ import type { Service } from '../../../../src/control-plane/apis/core/service.js
 import { keyOf } from '../../../../src/control-plane/apis/meta.js';
 import type { ObjectSources } from '../../../../src/app/environment/environment.js';
 import { ExternalSlices } from '../../../../src/app/external-names/external-slices.js';
-import { type ResolveName, dnsResolver } from '../../../../src/app/external-names/resolve-name.js';
+import { type ResolveName, dnsResolver } from '../../../../src/shared/formats/network/name-resolver.js';
 import { withExternalNames } from '../../../../src/app/external-names/with-external-names.js';
 
 const service = (namespace: string, name: string, spec: Partial<Service['spec']>): Service => ({

@@ -1,9 +1,7 @@
 import { expect } from 'chai';
 
-import { resolveHost } from '../../../../../src/engine/transport/resolve-host.js';
 import {
   findDestinationFault,
-  namedEndpoint,
 } from '../../../../../src/control-plane/graph/references/destination.js';
 
 const IN_CLUSTER = { allowedLocalNetworks: [] };
@@ -29,16 +27,5 @@ describe('destinations that a namespaced object names', () => {
     expect(findDestinationFault('localhost', settings)).to.equal(undefined);
     expect(findDestinationFault('::ffff:127.0.0.2', settings)).to.equal(undefined);
     expect(findDestinationFault('127.0.1.1', settings)).to.not.equal(undefined);
-  });
-
-  it('a name is checked again when it is resolved', async () => {
-    const resolve = (allowedLocalNetworks: readonly string[]): Promise<string | undefined> =>
-      new Promise((done) => {
-        resolveHost(namedEndpoint('localhost', 80, { allowedLocalNetworks }), (error) => {
-          done(error?.code);
-        });
-      });
-    expect(await resolve([])).to.equal('EACCES');
-    expect(await resolve(['127.0.0.0/8', '::1'])).to.equal(undefined);
   });
 });

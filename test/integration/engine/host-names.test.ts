@@ -1,0 +1,129 @@
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:net';
+
+import { expect } from 'chai';
+
+import { HostDialer } from '../../../src/engine/transport/host-dialer.js';
+import { NO_HANDLER } from '../../../src/engine/transport/transport-faults.js';
+import type { ConnectOptions, Transport, TransportError } from '../../../src/engine/transport/transport.js';
+import { NameResolver } from '../../../src/shared/formats/network/name-resolver.js';
+import { TRANSPORTS } from '../../support/engine/http1-fixture.js';
+import { silentPort } from '../../support/silent-port.js';
+import { until } from '../../support/until.js';
+
+for (const { name, make } of TRANSPORTS)
+  describe(`connections to a host name, ${name}`, function () {
+    this.timeout(30_000);
+    const servers: Server[] = [];
+    const opened: { destroy(): void }[] = [];
+    const fail = (fault: unknown): never => expect.fail(JSON.stringify(fault));
+    let transport: Transport;
+    let dialer: HostDialer;
+    let records: readonly string[] | Error;
+    let tried: string[];
+
+    before(() => {
+      transport = make(fail);
+    });
+
+    beforeEach(() => {
+      tried = [];
+      const resolve = () => (records instanceof Error ? Promise.reject(records) : Promise.resolve(records));
+      dialer = new HostDialer(new NameResolver(resolve));
+    });
+
+    afterEach(() => {
+      for (const connection of opened.splice(0)) connection.destroy();
+      for (const server of servers.splice(0)) server.close();
+    });
+
+    async function echoOn(address: string, port = 0): Promise<number> {
+      const server = createServer((socket) => socket.on('error', () => undefined).pipe(socket));
+      servers.push(server);
+      await once(server.listen(port, address), 'listening');
+      const bound = server.address();
+      return typeof bound === 'object' ? (bound?.port ?? 0) : 0;
+    }
+
+    /** Writes before the connection is open, and resolves when that is echoed or the connection has failed. */
+    async function dial(port: number, options: Partial<ConnectOptions> = {}) {
+      const seen = { text: '', drains: 0, isStale: false, error: undefined as TransportError | undefined };
+      const connect: Transport['connect'] = (target, handler) => {
+        tried.push(target.address);
+        return transport.connect(target, handler);
+      };
+      const connection = dialer.dial(
+        { connect },
+        { address: 'backend.test', port, timeoutMs: 20_000, ...options },
+        {
+          ...NO_HANDLER,
+          onRead: (buffer, length) => (seen.text += buffer.toString('latin1', 0, length)),
+          onDrain: () => seen.drains++,
+          onAddressGone: () => (seen.isStale = true),
+          onClose: (error) => (seen.error = error),
+        },
+        fail,
+      )!;
+      opened.push(connection);
+      connection.readInto(Buffer.alloc(64));
+      connection.resume();
+      connection.write(Buffer.from('hel'), Buffer.from('lo'));
+      await until(() => seen.text === 'hello' || seen.error !== undefined);
+      return { seen, address: connection.remoteAddress };
+    }
+
+    it('tries every address, and the failed ones last from then on', async () => {
+      const port = await echoOn('127.0.0.6');
+      records = ['127.0.0.2', '127.0.0.3', '127.0.0.4', '127.0.0.5', '127.0.0.6'];
+      expect((await dial(port)).seen).to.include({ text: 'hello', drains: 1 });
+      expect(tried.splice(0)).to.deep.equal(records);
+      await dial(port);
+      expect(tried[0]).to.equal('127.0.0.6');
+    });
+
+    it('does not wait for an address that never responds', async () => {
+      const silent = await silentPort();
+      try {
+        await echoOn('127.0.0.2', silent.port);
+        records = ['127.0.0.1', '127.0.0.2'];
+        expect((await dial(silent.port)).address).to.equal('127.0.0.2');
+      } finally {
+        await silent.close();
+      }
+    });
+
+    it('tries the fallbacks of an IP address', async () => {
+      const options = { address: '127.0.0.2', fallbackAddresses: ['127.0.0.3'] };
+      expect((await dial(await echoOn('127.0.0.3'), options)).address).to.equal('127.0.0.3');
+    });
+
+    it('reports why no address accepts', async () => {
+      const port = await echoOn('127.0.0.4');
+      records = ['127.0.0.2', '127.0.0.3'];
+      expect((await dial(port)).seen.error?.code).to.equal('ECONNREFUSED');
+      records = [];
+      expect((await dial(port)).seen.error?.code).to.equal('ENOTFOUND');
+    });
+
+    it('never dials a local address that the operator has not allowed', async () => {
+      const port = await echoOn('127.0.0.3');
+      await echoOn('127.0.0.2', port);
+      records = ['127.0.0.2', '127.0.0.3'];
+      expect((await dial(port, { allowedLocalNetworks: [] })).seen.error?.code).to.equal('EACCES');
+      await dial(port, { allowedLocalNetworks: ['127.0.0.3'] });
+      expect(tried).to.deep.equal(['127.0.0.3']);
+    });
+
+    it('tells an open connection that its address is gone, but not while DNS fails', async () => {
+      const port = await echoOn('127.0.0.2');
+      records = ['127.0.0.2'];
+      const { seen } = await dial(port);
+      await dialer.refresh();
+      records = new Error('SERVFAIL');
+      await dialer.refresh();
+      expect([seen.isStale, (await dial(port)).seen.text]).to.deep.equal([false, 'hello']);
+      records = ['127.0.0.3'];
+      await dialer.refresh();
+      expect(seen.isStale).to.equal(true);
+    });
+  });
