@@ -1,5 +1,6 @@
 import type { RequestTrace } from '../../shared/ir/http-filter.js';
 import type * as ir from '../../shared/ir/http.js';
+import { fnv1a } from '../../shared/util/hash.js';
 import { parseDuration } from '../../shared/util/text/duration.js';
 import { type SessionPersistence, sessionSettingsOf } from '../apis/gateway/session-persistence.js';
 import type { GrpcRuleNode } from '../graph/nodes/grpc-route.js';
@@ -67,7 +68,7 @@ function toHttpRule(
     ...toBalancingKey(rule, settings),
     timeouts: toTimeouts(timeouts ?? {}, features),
     ...toRetries(retry, rule, settings),
-    ...toSession(rule, route, settings),
+    ...toSessions(rule, { ...base, route }, settings),
   };
 }
 
@@ -89,7 +90,7 @@ function toGrpcRule(
     ...toBalancingKey(rule, settings),
     timeouts: toTimeouts({}, features),
     ...toRetries(undefined, rule, settings),
-    ...toSession(rule, route, settings),
+    ...toSessions(rule, { ...base, route }, settings),
   };
 }
 
@@ -230,38 +231,56 @@ function withCookie(
     : session;
 }
 
-/** The session persistence of a rule: its own, or else that from policies. */
-function toSession(
-  { sessionPersistence, index }: { readonly sessionPersistence?: SessionPersistence; readonly index: number },
-  route: string,
+/** The session persistence of a rule, and the identity that keeps its sessions when other rules come and go. */
+function toSessions(
+  { sessionPersistence: own }: { readonly sessionPersistence?: SessionPersistence },
+  { route, index, name, matches }: RuleBase & { readonly route: string },
   settings: RuleBackendSettings | undefined,
-): Pick<ir.HttpRule, 'sessionPersistence'> {
-  if (!sessionPersistence) return settings ? ofPolicies(settings, { route, index }) : {};
-  const { type, cookie, absoluteTimeout } = sessionPersistence;
-  const { name, lifetimeType } = sessionSettingsOf(sessionPersistence);
-  const absoluteTimeoutMs = absoluteTimeout === undefined ? undefined : parseDuration(absoluteTimeout);
+): Pick<ir.HttpRule, 'sessionPersistence' | 'sessionIdentity'> {
+  const persistenceOf = (rule: string): ir.SessionPersistence | undefined =>
+    own ? toSession(own, rule) : settings && ofPolicies(settings, route, rule);
+  const positional = persistenceOf(`${route}/${index}`);
+  if (!positional) return {};
+  // The routes of an Ingress are numbered by the position of their host.
+  const stableRoute = route.split(':', 2).join(':');
+  const stableRule = `${stableRoute}/${name ?? describeMatches(matches)}`;
+  const persistence = persistenceOf(stableRule) ?? positional;
+  const isShared = persistence.type !== 'table' && persistence.scope !== undefined;
+  const isRenamed = 'name' in positional && 'name' in persistence && positional.name !== persistence.name;
   return {
-    sessionPersistence: withCookie(
-      {
-        type: type === 'Header' ? 'header' : 'cookie',
-        name: name ?? sessionName(`${route}/${index}`, type === 'Header' ? 'Header' : 'Cookie'),
-        lifetime: lifetimeType === 'Permanent' ? 'permanent' : 'session',
-        ...(absoluteTimeoutMs !== undefined && { absoluteTimeoutMs }),
-        ...(cookie && { cookie: { path: cookie.path } }),
-      },
-      settings,
-    ),
+    sessionPersistence: withCookie(persistence, settings),
+    sessionIdentity: {
+      id: fnv1a(isShared ? stableRoute : stableRule).toString(36),
+      ...(isRenamed && { formerName: positional.name }),
+    },
   };
 }
 
-function ofPolicies(
-  settings: RuleBackendSettings,
-  { route, index }: { readonly route: string; readonly index: number },
-): Pick<ir.HttpRule, 'sessionPersistence'> {
+/** Cookie names derive from this text, so it must not change between releases. */
+function describeMatches(matches: readonly ir.HttpMatch[]): string {
+  const described = matches.map(({ path, method = '', headers, queryParams }) => {
+    const values = [...headers, ...queryParams].map(({ name, value }) => `${name}=${value}`);
+    return [path.type, path.value, method, ...values.sort()].join(' ');
+  });
+  return described.sort().join('\n');
+}
+
+function toSession(persistence: SessionPersistence, rule: string): ir.SessionPersistence {
+  const { type, cookie, absoluteTimeout } = persistence;
+  const { name, lifetimeType } = sessionSettingsOf(persistence);
+  const absoluteTimeoutMs = absoluteTimeout === undefined ? undefined : parseDuration(absoluteTimeout);
+  return {
+    type: type === 'Header' ? 'header' : 'cookie',
+    name: name ?? sessionName(rule, type === 'Header' ? 'Header' : 'Cookie'),
+    lifetime: lifetimeType === 'Permanent' ? 'permanent' : 'session',
+    ...(absoluteTimeoutMs !== undefined && { absoluteTimeoutMs }),
+    ...(cookie && { cookie: { path: cookie.path } }),
+  };
+}
+
+function ofPolicies(settings: RuleBackendSettings, route: string, rule: string): ir.SessionPersistence | undefined {
   const chosen = stickySettings(settings);
-  const sticky = toStickySession(chosen, `${route}/${index}`);
-  if (!sticky || sticky.type === 'table') return sticky ? { sessionPersistence: sticky } : {};
+  const sticky = toStickySession(chosen, rule);
   // A named cookie is shared by all rules, so its sessions are scoped to the route.
-  const scope = chosen.stickyKey === undefined ? {} : { scope: route };
-  return { sessionPersistence: withCookie({ ...sticky, ...scope }, settings) };
+  return !sticky || sticky.type === 'table' || chosen.stickyKey === undefined ? sticky : { ...sticky, scope: route };
 }

@@ -126,13 +126,13 @@ function affinityOf(
   entries: readonly BackendEntry[],
   { sessions: tokens, sessionTable: table }: RuleServices,
 ): Affinity | undefined {
-  const { sessionPersistence: persistence } = rule;
+  const { sessionPersistence: persistence, sessionIdentity: identity } = rule;
   if (!persistence) return undefined;
   const name = `${route.key}/${rule.name ?? String(rule.index)}`;
   const common = { entries, now: Date.now };
   return persistence.type === 'table'
-    ? new TableAffinity({ ...common, rule: name, persistence, table })
-    : new SessionAffinity({ ...common, rule: persistence.scope ?? name, persistence, tokens });
+    ? new TableAffinity({ ...common, rule: identity ? `${route.key}/${identity.id}` : name, persistence, table })
+    : new SessionAffinity({ ...common, rule: persistence.scope ?? name, identity, persistence, tokens });
 }
 
 /** GEP-1742: the route's own timeouts apply, whether they are longer or shorter. */

@@ -1,4 +1,4 @@
-import type { SessionCookie, TokenPersistence } from '../../shared/ir/http.js';
+import type { SessionCookie, SessionIdentity, TokenPersistence } from '../../shared/ir/http.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
 import { cookieOf } from '../exchange/message/cookies.js';
 import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
@@ -9,6 +9,7 @@ export interface AffinityOptions {
   readonly persistence: TokenPersistence;
   /** Names the rule in tokens: the route's key and the rule's name or index. */
   readonly rule: string;
+  readonly identity?: SessionIdentity | undefined;
   readonly entries: readonly BackendEntry[];
   readonly tokens: SessionTokens;
   /** In ms since 1970. */
@@ -48,15 +49,21 @@ export class SessionAffinity implements Affinity {
     const isKept = known?.upstream === where.upstream && known.endpoint === where.endpoint;
     if (isKept && !this.#needsRenewal(known, nowMs)) return;
     const createdAtMs = known?.createdAtMs ?? nowMs;
-    const session = { rule: this.#options.rule, ...where, createdAtMs, usedAtMs: nowMs };
+    const { rule, identity } = this.#options;
+    const session = { rule, ...(identity && { id: identity.id }), ...where, createdAtMs, usedAtMs: nowMs };
     this.#give(exchange, head, session);
   }
 
   #give(exchange: Exchange, head: ResponseHead, session: Session): void {
-    const { persistence, tokens } = this.#options;
+    const { persistence, identity, tokens } = this.#options;
     const token = tokens.seal(session);
-    if (persistence.type === 'header') head.fields.set(persistence.name.toLowerCase(), token);
-    else head.fields.add('set-cookie', this.#cookie(exchange, token, session));
+    if (persistence.type === 'cookie') {
+      head.fields.add('set-cookie', this.#cookie(exchange, token, session));
+      return;
+    }
+    head.fields.set(persistence.name.toLowerCase(), token);
+    // Unlike a browser with a cookie, a client must know the name of the header that it sends back.
+    if (identity?.formerName !== undefined) head.fields.set(identity.formerName.toLowerCase(), token);
   }
 
   #cookie(exchange: Exchange, token: string, session: Session): string {
@@ -81,14 +88,14 @@ export class SessionAffinity implements Affinity {
     return [`Max-Age=${Math.max(0, Math.floor(leftMs / 1000))}`];
   }
 
-  #sessionOf({ request }: Exchange): OpenedSession | undefined {
-    const { persistence, rule, tokens, now } = this.#options;
-    const { fields } = request;
-    const token =
-      persistence.type === 'header'
-        ? fields.get(persistence.name.toLowerCase())
-        : cookieOf(fields.getAll('cookie'), persistence.name);
-    const session = token === undefined ? undefined : tokens.open(token, rule);
+  #sessionOf({ request: { fields } }: Exchange): OpenedSession | undefined {
+    const { persistence, rule, identity, tokens, now } = this.#options;
+    const read = (name: string | undefined): string | undefined => {
+      if (name === undefined) return undefined;
+      return persistence.type === 'header' ? fields.get(name.toLowerCase()) : cookieOf(fields.getAll('cookie'), name);
+    };
+    const token = read(persistence.name) ?? read(identity?.formerName);
+    const session = token === undefined ? undefined : tokens.open(token, rule, identity?.id);
     return session && !this.#isOver(session, now()) ? session : undefined;
   }
 

@@ -60,6 +60,7 @@ export interface HttpRule {
   /** Its requests are omitted from the access log. */
   readonly isUnlogged?: boolean;
   readonly sessionPersistence?: SessionPersistence;
+  readonly sessionIdentity?: SessionIdentity;
   /** Key into `ProxyConfiguration.policies`; a backend's own wins. */
   readonly policy?: string;
   /** Set if the rule cannot be supported. Matching requests get this response and never fall through. */
@@ -151,6 +152,13 @@ export interface RetryPolicy {
 
 /** GEP-1619. Table persistence is an extension of this gateway. */
 export type SessionPersistence = TokenPersistence | TablePersistence;
+
+/** Identifies the sessions of a rule regardless of its position in the route. */
+export interface SessionIdentity {
+  readonly id: string;
+  /** The default cookie or header name that earlier releases derive from the position. Clients may still send it. */
+  readonly formerName?: string;
+}
 
 /** The client carries a token that names its endpoint. */
 export interface TokenPersistence extends SessionTimes {

@@ -103,10 +103,13 @@ configuration:
           timeouts: {}
           sessionPersistence:
             type: cookie
-            name: trickster_session_39917151
+            name: trickster_session_899e235b
             lifetime: permanent
             absoluteTimeoutMs: 3600000
             idleTimeoutMs: 600000
+          sessionIdentity:
+            id: 126mi57
+            formerName: trickster_session_39917151
           policy: proxy-2c03x3jh3vf1d8n29luesj
         - index: 1
           name: own-session
@@ -126,6 +129,8 @@ configuration:
             type: cookie
             name: own
             lifetime: session
+          sessionIdentity:
+            id: 5qqe24
           policy: proxy-2c03x3jh3vf1d8n29luesj
         - index: 2
           matches:

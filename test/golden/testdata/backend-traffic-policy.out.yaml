@@ -51,6 +51,8 @@ configuration:
             type: cookie
             name: from-policy
             lifetime: session
+          sessionIdentity:
+            id: lnr9ep
         - index: 1
           matches:
             - path:
@@ -68,6 +70,8 @@ configuration:
             type: cookie
             name: own
             lifetime: session
+          sessionIdentity:
+            id: 1ox9dv8
         - index: 2
           matches:
             - path:

@@ -40,8 +40,11 @@ configuration:
           timeouts: {}
           sessionPersistence:
             type: cookie
-            name: trickster_session_ce2fc3ff
+            name: trickster_session_4e105361
             lifetime: session
+          sessionIdentity:
+            id: lnr9ep
+            formerName: trickster_session_ce2fc3ff
         - index: 1
           matches:
             - path:
@@ -60,6 +63,8 @@ configuration:
             name: mine
             lifetime: permanent
             absoluteTimeoutMs: 3600000
+          sessionIdentity:
+            id: 7tykd2
         - index: 2
           matches:
             - path:
@@ -75,8 +80,11 @@ configuration:
           timeouts: {}
           sessionPersistence:
             type: header
-            name: X-Trickster-Session-d02fc725
+            name: X-Trickster-Session-9d68898b
             lifetime: session
+          sessionIdentity:
+            id: 17ob3bf
+            formerName: X-Trickster-Session-d02fc725
   upstreams:
     - key: Service/infra/v1/80
       protocol: http

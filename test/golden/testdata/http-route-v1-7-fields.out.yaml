@@ -45,6 +45,8 @@ configuration:
             absoluteTimeoutMs: 3600000
             cookie:
               path: /
+          sessionIdentity:
+            id: 1nxg0n2
         - index: 1
           matches:
             - path:
@@ -60,10 +62,13 @@ configuration:
           timeouts: {}
           sessionPersistence:
             type: cookie
-            name: trickster_session_cd2fc26c
+            name: trickster_session_50957a41
             lifetime: session
             cookie:
               path: /path
+          sessionIdentity:
+            id: mcxhdt
+            formerName: trickster_session_cd2fc26c
         - index: 2
           matches:
             - path:
@@ -81,6 +86,8 @@ configuration:
             type: header
             name: X-Basket
             lifetime: session
+          sessionIdentity:
+            id: 17ob3bf
         - index: 3
           matches:
             - path:
@@ -99,6 +106,8 @@ configuration:
             name: basket
             lifetime: permanent
             absoluteTimeoutMs: 3600000
+          sessionIdentity:
+            id: 1rlmmaf
         - index: 4
           matches:
             - path:

@@ -132,8 +132,11 @@ configuration:
           timeouts: {}
           sessionPersistence:
             type: cookie
-            name: trickster_session_5648fc23
+            name: trickster_session_3537caff
             lifetime: session
+          sessionIdentity:
+            id: erkum7
+            formerName: trickster_session_5648fc23
           policy: proxycache-1eyaka1k4ex1u7o6xdz68i
         - index: 1
           matches:

@@ -57,6 +57,8 @@ configuration:
             lifetime: session
             cookie:
               path: /
+          sessionIdentity:
+            id: 1b748rk
         - index: 2
           matches:
             - path:

@@ -22,3 +22,57 @@ describeOverProtocols('sizes of bodies of ingress-nginx', function (protocol) {
     expect(unread.problems()).to.match(/"10MB" is not a size/);
   });
 });
+
+describe('the default body limit of ingress-nginx classes', function () {
+  this.timeout(60_000);
+  const LARGE = { method: 'POST', body: Buffer.alloc(11 * 2 ** 20) };
+  const TOO_LARGE = { ...LARGE, headers: { expect: '100-continue' } };
+  let fixture: IngressFixture;
+
+  beforeEach(() => {
+    fixture = new IngressFixture();
+  });
+  afterEach(() => fixture.stop());
+
+  it('is raised or removed by the annotation, and by a traffic policy', async () => {
+    const plain = fixture.ingress('plain', '');
+    const others = [
+      fixture.ingress('raised', 'proxy-body-size: 100m'),
+      fixture.ingress('removed', 'proxy-body-size: "0"'),
+      fixture.ingress('policy', ''),
+    ];
+    fixture.add(`
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: {name: uploads, namespace: shop}
+spec: {targetRefs: [{group: networking.k8s.io, kind: Ingress, name: policy}], requestBody: {maxSize: 20Mi}}
+`);
+    await fixture.start({ isMigrated: false });
+    const refused = await plain.sendRequest('/', TOO_LARGE);
+    expect([refused.status, refused.body]).to.deep.equal([
+      413,
+      '413 Payload Too Large\nthe request body exceeds proxy-body-size (10485760 bytes)\n',
+    ]);
+    for (const ingress of others) {
+      expect((await ingress.sendRequest('/', LARGE)).status, ingress.name).to.equal(200);
+      expect(ingress.problems()).to.deep.equal([]);
+    }
+  });
+
+  it('is raised by the key of the ConfigMap', async () => {
+    const plain = fixture.ingress('plain', '');
+    fixture.add('{apiVersion: v1, kind: ConfigMap, metadata: {name: nginx, namespace: shop}, data: {proxy-body-size: "0"}}\n');
+    await fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'shop/nginx' } });
+    expect((await plain.sendRequest('/', LARGE)).status).to.equal(200);
+  });
+
+  it("is replaced by the operator's limit, which no annotation raises", async () => {
+    const plain = fixture.ingress('plain', '');
+    const raised = fixture.ingress('raised', 'proxy-body-size: 100m');
+    await fixture.start({ isMigrated: false, listeners: { default: { max_request_body_size_bytes: '12Mi' } } });
+    expect((await plain.sendRequest('/', LARGE)).status).to.equal(200);
+    const refused = await raised.sendRequest('/', { ...TOO_LARGE, body: Buffer.alloc(13 * 2 ** 20) });
+    expect(refused.body).to.contain('exceeds max_request_body_size_bytes (12582912 bytes)');
+    expect(raised.problems()).to.match(/is "100m", but the operator's max_request_body_size_bytes limits/);
+  });
+});

@@ -1,3 +1,5 @@
+import { renameSync } from 'node:fs';
+
 import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
@@ -8,6 +10,8 @@ import { until } from '../until.js';
 export interface StandaloneGateway {
   /** Base URL of the management port. */
   readonly mgmt: string;
+  /** Changes the objects. The gateway applies them a little later. */
+  edit(change: (objects: string) => string): void;
   stop(): Promise<void>;
 }
 
@@ -35,6 +39,9 @@ export async function startStandalone(objects: string, options: object = {}): Pr
   await until(() => isServing, 5, 60_000);
   return {
     mgmt: `http://127.0.0.1:${gateway.ports.management}`,
+    edit: (change) => {
+ renameSync(directory.write('next.yaml', change(objects)), directory.at('objects/all.yaml'));
+ },
     stop: async () => {
       await gateway.stop(AbortSignal.abort());
       directory.remove();

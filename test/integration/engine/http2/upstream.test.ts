@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createServer, type Server } from 'node:net';
@@ -252,6 +253,23 @@ describe('HTTP/2 backend connection', () => {
       events.close();
     });
   }
+
+  it('lets requests with large headers wait until the backend reads them', async () => {
+    const backend = createHttp2Server({ maxSessionMemory: 100 }).on('stream', (stream) => {
+      stream.respond({ ':status': 204 }, { endStream: true });
+    });
+    await once(backend.listen(0, '127.0.0.1'), 'listening');
+    const slow = bench.connector(portOf(backend));
+    // All are opened in one turn, before the connection can write anything.
+    const calls = Array.from(
+      { length: 200 },
+      () => new UpstreamRecorder(slow, { fields: new FieldList(['cookie', randomBytes(15_000).toString('hex')]) }),
+    );
+    await Promise.all(calls.map((call) => call.over()));
+    slow.close();
+    backend.close();
+    expect(new Set(calls.map(({ status, failure }) => failure ?? status))).to.deep.equal(new Set([204]));
+  });
 
   it('tells the backend that nobody wants the response', async () => {
     const call = new UpstreamRecorder(connector);

@@ -42,6 +42,20 @@ describe('SessionAffinity', () => {
     nowMs = 1_000_000;
   });
 
+  it('accepts the cookie of an earlier release, and replaces it with one that outlasts a new position', () => {
+    const persistence: TokenPersistence = { type: 'cookie', name: 'stable', lifetime: 'session' };
+    const at = (rule: string, id: string): SessionAffinity =>
+      new SessionAffinity({ persistence, rule, identity: { id, formerName: 'sid' }, entries, tokens, now: () => nowMs });
+    const endpointOf = (affinity: SessionAffinity, cookie: string) =>
+      affinity.find(new FakeExchange({ headers: { cookie } }))?.endpoint;
+    const former = pairOf(remembered(affinityOf())['cookie']);
+    expect(endpointOf(at('r/0', 'a'), former)).to.equal('10.0.0.2:8080');
+    const current = pairOf(remembered(at('r/0', 'a'), { cookie: former })['cookie']);
+    expect(endpointOf(at('r/1', 'a'), current)).to.equal('10.0.0.2:8080');
+    expect(endpointOf(at('r/1', 'b'), current), 'another rule').to.equal(undefined);
+    expect(endpointOf(affinityOf({ name: 'stable' }), current), 'an older replica').to.equal('10.0.0.2:8080');
+  });
+
   it('gives a cookie, and finds the endpoint by it', () => {
     const affinity = affinityOf();
     const { cookie } = remembered(affinity);
