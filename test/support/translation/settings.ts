@@ -51,6 +51,7 @@ export function testSettings(overrides: Partial<TranslationSettings> = {}): Tran
       controls: new Set(TEST_CONTROLS.keys()),
     },
     listenerSettings: () => DEFAULT_LISTENER_SETTINGS,
+    bodyLimits: new Map([['8099', 1024]]),
     healthChecks: new Map([['ping', PING]]),
     ingress: {
       controllers: new Set([CONTROLLER_NAME, NGINX_CONTROLLER]),
