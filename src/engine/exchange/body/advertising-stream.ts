@@ -44,8 +44,8 @@ export class AdvertisingStream implements DownstreamStream {
     this.#stream.sendTrailers(fields);
   }
 
-  abort(): void {
-    this.#stream.abort();
+  abort(errorTrailers?: Fields): void {
+    this.#stream.abort(errorTrailers);
   }
 
   resumeBody(): void {

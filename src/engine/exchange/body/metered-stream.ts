@@ -54,8 +54,8 @@ export class MeteredStream implements DownstreamStream {
     this.#stream.sendInformational(head);
   }
 
-  abort(): void {
-    this.#stream.abort();
+  abort(errorTrailers?: Fields): void {
+    this.#stream.abort(errorTrailers);
   }
 
   resumeBody(): void {
