@@ -26,7 +26,8 @@ describeOverProtocols('sizes of bodies of ingress-nginx', function (protocol) {
 describe('the default body limit of ingress-nginx classes', function () {
   this.timeout(60_000);
   const LARGE = { method: 'POST', body: Buffer.alloc(11 * 2 ** 20) };
-  const TOO_LARGE = { ...LARGE, headers: { expect: '100-continue' } };
+  /** Only the declared length is checked before the backend responds. */
+  const declaring = (mebibytes: number) => ({ method: 'POST', headers: { 'content-length': String(mebibytes * 2 ** 20) } });
   let fixture: IngressFixture;
 
   beforeEach(() => {
@@ -48,7 +49,7 @@ metadata: {name: uploads, namespace: shop}
 spec: {targetRefs: [{group: networking.k8s.io, kind: Ingress, name: policy}], requestBody: {maxSize: 20Mi}}
 `);
     await fixture.start({ isMigrated: false });
-    const refused = await plain.sendRequest('/', TOO_LARGE);
+    const refused = await plain.sendRequest('/', declaring(11));
     expect([refused.status, refused.body]).to.deep.equal([
       413,
       '413 Payload Too Large\nthe request body exceeds proxy-body-size (10485760 bytes)\n',
@@ -71,7 +72,7 @@ spec: {targetRefs: [{group: networking.k8s.io, kind: Ingress, name: policy}], re
     const raised = fixture.ingress('raised', 'proxy-body-size: 100m');
     await fixture.start({ isMigrated: false, listeners: { default: { max_request_body_size_bytes: '12Mi' } } });
     expect((await plain.sendRequest('/', LARGE)).status).to.equal(200);
-    const refused = await raised.sendRequest('/', { ...TOO_LARGE, body: Buffer.alloc(13 * 2 ** 20) });
+    const refused = await raised.sendRequest('/', declaring(13));
     expect(refused.body).to.contain('exceeds max_request_body_size_bytes (12582912 bytes)');
     expect(raised.problems()).to.match(/is "100m", but the operator's max_request_body_size_bytes limits/);
   });

@@ -30,7 +30,8 @@ function lasting({ status, headers, body }: FixtureResponse): object {
         .filter(([name]) => !PASSING.has(name))
         .map(([name, value]) => [name, lastingValue(name, value)]),
     ),
-    body,
+    // A 413 names its setting, and a policy has replaced the annotation.
+    body: status === 413 ? body.replace('proxy-body-size', 'requestBody.maxSize') : body,
   };
 }
 
