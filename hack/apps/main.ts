@@ -1,13 +1,17 @@
 /** `make apps`: installs real applications, and tests each through the built gateway with its own clients. */
 import { messageOf } from '../../src/shared/util/errors.js';
 import { Checklist } from '../testing/checklist.js';
+import { containerRegistry } from './container-registry.js';
 import { git } from './git.js';
 import { keycloak } from './keycloak.js';
+import { grpc } from './grpc.js';
+import { s3 } from './s3.js';
 import { type Application, TestRun } from './support/test-run.js';
 import { uploads } from './uploads.js';
 import { mediawiki } from './mediawiki.js';
 import { registry } from './registry.js';
 import { wordpress } from './wordpress.js';
+import { webdav } from './webdav.js';
 
 /** To add an application, write one file beside this one and list it here. */
 const APPLICATIONS: readonly Application[] = [
@@ -18,6 +22,10 @@ const APPLICATIONS: readonly Application[] = [
   mediawiki,
   registry,
   keycloak,
+  containerRegistry,
+  s3,
+  webdav,
+  grpc,
 ];
 
 function select(names: readonly string[]): readonly Application[] {

@@ -40,7 +40,7 @@ export function cachedDirectory(key: string, fill: (directory: string) => void):
 /** Installs PyPI packages, written as `name==version`. Returns the value for `PYTHONPATH`. */
 export function installPython(...packages: readonly string[]): string {
   return cachedDirectory(packages.join(' '), (directory) => {
-    const options = ['-q', '--disable-pip-version-check', '--target', directory];
+    const options = ['-q', '--disable-pip-version-check', '--no-warn-conflicts', '--target', directory];
     install('python3', ['-m', 'pip', 'install', ...options, ...packages], { PIP_ROOT_USER_ACTION: 'ignore' });
   });
 }

@@ -5,7 +5,11 @@ import type { Service } from '../../control-plane/apis/core/service.js';
 import { impliedName } from '../../control-plane/apis/ingress/implied-names.js';
 import { keyOf } from '../../control-plane/apis/meta.js';
 import { isForbiddenLocalAddress } from '../../shared/formats/network/local-address.js';
-import { canonicalAddress, NameResolver, type ResolveName } from '../../shared/formats/network/name-resolver.js';
+import {
+  canonicalAddress,
+  NameResolver,
+  type ResolveName,
+} from '../../shared/formats/network/name-resolver.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { messageOf } from '../../shared/util/errors.js';
@@ -31,7 +35,8 @@ export class ExternalSlices {
   constructor(options: ExternalNameOptions) {
     this.#options = options;
     this.#resolver = new NameResolver((name) =>
- firstValueFrom(from(options.resolve(name)).pipe(timeout(TIMEOUT_MS)), { defaultValue: [] }));
+      firstValueFrom(from(options.resolve(name)).pipe(timeout(TIMEOUT_MS)), { defaultValue: [] }),
+    );
   }
 
   /** Never rejects. */

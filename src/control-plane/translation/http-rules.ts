@@ -278,9 +278,15 @@ function toSession(persistence: SessionPersistence, rule: string): ir.SessionPer
   };
 }
 
-function ofPolicies(settings: RuleBackendSettings, route: string, rule: string): ir.SessionPersistence | undefined {
+function ofPolicies(
+  settings: RuleBackendSettings,
+  route: string,
+  rule: string,
+): ir.SessionPersistence | undefined {
   const chosen = stickySettings(settings);
   const sticky = toStickySession(chosen, rule);
   // A named cookie is shared by all rules, so its sessions are scoped to the route.
-  return !sticky || sticky.type === 'table' || chosen.stickyKey === undefined ? sticky : { ...sticky, scope: route };
+  return !sticky || sticky.type === 'table' || chosen.stickyKey === undefined
+    ? sticky
+    : { ...sticky, scope: route };
 }

@@ -131,7 +131,12 @@ function affinityOf(
   const name = `${route.key}/${rule.name ?? String(rule.index)}`;
   const common = { entries, now: Date.now };
   return persistence.type === 'table'
-    ? new TableAffinity({ ...common, rule: identity ? `${route.key}/${identity.id}` : name, persistence, table })
+    ? new TableAffinity({
+        ...common,
+        rule: identity ? `${route.key}/${identity.id}` : name,
+        persistence,
+        table,
+      })
     : new SessionAffinity({ ...common, rule: persistence.scope ?? name, identity, persistence, tokens });
 }
 

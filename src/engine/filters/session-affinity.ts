@@ -92,7 +92,9 @@ export class SessionAffinity implements Affinity {
     const { persistence, rule, identity, tokens, now } = this.#options;
     const read = (name: string | undefined): string | undefined => {
       if (name === undefined) return undefined;
-      return persistence.type === 'header' ? fields.get(name.toLowerCase()) : cookieOf(fields.getAll('cookie'), name);
+      return persistence.type === 'header'
+        ? fields.get(name.toLowerCase())
+        : cookieOf(fields.getAll('cookie'), name);
     };
     const token = read(persistence.name) ?? read(identity?.formerName);
     const session = token === undefined ? undefined : tokens.open(token, rule, identity?.id);

@@ -3,7 +3,14 @@ import { isIP } from 'node:net';
 import { isForbiddenLocalAddress } from '../../shared/formats/network/local-address.js';
 import { NameResolver, REFRESH_MS, resolveBySystem } from '../../shared/formats/network/name-resolver.js';
 import { type Dial, DialedConnection } from './dialed-connection.js';
-import type { Connection, ConnectionHandler, ConnectOptions, FaultReport, Transport, TransportError } from './transport.js';
+import type {
+  Connection,
+  ConnectionHandler,
+  ConnectOptions,
+  FaultReport,
+  Transport,
+  TransportError,
+} from './transport.js';
 import { toTransportError } from './transport-faults.js';
 
 /** For how long an address that failed is tried last. */
@@ -26,13 +33,19 @@ export class HostDialer {
   }
 
   /** Returns undefined for a single IP address, which the transport connects to itself. */
-  dial(transport: Pick<Transport, 'connect'>, options: ConnectOptions, handler: ConnectionHandler, report: FaultReport): Connection | undefined {
+  dial(
+    transport: Pick<Transport, 'connect'>,
+    options: ConnectOptions,
+    handler: ConnectionHandler,
+    report: FaultReport,
+  ): Connection | undefined {
     const { address: host, port, fallbackAddresses, timeoutMs, tls } = options;
     const isName = isIP(host) === 0;
     if (!isName && !fallbackAddresses) return undefined;
     const dial: Dial = {
- report,
-      connect: (address, attempt) => transport.connect({ address, port, timeoutMs, ...(tls && { tls }) }, attempt),
+      report,
+      connect: (address, attempt) =>
+        transport.connect({ address, port, timeoutMs, ...(tls && { tls }) }, attempt),
       onFailure: (address) => this.#failedAt.set(`${address} ${port}`, performance.now()),
     };
     const connection = new DialedConnection(options, dial, handler);
@@ -44,10 +57,14 @@ export class HostDialer {
 
   /** Looks up the names that are in use, and drops what has expired. */
   async refresh(): Promise<void> {
-    for (const [key, at] of this.#failedAt) if (performance.now() - at > PENALTY_MS) this.#failedAt.delete(key);
-    for (const [host, connections] of this.#connections) if (connections.size === 0) this.#connections.delete(host);
+    for (const [key, at] of this.#failedAt)
+      if (performance.now() - at > PENALTY_MS) this.#failedAt.delete(key);
+    for (const [host, connections] of this.#connections)
+      if (connections.size === 0) this.#connections.delete(host);
     this.#resolver.retain(this.#connections);
-    await Promise.all([...this.#connections].map(([host, connections]) => this.#follow(host, [...connections])));
+    await Promise.all(
+      [...this.#connections].map(([host, connections]) => this.#follow(host, [...connections])),
+    );
   }
 
   async #follow(host: string, connections: readonly DialedConnection[]): Promise<void> {
@@ -78,7 +95,9 @@ function lookupError(host: string, forbidden: string | undefined, error: unknown
     const message = `${host} resolves to the loopback or link-local address ${forbidden}, which kubernetes.allowed_local_networks does not list`;
     return { code: 'EACCES', message };
   }
-  return error === undefined ? { code: 'ENOTFOUND', message: `getaddrinfo ENOTFOUND ${host}` } : toTransportError(error);
+  return error === undefined
+    ? { code: 'ENOTFOUND', message: `getaddrinfo ENOTFOUND ${host}` }
+    : toTransportError(error);
 }
 
 /** Shared by the transports of a thread. */

@@ -27,7 +27,10 @@ describe('the default body limit of ingress-nginx classes', function () {
   this.timeout(60_000);
   const LARGE = { method: 'POST', body: Buffer.alloc(11 * 2 ** 20) };
   /** Only the declared length is checked before the backend responds. */
-  const declaring = (mebibytes: number) => ({ method: 'POST', headers: { 'content-length': String(mebibytes * 2 ** 20) } });
+  const declaring = (mebibytes: number) => ({
+    method: 'POST',
+    headers: { 'content-length': String(mebibytes * 2 ** 20) },
+  });
   let fixture: IngressFixture;
 
   beforeEach(() => {
@@ -62,7 +65,9 @@ spec: {targetRefs: [{group: networking.k8s.io, kind: Ingress, name: policy}], re
 
   it('is raised by the key of the ConfigMap', async () => {
     const plain = fixture.ingress('plain', '');
-    fixture.add('{apiVersion: v1, kind: ConfigMap, metadata: {name: nginx, namespace: shop}, data: {proxy-body-size: "0"}}\n');
+    fixture.add(
+      '{apiVersion: v1, kind: ConfigMap, metadata: {name: nginx, namespace: shop}, data: {proxy-body-size: "0"}}\n',
+    );
     await fixture.start({ isMigrated: false, ingress: { nginx_configmap: 'shop/nginx' } });
     expect((await plain.sendRequest('/', LARGE)).status).to.equal(200);
   });
@@ -70,7 +75,10 @@ spec: {targetRefs: [{group: networking.k8s.io, kind: Ingress, name: policy}], re
   it("is replaced by the operator's limit, which no annotation raises", async () => {
     const plain = fixture.ingress('plain', '');
     const raised = fixture.ingress('raised', 'proxy-body-size: 100m');
-    await fixture.start({ isMigrated: false, listeners: { default: { max_request_body_size_bytes: '12Mi' } } });
+    await fixture.start({
+      isMigrated: false,
+      listeners: { default: { max_request_body_size_bytes: '12Mi' } },
+    });
     expect((await plain.sendRequest('/', LARGE)).status).to.equal(200);
     const refused = await raised.sendRequest('/', declaring(13));
     expect(refused.body).to.contain('exceeds max_request_body_size_bytes (12582912 bytes)');

@@ -40,8 +40,8 @@ export async function startStandalone(objects: string, options: object = {}): Pr
   return {
     mgmt: `http://127.0.0.1:${gateway.ports.management}`,
     edit: (change) => {
- renameSync(directory.write('next.yaml', change(objects)), directory.at('objects/all.yaml'));
- },
+      renameSync(directory.write('next.yaml', change(objects)), directory.at('objects/all.yaml'));
+    },
     stop: async () => {
       await gateway.stop(AbortSignal.abort());
       directory.remove();

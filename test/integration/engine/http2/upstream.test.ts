@@ -263,7 +263,10 @@ describe('HTTP/2 backend connection', () => {
     // All are opened in one turn, before the connection can write anything.
     const calls = Array.from(
       { length: 200 },
-      () => new UpstreamRecorder(slow, { fields: new FieldList(['cookie', randomBytes(15_000).toString('hex')]) }),
+      () =>
+        new UpstreamRecorder(slow, {
+          fields: new FieldList(['cookie', randomBytes(15_000).toString('hex')]),
+        }),
     );
     await Promise.all(calls.map((call) => call.over()));
     slow.close();

@@ -45,7 +45,14 @@ describe('SessionAffinity', () => {
   it('accepts the cookie of an earlier release, and replaces it with one that outlasts a new position', () => {
     const persistence: TokenPersistence = { type: 'cookie', name: 'stable', lifetime: 'session' };
     const at = (rule: string, id: string): SessionAffinity =>
-      new SessionAffinity({ persistence, rule, identity: { id, formerName: 'sid' }, entries, tokens, now: () => nowMs });
+      new SessionAffinity({
+        persistence,
+        rule,
+        identity: { id, formerName: 'sid' },
+        entries,
+        tokens,
+        now: () => nowMs,
+      });
     const endpointOf = (affinity: SessionAffinity, cookie: string) =>
       affinity.find(new FakeExchange({ headers: { cookie } }))?.endpoint;
     const former = pairOf(remembered(affinityOf())['cookie']);

@@ -1,8 +1,6 @@
 import { expect } from 'chai';
 
-import {
-  findDestinationFault,
-} from '../../../../../src/control-plane/graph/references/destination.js';
+import { findDestinationFault } from '../../../../../src/control-plane/graph/references/destination.js';
 
 const IN_CLUSTER = { allowedLocalNetworks: [] };
 
