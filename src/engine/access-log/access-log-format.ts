@@ -87,7 +87,7 @@ export const JSON_FIELDS = {
   status: 'The response status; 0 if the client disconnected first',
   requestBytes: 'The body size in bytes',
   responseBytes: 'The body size in bytes',
-  durationMs: 'The time from the first byte of the request to the last byte of the response',
+  durationMs: 'The time from the end of the request headers to the last byte of the response',
   route: 'The route that matched',
   rule: 'The index of the rule, starting at 0',
   backend: 'The backend, such as `Service/shop/web/80`',

@@ -117,8 +117,8 @@ export class TrafficCounters {
   }
 
   /**
-   * Counts one completed request. `status` is 100 to 599. `durationMs` runs from the first byte of the
-   * request to the last of the response.
+   * Counts one completed request. `status` is 100 to 599. `durationMs` runs from the end of the request
+   * headers to the last byte of the response.
    */
   countRequest(row: number, status: number, durationMs: number, bytes: ByteCounts): void {
     const slots = this.#slots;
