@@ -14,10 +14,6 @@ demo: build sample-certificate ## run the sample with generated traffic, for the
 check-dashboard: build sample-certificate ## test the dashboard in Chromium; SCREENSHOTS=1 saves each view in build/dashboard
 	@$(RUN_TYPESCRIPT) hack/dashboard/main.ts
 
-.PHONY: check-sso
-check-sso: install ## sign in, refresh and sign out with OpenID Connect in Chromium
-	@$(RUN_TYPESCRIPT) hack/sso/main.ts
-
 .PHONY: check-monitoring
 check-monitoring: build sample-certificate ## test the alert rules and board queries; needs prometheus and promtool
 	@$(RUN_TYPESCRIPT) hack/monitoring/main.ts

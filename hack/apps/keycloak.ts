@@ -53,11 +53,24 @@ async function checkLogin(run: TestRun, site: Site): Promise<void> {
       cookies.filter(({ name }) => !name.startsWith('__Host-')),
       [],
     );
+    assert.equal(await page.evaluate('document.cookie'), '');
     const bytes = cookies.reduce((sum, { name, value }) => sum + name.length + value.length, 0);
     assert.ok(bytes < 2_000, `the cookies have ${bytes} bytes`);
   });
   await run.check('the 403 page names the missing claim', async () => {
     assert.match(await (await site.signIn('eve')).innerText('body'), /403[^]*the claim groups is missing/);
+  });
+  await run.check('a login page that expired in a second tab leads to the application', async () => {
+    const old = await site.newPage();
+    // This script would notice the other tab's login and leave the page at a time of its own.
+    await old.route('**/authChecker.js', (route) => route.abort());
+    await old.goto(`${site.shop}/old`);
+    // Without its cookies, Keycloak starts a new authentication session, as it does after an expiry.
+    await old.context().clearCookies({ domain: 'login.example.com' });
+    await site.signIn('bob', '/', await old.context().newPage());
+    const callback = old.waitForRequest(/error_description=authentication_expired/);
+    await Promise.all([callback, submitLogin(old, 'bob')]);
+    await old.waitForURL(`${site.shop}/old`);
   });
   await run.check('a service worker that passes options to fetch reaches the login', async () => {
     const page = await site.signIn('bob');
@@ -111,6 +124,17 @@ async function checkSessions(run: TestRun, site: Site): Promise<void> {
 
 async function checkLogout(run: TestRun, site: Site): Promise<void> {
   await site.gateway.apply(site.setup(site.login({ backChannelLogoutPath: BACK_CHANNEL_PATH })));
+  for (const [user, groups] of [
+    ['bob', 'one group'],
+    ['ann', '200 groups'],
+  ] as const)
+    await run.check(`a logout with ${groups} ends both sessions without a confirmation`, async () => {
+      const page = await site.signIn(user);
+      await page.goto(`${site.shop}/oauth2/logout`, { waitUntil: 'commit' });
+      await page.getByRole('heading', { name: 'You are logged out' }).waitFor();
+      await page.goto(`${site.shop}/`);
+      await page.waitForSelector('#username');
+    });
   await run.check('back-channel logout ends the session of one user', async () => {
     const [ann, bob] = [await site.signIn('ann'), await site.signIn('bob')];
     await site.realm.admin('POST', `/users/${await site.realm.idOf('/users?username=bob')}/logout`);

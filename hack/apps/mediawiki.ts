@@ -25,7 +25,7 @@ async function callApi(
 export const mediawiki: Application = {
   name: 'mediawiki',
   async test(run) {
-    installDebian('mediawiki', 'php-sqlite3', 'php-curl');
+    installDebian('php-cli', 'mediawiki', 'php-sqlite3', 'php-curl');
     const gateway = await Gateway.create(run);
     const [origin, root] = [gateway.url('http'), run.directory.at('data/site')];
     run.directory.write('data/.keep', '');

@@ -22,7 +22,7 @@ wp_insert_post(['import_id' => 90, 'post_title' => 'Plan', 'post_content' => 'no
 update_option('page_on_front', 2); update_option('show_on_front', 'page');`;
 
 async function install(run: TestRun, origin: string): Promise<void> {
-  installDebian('wordpress', 'wordpress-theme-twentytwentythree', 'php-mysql', 'mariadb-server');
+  installDebian('php-cli', 'wordpress', 'wordpress-theme-twentytwentythree', 'php-mysql', 'mariadb-server');
   const [port, data] = [await freePort(), `--datadir=${run.directory.at('db')}`];
   await run.exec('mariadb-install-db', ['--no-defaults', data, '--user=root', '--innodb-log-file-size=4M']);
   const options = [`--port=${port}`, '--bind-address=127.0.0.1', `--socket=${run.directory.at('db.sock')}`];
