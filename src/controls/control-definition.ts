@@ -29,6 +29,8 @@ export interface ControlDescription<C = AccessControl> {
   readonly title: string;
   /** Whether removing it lets requests through that it denies now. */
   protects(control: C): boolean;
+  /** Whether `after` allows a request that `before` denies. Undefined or absent if that cannot be decided. */
+  weakens?(before: C, after: C): boolean | undefined;
   /** The services that it calls. Those outside the cluster get their upstreams from this list. */
   services?(control: C): readonly ServiceAddress[];
 }

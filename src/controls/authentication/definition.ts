@@ -6,24 +6,14 @@ import type { FieldProblem } from '../../control-plane/apis/validation/field-pro
 import { section, value } from '../../shared/formats/options/fields.js';
 import { oneOf as readOneOf } from '../../shared/formats/options/readers.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import {
-  configSection,
-  defineControl,
-  type PolicyContext,
-  type References,
-  resolvedField,
-  settingsOf,
-} from '../control-definition.js';
-import { ipAcl, toIpAcl } from '../ip-acl/definition.js';
+import { configSection, defineControl, type PolicyContext, type References, resolvedField, settingsOf } from '../control-definition.js';
+import type { IpAcl } from '../ip-acl/config.js';
+import { allowsMore, ipAcl, toIpAcl } from '../ip-acl/definition.js';
 import { nginxSnippets } from '../nginx/definition.js';
 import { texts } from '../schema-parts.js';
 import { serviceKeys, serviceMethod, serviceSchema } from './auth-request/definition.js';
 import { basicKeys, basicMethod, basicSchema } from './basic/definition.js';
-import {
-  clientCertificateKeys,
-  clientCertificateMethod,
-  clientCertificateSchema,
-} from './client-certificate/definition.js';
+import { clientCertificateKeys, clientCertificateMethod, clientCertificateSchema } from './client-certificate/definition.js';
 import type { Authentication, Identification } from './config.js';
 import { digestMethod, digestSchema } from './digest/definition.js';
 import { jwtKeys, jwtMethod, jwtSchema } from './jwt/definition.js';
@@ -110,6 +100,7 @@ export const authentication = defineControl({
     authentication: {
       title: 'authentication',
       protects: ({ observeOnly }) => observeOnly !== true,
+      weakens: admitsMore,
       services: ({ ways }) =>
         ways.flatMap((way) => (way.type === 'ip-acl' ? [] : (methodOf(way)?.services?.(way) ?? []))),
     },
@@ -222,4 +213,22 @@ export function withoutCredentials(control: AccessControl): readonly AccessContr
   if (control.ways.some(({ type }) => type === 'oidc'))
     return [...addresses, { key, type: 'identity-removal', headers, hasSessions: true }];
   return headers.length === 0 ? addresses : [...addresses, { key, type: 'identity-removal', headers }];
+}
+
+/** New passwords and client secrets admit the same users. Any other change of a method may admit more. */
+function admitsMore(before: Authentication, after: Authentication): boolean | undefined {
+  if (before.satisfy === 'all' && after.satisfy === 'any' && after.ways.length > 1) return true;
+  if (before.ways.length !== after.ways.length) return undefined;
+  const verdicts = before.ways.map((old, index) => {
+    const changed = after.ways[index];
+    if (old.type === 'ip-acl' && changed?.type === 'ip-acl') return allowsMore(old, changed);
+    return changed && admissionOf(old) === admissionOf(changed) ? false : undefined;
+  });
+  return verdicts.includes(true) || (verdicts.includes(undefined) ? undefined : false);
+}
+
+/** A method without its secrets, but with the names of its users. */
+function admissionOf(method: Identification | IpAcl): string {
+  const users: unknown = 'users' in method ? JSON.parse(method.users.reveal()) : {};
+  return JSON.stringify([method, Object.keys(users ?? {}).sort()]);
 }

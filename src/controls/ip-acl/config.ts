@@ -1,3 +1,4 @@
+import { LONGEST, NetworkTable, type Precedence } from '../../shared/formats/network/network-table.js';
 import type { KeyedControl } from '../../shared/ir/access-control.js';
 
 declare module '../../shared/ir/access-control.js' {
@@ -24,4 +25,24 @@ export interface IpAcl extends KeyedControl {
   /** The action for denied clients: `reject` sends a response, and `drop` closes the connection. */
   readonly action: 'reject' | 'drop';
   readonly status: number;
+}
+
+const ALLOW = 1;
+const DENY = 2;
+
+/** An allowed network is never an exception to a denied one. */
+const DENY_FIRST: Precedence = (_inner, outer) => outer !== DENY;
+
+/** Returns a test of whether the ACL allows an address. */
+export function addressFilterOf(acl: IpAcl): (address: string) => boolean {
+  // Where a network is in both lists, the later row decides.
+  const table = new NetworkTable(
+    [...acl.allow.map((network) => ({ network, verdict: ALLOW })), ...acl.deny.map((network) => ({ network, verdict: DENY }))],
+    acl.match === 'longest' ? LONGEST : DENY_FIRST,
+  );
+  const isAllowedByDefault = acl.default === 'allow';
+  return (address) => {
+    const verdict = table.find(address);
+    return verdict === ALLOW || (verdict === 0 && isAllowedByDefault);
+  };
 }

@@ -1,24 +1,13 @@
 import { Type } from '@sinclair/typebox';
 
 import { type Described, objectName, oneOf } from '../../control-plane/apis/schema.js';
+import { formatIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
 import { parseNetworkList } from '../../shared/formats/network/network-list.js';
 import { list, section, value } from '../../shared/formats/options/fields.js';
-import {
-  integerWithin,
-  oneOf as readOneOf,
-  readAddressRange,
-  readName,
-} from '../../shared/formats/options/readers.js';
-import {
-  type ConfigContext,
-  configSection,
-  defineControl,
-  type References,
-  resolvedField,
-  Unresolved,
-} from '../control-definition.js';
+import { integerWithin, oneOf as readOneOf, readAddressRange, readName } from '../../shared/formats/options/readers.js';
+import { type ConfigContext, configSection, defineControl, type References, resolvedField, Unresolved } from '../control-definition.js';
 import { badNetworks, networks } from '../schema-parts.js';
-import type { IpAcl } from './config.js';
+import { addressFilterOf, type IpAcl } from './config.js';
 
 /** The settings of an IP ACL, from a policy or from the configuration file. */
 type IpAclInput = { readonly [K in keyof Omit<IpAcl, 'key' | 'type'>]?: IpAcl[K] | undefined };
@@ -147,7 +136,7 @@ const ipAclSection = section(
 /** Allows or denies clients by IP address. */
 export const ipAcl = defineControl({
   stage: 'access',
-  types: { 'ip-acl': { title: 'IP ACL', protects: () => true } },
+  types: { 'ip-acl': { title: 'IP ACL', protects: () => true, weakens: allowsMore } },
   policy: resolvedField({
     field: 'ipACL',
     schema: policySchema,
@@ -205,4 +194,17 @@ function resolveIpAcl(
     return { [list]: [...(spec[list] ?? []), ...read.networks] };
   };
   return { ...spec, ...joined('allow', allowFrom), ...joined('deny', denyFrom) };
+}
+
+/** The verdict changes only at the ends of networks, so it is enough to test the addresses around them. */
+export function allowsMore(before: IpAcl, after: IpAcl): boolean | undefined {
+  if (before.source !== after.source) return undefined;
+  const networksOfBoth = [before, after].flatMap(({ allow, deny }) => [...allow, ...deny]).concat('0.0.0.0/0', '::/0').flatMap((network) => parseIpRange(network) ?? []);
+  const [wasAllowed, isAllowed] = [addressFilterOf(before), addressFilterOf(after)];
+  return networksOfBoth.some(({ version, first, last }) =>
+    [first - 1n, first, last, last + 1n]
+      .filter((number) => number >= 0n && number < 1n << (version === 4 ? 32n : 128n))
+      .map((number) => formatIp({ version, value: number }))
+      .some((address) => isAllowed(address) && !wasAllowed(address)),
+  );
 }

@@ -1,18 +1,18 @@
-import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
-import { overlay, withAges } from '../diff/apply-objects.js';
-import { diffTranslations } from '../diff/diff-translations.js';
-import type { Diff, Inconclusive } from '../diff/finding.js';
-import { type DiffFormat, printDiff } from '../diff/print-diff.js';
+import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
+import { readDocument } from '../../control-plane/files/read-document.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { loadOptions } from '../../options/load-options.js';
 import type { Options } from '../../options/options.js';
 import { OperatorError } from '../../shared/util/errors.js';
+import { overlay, withAges } from '../diff/apply-objects.js';
+import { diffTranslations } from '../diff/diff-translations.js';
+import { type Diff, FINDING_KINDS, type Inconclusive } from '../diff/finding.js';
+import { type DiffFormat, printDiff } from '../diff/print-diff.js';
+import { memoized } from '../diff/settings.js';
 import { EXIT } from './exit-codes.js';
 import { addMissingResources } from './missing-resources.js';
-import { memoized } from '../diff/canonical.js';
-import { readDocument } from '../../control-plane/files/read-document.js';
 
 export interface DiffOptions {
   readonly output?: DiffFormat;
@@ -60,7 +60,7 @@ export function diffClusters(
         : cluster,
     );
   const [old, changed] = [translate(before), translate(withAges(after, before, new Date().toISOString()))];
-  const diff = diffTranslations(old, changed);
+  const diff = diffTranslations({ ...old, services: before.Service }, { ...changed, services: after.Service });
   const isNothingServed = old.configuration.listeners.length + changed.configuration.listeners.length === 0;
   const notes = [...(options.notes ?? []), ...(isNothingServed ? [NOTHING_SERVED] : [])];
   const reported = { ...diff, inconclusive: [...notes, ...diff.inconclusive] };
@@ -88,7 +88,8 @@ export function readObjects(
   return cluster;
 }
 
+/** An inconclusive comparison counts as every kind of finding that it may hide. */
 function fails({ findings, inconclusive }: Diff, failOn: readonly string[]): boolean {
-  const found = [...findings.map(({ kind }) => kind), ...inconclusive.map(() => 'inconclusive')];
+  const found = [...findings.map(({ kind }) => kind), ...inconclusive.flatMap(({ concerns = FINDING_KINDS }) => ['inconclusive', ...concerns])];
   return found.some((kind) => failOn.includes(kind) || failOn.includes('any'));
 }

@@ -1,160 +1,262 @@
+/**
+ * What a rule does, free of the names of the objects that configure it.
+ *
+ * Everything that a request can reach is described, including fields that this file does not know. Only the fields
+ * that do not matter are listed.
+ */
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { descriptionOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { HttpRule, WeightedBackend } from '../../shared/ir/http.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
-import { digestOf, memoized, type Resolver } from './canonical.js';
-import { backendName, ownResponseOf, type Target, targetOf } from './target.js';
+import { digestOf, memoized, type Resolver, type Settings, settingsOf } from './settings.js';
 
-/** What a rule does, free of the names of the objects that configure it. Digests are only compared. */
+export interface Target {
+  /** For people: the backends with their shares, a redirect, or the gateway's own status. */
+  readonly target: string;
+  /** `failed` if every request gets an error from the gateway. */
+  readonly outcome: 'forwarded' | 'responded' | 'failed';
+}
+
 export interface Behavior extends Target {
   readonly guards: readonly Guard[];
   readonly isCached: boolean;
-  readonly caching: string;
-  /** Digests by the name that a user knows the setting by. */
-  readonly settings: Readonly<Record<string, string>>;
+  readonly caching: Settings;
+  /** Where each backend's requests go, by the backend's name. */
+  readonly destinations: ReadonlyMap<string, Settings>;
+  /** By the name that a user knows the group by. */
+  readonly groups: Readonly<Record<string, Settings>>;
+  /** The fields that belong to no group, so that the effect of a change is unknown. */
+  readonly unexplained: Settings;
 }
 
-/** An access control that may refuse a request. */
+/** An access control that may deny a request. */
 export interface Guard {
   readonly name: string;
+  readonly settings: Settings;
   readonly digest: string;
+  readonly control?: AccessControl;
+}
+
+export function guardOf(name: string, settings: Settings): Guard {
+  return { name, settings, digest: digestOf(settings) };
+}
+
+/** Equal for equal behavior. */
+export function digestOfBehavior({ target, guards, caching, destinations, groups, unexplained }: Behavior): string {
+  const named = [...destinations, ...Object.entries(groups)].filter(([, settings]) => settings.size > 0);
+  const parts = [...guards.map(({ digest }) => digest), ...named.map(([name, one]) => name + digestOf(one))];
+  return [target, digestOf(caching), digestOf(unexplained), ...parts.sort()].join();
+}
+
+const NONE: Settings = new Map();
+
+interface DescribedControl extends Guard {
+  readonly protects: boolean;
 }
 
 /** Describes the rules of one configuration. */
 export class Behaviors {
   readonly ofRule = memoized((rule: HttpRule) => this.#describe(rule));
-  readonly #upstreamSettings: (key: string) => string;
-  readonly #control: (key: string) => {
-    readonly control: AccessControl | undefined;
-    readonly digest: string;
-  };
-  readonly #policy: (key: string | undefined) => { readonly isCached: boolean; readonly digest: string };
+  readonly #upstream: (key: string) => object;
+  readonly #destination: (key: string) => object;
+  readonly #control: (key: string) => DescribedControl;
+  readonly #policy: (key: string | undefined) => { readonly handler?: string };
 
-  constructor({ upstreams, accessControls, policies, certificates }: ProxyConfiguration) {
-    const [upstreamOf, controlOf, policyOf, certificateOf] = [
-      byKey(upstreams),
-      byKey(accessControls),
-      byKey(policies),
-      byKey(certificates),
-    ];
-    // Endpoints come and go without a change of any manifest.
-    this.#upstreamSettings = memoized((key) =>
-      digestOf({ ...upstreamOf.get(key), key: undefined, endpoints: undefined }, (field, value) =>
-        field === 'clientCertificate' && typeof value === 'string' ? certificateOf.get(value)?.chain : value,
-      ),
-    );
+  constructor({ upstreams, accessControls, policies, certificates }: ProxyConfiguration, services: ClusterSnapshot['Service']) {
+    const [upstreamOf, controlOf, policyOf, certificateOf] = [byKey(upstreams), byKey(accessControls), byKey(policies), byKey(certificates)];
+    this.#upstream = memoized((key) => {
+      const upstream = upstreamOf.get(key);
+      const clientCertificate = certificateOf.get(upstream?.tls?.clientCertificate ?? '')?.chain;
+      return { ...upstream, key: undefined, endpoints: undefined, tls: upstream?.tls && { ...upstream.tls, clientCertificate } };
+    });
+    this.#destination = memoized((key) => {
+      const [, id = '', port] = /^Service\/([^/]+\/[^/]+)\/(\d+)/.exec(key) ?? [];
+      const spec = services.get(id)?.spec;
+      return {
+        endpoints: upstreamOf.get(key)?.endpoints.map(({ address, port: own }) => `${address}:${own}`),
+        // A cluster derives the endpoints from these, so they differ only after the change is applied.
+        selector: Object.entries(spec?.selector ?? {}).map((pair) => pair.join('=')).sort(),
+        externalName: spec?.externalName,
+        targetPort: spec?.ports.filter((one) => String(one.port) === port).map((one) => one.targetPort ?? one.port),
+      };
+    });
     this.#control = memoized((key) => {
       const control = controlOf.get(key);
-      return { control, digest: digestOf({ ...control, name: undefined }, this.#withoutNames) };
+      if (!control) return { ...guardOf('a missing access control', NONE), protects: true };
+      const description = descriptionOf(control);
+      const settings = this.#settings({ ...control, name: undefined });
+      return { ...guardOf(description.title, settings), control, protects: description.protects(control) };
     });
-    this.#policy = memoized((key) => {
-      const policy = key === undefined ? undefined : policyOf.get(key);
-      return { isCached: policy?.handler === 'proxycache', digest: digestOf({ ...policy, key: undefined }) };
-    });
+    this.#policy = (key) => {
+      const policy = policyOf.get(key ?? '');
+      return policy ? { ...policy, key: undefined } : {};
+    };
   }
 
-  /** Of a TCP, TLS or UDP route. */
-  ofStream(backends: readonly WeightedBackend[], isByClient: boolean): Behavior {
-    const used = backends.filter(({ weight }) => weight > 0);
-    const settings = {
-      'backend settings': this.#perBackend(
-        used,
-        ({ upstream }) => upstream && this.#upstreamSettings(upstream),
-      ),
-      'load balancing': String(isByClient),
-    };
-    return { ...targetOf(used), guards: [], isCached: false, caching: '', settings };
+  /** Of a TCP, TLS or UDP route. `others` are the remaining settings of its listener. */
+  ofStream(backends: readonly WeightedBackend[], others: object): Behavior {
+    const rule = { index: 0, matches: [], filters: [], timeouts: {}, backends };
+    const behavior = this.#describe(rule);
+    return { ...behavior, groups: { ...behavior.groups, 'stream settings': settingsOf(others) } };
   }
+
+  /** The guards and the other effects of the filters that run before routing. */
+  readonly ofListenerFilters = memoized((filters: readonly HttpFilter[]) => ({
+    guards: filters.filter(isAuthorization).map((filter) => this.#authorization(filter)),
+    settings: this.#settings({ filters: filters.filter((filter) => !isAuthorization(filter)) }),
+  }));
 
   /** Keys and session scopes name objects, and a refusal's reason quotes them. */
   readonly #withoutNames: Resolver = (field, value) => {
     if (typeof value !== 'string') return value;
-    if (field === 'upstream') return backendName(value) + this.#upstreamSettings(value);
-    return field === 'reason' || field === 'scope' || (field === 'key' && value.includes('/'))
-      ? undefined
-      : value;
+    // The upstream of a URL is named after its control, which also has the address.
+    if (field === 'upstream' && !/^[A-Z]/.test(value)) return undefined;
+    if (field === 'upstream') return { backend: backendName(value), ...this.#upstream(value), ...this.#destination(value) };
+    return field === 'reason' || field === 'scope' || (field === 'key' && value.includes('/')) ? undefined : value;
   };
 
+  #settings(value: object): Settings {
+    return settingsOf(value, this.#withoutNames);
+  }
+
+  #authorization(filter: object): Guard {
+    return guardOf('external authentication', this.#settings(filter));
+  }
+
   #describe(rule: HttpRule): Behavior {
-    const controls = (rule.accessControls ?? []).map(this.#control);
-    const own = ownResponseOf(
-      rule,
-      controls.map(({ control }) => control),
-    );
+    const { accessControls = [], filters, timeouts, retry, compression, sessionPersistence, balancingKey, isUnlogged, trustLevels = {}, ...rest } = rule;
+    const controls = accessControls.map(this.#control);
+    const own = ownResponseOf(rule, controls);
     const backends = own ? [] : rule.backends.filter(({ weight }) => weight > 0);
-    const policies = backends.map(({ policy = rule.policy }) => this.#policy(policy));
-    const digest = (value: unknown): string => digestOf(value, this.#withoutNames);
-    const filters = (list: readonly HttpFilter[]): string => digest(list.flatMap(withoutPathAndGuard));
-    const { timeouts, retry, compression, sessionPersistence, balancingKey, isUnlogged } = rule;
+    const policyOf = ({ policy = rule.policy }: WeightedBackend): { readonly handler?: string } => this.#policy(policy);
+    const others = controls.filter(({ protects }) => !protects);
     return {
       ...(own ?? targetOf(backends)),
       guards: [
-        ...controls.flatMap(({ control, digest: same }) =>
-          guardNameOf(control).map((name) => ({ name, digest: same })),
-        ),
-        ...externalAuthOf(rule, backends).map((filter) => ({
-          name: 'external authentication',
-          digest: digest(filter),
-        })),
+        ...controls.filter(({ protects }) => protects),
+        ...filters.filter(isAuthorization).map((filter) => this.#authorization(filter)),
+        ...this.#backendGuards(backends),
       ],
-      isCached: policies.some(({ isCached }) => isCached),
-      caching: this.#perBackend(backends, ({ policy = rule.policy }) => this.#policy(policy).digest),
-      settings: {
-        filters: filters(rule.filters) + this.#perBackend(backends, (backend) => filters(backend.filters)),
-        'traffic policy': controls
-          .flatMap(({ control, digest: same }) => (guardNameOf(control).length > 0 ? [] : same))
-          .join(),
-        timeouts: digest(timeouts),
-        retries: digest(retry),
-        compression: digest(compression),
-        'session persistence': digest([sessionPersistence, balancingKey]),
-        'backend settings': this.#perBackend(
-          backends,
-          ({ upstream }) => upstream && this.#upstreamSettings(upstream),
-        ),
-        'access log': digest(isUnlogged),
+      isCached: backends.some((backend) => policyOf(backend).handler === 'proxycache'),
+      caching: this.#perBackend(own ? [{ weight: 1, upstream: '', filters: [] }] : backends, policyOf),
+      destinations: new Map(backends.flatMap(({ upstream }) => upstream === undefined ? [] : [[backendName(upstream), settingsOf(this.#destination(upstream))] as const])),
+      groups: {
+        filters: new Map([
+          ...this.#settings({ filters: filters.flatMap(withoutPathAndGuard) }),
+          ...this.#perBackend(backends, (backend) => ({ backendFilters: backend.filters.flatMap(withoutPathAndGuard) })),
+        ]),
+        'traffic policy': new Map(others.flatMap(({ name, settings }, index) => [...settings].map(([path, one]) => [`${name}${index > 0 ? ` ${index + 1}` : ''}: ${path}`, one] as const))),
+        timeouts: this.#settings(timeouts),
+        retries: this.#settings({ ...retry }),
+        compression: this.#settings({ ...compression }),
+        'session persistence': this.#settings({ sessionPersistence, balancingKey }),
+        'backend settings': this.#perBackend(backends, ({ upstream = '' }) => this.#upstream(upstream)),
+        // The keys name policies, so only the levels are compared.
+        'owners of authentication': this.#settings({ type: Object.values(trustLevels).sort() }),
+        'access log': this.#settings({ isUnlogged }),
       },
+      unexplained: new Map([
+        ...this.#settings(without(rest, EXPLAINED_OF_RULE)),
+        ...this.#perBackend(backends, (backend) => without(backend, EXPLAINED_OF_BACKEND)),
+      ]),
     };
   }
 
-  /** Where all backends agree, the result does not depend on which backends they are. */
-  #perBackend(
-    backends: readonly WeightedBackend[],
-    describe: (backend: WeightedBackend) => string | undefined,
-  ): string {
-    const described = backends.flatMap((backend) =>
-      backend.upstream === undefined
-        ? []
-        : [[backendName(backend.upstream), describe(backend) ?? ''] as const],
+  /** A filter on a backendRef protects all requests of the rule only if every backend has it. */
+  #backendGuards(backends: readonly WeightedBackend[]): readonly Guard[] {
+    const served = backends.filter(({ upstream }) => upstream !== undefined);
+    const lists = served.map(({ filters }) => filters.filter(isAuthorization).map((filter) => this.#authorization(filter)));
+    if (new Set(lists.map((guards) => guards.map(({ digest }) => digest).join())).size <= 1) return lists[0] ?? [];
+    return served.flatMap(({ upstream = '', filters }) =>
+      filters.filter(isAuthorization).map((filter) => this.#authorization({ ...filter, backend: backendName(upstream), share: shareOf(served, upstream, filters) })),
     );
-    const values = new Set(described.map(([, value]) => value));
-    return values.size <= 1
-      ? [...values].join()
-      : [...new Set(described.map((pair) => pair.join()))].sort().join();
   }
+
+  #perBackend(backends: readonly WeightedBackend[], describe: (backend: WeightedBackend) => object): Settings {
+    return perBackend(backends, (backend) => this.#settings(describe(backend)));
+  }
+}
+
+/** Where all backends agree, the result does not depend on which backends they are. */
+export function perBackend(backends: readonly WeightedBackend[], describe: (backend: WeightedBackend) => Settings): Settings {
+  const served = backends.filter(({ upstream }) => upstream !== undefined);
+  const described = served.map((backend) => ({ backend, settings: describe(backend) }));
+  const [first] = described;
+  if (described.length <= 1) return first?.settings ?? NONE;
+  const sorted = described.map((one) => ({ ...one, digest: digestOf(one.settings) })).sort((a, b) => (a.digest < b.digest ? -1 : 1));
+  if (sorted.every(({ digest }) => digest === sorted[0]?.digest)) return first?.settings ?? NONE;
+  const byName = Map.groupBy(sorted, ({ backend }) => backendName(backend.upstream ?? ''));
+  return new Map(
+    [...byName].flatMap(([name, group]) =>
+      group.flatMap(({ backend, settings }, index) => {
+        // One Service can be listed twice, and the weights then decide between its two treatments.
+        const label = group.length === 1 ? name : `${name} #${index + 1}`;
+        const share = group.length === 1 ? NONE : settingsOf({ share: shareOf(served, backend.upstream, backend.filters) });
+        return [...settings, ...share].map(([path, one]) => [`${label}: ${path}`, one] as const);
+      }),
+    ),
+  );
+}
+
+/** The share of one backendRef among those that name the same backend. */
+function shareOf(backends: readonly WeightedBackend[], upstream: string | undefined, filters: readonly HttpFilter[]): string {
+  const same = backends.filter((one) => backendName(one.upstream ?? '') === backendName(upstream ?? ''));
+  return percentOf(totalWeight(same.filter((one) => one.filters === filters)), totalWeight(same));
+}
+
+/** They name the rule, select its requests, or are described elsewhere in its behavior. */
+const EXPLAINED_OF_RULE: readonly (keyof HttpRule)[] = ['index', 'name', 'matches', 'backends', 'policy', 'refusal'];
+const EXPLAINED_OF_BACKEND: readonly (keyof WeightedBackend)[] = ['weight', 'upstream', 'refusal', 'filters', 'policy'];
+
+export function without(value: object, fields: readonly string[]): object {
+  return Object.fromEntries(Object.entries(value).filter(([name]) => !fields.includes(name)));
 }
 
 function byKey<V extends { readonly key: string }>(elements: Iterable<V>): ReadonlyMap<string, V> {
   return new Map([...elements].map((element) => [element.key, element]));
 }
 
-/** A filter on a backendRef protects the rule only if every backend has one. */
-function externalAuthOf({ filters }: HttpRule, backends: readonly WeightedBackend[]): readonly HttpFilter[] {
-  const isAuth = ({ type }: HttpFilter): boolean => type === 'external-auth';
-  const isOnAll = backends.every((backend) => backend.filters.some(isAuth));
-  return [...filters, ...(isOnAll ? (backends[0]?.filters ?? []) : [])].filter(isAuth);
+function isAuthorization({ type }: HttpFilter): boolean {
+  return type === 'external-auth';
 }
 
 /** The effect of a path modifier depends on the request, so it is compared for each request. */
 function withoutPathAndGuard(filter: HttpFilter): readonly object[] {
-  if (filter.type === 'external-auth') return [];
-  if (filter.type === 'rewrite' && filter.hostname === undefined) return [];
-  return filter.type === 'rewrite' || filter.type === 'redirect'
-    ? [{ ...filter, path: undefined }]
-    : [filter];
+  if (isAuthorization(filter) || (filter.type === 'rewrite' && filter.hostname === undefined)) return [];
+  return filter.type === 'rewrite' || filter.type === 'redirect' ? [{ ...filter, path: undefined }] : [filter];
 }
 
-function guardNameOf(control: AccessControl | undefined): readonly string[] {
-  return control && descriptionOf(control).protects(control) ? [descriptionOf(control).title] : [];
+/** `Service shop/cart:80`: the key of an upstream without what stands for its protocol and settings. */
+function backendName(upstream: string): string {
+  const match = /^(\w+)\/([^/]+\/[^/]+)\/(\d+)/.exec(upstream);
+  return match ? `${match[1] ?? ''} ${match[2] ?? ''}:${match[3] ?? ''}` : (upstream.split('~')[0] ?? upstream);
+}
+
+/** The response of a rule that contacts no backend. */
+function ownResponseOf({ refusal, filters }: HttpRule, controls: readonly Guard[]): Target | undefined {
+  if (refusal) return { target: `status ${refusal.status}`, outcome: 'failed' };
+  const direct = controls.map(({ control }) => control).find((control) => control?.type === 'fixed-answer');
+  if (direct) return { target: `a direct response (${direct.status})`, outcome: 'responded' };
+  const redirect = filters.find((filter) => filter.type === 'redirect');
+  return redirect && { target: `a redirect (${redirect.status})`, outcome: 'responded' };
+}
+
+/** Weights are relative, so only the shares count. */
+function targetOf(backends: readonly WeightedBackend[]): Target {
+  const byName = Map.groupBy(backends, ({ upstream, refusal }) => upstream === undefined ? `status ${refusal?.status ?? 500}` : backendName(upstream));
+  const shares = [...byName].map(([name, group]) => byName.size === 1 ? name : `${name} (${percentOf(totalWeight(group), totalWeight(backends))})`);
+  return {
+    target: shares.length === 0 ? 'status 500' : shares.sort().join(', '),
+    outcome: backends.some(({ upstream }) => upstream !== undefined) ? 'forwarded' : 'failed',
+  };
+}
+
+function totalWeight(backends: readonly WeightedBackend[]): number {
+  return backends.reduce((sum, { weight }) => sum + weight, 0);
+}
+
+function percentOf(part: number, total: number): string {
+  return `${Number(((100 * part) / total).toPrecision(6))}%`;
 }

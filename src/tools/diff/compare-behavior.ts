@@ -1,20 +1,22 @@
+import { descriptionOf } from '../../controls/definitions.js';
 import type { Behavior, Guard } from './behavior.js';
-import type { Change } from './finding.js';
+import type { Change, Comparison, FindingKind } from './finding.js';
+import { changedValues, type Settings } from './settings.js';
 
 const NOT_FOUND = 'no route';
 
 /** How the treatment of one request changes. `undefined` stands for a request that matches nothing. */
-export function compareBehavior(
-  before: Behavior | undefined,
-  after: Behavior | undefined,
-): readonly Change[] {
+export function compareBehavior(before: Behavior | undefined, after: Behavior | undefined): Comparison {
   const [from, to] = [before?.target ?? NOT_FOUND, after?.target ?? NOT_FOUND];
-  if (isServed(before) && isServed(after))
-    return [...compareGuards(before, after), ...compareServed(before, after)];
-  if (isServed(before)) return [{ kind: 'unreachable', message: `no longer served: ${from} → ${to}` }];
-  if (isServed(after))
-    return [{ kind: 'served', message: `now served by ${to}, ${describeGuards(after.guards)}` }];
-  return from === to ? [] : [{ kind: 'settings', message: `fails differently: ${from} → ${to}` }];
+  const only = (kind: FindingKind, message: string): Comparison => ({ changes: [{ kind, message }], doubts: [] });
+  if (isServed(before) && isServed(after)) return joined([compareGuards(before, after), compareServed(before, after)]);
+  if (isServed(before)) return only('unreachable', `no longer served: ${from} → ${to}`);
+  if (isServed(after)) return only('served', `now served by ${to}, ${describeGuards(after.guards)}`);
+  return from === to ? joined([]) : only('settings', `fails differently: ${from} → ${to}`);
+}
+
+function joined(parts: readonly Comparison[]): Comparison {
+  return { changes: parts.flatMap(({ changes }) => changes), doubts: parts.flatMap(({ doubts }) => doubts) };
 }
 
 function isServed(
@@ -27,19 +29,31 @@ function describeGuards(guards: readonly Guard[]): string {
   return guards.length === 0 ? 'without access control' : `behind ${namesOf(guards)}`;
 }
 
-function compareGuards(before: Behavior, after: Behavior): readonly Change[] {
+function compareGuards(before: Behavior, after: Behavior): Comparison {
   const removed = without(before.guards, after.guards, ({ digest }) => digest);
   const added = without(after.guards, before.guards, ({ digest }) => digest);
   const lost = without(removed, added, ({ name }) => name);
   const gained = without(added, removed, ({ name }) => name);
-  const changed = removed.filter((guard) => !lost.includes(guard));
+  const successors = added.filter((guard) => !gained.includes(guard));
   // A redirect or a direct response exposes no backend.
   const lossKind = after.outcome === 'forwarded' ? 'unprotected' : 'access';
-  return [
+  const changed = removed.filter((guard) => !lost.includes(guard)).flatMap((guard) =>
+    successors.splice(successors.findIndex(({ name }) => name === guard.name), 1).map((successor) => compareGuard(guard, successor, lossKind)),
+  );
+  const changes = [
     ...(lost.length > 0 ? [{ kind: lossKind, message: `loses ${namesOf(lost)}` } as const] : []),
-    ...(changed.length > 0 ? [{ kind: 'access', message: `changes ${namesOf(changed)}` } as const] : []),
     ...(gained.length > 0 ? [{ kind: 'protected', message: `gains ${namesOf(gained)}` } as const] : []),
   ];
+  return joined([{ changes, doubts: [] }, ...changed]);
+}
+
+function compareGuard(before: Guard, after: Guard, lossKind: FindingKind): Comparison {
+  const values = changedValues(before.settings, after.settings);
+  const isWeaker = before.control && after.control && descriptionOf(before.control).weakens?.(before.control, after.control);
+  const change: Change = { kind: 'access', message: `changes ${before.name}`, values };
+  if (isWeaker === true) return { changes: [{ kind: lossKind, message: `widens ${before.name}`, values }], doubts: [] };
+  const reason = `${before.name} changes, and may allow more than before`;
+  return { changes: [change], doubts: isWeaker === false ? [] : [{ reason, concerns: [lossKind] }] };
 }
 
 /** Each of `others` cancels one guard that has the same property. */
@@ -60,27 +74,29 @@ function namesOf(guards: readonly Guard[]): string {
   return [...new Set(guards.map(({ name }) => name))].join(', ');
 }
 
-function compareServed(before: Behavior, after: Behavior): readonly Change[] {
-  const moved: readonly Change[] =
-    before.target === after.target
-      ? []
-      : [{ kind: 'backend', message: `moves from ${before.target} to ${after.target}` }];
+function compareServed(before: Behavior, after: Behavior): Comparison {
+  const moved: readonly Change[] = before.target === after.target ? [] : [{ kind: 'backend', message: `moves from ${before.target} to ${after.target}` }];
   // Between a backend and a redirect every setting differs, which says nothing more.
-  if (before.outcome !== after.outcome) return moved;
-  const settings = Object.keys(after.settings).filter(
-    (name) => before.settings[name] !== after.settings[name],
+  if (before.outcome !== after.outcome) return { changes: moved, doubts: [] };
+  const redirected = [...after.destinations].flatMap(([name, destination]) =>
+    changeOf('backend', `${name} leads to other endpoints`, before.destinations.get(name) ?? destination, destination),
   );
-  return [
-    ...moved,
-    ...compareCaching(before, after),
-    ...(settings.length > 0
-      ? [{ kind: 'settings', message: `changes ${settings.join(', ')}` } as const]
-      : []),
-  ];
+  const settings = Object.keys({ ...before.groups, ...after.groups }).flatMap((name) =>
+    changeOf('settings', `changes ${name}`, before.groups[name], after.groups[name]),
+  );
+  const unexplained = changeOf('settings', 'changes other settings', before.unexplained, after.unexplained);
+  return {
+    changes: [...moved, ...redirected, ...compareCaching(before, after), ...settings, ...unexplained],
+    doubts: unexplained.length > 0 ? [{ reason: 'the effect of some changed settings is unknown' }] : [],
+  };
+}
+
+export function changeOf(kind: FindingKind, message: string, before: Settings = new Map(), after: Settings = new Map()): readonly Change[] {
+  const values = changedValues(before, after);
+  return values.length === 0 ? [] : [{ kind, message, values }];
 }
 
 function compareCaching(before: Behavior, after: Behavior): readonly Change[] {
-  if (before.caching === after.caching) return [];
-  if (before.isCached === after.isCached) return [{ kind: 'caching', message: 'changes its cache policy' }];
+  if (before.isCached === after.isCached) return changeOf('caching', 'changes its cache policy', before.caching, after.caching);
   return [{ kind: 'caching', message: after.isCached ? 'is now cached' : 'is no longer cached' }];
 }

@@ -4,21 +4,14 @@ import { compilePathModifier } from '../../engine/filters/path-modifier.js';
 import { normalisePath } from '../../engine/http/normalise-path.js';
 import type { Candidate } from '../../engine/routing/candidate.js';
 import type { ServerTable } from '../../engine/routing/routing-tables.js';
-import type { PathModifier } from '../../shared/ir/http-filter.js';
+import type { HttpFilter, PathModifier } from '../../shared/ir/http-filter.js';
 import type { HttpMatch, HttpRoute, HttpRule } from '../../shared/ir/http.js';
-import type { Behavior } from './behavior.js';
-import { digestOf } from './canonical.js';
-import { compareBehavior } from './compare-behavior.js';
+import { type Behavior, type Behaviors, digestOfBehavior, type Guard, guardOf, perBackend } from './behavior.js';
+import { changeOf, compareBehavior } from './compare-behavior.js';
 import type { FindingSet } from './finding-set.js';
-import {
-  conditionalMatches,
-  conditionProbes,
-  type Conditions,
-  hasConditions,
-  MAX_CONDITION_SETS,
-  type PathProbe,
-  pathProbes,
-} from './probes.js';
+import { FINDING_KINDS, type FindingKind } from './finding.js';
+import { conditionalMatches, conditionProbes, type Conditions, hasConditions, MAX_CONDITION_SETS, type PathProbe, pathProbes } from './probes.js';
+import { digestOf, memoized, type Settings, settingsOf } from './settings.js';
 import type { Side } from './side.js';
 
 /** The server that a host reaches on one side. */
@@ -37,49 +30,104 @@ export interface Host {
 
 const REGEX_REASON = 'regular expressions were compared by sample requests only';
 
+/** The most different behaviors on one side that are compared in pairs. */
+const MAX_BEHAVIORS = 50;
+
 /** Compares the HTTP requests to one host. */
 export function compareHost(host: Host, sides: readonly [Reached, Reached], findings: FindingSet): void {
-  const [before, after] = [candidatesOf(sides[0], host), candidatesOf(sides[1], host)];
-  const agreeOn = (keep: (match: HttpMatch) => boolean): boolean =>
-    isSameList(signature(sides[0], before, keep), signature(sides[1], after, keep));
-  if (agreeOn(() => true)) return;
-  const matches = [...before, ...after].map(({ source }) => source.match);
-  if (matches.some(hasValueRegex) || !agreeOn(hasPathRegex))
-    findings.addInconclusive(host.subject, REGEX_REASON);
+  const [before, after] = [routingOf(sides[0], host), routingOf(sides[1], host)];
+  const agreeOn = (keep: (match: HttpMatch) => boolean): boolean => signature(before, keep) === signature(after, keep);
+  const filterChanges = changeOf('settings', 'changes listener filters', before.filters.settings, after.filters.settings);
+  if (filterChanges.length === 0 && agreeOn(() => true)) return;
+  const pair = [before, after] as const;
+  const anyKind = memoized(() => possibleKinds(pair, () => true));
+  if (filterChanges.length > 0) {
+    findings.addComparison({ changes: filterChanges, doubts: [] }, { subject: host.subject, paths: ['/', '/*'] });
+    findings.addInconclusive(host.subject, 'listener filters change, and may send requests to other rules', anyKind(0));
+  }
+  const matches = [...before.candidates, ...after.candidates].map(({ source }) => source.match);
+  if (matches.some(hasValueRegex)) findings.addInconclusive(host.subject, REGEX_REASON, anyKind(0));
+  else if (!agreeOn(hasPathRegex)) findings.addInconclusive(host.subject, REGEX_REASON, possibleKinds(pair, hasPathRegex));
   const conditional = matches.filter(hasConditions);
   for (const probe of pathProbes(matches)) {
     const competing = conditionalMatches(conditional, probe.path);
     if (competing.length > MAX_CONDITION_SETS) {
-      findings.addInconclusive(
-        host.subject,
-        `more than ${MAX_CONDITION_SETS} matches share a path, and were not compared in pairs`,
-      );
+      findings.addInconclusive(host.subject, `more than ${MAX_CONDITION_SETS} matches share a path, and were not compared in pairs`, anyKind(0));
     }
     for (const conditions of conditionProbes(competing))
-      compareRequest({ host, probe, conditions }, sides, findings);
+      if (!compareRequest({ host, probe, conditions }, pair, findings)) findings.addInconclusive(host.subject, REGEX_REASON, anyKind(0));
   }
 }
 
-function candidatesOf({ side, server }: Reached, { hostname }: Host): readonly Candidate<HttpRule>[] {
-  const table = server?.hosts.find(hostname);
-  return table ? side.candidatesOf(table.virtualHost) : [];
+/** One side's rules for a host. */
+interface Routing extends Reached {
+  readonly candidates: readonly Candidate<HttpRule>[];
+  readonly filters: ReturnType<Behaviors['ofListenerFilters']>;
+  /** The groups of routes, of which a later one is tried only if no earlier one matches. */
+  readonly precedence: readonly (readonly string[])[];
+  readonly behaviorOf: (rule: HttpRule) => Behavior;
+}
+
+const NO_FILTERS: readonly HttpFilter[] = [];
+
+function routingOf({ side, server }: Reached, { hostname }: Host): Routing {
+  const virtualHost = server?.hosts.find(hostname)?.virtualHost;
+  const filters = side.behaviors.ofListenerFilters(virtualHost?.listenerFilters?.filters ?? NO_FILTERS);
+  const guards = [...certificateGuards(server), ...filters.guards];
+  return {
+    side,
+    server,
+    candidates: virtualHost ? side.candidatesOf(virtualHost) : [],
+    filters,
+    precedence: virtualHost?.precedence ?? [],
+    behaviorOf: memoized((rule) => {
+      const behavior = side.behaviors.ofRule(rule);
+      return guards.length === 0 ? behavior : { ...behavior, guards: [...guards, ...behavior.guards] };
+    }),
+  };
+}
+
+export function certificateGuards(server: Reached['server']): readonly Guard[] {
+  const validation = server?.server.tls?.clientValidation;
+  return validation?.mode === 'require' ? [guardOf('client certificates', settingsOf(validation))] : [];
+}
+
+/** The kinds of findings that a request could cause by moving between two rules, of which `isSampled` selects at least one. */
+function possibleKinds(pair: readonly [Routing, Routing], isSampled: (match: HttpMatch) => boolean): readonly FindingKind[] {
+  const [before = [], after = []] = pair.map(({ candidates, behaviorOf }) => {
+    const all = candidates.map(({ rule, source }) => ({ behavior: behaviorOf(rule), isSampled: isSampled(source.match) }));
+    const distinct = new Map(all.map((one) => [`${String(one.isSampled)} ${behaviorDigest(one.behavior)}`, one]));
+    const isComplete = candidates.some(({ source: { match } }) => match.path.type === 'prefix' && match.path.value === '' && !hasConditions(match));
+    return [...distinct.values(), ...(isComplete ? [] : [{ behavior: undefined, isSampled: false }])];
+  });
+  if (Math.max(before.length, after.length) > MAX_BEHAVIORS) return FINDING_KINDS;
+  const comparisons = before.flatMap((a) => after.filter((b) => a.isSampled || b.isSampled).map((b) => compareBehavior(a.behavior, b.behavior)));
+  const hasRewrites = pair.some(({ candidates }) => candidates.some(({ rule }) => pathModifiersOf(allFiltersOf(rule)).length > 0));
+  return [
+    ...comparisons.flatMap(({ changes }) => changes.map(({ kind }) => kind)),
+    ...comparisons.flatMap(({ doubts }) => doubts.flatMap(({ concerns = FINDING_KINDS }) => concerns)),
+    ...(hasRewrites ? (['settings'] as const) : []),
+  ];
+}
+
+const digests = new WeakMap<Behavior, string>();
+
+function behaviorDigest(behavior: Behavior): string {
+  const digest = digests.get(behavior) ?? digestOfBehavior(behavior);
+  digests.set(behavior, digest);
+  return digest;
 }
 
 /** Equal signatures mean equal behavior for every request, with or without regular expressions. */
-function signature(
-  reached: Reached,
-  candidates: readonly Candidate<HttpRule>[],
-  keep: (match: HttpMatch) => boolean,
-): readonly string[] {
-  return candidates
-    .filter(({ source }) => keep(source.match))
-    .map(({ rule, source }) =>
-      JSON.stringify([source.match, behaviorOf(reached, rule), pathModifiersOf(rule)]),
-    );
-}
-
-function isSameList(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((item, index) => item === b[index]);
+function signature({ candidates, precedence, behaviorOf }: Routing, keep: (match: HttpMatch) => boolean): string {
+  return JSON.stringify(
+    candidates.filter(({ source }) => keep(source.match)).map(({ rule, source }) => [
+      source.match,
+      Math.max(0, precedence.findIndex((group) => group.includes(source.route.key))),
+      behaviorDigest(behaviorOf(rule)),
+      pathModifiersOf(allFiltersOf(rule)).length > 0 && digestOf(rewritesOf(rule, (modifiers) => JSON.stringify(modifiers))),
+    ]),
+  );
 }
 
 function hasPathRegex({ path }: HttpMatch): boolean {
@@ -100,32 +148,20 @@ interface Request {
   readonly conditions: Conditions;
 }
 
-function compareRequest(request: Request, sides: readonly [Reached, Reached], findings: FindingSet): void {
+/** Returns false if a pattern matches the probe, and so hides the other paths that the probe stands for. */
+function compareRequest(request: Request, pair: readonly [Routing, Routing], findings: FindingSet): boolean {
   const head = headOf(request);
-  if (!head) return;
-  const {
-    host: { subject },
-    probe,
-    conditions: { method, headers },
-  } = request;
-  const [before, after] = sides.map(({ server }) => server?.hosts.match(head));
-  // The pattern hides the other paths that this one stands for.
-  if (probe.isOpenEnded && [before, after].some((found) => found?.pattern))
-    findings.addInconclusive(subject, REGEX_REASON);
-  const changes = compareBehavior(
-    before && effectOf(sides[0], before, head),
-    after && effectOf(sides[1], after, head),
-  );
-  for (const change of changes) {
-    findings.add({
-      ...change,
-      subject,
-      paths: [probe.label],
-      ...(before && { before: ruleName(before) }),
-      ...(after && { after: ruleName(after) }),
-      example: { method, url: `${head.scheme}://${head.authority}${head.path}`, headers },
-    });
-  }
+  if (!head) return true;
+  const { host: { subject }, probe, conditions: { method, headers } } = request;
+  const [before, after] = pair.map(({ server }) => server?.hosts.match(head));
+  findings.addComparison(compareBehavior(before && effectOf(pair[0], before, head), after && effectOf(pair[1], after, head)), {
+    subject,
+    paths: [probe.label],
+    ...(before && { before: ruleName(before) }),
+    ...(after && { after: ruleName(after) }),
+    example: { method, url: `${head.scheme}://${head.authority}${head.path}`, headers },
+  });
+  return !probe.isOpenEnded || ![before, after].some((found) => found?.pattern);
 }
 
 /** Undefined for a path that the gateway refuses before routing. */
@@ -148,36 +184,28 @@ function headOf({
   });
 }
 
-function behaviorOf({ side, server }: Reached, rule: HttpRule): Behavior {
-  const behavior = side.behaviors.ofRule(rule);
-  const validation = server?.server.tls?.clientValidation;
-  if (validation?.mode !== 'require') return behavior;
-  return {
-    ...behavior,
-    guards: [{ name: 'client certificates', digest: digestOf(validation) }, ...behavior.guards],
-  };
-}
-
 /** Two rewrites are equal where they produce the same path. */
-function effectOf(
-  reached: Reached,
-  { rule, matchedPrefix }: Candidate<HttpRule>,
-  { path, queryStart }: RequestHead,
-): Behavior {
-  const behavior = behaviorOf(reached, rule);
-  const paths = pathModifiersOf(rule).map((modifier) =>
-    compilePathModifier(modifier)(path, queryStart, matchedPrefix),
+function effectOf({ behaviorOf }: Routing, { rule, matchedPrefix }: Candidate<HttpRule>, { path, queryStart }: RequestHead): Behavior {
+  const behavior = behaviorOf(rule);
+  const rewrites = rewritesOf(rule, (modifiers) =>
+    modifiers.map((modifier) => compilePathModifier(modifier)(path, queryStart, matchedPrefix)).filter((other) => other !== path).map((other) => other.split('?', 1)[0] ?? '').join(),
   );
-  return {
-    ...behavior,
-    settings: { ...behavior.settings, 'path rewrite': paths.filter((other) => other !== path).join() },
-  };
+  return { ...behavior, groups: { ...behavior.groups, 'path rewrite': rewrites } };
 }
 
-function pathModifiersOf({ filters, backends }: HttpRule): readonly PathModifier[] {
-  return [...filters, ...backends.flatMap((backend) => backend.filters)].flatMap((filter) =>
-    filter.type === 'rewrite' || filter.type === 'redirect' ? (filter.path ?? []) : [],
-  );
+/** The path modifiers that apply to each backend, or to a redirect. */
+function rewritesOf({ filters, backends }: HttpRule, describe: (modifiers: readonly PathModifier[]) => string): Settings {
+  const settings = (all: readonly HttpFilter[]): Settings => settingsOf({ rewrite: describe(pathModifiersOf(all)) || undefined });
+  const used = backends.filter(({ weight, upstream }) => weight > 0 && upstream !== undefined);
+  return used.length === 0 ? settings(filters) : perBackend(used, (backend) => settings([...filters, ...backend.filters]));
+}
+
+function allFiltersOf({ filters, backends }: HttpRule): readonly HttpFilter[] {
+  return [...filters, ...backends.flatMap((backend) => backend.filters)];
+}
+
+function pathModifiersOf(filters: readonly HttpFilter[]): readonly PathModifier[] {
+  return filters.flatMap((filter) => filter.type === 'rewrite' || filter.type === 'redirect' ? (filter.path ?? []) : []);
 }
 
 function ruleName({ source: { route, rule } }: Candidate<HttpRule>): string {

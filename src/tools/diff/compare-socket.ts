@@ -3,12 +3,12 @@ import { X509Certificate } from 'node:crypto';
 import type { ListenerTable } from '../../engine/routing/routing-tables.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
-import type { Behavior } from './behavior.js';
-import { digestOf, memoized } from './canonical.js';
-import { compareBehavior } from './compare-behavior.js';
-import { compareHost, type Host, type Reached } from './compare-host.js';
+import { type Behavior, without } from './behavior.js';
+import { changeOf, compareBehavior } from './compare-behavior.js';
+import { certificateGuards, compareHost, type Host, type Reached } from './compare-host.js';
 import type { FindingSet } from './finding-set.js';
 import { unusedWord } from './probes.js';
+import { memoized, settingsOf } from './settings.js';
 import type { Side } from './side.js';
 
 /** Compares everything that arrives at one socket. */
@@ -20,6 +20,7 @@ export function compareSocket(
   const tables = [before.sockets.get(name), after.sockets.get(name)] as const;
   const listener = (tables[0] ?? tables[1])?.listener;
   if (!listener) return;
+  if (tables[0] && tables[1]) compareListeners(tables[0].listener, tables[1].listener, findings);
   const patterns = [...new Set(tables.flatMap((table) => (table ? hostnamesOf(table) : [])))];
   const other = unusedWord(patterns);
   for (const pattern of patterns) {
@@ -32,6 +33,13 @@ export function compareSocket(
     compareStream(listener, host, sides, findings);
     compareTls(host, sides, findings);
   }
+}
+
+function compareListeners(before: Listener, after: Listener, findings: FindingSet): void {
+  const changes = changeOf('settings', 'changes listener settings', settingsOf(before.settings), settingsOf(after.settings));
+  // Trusted proxies decide which address the access controls see.
+  const doubts = changes.length === 0 ? [] : [{ reason: 'listener settings change, and apply to every request' }];
+  findings.addComparison({ changes, doubts }, { subject: hostOf(after, '', '').subject, paths: [] });
 }
 
 /** Only the most specific hostname counts, so one name stands for all that each of these is the most specific for. */
@@ -61,16 +69,13 @@ function compareStream(
   findings: FindingSet,
 ): void {
   const [before, after] = sides.map(streamOf);
-  for (const change of compareBehavior(before?.behavior, after?.behavior)) {
-    findings.add({
-      ...change,
-      subject: `${protocol}://${subject.split('//')[1]?.split(':')[0] ?? ''}:${publicPort}`,
-      paths: [],
-      ...(before && { before: before.route }),
-      ...(after && { after: after.route }),
-      example: { url: `${protocol}://${hostname}:${publicPort}` },
-    });
-  }
+  findings.addComparison(compareBehavior(before?.behavior, after?.behavior), {
+    subject: `${protocol}://${subject.split('//')[1]?.split(':')[0] ?? ''}:${publicPort}`,
+    paths: [],
+    ...(before && { before: before.route }),
+    ...(after && { after: after.route }),
+    example: { url: `${protocol}://${hostname}:${publicPort}` },
+  });
 }
 
 function streamOf({
@@ -79,12 +84,9 @@ function streamOf({
 }: Reached): { readonly route: string; readonly behavior: Behavior } | undefined {
   const application = server?.server.application;
   if (application?.type !== 'stream' || application.route === undefined) return undefined;
-  const behavior = side.behaviors.ofStream(application.backends, application.isByClient === true);
-  const validation = server?.server.tls?.clientValidation;
-  const guards =
-    validation?.mode === 'require' ? [{ name: 'client certificates', digest: digestOf(validation) }] : [];
-  const settings = { ...behavior.settings, 'TLS termination': String(server?.server.tls !== undefined) };
-  return { route: application.route.replace('/', ' '), behavior: { ...behavior, guards, settings } };
+  const others = { ...without(application, ['route', 'backends']), terminatesTls: server?.server.tls !== undefined };
+  const behavior = side.behaviors.ofStream(application.backends, others);
+  return { route: application.route.replace('/', ' '), behavior: { ...behavior, guards: certificateGuards(server) } };
 }
 
 function compareTls(
@@ -97,9 +99,9 @@ function compareTls(
   const base = { subject, paths: [], example: { method: 'GET', url: `https://${authority}/`, headers: {} } };
   const [from = '', to = ''] = sides.map((reached) => describeCertificates(reached, hostname));
   if (from !== to) findings.add({ ...base, kind: 'certificate', message: `changes from ${from} to ${to}` });
-  if (digestOf(before.parameters) !== digestOf(after.parameters)) {
-    findings.add({ ...base, kind: 'settings', message: 'changes TLS versions or ciphers' });
-  }
+  // A required client certificate is a guard of each rule.
+  const [old, changed] = [before, after].map((tls) => settingsOf(without(tls, ['certificates', ...(tls.clientValidation?.mode === 'require' ? ['clientValidation'] : [])])));
+  findings.addComparison({ changes: changeOf('settings', 'changes TLS settings', old, changed), doubts: [] }, base);
 }
 
 const leafOf = memoized((chain: string) => new X509Certificate(chain));

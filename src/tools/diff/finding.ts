@@ -25,6 +25,21 @@ export interface ExampleRequest {
 export interface Change {
   readonly kind: FindingKind;
   readonly message: string;
+  /** The settings that differ. */
+  readonly values?: readonly ValueChange[];
+}
+
+/** A value that may be a secret reads `(hidden)`, and an absent one `unset`. */
+export interface ValueChange {
+  readonly field: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+/** The result of comparing how one request is treated. */
+export interface Comparison {
+  readonly changes: readonly Change[];
+  readonly doubts: readonly Omit<Inconclusive, 'subject'>[];
 }
 
 export interface Finding extends Change {
@@ -43,6 +58,8 @@ export interface Finding extends Change {
 export interface Inconclusive {
   readonly subject: string;
   readonly reason: string;
+  /** The kinds of findings that it may hide. Absent: all. */
+  readonly concerns?: readonly FindingKind[];
 }
 
 export interface Diff {

@@ -1,10 +1,12 @@
-import type { Diff, ExampleRequest, Finding } from './finding.js';
+import { type Diff, type ExampleRequest, type Finding, FINDING_KINDS, type FindingKind } from './finding.js';
 
 export const DIFF_FORMATS = ['text', 'json', 'markdown'] as const;
 export type DiffFormat = (typeof DIFF_FORMATS)[number];
 
 /** Limits the paths that a finding lists; JSON has all of them. */
 const MAX_PATHS = 8;
+/** The same for its changed values. */
+const MAX_VALUES = 12;
 /** Keeps the Markdown within the 65,536 characters of a pull request comment. */
 const MAX_MARKDOWN_LENGTH = 60_000;
 
@@ -19,8 +21,9 @@ function toText(diff: Diff): string {
     ...detailsOf(finding).map(([name, text]) => `  ${name.padEnd(8)} ${text}`),
     '',
   ]);
-  const notes = diff.inconclusive.flatMap(({ subject, reason }) => [
+  const notes = diff.inconclusive.flatMap(({ subject, reason, concerns }) => [
     `INCONCLUSIVE  ${subject}: ${reason}`,
+    `  may hide ${describeConcerns(concerns)}`,
     '',
   ]);
   return [...findings, ...notes, summaryOf(diff)].map((line) => `${printable(line)}\n`).join('');
@@ -28,7 +31,7 @@ function toText(diff: Diff): string {
 
 function toMarkdown(diff: Diff): string {
   const notes = diff.inconclusive.map(
-    ({ subject, reason }) => `* **inconclusive** ${code(subject)}: ${reason}\n`,
+    ({ subject, reason, concerns }) => `* **inconclusive** ${code(subject)}: ${reason}; may hide ${describeConcerns(concerns)}\n`,
   );
   const findings = diff.findings.map((finding) =>
     [
@@ -48,14 +51,21 @@ function detailsOf({
   before,
   after,
   example,
+  values = [],
 }: Finding): readonly (readonly [name: string, text: string])[] {
   const more = paths.length > MAX_PATHS ? ` and ${paths.length - MAX_PATHS} more` : '';
   const rule = before === after ? before : `${before ?? 'none'} → ${after ?? 'none'}`;
   return [
+    ...values.slice(0, MAX_VALUES).map((one) => ['value', `${one.field}: ${one.before} → ${one.after}`] as const),
+    ...(values.length > MAX_VALUES ? [['value', `and ${values.length - MAX_VALUES} more`] as const] : []),
     ...(paths.length > 0 ? [['paths', paths.slice(0, MAX_PATHS).join(', ') + more] as const] : []),
     ...(rule === undefined ? [] : [['rule', rule] as const]),
     ...(example ? [['example', commandOf(example)] as const] : []),
   ];
+}
+
+function describeConcerns(concerns: readonly FindingKind[] = FINDING_KINDS): string {
+  return concerns.length === FINDING_KINDS.length ? 'any change' : concerns.join(', ');
 }
 
 function commandOf({ method, url, headers = {} }: ExampleRequest): string {

@@ -7,7 +7,7 @@
  */
 import { compilePattern } from '../../engine/routing/pattern.js';
 import type { HttpMatch, PathMatch, ValueMatch } from '../../shared/ir/http.js';
-import { memoized } from './canonical.js';
+import { memoized } from './settings.js';
 import { samplesOf } from './regex-samples.js';
 
 /** The most different sets of conditions on one path whose pairs are probed. */
@@ -32,9 +32,24 @@ export function pathProbes(matches: readonly HttpMatch[]): readonly PathProbe[] 
   const other = unusedWord(matches.map(({ path }) => path.value));
   const root: PathMatch = { type: 'prefix', value: '' };
   const probes = [root, ...matches.map(({ path }) => path)].flatMap((path) => probesOf(path, other));
+  probes.push(...overlapProbes(matches));
   const byPath = new Map<string, PathProbe>();
   for (const probe of probes) if (!byPath.has(probe.path)) byPath.set(probe.path, probe);
   return [...byPath.values()];
+}
+
+/** Limits the paths that are tried where a pattern may overlap a prefix. */
+const MAX_OVERLAPS = 5000;
+
+/** A pattern takes precedence over a prefix, so it can take requests away from the prefix's access controls. */
+function overlapProbes(matches: readonly HttpMatch[]): readonly PathProbe[] {
+  const valuesOf = (wanted: PathMatch['type']): readonly string[] => [...new Set(matches.filter(({ path }) => path.type === wanted).map(({ path }) => path.value))];
+  const [patterns, prefixes] = [valuesOf('regex'), valuesOf('prefix')];
+  return patterns.slice(0, MAX_OVERLAPS / Math.max(1, prefixes.length)).flatMap((pattern) =>
+    prefixes.flatMap((prefix) =>
+      samplesOf(pattern).map((sample) => prefix + sample).filter((path) => path.startsWith('/') && patternOf(pattern).test(path)).slice(0, 1).map((path) => ({ path, label: `~${pattern}`, isOpenEnded: false })),
+    ),
+  );
 }
 
 function probesOf({ type, value, isText = false }: PathMatch, other: string): readonly PathProbe[] {

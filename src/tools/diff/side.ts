@@ -1,9 +1,5 @@
-import {
-  compareCandidates,
-  type Candidate,
-  spellingsOf,
-  toCandidate,
-} from '../../engine/routing/candidate.js';
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { type Candidate, compareCandidates, spellingsOf, toCandidate } from '../../engine/routing/candidate.js';
 import { RoutingCompiler, sectionsOf } from '../../engine/routing/routing-compiler.js';
 import type { ListenerTable } from '../../engine/routing/routing-tables.js';
 import type { HttpRoute, HttpRule, VirtualHost } from '../../shared/ir/http.js';
@@ -11,7 +7,7 @@ import type { Listener } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { compareText } from '../../shared/util/collections/collections.js';
 import { Behaviors } from './behavior.js';
-import { memoized } from './canonical.js';
+import { memoized } from './settings.js';
 
 /** One of the two configurations, compiled into the routing tables that the workers use. */
 export class Side {
@@ -23,11 +19,11 @@ export class Side {
   readonly candidatesOf = memoized((host: VirtualHost) => this.#candidatesOf(host));
   readonly #routes: ReadonlyMap<string, HttpRoute>;
 
-  constructor(configuration: ProxyConfiguration) {
+  constructor(configuration: ProxyConfiguration, services: ClusterSnapshot['Service']) {
     const sections = sectionsOf(configuration);
     const tables = new RoutingCompiler((rule: HttpRule) => rule).compile(sections);
     this.#routes = sections.routes;
-    this.behaviors = new Behaviors(configuration);
+    this.behaviors = new Behaviors(configuration, services);
     this.sockets = new Map([...tables.listeners()].map((table) => [socketName(table.listener), table]));
     this.chains = new Map(configuration.certificates.map(({ key, chain }) => [key, chain]));
   }
