@@ -65,7 +65,9 @@ function parseYaml(text: string): { readonly value: unknown } | { readonly probl
       problems: document.errors.map(({ code, message, pos }) => {
         const reason =
           code === 'MULTIPLE_DOCS' ? 'only one YAML document is allowed: remove the line ---' : message;
-        return `line ${String(lines.linePos(pos[0]).line)}: ${reason}`;
+        const { line } = lines.linePos(pos[0]);
+        const hasTab = /^ *\t/.test(text.split('\n')[line - 1] ?? '');
+        return `line ${String(line)}: ${hasTab ? 'indent with spaces, because YAML does not allow a tab here' : reason}`;
       }),
     };
   }

@@ -7,7 +7,10 @@ import {
   parseAllDocuments,
   type Document,
   type Node,
+  visit,
 } from 'yaml';
+
+import { messageOf } from '../../shared/util/errors.js';
 
 /** A document as YAML reads it. */
 export interface ParsedDocument {
@@ -107,9 +110,27 @@ function valueOf(document: Document.Parsed, lines: LineCounter): Pick<ParsedDocu
     const value: unknown = document.toJS();
     return { value, errors: [] };
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    return { value: undefined, errors: [{ line: lines.linePos(document.range[0]).line, message }] };
+    const alias = findUnresolvedAlias(document);
+    const message = alias
+      ? 'a value that starts with * must be quoted, or YAML reads it as an alias'
+      : messageOf(error);
+    return {
+      value: undefined,
+      errors: [{ line: lines.linePos((alias?.range ?? document.range)[0]).line, message }],
+    };
   }
+}
+
+function findUnresolvedAlias(document: Document.Parsed): Node | undefined {
+  const anchors = new Set<string>();
+  let found: Node | undefined;
+  visit(document, {
+    Node: (_key, node) => {
+      if (isAlias(node) && !anchors.has(node.source)) found ??= node;
+      else if (node.anchor !== undefined) anchors.add(node.anchor);
+    },
+  });
+  return found;
 }
 
 /** Returns the offset of the last existing part of the path: the key for a field, or the element for an index. */

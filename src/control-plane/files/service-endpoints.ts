@@ -1,4 +1,5 @@
 import type { Service } from '../apis/core/index.js';
+import { impliedName } from '../apis/ingress/implied-names.js';
 import { parseObject } from '../apis/validate.js';
 import { fieldPath, type FieldProblem } from '../apis/validation/field-problem.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
@@ -17,7 +18,7 @@ export interface ServiceEndpoints {
 interface AnnotatedEndpoint {
   /** The name of a port of the Service. If absent, the endpoint applies to all ports. */
   readonly portName?: string;
-  readonly version: 4 | 6;
+  readonly addressType: 'IPv4' | 'IPv6' | 'FQDN';
   readonly address: string;
   readonly port: number;
 }
@@ -45,18 +46,26 @@ export function serviceEndpoints(service: Service): ServiceEndpoints {
   };
 }
 
-/**
- * Host names other than `localhost` are not resolved, because a changed DNS response would have to change the slice.
- */
+/** The engine resolves a hostname when it connects, and follows its DNS changes. */
 function parseEndpoint(item: string, { spec }: Service): AnnotatedEndpoint | undefined {
   const [, portName, bracketed, plain = '', port] =
     /^(?:([a-z0-9-]+)=)?(?:\[([^\]]+)\]|([^[\]:]+)):(\d{1,5})$/.exec(item) ?? [];
   const address = bracketed ?? (plain === 'localhost' ? '127.0.0.1' : plain);
-  const ip = parseIp(address);
+  const addressType = addressTypeOf(address);
   const number = Number(port);
-  if (!ip || !(number >= 1 && number <= 65535)) return undefined;
+  if (!addressType || !(number >= 1 && number <= 65535)) return undefined;
   if (portName !== undefined && !spec.ports.some(({ name }) => name === portName)) return undefined;
-  return { ...(portName !== undefined && { portName }), version: ip.version, address, port: number };
+  return { ...(portName !== undefined && { portName }), addressType, address, port: number };
+}
+
+function addressTypeOf(address: string): AnnotatedEndpoint['addressType'] | undefined {
+  const ip = parseIp(address);
+  if (ip) return ip.version === 4 ? 'IPv4' : 'IPv6';
+  const labels = address.split('.');
+  // A last label of digits is a mistyped IP address. Compose allows underscores in the names of services.
+  return labels.every((label) => /^\w[\w-]{0,62}$/.test(label)) && !/^\d+$/.test(labels.at(-1) ?? '')
+    ? 'FQDN'
+    : undefined;
 }
 
 function problemOf(item: string, { spec }: Service): FieldProblem {
@@ -65,7 +74,7 @@ function problemOf(item: string, { spec }: Service): FieldProblem {
     names.length > 0 ? ` (or "name=IP:port" with a port of the Service: ${names.join(', ')})` : '';
   return {
     path: fieldPath('metadata.annotations', ENDPOINT_ANNOTATION),
-    message: `must be "IP:port" or "localhost:port", several separated by commas${named}, not ${JSON.stringify(item)}`,
+    message: `must be "IP:port" or "hostname:port", several separated by commas${named}, not ${JSON.stringify(item)}`,
   };
 }
 
@@ -73,7 +82,7 @@ function problemOf(item: string, { spec }: Service): FieldProblem {
 function toSlices(service: Service, endpoints: readonly AnnotatedEndpoint[]): readonly ReadObject[] {
   const groups = groupBy(
     endpoints,
-    ({ portName = '', version, port }) => `${portName}/${String(version)}/${String(port)}`,
+    ({ portName = '', addressType, port }) => `${portName}/${addressType}/${String(port)}`,
   );
   return [...groups.values()].flatMap((group, index) => toSlice(service, group, index));
 }
@@ -92,7 +101,7 @@ function toSlice(
       namespace: metadata.namespace,
       labels: { 'kubernetes.io/service-name': metadata.name },
     },
-    addressType: first.version === 4 ? 'IPv4' : 'IPv6',
+    addressType: first.addressType,
     endpoints: group.map(({ address }) => ({ addresses: [address] })),
     ports: ports.map(({ name, protocol, appProtocol }) => ({
       name,
@@ -102,6 +111,9 @@ function toSlice(
     })),
   });
   if ('problems' in parsed) return [];
-  const { namespace, name } = parsed.object.metadata;
-  return [{ key: objectKey('EndpointSlice', namespace, name), object: parsed.object, lineOf: () => 1 }];
+  const { namespace, name: plain } = parsed.object.metadata;
+  // Translation accepts hostnames only in a slice with a name that no user can give.
+  const name = first.addressType === 'FQDN' ? impliedName(plain) : plain;
+  const object = { ...parsed.object, metadata: { ...parsed.object.metadata, name } };
+  return [{ key: objectKey('EndpointSlice', namespace, name), object, lineOf: () => 1 }];
 }

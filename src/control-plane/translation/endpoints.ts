@@ -1,9 +1,10 @@
-import type { EndpointSlice, Endpoint } from '../apis/core/endpoint-slice.js';
-import type { Service } from '../apis/core/service.js';
-import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { compareText } from '../../shared/util/collections/collections.js';
-import { type Locality, distancesOf } from './locality.js';
+import type { Endpoint, EndpointSlice } from '../apis/core/endpoint-slice.js';
+import type { Service } from '../apis/core/service.js';
+import { isImplied } from '../apis/ingress/implied-names.js';
+import type { BackendTarget } from '../graph/references/resolved-backend.js';
+import { distancesOf, type Locality } from './locality.js';
 
 /** A dual-stack Service lists every pod once in each family; counting both would weigh it twice. */
 type Family = 'IPv4' | 'IPv6';
@@ -50,8 +51,10 @@ export function selectEndpoints(
 }
 
 function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly RankedEndpoint[] {
-  const { addressType, endpoints, ports } = slice;
-  // FQDN slices are ignored, because a name could resolve to an address that bypasses every policy.
+  const { endpoints, ports } = slice;
+  // FQDN slices are ignored, because a name could resolve to an address that bypasses every policy. The exception
+  // is the endpoint annotation of the standalone mode, whose files belong to the operator.
+  const addressType = slice.addressType === 'FQDN' && isImplied(slice.metadata) ? 'IPv4' : slice.addressType;
   if (addressType !== 'IPv4' && addressType !== 'IPv6') return [];
   // The port's name ties slice and Service together, its number may differ from pod to pod.
   const port = ports.find(({ name, protocol }) => name === target.portName && protocol === target.transport);

@@ -6,14 +6,25 @@ import type { FieldProblem } from '../../control-plane/apis/validation/field-pro
 import { section, value } from '../../shared/formats/options/fields.js';
 import { oneOf as readOneOf } from '../../shared/formats/options/readers.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import { configSection, defineControl, type PolicyContext, type References, resolvedField, settingsOf } from '../control-definition.js';
+import {
+  configSection,
+  defineControl,
+  type PolicyContext,
+  type References,
+  resolvedField,
+  settingsOf,
+} from '../control-definition.js';
 import type { IpAcl } from '../ip-acl/config.js';
 import { allowsMore, ipAcl, toIpAcl } from '../ip-acl/definition.js';
 import { nginxSnippets } from '../nginx/definition.js';
 import { texts } from '../schema-parts.js';
 import { serviceKeys, serviceMethod, serviceSchema } from './auth-request/definition.js';
 import { basicKeys, basicMethod, basicSchema } from './basic/definition.js';
-import { clientCertificateKeys, clientCertificateMethod, clientCertificateSchema } from './client-certificate/definition.js';
+import {
+  clientCertificateKeys,
+  clientCertificateMethod,
+  clientCertificateSchema,
+} from './client-certificate/definition.js';
 import type { Authentication, Identification } from './config.js';
 import { digestMethod, digestSchema } from './digest/definition.js';
 import { jwtKeys, jwtMethod, jwtSchema } from './jwt/definition.js';

@@ -20,7 +20,18 @@ const policySchema = Type.Optional(
 /** Denies requests by their headers. */
 export const headerAcl = defineControl({
   stage: 'access',
-  types: { 'header-acl': { title: 'header ACL', protects: () => true, weakens: (before, after) => before.deny.some(({ name, patterns }) => patterns.some((pattern) => !after.deny.some((other) => other.name === name && other.patterns.includes(pattern)))) } },
+  types: {
+    'header-acl': {
+      title: 'header ACL',
+      protects: () => true,
+      weakens: (before, after) =>
+        before.deny.some(({ name, patterns }) =>
+          patterns.some(
+            (pattern) => !after.deny.some((other) => other.name === name && other.patterns.includes(pattern)),
+          ),
+        ),
+    },
+  },
   policy: policyField({
     field: 'denyHeaders',
     schema: policySchema,

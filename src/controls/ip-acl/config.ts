@@ -37,7 +37,10 @@ const DENY_FIRST: Precedence = (_inner, outer) => outer !== DENY;
 export function addressFilterOf(acl: IpAcl): (address: string) => boolean {
   // Where a network is in both lists, the later row decides.
   const table = new NetworkTable(
-    [...acl.allow.map((network) => ({ network, verdict: ALLOW })), ...acl.deny.map((network) => ({ network, verdict: DENY }))],
+    [
+      ...acl.allow.map((network) => ({ network, verdict: ALLOW })),
+      ...acl.deny.map((network) => ({ network, verdict: DENY })),
+    ],
     acl.match === 'longest' ? LONGEST : DENY_FIRST,
   );
   const isAllowedByDefault = acl.default === 'allow';

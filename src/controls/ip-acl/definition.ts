@@ -4,8 +4,20 @@ import { type Described, objectName, oneOf } from '../../control-plane/apis/sche
 import { formatIp, parseIpRange } from '../../shared/formats/network/ip-range.js';
 import { parseNetworkList } from '../../shared/formats/network/network-list.js';
 import { list, section, value } from '../../shared/formats/options/fields.js';
-import { integerWithin, oneOf as readOneOf, readAddressRange, readName } from '../../shared/formats/options/readers.js';
-import { type ConfigContext, configSection, defineControl, type References, resolvedField, Unresolved } from '../control-definition.js';
+import {
+  integerWithin,
+  oneOf as readOneOf,
+  readAddressRange,
+  readName,
+} from '../../shared/formats/options/readers.js';
+import {
+  type ConfigContext,
+  configSection,
+  defineControl,
+  type References,
+  resolvedField,
+  Unresolved,
+} from '../control-definition.js';
 import { badNetworks, networks } from '../schema-parts.js';
 import { addressFilterOf, type IpAcl } from './config.js';
 
@@ -199,7 +211,10 @@ function resolveIpAcl(
 /** The verdict changes only at the ends of networks, so it is enough to test the addresses around them. */
 export function allowsMore(before: IpAcl, after: IpAcl): boolean | undefined {
   if (before.source !== after.source) return undefined;
-  const networksOfBoth = [before, after].flatMap(({ allow, deny }) => [...allow, ...deny]).concat('0.0.0.0/0', '::/0').flatMap((network) => parseIpRange(network) ?? []);
+  const networksOfBoth = [before, after]
+    .flatMap(({ allow, deny }) => [...allow, ...deny])
+    .concat('0.0.0.0/0', '::/0')
+    .flatMap((network) => parseIpRange(network) ?? []);
   const [wasAllowed, isAllowed] = [addressFilterOf(before), addressFilterOf(after)];
   return networksOfBoth.some(({ version, first, last }) =>
     [first - 1n, first, last, last + 1n]

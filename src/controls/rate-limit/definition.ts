@@ -154,9 +154,15 @@ const rateLimiterSection = section(
 /** Limits the request rate and the number of concurrent requests. */
 export const rateLimit = defineControl({
   stage: 'access',
-  types: { 'rate-limit': { title: 'rate limit', protects: () => true,
- // Another rate changes how much a client may send, not who may send.
- weakens: (before, after) => (after.exceptAddresses ?? []).some((network) => before.exceptAddresses?.includes(network) !== true) } },
+  types: {
+    'rate-limit': {
+      title: 'rate limit',
+      protects: () => true,
+      // Another rate changes how much a client may send, not who may send.
+      weakens: (before, after) =>
+        (after.exceptAddresses ?? []).some((network) => before.exceptAddresses?.includes(network) !== true),
+    },
+  },
   policy: policyField({
     field: 'rateLimits',
     schema: policySchema,

@@ -35,3 +35,29 @@ export function toPort(text: string): number {
     throw new InvalidArgumentError('must be a port from 1 to 65535');
   return port;
 }
+
+/** The arguments of a typical use, by command. */
+const EXAMPLES: Readonly<Record<string, string>> = {
+  advise: 'shop/web --for 5m',
+  cache: 'https://shop.example.com/products',
+  'demo-origin': '--port 3000',
+  diff: 'old/ new/ --fail-on unprotected,unreachable',
+  explain: 'POST https://shop.example.com/cart',
+  migrate: '--report ingresses.yaml',
+  proxy: '--to http://localhost:3000 --cache',
+  purge: '--prefix https://shop.example.com/static/',
+  run: '--source ./objects',
+  status: '--short --fail-on-problems',
+  tail: '--host shop.example.com --status 5xx',
+  translate: './objects -o json',
+  validate: '--strict ./objects',
+};
+
+/** Ends the help of each command with an example. */
+export function withExamples(program: Command): Command {
+  for (const command of program.commands) {
+    const example = [program.name(), command.name(), EXAMPLES[command.name()] ?? []].flat().join(' ');
+    command.addHelpText('after', `\nExample:\n  ${example}`);
+  }
+  return program;
+}

@@ -60,7 +60,10 @@ export function diffClusters(
         : cluster,
     );
   const [old, changed] = [translate(before), translate(withAges(after, before, new Date().toISOString()))];
-  const diff = diffTranslations({ ...old, services: before.Service }, { ...changed, services: after.Service });
+  const diff = diffTranslations(
+    { ...old, services: before.Service },
+    { ...changed, services: after.Service },
+  );
   const isNothingServed = old.configuration.listeners.length + changed.configuration.listeners.length === 0;
   const notes = [...(options.notes ?? []), ...(isNothingServed ? [NOTHING_SERVED] : [])];
   const reported = { ...diff, inconclusive: [...notes, ...diff.inconclusive] };
@@ -90,6 +93,9 @@ export function readObjects(
 
 /** An inconclusive comparison counts as every kind of finding that it may hide. */
 function fails({ findings, inconclusive }: Diff, failOn: readonly string[]): boolean {
-  const found = [...findings.map(({ kind }) => kind), ...inconclusive.flatMap(({ concerns = FINDING_KINDS }) => ['inconclusive', ...concerns])];
+  const found = [
+    ...findings.map(({ kind }) => kind),
+    ...inconclusive.flatMap(({ concerns = FINDING_KINDS }) => ['inconclusive', ...concerns]),
+  ];
   return found.some((kind) => failOn.includes(kind) || failOn.includes('any'));
 }

@@ -1,12 +1,13 @@
 /** The commands that query a running gateway. Both programs offer them, and differ in how they reach it. */
 import { type Command, Option } from 'commander';
 
+import { OperatorError } from '../../shared/util/errors.js';
 import { adviseCommand, type AdviseOptions } from './advise-command.js';
 import { cacheCommand, type CacheOptions } from './cache-command.js';
 import { collect } from './command-line.js';
 import { explainCommand, type ExplainOptions } from './explain-command.js';
 import type { ManagementAccess } from './query-management.js';
-import { statusCommand, type StatusOptions } from './status-command.js';
+import { countBad, statusCommand, type StatusOptions } from './status-command.js';
 import { tailCommand, type TailOptions } from './tail-command.js';
 
 export interface GatewayLocator<Flags> {
@@ -30,13 +31,17 @@ export function addQueryCommands<Flags>(program: Command, { options, connect }: 
     .option('-A, --all-namespaces', 'objects of all namespaces', false)
     .option('-n, --namespace <namespace>', 'only objects of this namespace')
     .option('-o, --output <format>', 'wide, yaml or json')
+    .option('--short', 'list only the problems, and count the healthy objects')
+    .option('--fail-on-problems', 'exit 1 if anything is BAD')
     .action((kind: string | undefined, flags: Flags & StatusOptions) =>
-      print(flags, (access) => statusCommand(kind, { ...flags, ...access })),
+      connect(flags, (access) => printStatus(kind, { ...flags, ...access })),
     );
   command('explain', 'show the listener, route, rule, policies and backends that a request would reach')
     .argument('<words...>', '[METHOD] URL')
     .option('-H, --header <name:value>', 'a request header; can be repeated', collect, [])
-    .option('-o, --output <format>', 'print all fields as yaml or json, instead of a summary', 'yaml')
+    .addOption(
+      new Option('-o, --output <format>', 'print all fields as yaml or json').default('yaml', 'a summary'),
+    )
     .action((words: string[], flags: Flags & ExplainOptions, self: Command) => {
       const output = self.getOptionValueSource('output') === 'default' ? undefined : flags.output;
       return print(flags, (access) => explainCommand(words, { ...flags, ...access, output }));
@@ -87,6 +92,12 @@ export function purgeDefinition(program: Command): Command {
     .option('--everything', 'all cached responses')
     .option('--soft', 'mark as stale instead: responses are revalidated, and can still be served on errors')
     .option('-n, --namespace <namespace>', 'only responses of routes in this namespace');
+}
+
+async function printStatus(kind: string | undefined, options: StatusOptions): Promise<void> {
+  process.stdout.write(await statusCommand(kind, options));
+  const bad = options.failOnProblems === true ? await countBad(kind, options) : 0;
+  if (bad > 0) throw new OperatorError('ERR_CONFIG_INVALID', `${bad} BAD`);
 }
 
 function terminal(): Parameters<typeof tailCommand>[1] {

@@ -2,9 +2,12 @@
  * The command line: it takes arguments and the environment, and produces text and an exit status. This file
  * only declares the commands. Each is implemented in its own file.
  */
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 
-import { Command, InvalidArgumentError, type Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 
 import { integerWithin, type Reader } from '../../shared/formats/options/readers.js';
 import { MAX_WORKERS, readTransport } from '../../options/sections/engine.js';
@@ -13,13 +16,15 @@ import { STANDARD_INPUT } from '../../control-plane/files/read-files.js';
 import { mappedStack } from '../../shared/telemetry/mapped-stack.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { isOutputLost } from '../../shared/util/process/output-lost.js';
+import { nearest } from '../../shared/util/text/nearest.js';
 import { productVersion } from '../../shared/util/version.js';
-import { fromEnvironment, runCommandLine, toPort } from './command-line.js';
+import { fromEnvironment, runCommandLine, toPort, withExamples } from './command-line.js';
 import { EXIT } from './exit-codes.js';
 import { addQueryCommands, purgeDefinition } from './operator-commands.js';
 import { readToken } from './query-management.js';
 import { demoOriginCommand, type DemoOriginFlags } from './demo-origin-command.js';
 import { migrateCommand, type MigrateOptions } from './migrate-command.js';
+import { proxyCommand, type ProxyFlags } from './proxy-command.js';
 import { purgeCommand, type PurgeOptions } from './purge-command.js';
 import { runCommand, type RunFlags } from './run-command.js';
 import { translateCommand, type TranslateOptions } from './translate-command.js';
@@ -33,21 +38,52 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   const program = createProgram((code) => {
     exitCode = code;
   });
-  return (await runCommandLine(program, argv)) || exitCode;
+  const problem =
+    argv.length === 0 && !hasInput() ? program.helpInformation() : findMistypedCommand(program, argv);
+  if (problem === undefined) return (await runCommandLine(program, argv)) || exitCode;
+  process.stderr.write(problem);
+  return EXIT.usage;
+}
+
+/** Whether `run`, the default command, has a cluster or a directory to serve without any flag. */
+function hasInput(): boolean {
+  const variables = [
+    'KUBECONFIG',
+    'KUBERNETES_SERVICE_HOST',
+    'TRICKSTER_KUBECONFIG',
+    'TRICKSTER_SOURCE',
+    'TRICKSTER_CONFIG',
+  ];
+  const files = [join(homedir(), '.kube/config'), '/var/run/secrets/kubernetes.io/serviceaccount/token'];
+  return variables.some((name) => (process.env[name] ?? '') !== '') || files.some((file) => existsSync(file));
+}
+
+/** The default command takes no argument, so a first word that is no command is a mistake. */
+function findMistypedCommand(program: Command, [word = '-']: readonly string[]): string | undefined {
+  const names = ['help', ...program.commands.map((command) => command.name())];
+  if (word.startsWith('-') || names.includes(word)) return undefined;
+  const meant = nearest(word, names);
+  return `error: unknown command '${word}'\n${meant === undefined ? 'See trickster-gateway --help.' : `Did you mean ${meant}?`}\n`;
+}
+
+function versionText(): string {
+  return `trickster-gateway ${productVersion()} (Node ${process.version}, OpenSSL ${process.versions.openssl})`;
 }
 
 export function createProgram(exit: Exit): Command {
   const program = new Command('trickster-gateway')
     .description('A Kubernetes Gateway API and Ingress controller with a built-in caching proxy')
+    .version(versionText(), '--version', 'print the version')
     .exitOverride()
     .showHelpAfterError();
   addRun(program, exit);
+  addProxy(program, exit);
   addOffline(program, exit);
   addDiff(program, exit);
   addMigrate(program, exit);
   addOperatorCommands(program);
   addDemoOrigin(program);
-  return program;
+  return withExamples(program);
 }
 
 type Exit = (code: number) => void;
@@ -85,6 +121,36 @@ function addRun(program: Command, exit: Exit): void {
     )
     .action(async (flags: RunFlags) => {
       exit(await runCommand(flags));
+    });
+}
+
+function addProxy(program: Command, exit: Exit): void {
+  program
+    .command('proxy')
+    .description('serve one backend, without any file')
+    .requiredOption('--to <url>', 'the backend, such as http://localhost:3000')
+    .option('--port <port>', 'port to listen on, at all addresses (default: 8080, or 8443 with TLS)', toPort)
+    .option('--hostname <name>', 'serve only this hostname')
+    .option('--tls-cert <file>', 'serve HTTPS with this PEM certificate chain; reloaded when it changes')
+    .option('--tls-key <file>', 'the private key of --tls-cert')
+    .option('--cache', 'cache responses as their Cache-Control allows')
+    .option('--cache-dir <dir>', 'also keep the cache on disk; implies --cache')
+    .addOption(
+      new Option('--provider <name>', 'cache the time series of this database; implies --cache').choices([
+        'prometheus',
+        'influxdb',
+        'clickhouse',
+        'graphite',
+      ]),
+    )
+    .addOption(
+      new Option('--print [for]', 'print the manifests instead of serving them')
+        .choices(['standalone', 'cluster'])
+        .preset('standalone'),
+    )
+    .addOption(config())
+    .action(async (flags: ProxyFlags) => {
+      exit(await proxyCommand(flags));
     });
 }
 
@@ -217,9 +283,7 @@ function addOperatorCommands(program: Command): void {
     .command('version')
     .description('print the version')
     .action(() => {
-      process.stdout.write(
-        `trickster-gateway ${productVersion()} (Node ${process.version}, OpenSSL ${process.versions.openssl})\n`,
-      );
+      process.stdout.write(`${versionText()}\n`);
     });
 }
 

@@ -57,6 +57,8 @@ export function purgeRequestOf(urls: readonly string[], flags: PurgeFlags): Purg
     soft,
     ...(namespace !== undefined && { namespace }),
   };
+  for (const url of urls.filter((one) => one.endsWith('*')))
+    process.stderr.write(`warning: * is not a wildcard in ${url}; use --prefix ${url.slice(0, -1)}\n`);
   const problems = purgeProblems(request);
   if (problems.length > 0) throw new OperatorError('ERR_USAGE', problems.join('\n'));
   return request;

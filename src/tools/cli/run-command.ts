@@ -10,7 +10,7 @@ import type { PassOutcome } from '../../control-plane/aggregation/control-pass.j
 import { OperatorError } from '../../shared/util/errors.js';
 import { compactHeap } from '../../shared/util/process/heap.js';
 import { productVersion } from '../../shared/util/version.js';
-import { EXIT } from './exit-codes.js';
+import { EXIT, exitCodeOf } from './exit-codes.js';
 import { listenToSignals } from './signals.js';
 import { welcome } from './welcome.js';
 
@@ -26,9 +26,12 @@ export interface RunFlags {
   readonly logLevel?: string;
 }
 
+/** How long the cleanup after a failed start may take. */
+const FAILED_START_MS = 5000;
+
 /** `trickster-gateway run`: serves until it gets a stop signal. Resolves with the exit status. */
-export async function runCommand(flags: RunFlags): Promise<number> {
-  const file = new OptionsFile(flags.config, valuesOf(flags));
+export async function runCommand(flags: RunFlags, values: OptionValues = {}): Promise<number> {
+  const file = new OptionsFile(flags.config, { ...valuesOf(flags), ...values });
   const { options } = file;
   const input = inputOf(flags, options);
   const signals = listenToSignals();
@@ -41,7 +44,14 @@ export async function runCommand(flags: RunFlags): Promise<number> {
       setImmediate(compactHeap);
     }),
   );
-  await gateway.start();
+  try {
+    await gateway.start();
+  } catch (error) {
+    // Threads and ports that are already open would keep the process alive.
+    setTimeout(() => process.exit(exitCodeOf(error)), FAILED_START_MS).unref();
+    await gateway.stop(AbortSignal.abort()).catch(() => undefined);
+    throw error;
+  }
   const trimming = trimAllocator();
   await signals.stop;
   trimming.unsubscribe();

@@ -13,6 +13,8 @@ export interface StatusOptions extends ManagementAccess {
   readonly namespace?: string;
   readonly allNamespaces?: boolean;
   readonly output?: string;
+  readonly short?: boolean;
+  readonly failOnProblems?: boolean;
 }
 
 /** A line with its verdict, and indented lines below it. */
@@ -27,13 +29,45 @@ const RANKS = { BAD: 0, WARN: 1, ok: 2 };
 /** `trickster-gateway status`: every object and every known problem, problems first. */
 export async function statusCommand(name: string | undefined, options: StatusOptions): Promise<string> {
   const { output } = options;
-  const kind = name === undefined ? undefined : kindNamed(name);
-  const all = await queryManagement<readonly ShownStatus[]>(options, '/trickster/status');
-  const statuses = all.filter(({ object }) => isSelected(objectId(object), kind, options));
+  const statuses = await readStatuses(name, options);
   if (output === 'json') return `${JSON.stringify(statuses, undefined, 2)}\n`;
   if (output === 'yaml') return stringify(statuses);
   if (output !== undefined && output !== 'wide')
     throw new OperatorError('ERR_USAGE', `--output: ${output} is not supported. Use wide, yaml or json.`);
+  const { entries, undescribed } = await readEntries(name, statuses, options);
+  if (entries.length === 0) return 'No objects found.\n';
+  const listed = entries.filter(({ verdict }) => options.short !== true || verdict !== 'ok');
+  const counts = Object.keys(RANKS).map(
+    (verdict) => `${entries.filter((one) => one.verdict === verdict).length} ${verdict}`,
+  );
+  return [
+    ...listed.sort((a, b) => RANKS[a.verdict] - RANKS[b.verdict]).map(textOf),
+    undescribed > 0 ? `${undescribed} more problems are not described.\n` : '',
+    options.short === true ? `${counts.join(', ')}\n` : '',
+  ].join('');
+}
+
+/** The number of entries that `status` marks as BAD. */
+export async function countBad(name: string | undefined, options: StatusOptions): Promise<number> {
+  const { entries } = await readEntries(name, await readStatuses(name, options), options);
+  return entries.filter(({ verdict }) => verdict === 'BAD').length;
+}
+
+async function readStatuses(
+  name: string | undefined,
+  options: StatusOptions,
+): Promise<readonly ShownStatus[]> {
+  const kind = name === undefined ? undefined : kindNamed(name);
+  const all = await queryManagement<readonly ShownStatus[]>(options, '/trickster/status');
+  return all.filter(({ object }) => isSelected(objectId(object), kind, options));
+}
+
+async function readEntries(
+  name: string | undefined,
+  statuses: readonly ShownStatus[],
+  options: StatusOptions,
+): Promise<{ readonly entries: readonly Entry[]; readonly undescribed: number }> {
+  const kind = name === undefined ? undefined : kindNamed(name);
   const { problems, problemCount } = await readProblems(options);
   const shown = new Set(statuses.map(({ object }) => objectId(object)));
   const bySubject = Map.groupBy(problems, ({ subject }) => subject);
@@ -54,20 +88,11 @@ export async function statusCommand(name: string | undefined, options: StatusOpt
       const id = objectId(status.object);
       const backends = (byRoute.get(id) ?? []).map(({ problem }) => problem);
       return statusRows(status).map((row) =>
-        entryOf(row, bySubject.get(id) ?? [], backends, output === 'wide'),
+        entryOf(row, bySubject.get(id) ?? [], backends, options.output === 'wide'),
       );
     }),
   ];
-  const omitted =
-    problemCount > problems.length
-      ? `${problemCount - problems.length} more problems are not described.\n`
-      : '';
-  return entries.length === 0
-    ? 'No objects found.\n'
-    : entries
-        .sort((a, b) => RANKS[a.verdict] - RANKS[b.verdict])
-        .map(textOf)
-        .join('') + omitted;
+  return { entries, undescribed: problemCount - problems.length };
 }
 
 /** Pods of an earlier release, which are there during an upgrade, have no overview and report conditions only. */

@@ -21,7 +21,7 @@ export interface TailOutput {
 /** `trickster-gateway tail`: prints finished requests until the reader leaves. Rejects if the gateway ends the stream. */
 export async function tailCommand(options: TailOptions, { print, warn }: TailOutput): Promise<void> {
   const { host = '', route = '', status = '', output } = options;
-  const path = `/trickster/tail?${new URLSearchParams({ host, route, status }).toString()}`;
+  const path = `/trickster/tail?${new URLSearchParams({ host, route: withNamespace(route), status }).toString()}`;
   const { body } = await requestManagement(options, path, {}).catch((error: unknown) => {
     throw error instanceof ManagementRefusal && error.status === 400
       ? new OperatorError('ERR_USAGE', error.reason)
@@ -81,4 +81,8 @@ function describeEntry(entry: TailEntry & { readonly replica: string }): string 
       ...fields.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)),
     ].join(' '),
   );
+}
+
+function withNamespace(route: string): string {
+  return route === '' || route.includes('/') ? route : `default/${route}`;
 }

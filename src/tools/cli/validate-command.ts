@@ -13,6 +13,7 @@ import { formatProblem, sortProblems, type FileProblem } from '../../control-pla
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import { authenticatorWarnings } from './authenticator-warnings.js';
+import { likelyMistakes } from './likely-mistakes.js';
 import { EXIT } from './exit-codes.js';
 import { servingControllers } from './ingress-faults.js';
 import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
@@ -55,6 +56,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...authenticatorWarnings(loaded, options.config),
     ...externalAuthWarnings(state),
     ...inertPolicies(state),
+    ...likelyMistakes(state),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),
     ...ofStatuses,

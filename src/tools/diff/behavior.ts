@@ -44,7 +44,14 @@ export function guardOf(name: string, settings: Settings): Guard {
 }
 
 /** Equal for equal behavior. */
-export function digestOfBehavior({ target, guards, caching, destinations, groups, unexplained }: Behavior): string {
+export function digestOfBehavior({
+  target,
+  guards,
+  caching,
+  destinations,
+  groups,
+  unexplained,
+}: Behavior): string {
   const named = [...destinations, ...Object.entries(groups)].filter(([, settings]) => settings.size > 0);
   const parts = [...guards.map(({ digest }) => digest), ...named.map(([name, one]) => name + digestOf(one))];
   return [target, digestOf(caching), digestOf(unexplained), ...parts.sort()].join();
@@ -64,12 +71,25 @@ export class Behaviors {
   readonly #control: (key: string) => DescribedControl;
   readonly #policy: (key: string | undefined) => { readonly handler?: string };
 
-  constructor({ upstreams, accessControls, policies, certificates }: ProxyConfiguration, services: ClusterSnapshot['Service']) {
-    const [upstreamOf, controlOf, policyOf, certificateOf] = [byKey(upstreams), byKey(accessControls), byKey(policies), byKey(certificates)];
+  constructor(
+    { upstreams, accessControls, policies, certificates }: ProxyConfiguration,
+    services: ClusterSnapshot['Service'],
+  ) {
+    const [upstreamOf, controlOf, policyOf, certificateOf] = [
+      byKey(upstreams),
+      byKey(accessControls),
+      byKey(policies),
+      byKey(certificates),
+    ];
     this.#upstream = memoized((key) => {
       const upstream = upstreamOf.get(key);
       const clientCertificate = certificateOf.get(upstream?.tls?.clientCertificate ?? '')?.chain;
-      return { ...upstream, key: undefined, endpoints: undefined, tls: upstream?.tls && { ...upstream.tls, clientCertificate } };
+      return {
+        ...upstream,
+        key: undefined,
+        endpoints: undefined,
+        tls: upstream?.tls && { ...upstream.tls, clientCertificate },
+      };
     });
     this.#destination = memoized((key) => {
       const [, id = '', port] = /^Service\/([^/]+\/[^/]+)\/(\d+)/.exec(key) ?? [];
@@ -77,9 +97,13 @@ export class Behaviors {
       return {
         endpoints: upstreamOf.get(key)?.endpoints.map(({ address, port: own }) => `${address}:${own}`),
         // A cluster derives the endpoints from these, so they differ only after the change is applied.
-        selector: Object.entries(spec?.selector ?? {}).map((pair) => pair.join('=')).sort(),
+        selector: Object.entries(spec?.selector ?? {})
+          .map((pair) => pair.join('='))
+          .sort(),
         externalName: spec?.externalName,
-        targetPort: spec?.ports.filter((one) => String(one.port) === port).map((one) => one.targetPort ?? one.port),
+        targetPort: spec?.ports
+          .filter((one) => String(one.port) === port)
+          .map((one) => one.targetPort ?? one.port),
       };
     });
     this.#control = memoized((key) => {
@@ -113,8 +137,11 @@ export class Behaviors {
     if (typeof value !== 'string') return value;
     // The upstream of a URL is named after its control, which also has the address.
     if (field === 'upstream' && !/^[A-Z]/.test(value)) return undefined;
-    if (field === 'upstream') return { backend: backendName(value), ...this.#upstream(value), ...this.#destination(value) };
-    return field === 'reason' || field === 'scope' || (field === 'key' && value.includes('/')) ? undefined : value;
+    if (field === 'upstream')
+      return { backend: backendName(value), ...this.#upstream(value), ...this.#destination(value) };
+    return field === 'reason' || field === 'scope' || (field === 'key' && value.includes('/'))
+      ? undefined
+      : value;
   };
 
   #settings(value: object): Settings {
@@ -126,11 +153,23 @@ export class Behaviors {
   }
 
   #describe(rule: HttpRule): Behavior {
-    const { accessControls = [], filters, timeouts, retry, compression, sessionPersistence, balancingKey, isUnlogged, trustLevels = {}, ...rest } = rule;
+    const {
+      accessControls = [],
+      filters,
+      timeouts,
+      retry,
+      compression,
+      sessionPersistence,
+      balancingKey,
+      isUnlogged,
+      trustLevels = {},
+      ...rest
+    } = rule;
     const controls = accessControls.map(this.#control);
     const own = ownResponseOf(rule, controls);
     const backends = own ? [] : rule.backends.filter(({ weight }) => weight > 0);
-    const policyOf = ({ policy = rule.policy }: WeightedBackend): { readonly handler?: string } => this.#policy(policy);
+    const policyOf = ({ policy = rule.policy }: WeightedBackend): { readonly handler?: string } =>
+      this.#policy(policy);
     const others = controls.filter(({ protects }) => !protects);
     return {
       ...(own ?? targetOf(backends)),
@@ -141,13 +180,21 @@ export class Behaviors {
       ],
       isCached: backends.some((backend) => policyOf(backend).handler === 'proxycache'),
       caching: this.#perBackend(own ? [{ weight: 1, upstream: '', filters: [] }] : backends, policyOf),
-      destinations: new Map(backends.flatMap(({ upstream }) => upstream === undefined ? [] : [[backendName(upstream), settingsOf(this.#destination(upstream))] as const])),
+      destinations: new Map(
+        backends.flatMap(({ upstream }) =>
+          upstream === undefined
+            ? []
+            : [[backendName(upstream), settingsOf(this.#destination(upstream))] as const],
+        ),
+      ),
       groups: {
         filters: new Map([
           ...this.#settings({ filters: filters.flatMap(withoutPathAndGuard) }),
-          ...this.#perBackend(backends, (backend) => ({ backendFilters: backend.filters.flatMap(withoutPathAndGuard) })),
+          ...this.#perBackend(backends, (backend) => ({
+            backendFilters: backend.filters.flatMap(withoutPathAndGuard),
+          })),
         ]),
-        'traffic policy': new Map(others.flatMap(({ name, settings }, index) => [...settings].map(([path, one]) => [`${name}${index > 0 ? ` ${index + 1}` : ''}: ${path}`, one] as const))),
+        'traffic policy': mergedSettings(others),
         timeouts: this.#settings(timeouts),
         retries: this.#settings({ ...retry }),
         compression: this.#settings({ ...compression }),
@@ -167,25 +214,52 @@ export class Behaviors {
   /** A filter on a backendRef protects all requests of the rule only if every backend has it. */
   #backendGuards(backends: readonly WeightedBackend[]): readonly Guard[] {
     const served = backends.filter(({ upstream }) => upstream !== undefined);
-    const lists = served.map(({ filters }) => filters.filter(isAuthorization).map((filter) => this.#authorization(filter)));
-    if (new Set(lists.map((guards) => guards.map(({ digest }) => digest).join())).size <= 1) return lists[0] ?? [];
+    const lists = served.map(({ filters }) =>
+      filters.filter(isAuthorization).map((filter) => this.#authorization(filter)),
+    );
+    if (new Set(lists.map((guards) => guards.map(({ digest }) => digest).join())).size <= 1)
+      return lists[0] ?? [];
     return served.flatMap(({ upstream = '', filters }) =>
-      filters.filter(isAuthorization).map((filter) => this.#authorization({ ...filter, backend: backendName(upstream), share: shareOf(served, upstream, filters) })),
+      filters.filter(isAuthorization).map((filter) =>
+        this.#authorization({
+          ...filter,
+          backend: backendName(upstream),
+          share: shareOf(served, upstream, filters),
+        }),
+      ),
     );
   }
 
-  #perBackend(backends: readonly WeightedBackend[], describe: (backend: WeightedBackend) => object): Settings {
+  #perBackend(
+    backends: readonly WeightedBackend[],
+    describe: (backend: WeightedBackend) => object,
+  ): Settings {
     return perBackend(backends, (backend) => this.#settings(describe(backend)));
   }
 }
 
+function mergedSettings(others: readonly Guard[]): Settings {
+  return new Map(
+    others.flatMap(({ name, settings }, index) =>
+      [...settings].map(
+        ([path, one]) => [`${name}${index > 0 ? ` ${index + 1}` : ''}: ${path}`, one] as const,
+      ),
+    ),
+  );
+}
+
 /** Where all backends agree, the result does not depend on which backends they are. */
-export function perBackend(backends: readonly WeightedBackend[], describe: (backend: WeightedBackend) => Settings): Settings {
+export function perBackend(
+  backends: readonly WeightedBackend[],
+  describe: (backend: WeightedBackend) => Settings,
+): Settings {
   const served = backends.filter(({ upstream }) => upstream !== undefined);
   const described = served.map((backend) => ({ backend, settings: describe(backend) }));
   const [first] = described;
   if (described.length <= 1) return first?.settings ?? NONE;
-  const sorted = described.map((one) => ({ ...one, digest: digestOf(one.settings) })).sort((a, b) => (a.digest < b.digest ? -1 : 1));
+  const sorted = described
+    .map((one) => ({ ...one, digest: digestOf(one.settings) }))
+    .sort((a, b) => (a.digest < b.digest ? -1 : 1));
   if (sorted.every(({ digest }) => digest === sorted[0]?.digest)) return first?.settings ?? NONE;
   const byName = Map.groupBy(sorted, ({ backend }) => backendName(backend.upstream ?? ''));
   return new Map(
@@ -193,7 +267,10 @@ export function perBackend(backends: readonly WeightedBackend[], describe: (back
       group.flatMap(({ backend, settings }, index) => {
         // One Service can be listed twice, and the weights then decide between its two treatments.
         const label = group.length === 1 ? name : `${name} #${index + 1}`;
-        const share = group.length === 1 ? NONE : settingsOf({ share: shareOf(served, backend.upstream, backend.filters) });
+        const share =
+          group.length === 1
+            ? NONE
+            : settingsOf({ share: shareOf(served, backend.upstream, backend.filters) });
         return [...settings, ...share].map(([path, one]) => [`${label}: ${path}`, one] as const);
       }),
     ),
@@ -201,14 +278,31 @@ export function perBackend(backends: readonly WeightedBackend[], describe: (back
 }
 
 /** The share of one backendRef among those that name the same backend. */
-function shareOf(backends: readonly WeightedBackend[], upstream: string | undefined, filters: readonly HttpFilter[]): string {
+function shareOf(
+  backends: readonly WeightedBackend[],
+  upstream: string | undefined,
+  filters: readonly HttpFilter[],
+): string {
   const same = backends.filter((one) => backendName(one.upstream ?? '') === backendName(upstream ?? ''));
   return percentOf(totalWeight(same.filter((one) => one.filters === filters)), totalWeight(same));
 }
 
 /** They name the rule, select its requests, or are described elsewhere in its behavior. */
-const EXPLAINED_OF_RULE: readonly (keyof HttpRule)[] = ['index', 'name', 'matches', 'backends', 'policy', 'refusal'];
-const EXPLAINED_OF_BACKEND: readonly (keyof WeightedBackend)[] = ['weight', 'upstream', 'refusal', 'filters', 'policy'];
+const EXPLAINED_OF_RULE: readonly (keyof HttpRule)[] = [
+  'index',
+  'name',
+  'matches',
+  'backends',
+  'policy',
+  'refusal',
+];
+const EXPLAINED_OF_BACKEND: readonly (keyof WeightedBackend)[] = [
+  'weight',
+  'upstream',
+  'refusal',
+  'filters',
+  'policy',
+];
 
 export function without(value: object, fields: readonly string[]): object {
   return Object.fromEntries(Object.entries(value).filter(([name]) => !fields.includes(name)));
@@ -225,13 +319,17 @@ function isAuthorization({ type }: HttpFilter): boolean {
 /** The effect of a path modifier depends on the request, so it is compared for each request. */
 function withoutPathAndGuard(filter: HttpFilter): readonly object[] {
   if (isAuthorization(filter) || (filter.type === 'rewrite' && filter.hostname === undefined)) return [];
-  return filter.type === 'rewrite' || filter.type === 'redirect' ? [{ ...filter, path: undefined }] : [filter];
+  return filter.type === 'rewrite' || filter.type === 'redirect'
+    ? [{ ...filter, path: undefined }]
+    : [filter];
 }
 
 /** `Service shop/cart:80`: the key of an upstream without what stands for its protocol and settings. */
 function backendName(upstream: string): string {
   const match = /^(\w+)\/([^/]+\/[^/]+)\/(\d+)/.exec(upstream);
-  return match ? `${match[1] ?? ''} ${match[2] ?? ''}:${match[3] ?? ''}` : (upstream.split('~')[0] ?? upstream);
+  return match
+    ? `${match[1] ?? ''} ${match[2] ?? ''}:${match[3] ?? ''}`
+    : (upstream.split('~')[0] ?? upstream);
 }
 
 /** The response of a rule that contacts no backend. */
@@ -245,8 +343,12 @@ function ownResponseOf({ refusal, filters }: HttpRule, controls: readonly Guard[
 
 /** Weights are relative, so only the shares count. */
 function targetOf(backends: readonly WeightedBackend[]): Target {
-  const byName = Map.groupBy(backends, ({ upstream, refusal }) => upstream === undefined ? `status ${refusal?.status ?? 500}` : backendName(upstream));
-  const shares = [...byName].map(([name, group]) => byName.size === 1 ? name : `${name} (${percentOf(totalWeight(group), totalWeight(backends))})`);
+  const byName = Map.groupBy(backends, ({ upstream, refusal }) =>
+    upstream === undefined ? `status ${refusal?.status ?? 500}` : backendName(upstream),
+  );
+  const shares = [...byName].map(([name, group]) =>
+    byName.size === 1 ? name : `${name} (${percentOf(totalWeight(group), totalWeight(backends))})`,
+  );
   return {
     target: shares.length === 0 ? 'status 500' : shares.sort().join(', '),
     outcome: backends.some(({ upstream }) => upstream !== undefined) ? 'forwarded' : 'failed',

@@ -8,8 +8,12 @@ const NOT_FOUND = 'no route';
 /** How the treatment of one request changes. `undefined` stands for a request that matches nothing. */
 export function compareBehavior(before: Behavior | undefined, after: Behavior | undefined): Comparison {
   const [from, to] = [before?.target ?? NOT_FOUND, after?.target ?? NOT_FOUND];
-  const only = (kind: FindingKind, message: string): Comparison => ({ changes: [{ kind, message }], doubts: [] });
-  if (isServed(before) && isServed(after)) return joined([compareGuards(before, after), compareServed(before, after)]);
+  const only = (kind: FindingKind, message: string): Comparison => ({
+    changes: [{ kind, message }],
+    doubts: [],
+  });
+  if (isServed(before) && isServed(after))
+    return joined([compareGuards(before, after), compareServed(before, after)]);
   if (isServed(before)) return only('unreachable', `no longer served: ${from} → ${to}`);
   if (isServed(after)) return only('served', `now served by ${to}, ${describeGuards(after.guards)}`);
   return from === to ? joined([]) : only('settings', `fails differently: ${from} → ${to}`);
@@ -37,9 +41,16 @@ function compareGuards(before: Behavior, after: Behavior): Comparison {
   const successors = added.filter((guard) => !gained.includes(guard));
   // A redirect or a direct response exposes no backend.
   const lossKind = after.outcome === 'forwarded' ? 'unprotected' : 'access';
-  const changed = removed.filter((guard) => !lost.includes(guard)).flatMap((guard) =>
-    successors.splice(successors.findIndex(({ name }) => name === guard.name), 1).map((successor) => compareGuard(guard, successor, lossKind)),
-  );
+  const changed = removed
+    .filter((guard) => !lost.includes(guard))
+    .flatMap((guard) =>
+      successors
+        .splice(
+          successors.findIndex(({ name }) => name === guard.name),
+          1,
+        )
+        .map((successor) => compareGuard(guard, successor, lossKind)),
+    );
   const changes = [
     ...(lost.length > 0 ? [{ kind: lossKind, message: `loses ${namesOf(lost)}` } as const] : []),
     ...(gained.length > 0 ? [{ kind: 'protected', message: `gains ${namesOf(gained)}` } as const] : []),
@@ -49,9 +60,11 @@ function compareGuards(before: Behavior, after: Behavior): Comparison {
 
 function compareGuard(before: Guard, after: Guard, lossKind: FindingKind): Comparison {
   const values = changedValues(before.settings, after.settings);
-  const isWeaker = before.control && after.control && descriptionOf(before.control).weakens?.(before.control, after.control);
+  const isWeaker =
+    before.control && after.control && descriptionOf(before.control).weakens?.(before.control, after.control);
   const change: Change = { kind: 'access', message: `changes ${before.name}`, values };
-  if (isWeaker === true) return { changes: [{ kind: lossKind, message: `widens ${before.name}`, values }], doubts: [] };
+  if (isWeaker === true)
+    return { changes: [{ kind: lossKind, message: `widens ${before.name}`, values }], doubts: [] };
   const reason = `${before.name} changes, and may allow more than before`;
   return { changes: [change], doubts: isWeaker === false ? [] : [{ reason, concerns: [lossKind] }] };
 }
@@ -75,11 +88,19 @@ function namesOf(guards: readonly Guard[]): string {
 }
 
 function compareServed(before: Behavior, after: Behavior): Comparison {
-  const moved: readonly Change[] = before.target === after.target ? [] : [{ kind: 'backend', message: `moves from ${before.target} to ${after.target}` }];
+  const moved: readonly Change[] =
+    before.target === after.target
+      ? []
+      : [{ kind: 'backend', message: `moves from ${before.target} to ${after.target}` }];
   // Between a backend and a redirect every setting differs, which says nothing more.
   if (before.outcome !== after.outcome) return { changes: moved, doubts: [] };
   const redirected = [...after.destinations].flatMap(([name, destination]) =>
-    changeOf('backend', `${name} leads to other endpoints`, before.destinations.get(name) ?? destination, destination),
+    changeOf(
+      'backend',
+      `${name} leads to other endpoints`,
+      before.destinations.get(name) ?? destination,
+      destination,
+    ),
   );
   const settings = Object.keys({ ...before.groups, ...after.groups }).flatMap((name) =>
     changeOf('settings', `changes ${name}`, before.groups[name], after.groups[name]),
@@ -91,12 +112,18 @@ function compareServed(before: Behavior, after: Behavior): Comparison {
   };
 }
 
-export function changeOf(kind: FindingKind, message: string, before: Settings = new Map(), after: Settings = new Map()): readonly Change[] {
+export function changeOf(
+  kind: FindingKind,
+  message: string,
+  before: Settings = new Map(),
+  after: Settings = new Map(),
+): readonly Change[] {
   const values = changedValues(before, after);
   return values.length === 0 ? [] : [{ kind, message, values }];
 }
 
 function compareCaching(before: Behavior, after: Behavior): readonly Change[] {
-  if (before.isCached === after.isCached) return changeOf('caching', 'changes its cache policy', before.caching, after.caching);
+  if (before.isCached === after.isCached)
+    return changeOf('caching', 'changes its cache policy', before.caching, after.caching);
   return [{ kind: 'caching', message: after.isCached ? 'is now cached' : 'is no longer cached' }];
 }

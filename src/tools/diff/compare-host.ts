@@ -6,11 +6,26 @@ import type { Candidate } from '../../engine/routing/candidate.js';
 import type { ServerTable } from '../../engine/routing/routing-tables.js';
 import type { HttpFilter, PathModifier } from '../../shared/ir/http-filter.js';
 import type { HttpMatch, HttpRoute, HttpRule } from '../../shared/ir/http.js';
-import { type Behavior, type Behaviors, digestOfBehavior, type Guard, guardOf, perBackend } from './behavior.js';
+import {
+  type Behavior,
+  type Behaviors,
+  digestOfBehavior,
+  type Guard,
+  guardOf,
+  perBackend,
+} from './behavior.js';
 import { changeOf, compareBehavior } from './compare-behavior.js';
 import type { FindingSet } from './finding-set.js';
 import { FINDING_KINDS, type FindingKind } from './finding.js';
-import { conditionalMatches, conditionProbes, type Conditions, hasConditions, MAX_CONDITION_SETS, type PathProbe, pathProbes } from './probes.js';
+import {
+  conditionalMatches,
+  conditionProbes,
+  type Conditions,
+  hasConditions,
+  MAX_CONDITION_SETS,
+  type PathProbe,
+  pathProbes,
+} from './probes.js';
 import { digestOf, memoized, type Settings, settingsOf } from './settings.js';
 import type { Side } from './side.js';
 
@@ -36,26 +51,45 @@ const MAX_BEHAVIORS = 50;
 /** Compares the HTTP requests to one host. */
 export function compareHost(host: Host, sides: readonly [Reached, Reached], findings: FindingSet): void {
   const [before, after] = [routingOf(sides[0], host), routingOf(sides[1], host)];
-  const agreeOn = (keep: (match: HttpMatch) => boolean): boolean => signature(before, keep) === signature(after, keep);
-  const filterChanges = changeOf('settings', 'changes listener filters', before.filters.settings, after.filters.settings);
+  const agreeOn = (keep: (match: HttpMatch) => boolean): boolean =>
+    signature(before, keep) === signature(after, keep);
+  const filterChanges = changeOf(
+    'settings',
+    'changes listener filters',
+    before.filters.settings,
+    after.filters.settings,
+  );
   if (filterChanges.length === 0 && agreeOn(() => true)) return;
   const pair = [before, after] as const;
   const anyKind = memoized(() => possibleKinds(pair, () => true));
   if (filterChanges.length > 0) {
-    findings.addComparison({ changes: filterChanges, doubts: [] }, { subject: host.subject, paths: ['/', '/*'] });
-    findings.addInconclusive(host.subject, 'listener filters change, and may send requests to other rules', anyKind(0));
+    findings.addComparison(
+      { changes: filterChanges, doubts: [] },
+      { subject: host.subject, paths: ['/', '/*'] },
+    );
+    findings.addInconclusive(
+      host.subject,
+      'listener filters change, and may send requests to other rules',
+      anyKind(0),
+    );
   }
   const matches = [...before.candidates, ...after.candidates].map(({ source }) => source.match);
   if (matches.some(hasValueRegex)) findings.addInconclusive(host.subject, REGEX_REASON, anyKind(0));
-  else if (!agreeOn(hasPathRegex)) findings.addInconclusive(host.subject, REGEX_REASON, possibleKinds(pair, hasPathRegex));
+  else if (!agreeOn(hasPathRegex))
+    findings.addInconclusive(host.subject, REGEX_REASON, possibleKinds(pair, hasPathRegex));
   const conditional = matches.filter(hasConditions);
   for (const probe of pathProbes(matches)) {
     const competing = conditionalMatches(conditional, probe.path);
     if (competing.length > MAX_CONDITION_SETS) {
-      findings.addInconclusive(host.subject, `more than ${MAX_CONDITION_SETS} matches share a path, and were not compared in pairs`, anyKind(0));
+      findings.addInconclusive(
+        host.subject,
+        `more than ${MAX_CONDITION_SETS} matches share a path, and were not compared in pairs`,
+        anyKind(0),
+      );
     }
     for (const conditions of conditionProbes(competing))
-      if (!compareRequest({ host, probe, conditions }, pair, findings)) findings.addInconclusive(host.subject, REGEX_REASON, anyKind(0));
+      if (!compareRequest({ host, probe, conditions }, pair, findings))
+        findings.addInconclusive(host.subject, REGEX_REASON, anyKind(0));
   }
 }
 
@@ -93,16 +127,31 @@ export function certificateGuards(server: Reached['server']): readonly Guard[] {
 }
 
 /** The kinds of findings that a request could cause by moving between two rules, of which `isSampled` selects at least one. */
-function possibleKinds(pair: readonly [Routing, Routing], isSampled: (match: HttpMatch) => boolean): readonly FindingKind[] {
+function possibleKinds(
+  pair: readonly [Routing, Routing],
+  isSampled: (match: HttpMatch) => boolean,
+): readonly FindingKind[] {
   const [before = [], after = []] = pair.map(({ candidates, behaviorOf }) => {
-    const all = candidates.map(({ rule, source }) => ({ behavior: behaviorOf(rule), isSampled: isSampled(source.match) }));
-    const distinct = new Map(all.map((one) => [`${String(one.isSampled)} ${behaviorDigest(one.behavior)}`, one]));
-    const isComplete = candidates.some(({ source: { match } }) => match.path.type === 'prefix' && match.path.value === '' && !hasConditions(match));
+    const all = candidates.map(({ rule, source }) => ({
+      behavior: behaviorOf(rule),
+      isSampled: isSampled(source.match),
+    }));
+    const distinct = new Map(
+      all.map((one) => [`${String(one.isSampled)} ${behaviorDigest(one.behavior)}`, one]),
+    );
+    const isComplete = candidates.some(
+      ({ source: { match } }) =>
+        match.path.type === 'prefix' && match.path.value === '' && !hasConditions(match),
+    );
     return [...distinct.values(), ...(isComplete ? [] : [{ behavior: undefined, isSampled: false }])];
   });
   if (Math.max(before.length, after.length) > MAX_BEHAVIORS) return FINDING_KINDS;
-  const comparisons = before.flatMap((a) => after.filter((b) => a.isSampled || b.isSampled).map((b) => compareBehavior(a.behavior, b.behavior)));
-  const hasRewrites = pair.some(({ candidates }) => candidates.some(({ rule }) => pathModifiersOf(allFiltersOf(rule)).length > 0));
+  const comparisons = before.flatMap((a) =>
+    after.filter((b) => a.isSampled || b.isSampled).map((b) => compareBehavior(a.behavior, b.behavior)),
+  );
+  const hasRewrites = pair.some(({ candidates }) =>
+    candidates.some(({ rule }) => pathModifiersOf(allFiltersOf(rule)).length > 0),
+  );
   return [
     ...comparisons.flatMap(({ changes }) => changes.map(({ kind }) => kind)),
     ...comparisons.flatMap(({ doubts }) => doubts.flatMap(({ concerns = FINDING_KINDS }) => concerns)),
@@ -119,14 +168,23 @@ function behaviorDigest(behavior: Behavior): string {
 }
 
 /** Equal signatures mean equal behavior for every request, with or without regular expressions. */
-function signature({ candidates, precedence, behaviorOf }: Routing, keep: (match: HttpMatch) => boolean): string {
+function signature(
+  { candidates, precedence, behaviorOf }: Routing,
+  keep: (match: HttpMatch) => boolean,
+): string {
   return JSON.stringify(
-    candidates.filter(({ source }) => keep(source.match)).map(({ rule, source }) => [
-      source.match,
-      Math.max(0, precedence.findIndex((group) => group.includes(source.route.key))),
-      behaviorDigest(behaviorOf(rule)),
-      pathModifiersOf(allFiltersOf(rule)).length > 0 && digestOf(rewritesOf(rule, (modifiers) => JSON.stringify(modifiers))),
-    ]),
+    candidates
+      .filter(({ source }) => keep(source.match))
+      .map(({ rule, source }) => [
+        source.match,
+        Math.max(
+          0,
+          precedence.findIndex((group) => group.includes(source.route.key)),
+        ),
+        behaviorDigest(behaviorOf(rule)),
+        pathModifiersOf(allFiltersOf(rule)).length > 0 &&
+          digestOf(rewritesOf(rule, (modifiers) => JSON.stringify(modifiers))),
+      ]),
   );
 }
 
@@ -152,15 +210,22 @@ interface Request {
 function compareRequest(request: Request, pair: readonly [Routing, Routing], findings: FindingSet): boolean {
   const head = headOf(request);
   if (!head) return true;
-  const { host: { subject }, probe, conditions: { method, headers } } = request;
+  const {
+    host: { subject },
+    probe,
+    conditions: { method, headers },
+  } = request;
   const [before, after] = pair.map(({ server }) => server?.hosts.match(head));
-  findings.addComparison(compareBehavior(before && effectOf(pair[0], before, head), after && effectOf(pair[1], after, head)), {
-    subject,
-    paths: [probe.label],
-    ...(before && { before: ruleName(before) }),
-    ...(after && { after: ruleName(after) }),
-    example: { method, url: `${head.scheme}://${head.authority}${head.path}`, headers },
-  });
+  findings.addComparison(
+    compareBehavior(before && effectOf(pair[0], before, head), after && effectOf(pair[1], after, head)),
+    {
+      subject,
+      paths: [probe.label],
+      ...(before && { before: ruleName(before) }),
+      ...(after && { after: ruleName(after) }),
+      example: { method, url: `${head.scheme}://${head.authority}${head.path}`, headers },
+    },
+  );
   return !probe.isOpenEnded || ![before, after].some((found) => found?.pattern);
 }
 
@@ -185,19 +250,33 @@ function headOf({
 }
 
 /** Two rewrites are equal where they produce the same path. */
-function effectOf({ behaviorOf }: Routing, { rule, matchedPrefix }: Candidate<HttpRule>, { path, queryStart }: RequestHead): Behavior {
+function effectOf(
+  { behaviorOf }: Routing,
+  { rule, matchedPrefix }: Candidate<HttpRule>,
+  { path, queryStart }: RequestHead,
+): Behavior {
   const behavior = behaviorOf(rule);
   const rewrites = rewritesOf(rule, (modifiers) =>
-    modifiers.map((modifier) => compilePathModifier(modifier)(path, queryStart, matchedPrefix)).filter((other) => other !== path).map((other) => other.split('?', 1)[0] ?? '').join(),
+    modifiers
+      .map((modifier) => compilePathModifier(modifier)(path, queryStart, matchedPrefix))
+      .filter((other) => other !== path)
+      .map((other) => other.split('?', 1)[0] ?? '')
+      .join(),
   );
   return { ...behavior, groups: { ...behavior.groups, 'path rewrite': rewrites } };
 }
 
 /** The path modifiers that apply to each backend, or to a redirect. */
-function rewritesOf({ filters, backends }: HttpRule, describe: (modifiers: readonly PathModifier[]) => string): Settings {
-  const settings = (all: readonly HttpFilter[]): Settings => settingsOf({ rewrite: describe(pathModifiersOf(all)) || undefined });
+function rewritesOf(
+  { filters, backends }: HttpRule,
+  describe: (modifiers: readonly PathModifier[]) => string,
+): Settings {
+  const settings = (all: readonly HttpFilter[]): Settings =>
+    settingsOf({ rewrite: describe(pathModifiersOf(all)) || undefined });
   const used = backends.filter(({ weight, upstream }) => weight > 0 && upstream !== undefined);
-  return used.length === 0 ? settings(filters) : perBackend(used, (backend) => settings([...filters, ...backend.filters]));
+  return used.length === 0
+    ? settings(filters)
+    : perBackend(used, (backend) => settings([...filters, ...backend.filters]));
 }
 
 function allFiltersOf({ filters, backends }: HttpRule): readonly HttpFilter[] {
@@ -205,7 +284,9 @@ function allFiltersOf({ filters, backends }: HttpRule): readonly HttpFilter[] {
 }
 
 function pathModifiersOf(filters: readonly HttpFilter[]): readonly PathModifier[] {
-  return filters.flatMap((filter) => filter.type === 'rewrite' || filter.type === 'redirect' ? (filter.path ?? []) : []);
+  return filters.flatMap((filter) =>
+    filter.type === 'rewrite' || filter.type === 'redirect' ? (filter.path ?? []) : [],
+  );
 }
 
 function ruleName({ source: { route, rule } }: Candidate<HttpRule>): string {

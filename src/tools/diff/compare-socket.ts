@@ -36,9 +36,15 @@ export function compareSocket(
 }
 
 function compareListeners(before: Listener, after: Listener, findings: FindingSet): void {
-  const changes = changeOf('settings', 'changes listener settings', settingsOf(before.settings), settingsOf(after.settings));
+  const changes = changeOf(
+    'settings',
+    'changes listener settings',
+    settingsOf(before.settings),
+    settingsOf(after.settings),
+  );
   // Trusted proxies decide which address the access controls see.
-  const doubts = changes.length === 0 ? [] : [{ reason: 'listener settings change, and apply to every request' }];
+  const doubts =
+    changes.length === 0 ? [] : [{ reason: 'listener settings change, and apply to every request' }];
   findings.addComparison({ changes, doubts }, { subject: hostOf(after, '', '').subject, paths: [] });
 }
 
@@ -84,9 +90,15 @@ function streamOf({
 }: Reached): { readonly route: string; readonly behavior: Behavior } | undefined {
   const application = server?.server.application;
   if (application?.type !== 'stream' || application.route === undefined) return undefined;
-  const others = { ...without(application, ['route', 'backends']), terminatesTls: server?.server.tls !== undefined };
+  const others = {
+    ...without(application, ['route', 'backends']),
+    terminatesTls: server?.server.tls !== undefined,
+  };
   const behavior = side.behaviors.ofStream(application.backends, others);
-  return { route: application.route.replace('/', ' '), behavior: { ...behavior, guards: certificateGuards(server) } };
+  return {
+    route: application.route.replace('/', ' '),
+    behavior: { ...behavior, guards: certificateGuards(server) },
+  };
 }
 
 function compareTls(
@@ -100,8 +112,18 @@ function compareTls(
   const [from = '', to = ''] = sides.map((reached) => describeCertificates(reached, hostname));
   if (from !== to) findings.add({ ...base, kind: 'certificate', message: `changes from ${from} to ${to}` });
   // A required client certificate is a guard of each rule.
-  const [old, changed] = [before, after].map((tls) => settingsOf(without(tls, ['certificates', ...(tls.clientValidation?.mode === 'require' ? ['clientValidation'] : [])])));
-  findings.addComparison({ changes: changeOf('settings', 'changes TLS settings', old, changed), doubts: [] }, base);
+  const [old, changed] = [before, after].map((tls) =>
+    settingsOf(
+      without(tls, [
+        'certificates',
+        ...(tls.clientValidation?.mode === 'require' ? ['clientValidation'] : []),
+      ]),
+    ),
+  );
+  findings.addComparison(
+    { changes: changeOf('settings', 'changes TLS settings', old, changed), doubts: [] },
+    base,
+  );
 }
 
 const leafOf = memoized((chain: string) => new X509Certificate(chain));

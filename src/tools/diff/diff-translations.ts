@@ -16,7 +16,10 @@ import { Side } from './side.js';
 type Version = Translation & { readonly services: ClusterSnapshot['Service'] };
 
 export function diffTranslations(before: Version, after: Version): Diff {
-  const sides = [new Side(before.configuration, before.services), new Side(after.configuration, after.services)] as const;
+  const sides = [
+    new Side(before.configuration, before.services),
+    new Side(after.configuration, after.services),
+  ] as const;
   const findings = new FindingSet();
   for (const name of new Set(sides.flatMap(({ sockets }) => [...sockets.keys()])))
     compareSocket(name, sides, findings);

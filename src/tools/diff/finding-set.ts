@@ -1,5 +1,13 @@
 import { compareText } from '../../shared/util/collections/collections.js';
-import { type Change, type Comparison, type Diff, type Finding, FINDING_KINDS, type FindingKind, type Inconclusive } from './finding.js';
+import {
+  type Change,
+  type Comparison,
+  type Diff,
+  type Finding,
+  FINDING_KINDS,
+  type FindingKind,
+  type Inconclusive,
+} from './finding.js';
 
 /** Collects findings. Those that differ only in their paths become one, with the first example. */
 export class FindingSet {
@@ -9,7 +17,14 @@ export class FindingSet {
   add(finding: Finding): void {
     const { kind, subject, message, before, after, values } = finding;
     // A rewritten path differs for each request, so it does not keep findings apart.
-    const key = JSON.stringify([kind, subject, message, before, after, values?.filter(({ field }) => !field.endsWith('rewrite'))]);
+    const key = JSON.stringify([
+      kind,
+      subject,
+      message,
+      before,
+      after,
+      values?.filter(({ field }) => !field.endsWith('rewrite')),
+    ]);
     const known = this.#findings.get(key) ?? { finding, paths: new Set() };
     for (const path of finding.paths) known.paths.add(path);
     this.#findings.set(key, known);
@@ -19,7 +34,12 @@ export class FindingSet {
   addInconclusive(subject: string, reason: string, concerns: readonly FindingKind[] = FINDING_KINDS): void {
     const key = `${subject} ${reason}`;
     const all = [...concerns, ...(this.#inconclusive.get(key)?.concerns ?? [])];
-    if (all.length > 0) this.#inconclusive.set(key, { subject, reason, concerns: FINDING_KINDS.filter((kind) => all.includes(kind)) });
+    if (all.length > 0)
+      this.#inconclusive.set(key, {
+        subject,
+        reason,
+        concerns: FINDING_KINDS.filter((kind) => all.includes(kind)),
+      });
   }
 
   addComparison({ changes, doubts }: Comparison, context: Omit<Finding, keyof Change>): void {

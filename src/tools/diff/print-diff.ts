@@ -31,7 +31,8 @@ function toText(diff: Diff): string {
 
 function toMarkdown(diff: Diff): string {
   const notes = diff.inconclusive.map(
-    ({ subject, reason, concerns }) => `* **inconclusive** ${code(subject)}: ${reason}; may hide ${describeConcerns(concerns)}\n`,
+    ({ subject, reason, concerns }) =>
+      `* **inconclusive** ${code(subject)}: ${reason}; may hide ${describeConcerns(concerns)}\n`,
   );
   const findings = diff.findings.map((finding) =>
     [
@@ -56,7 +57,9 @@ function detailsOf({
   const more = paths.length > MAX_PATHS ? ` and ${paths.length - MAX_PATHS} more` : '';
   const rule = before === after ? before : `${before ?? 'none'} → ${after ?? 'none'}`;
   return [
-    ...values.slice(0, MAX_VALUES).map((one) => ['value', `${one.field}: ${one.before} → ${one.after}`] as const),
+    ...values
+      .slice(0, MAX_VALUES)
+      .map((one) => ['value', `${one.field}: ${one.before} → ${one.after}`] as const),
     ...(values.length > MAX_VALUES ? [['value', `and ${values.length - MAX_VALUES} more`] as const] : []),
     ...(paths.length > 0 ? [['paths', paths.slice(0, MAX_PATHS).join(', ') + more] as const] : []),
     ...(rule === undefined ? [] : [['rule', rule] as const]),

@@ -43,11 +43,17 @@ const MAX_OVERLAPS = 5000;
 
 /** A pattern takes precedence over a prefix, so it can take requests away from the prefix's access controls. */
 function overlapProbes(matches: readonly HttpMatch[]): readonly PathProbe[] {
-  const valuesOf = (wanted: PathMatch['type']): readonly string[] => [...new Set(matches.filter(({ path }) => path.type === wanted).map(({ path }) => path.value))];
+  const valuesOf = (wanted: PathMatch['type']): readonly string[] => [
+    ...new Set(matches.filter(({ path }) => path.type === wanted).map(({ path }) => path.value)),
+  ];
   const [patterns, prefixes] = [valuesOf('regex'), valuesOf('prefix')];
   return patterns.slice(0, MAX_OVERLAPS / Math.max(1, prefixes.length)).flatMap((pattern) =>
     prefixes.flatMap((prefix) =>
-      samplesOf(pattern).map((sample) => prefix + sample).filter((path) => path.startsWith('/') && patternOf(pattern).test(path)).slice(0, 1).map((path) => ({ path, label: `~${pattern}`, isOpenEnded: false })),
+      samplesOf(pattern)
+        .map((sample) => prefix + sample)
+        .filter((path) => path.startsWith('/') && patternOf(pattern).test(path))
+        .slice(0, 1)
+        .map((path) => ({ path, label: `~${pattern}`, isOpenEnded: false })),
     ),
   );
 }

@@ -21,13 +21,15 @@ export type Resolver = (field: string, value: unknown) => unknown;
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
 /** The lists whose order has no effect. Reordering any other list is a change. */
-const SETS = words(`allow deny exceptAddresses keys patterns audiences algorithms scopes names values requiredClaims
+const SETS =
+  words(`allow deny exceptAddresses keys patterns audiences algorithms scopes names values requiredClaims
   claimHeaders statuses codes contentTypes remove set allowOrigins allowMethods allowHeaders exposeHeaders
   allowedRequestHeaders allowedResponseHeaders bypassCookies bypassHeaders reloadsFrom staleIfErrorCodes
   keyHeaders keyCookies subjectAltNames trustedProxies endpoints`);
 
 /** Text is shown only in these fields. Any other may hold a secret, such as a header value or a snippet. */
-const SHOWN = words(`type name names allow deny default match source action exceptAddresses audiences algorithms
+const SHOWN =
+  words(`type name names allow deny default match source action exceptAddresses audiences algorithms
   scopes issuer claim values header realm satisfy statuses codings contentTypes remove allowOrigins allowMethods
   allowHeaders exposeHeaders allowedRequestHeaders allowedResponseHeaders bypassCookies bypassHeaders reloadsFrom
   keyHeaders keyCookies keyAuthenticated keys mode vary handler provider cacheName operation scheme hostname host

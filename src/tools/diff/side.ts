@@ -1,5 +1,10 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
-import { type Candidate, compareCandidates, spellingsOf, toCandidate } from '../../engine/routing/candidate.js';
+import {
+  type Candidate,
+  compareCandidates,
+  spellingsOf,
+  toCandidate,
+} from '../../engine/routing/candidate.js';
 import { RoutingCompiler, sectionsOf } from '../../engine/routing/routing-compiler.js';
 import type { ListenerTable } from '../../engine/routing/routing-tables.js';
 import type { HttpRoute, HttpRule, VirtualHost } from '../../shared/ir/http.js';

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import type { Subscription } from 'rxjs';
+import { filter, firstValueFrom, type Subscription } from 'rxjs';
+
 import type { HttpKubeClient } from '../../../src/control-plane/kube/client/http-kube-client.js';
 import { watchForeignPolicies } from '../../../src/control-plane/kube/watch/foreign-policies.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
@@ -95,8 +96,8 @@ describe('policies of other implementations in a cluster', () => {
       'securitypolicies is forbidden: User "gateway" cannot watch resource "securitypolicies" in API group "gateway.envoyproxy.io" at the cluster scope';
     api.plan(({ query }) => query.get('watch') === 'true', { status: 403, message }, ALWAYS);
     watch();
-    await until(() => client.missingPermissions.messages$.value.length > 0);
-    expect(client.missingPermissions.messages$.value.join()).to.contain(
+    const denied$ = client.missingPermissions.messages$.pipe(filter(({ length }) => length > 0));
+    expect((await firstValueFrom(denied$, { defaultValue: [] })).join()).to.contain(
       'cannot watch resource "securitypolicies"',
     );
     api.put(`${POLICIES}/second`, policy([ROUTE]));

@@ -13,10 +13,26 @@ const GROUP = 'gateway.networking.k8s.io';
 const OURS = 'trickstercache.org/v1alpha1';
 const PATHS = ['/', '/a.php', '/admin/x', '/admin/x.php'];
 
-const authorize = (name: string) => ({ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef: { name, port: 80 }, http: {} } });
-const setHeader = (value: string) => ({ type: 'RequestHeaderModifier', requestHeaderModifier: { set: [{ name: 'x-tag', value }] } });
-const rewrite = (replaceFullPath: string) => ({ type: 'URLRewrite', urlRewrite: { path: { type: 'ReplaceFullPath', replaceFullPath } } });
-const FILTERS = [[], [authorize('one')], [authorize('denier')], [setHeader('1')], [setHeader('2')], [rewrite('/v2')]];
+const authorize = (name: string) => ({
+  type: 'ExternalAuth',
+  externalAuth: { protocol: 'HTTP', backendRef: { name, port: 80 }, http: {} },
+});
+const setHeader = (value: string) => ({
+  type: 'RequestHeaderModifier',
+  requestHeaderModifier: { set: [{ name: 'x-tag', value }] },
+});
+const rewrite = (replaceFullPath: string) => ({
+  type: 'URLRewrite',
+  urlRewrite: { path: { type: 'ReplaceFullPath', replaceFullPath } },
+});
+const FILTERS = [
+  [],
+  [authorize('one')],
+  [authorize('denier')],
+  [setHeader('1')],
+  [setHeader('2')],
+  [rewrite('/v2')],
+];
 
 const SETTINGS = {
   listenerFilters: FILTERS.slice(0, 3),
@@ -39,7 +55,11 @@ type Name = keyof typeof SETTINGS;
 type Version = Record<Name, number>;
 const NAMES = Object.keys(SETTINGS) as Name[];
 
-const version = fc.record(Object.fromEntries(NAMES.map((name) => [name, fc.oneof(fc.constant(0), fc.nat(SETTINGS[name].length - 1))]))) as fc.Arbitrary<Version>;
+const version = fc.record(
+  Object.fromEntries(
+    NAMES.map((name) => [name, fc.oneof(fc.constant(0), fc.nat(SETTINGS[name].length - 1))]),
+  ),
+) as fc.Arbitrary<Version>;
 const cases = fc.sample(fc.tuple(version, fc.nat(5)), CASES).map(([before, step], number) => {
   const name = NAMES[number % NAMES.length]!;
   const { length } = SETTINGS[name];
@@ -48,34 +68,75 @@ const cases = fc.sample(fc.tuple(version, fc.nat(5)), CASES).map(([before, step]
 
 function objectsOf(chosen: Version, number: number): object[] {
   const pick = <N extends Name>(name: N): (typeof SETTINGS)[N][number] => SETTINGS[name][chosen[name]];
-  const route = (name: string, type: string, value: string, rule: object = { backendRefs: [{ name: 'one', port: 80 }] }) => ({
+  const route = (
+    name: string,
+    type: string,
+    value: string,
+    rule: object = { backendRefs: [{ name: 'one', port: 80 }] },
+  ) => ({
     apiVersion: `${GROUP}/v1`,
     kind: 'HTTPRoute',
     metadata: { name: `${name}${number}`, namespace: 'shop' },
-    spec: { parentRefs: [{ name: 'edge', sectionName: `c${number}` }], rules: [{ matches: [{ path: { type, value } }], ...rule }] },
+    spec: {
+      parentRefs: [{ name: 'edge', sectionName: `c${number}` }],
+      rules: [{ matches: [{ path: { type, value } }], ...rule }],
+    },
   });
   const [pattern, policy] = [pick('pattern'), pick('adminPolicy')];
   const targetRefs = [{ group: GROUP, kind: 'HTTPRoute', name: `admin${number}` }];
   return [
     route('web', 'PathPrefix', '/', {
       filters: pick('ruleFilters'),
-      backendRefs: [{ name: 'one', port: 80, filters: pick('firstFilters') }, { name: 'two', port: 80, weight: pick('secondWeight'), filters: pick('secondFilters') }],
+      backendRefs: [
+        { name: 'one', port: 80, filters: pick('firstFilters') },
+        { name: 'two', port: 80, weight: pick('secondWeight'), filters: pick('secondFilters') },
+      ],
     }),
     route('admin', 'PathPrefix', '/admin'),
     ...(pattern === undefined ? [] : [route('pattern', 'RegularExpression', pattern)]),
-    ...(policy ? [{ apiVersion: OURS, kind: 'TricksterTrafficPolicy', metadata: { name: `admin${number}`, namespace: 'shop' }, spec: { targetRefs, ...policy } }] : []),
+    ...(policy
+      ? [
+          {
+            apiVersion: OURS,
+            kind: 'TricksterTrafficPolicy',
+            metadata: { name: `admin${number}`, namespace: 'shop' },
+            spec: { targetRefs, ...policy },
+          },
+        ]
+      : []),
   ];
 }
 
 function manifestsOf(side: number, port: number, backends: readonly object[]): string {
   const listeners = cases.map((sides, number) => {
     const requests = SETTINGS.listenerFilters[sides[side]!.listenerFilters]!;
-    return { name: `c${number}`, hostname: `c${number}.test`, port, protocol: 'HTTP', ...(requests.length > 0 && { filters: { requests } }) };
+    return {
+      name: `c${number}`,
+      hostname: `c${number}.test`,
+      port,
+      protocol: 'HTTP',
+      ...(requests.length > 0 && { filters: { requests } }),
+    };
   });
   return yamlOf([
-    { apiVersion: `${GROUP}/v1`, kind: 'GatewayClass', metadata: { name: 'trickster' }, spec: { controllerName: 'trickstercache.org/gateway-controller' } },
-    { apiVersion: OURS, kind: 'AddressPool', metadata: { name: 'loopback' }, spec: { addresses: ['127.0.0.1'] } },
-    { apiVersion: `${GROUP}/v1`, kind: 'Gateway', metadata: { name: 'edge', namespace: 'shop' }, spec: { gatewayClassName: 'trickster', listeners } },
+    {
+      apiVersion: `${GROUP}/v1`,
+      kind: 'GatewayClass',
+      metadata: { name: 'trickster' },
+      spec: { controllerName: 'trickstercache.org/gateway-controller' },
+    },
+    {
+      apiVersion: OURS,
+      kind: 'AddressPool',
+      metadata: { name: 'loopback' },
+      spec: { addresses: ['127.0.0.1'] },
+    },
+    {
+      apiVersion: `${GROUP}/v1`,
+      kind: 'Gateway',
+      metadata: { name: 'edge', namespace: 'shop' },
+      spec: { gatewayClassName: 'trickster', listeners },
+    },
     ...backends,
     ...cases.flatMap((sides, number) => objectsOf(sides[side]!, number)),
   ]);
@@ -84,7 +145,12 @@ function manifestsOf(side: number, port: number, backends: readonly object[]): s
 describe('diff of mutated manifests, compared with the running engine', function () {
   this.timeout(120_000);
   const services = [
-    ...['one', 'two'].map((name) => new FixtureService(name, [({ url = '', headers }, response) => response.end(`${name} ${url} ${String(headers['x-tag'])}`)])),
+    ...['one', 'two'].map(
+      (name) =>
+        new FixtureService(name, [
+          ({ url = '', headers }, response) => response.end(`${name} ${url} ${String(headers['x-tag'])}`),
+        ]),
+    ),
     new FixtureService('denier', [(_request, response) => response.writeHead(403).end()]),
   ];
   const gateways: FixtureGateway[] = [];
@@ -96,15 +162,22 @@ describe('diff of mutated manifests, compared with the running engine', function
     const results = [];
     for (const path of PATHS) {
       const responses = [await sendRequest(ports, { host, path }), await sendRequest(ports, { host, path })];
-      results.push(responses.map(({ status, body }) => (status === 200 ? body : String(status))).sort().join());
+      results.push(
+        responses
+          .map(({ status, body }) => (status === 200 ? body : String(status)))
+          .sort()
+          .join(),
+      );
     }
     return results;
   }
 
   before(async () => {
     const backends = await Promise.all(services.map((service) => service.start()));
-    for (const side of [0, 1]) gateways.push(await FixtureGateway.start(({ http }) => manifestsOf(side, http, backends), {}));
-    for (const number of cases.keys()) observed.push(await Promise.all(gateways.map((gateway) => observe(gateway, `c${number}.test`))));
+    for (const side of [0, 1])
+      gateways.push(await FixtureGateway.start(({ http }) => manifestsOf(side, http, backends), {}));
+    for (const number of cases.keys())
+      observed.push(await Promise.all(gateways.map((gateway) => observe(gateway, `c${number}.test`))));
     diff = diffOf(manifestsOf(0, 80, backends), manifestsOf(1, 80, backends));
   });
 
@@ -115,19 +188,27 @@ describe('diff of mutated manifests, compared with the running engine', function
 
   const kindsOf = (number: number): readonly string[] => {
     const isOwn = ({ subject }: { subject: string }) => subject === `http://c${number}.test`;
-    return [...diff.findings.filter(isOwn).map(({ kind }) => kind), ...diff.inconclusive.filter(isOwn).flatMap(({ concerns = [] }) => concerns)];
+    return [
+      ...diff.findings.filter(isOwn).map(({ kind }) => kind),
+      ...diff.inconclusive.filter(isOwn).flatMap(({ concerns = [] }) => concerns),
+    ];
   };
 
   it('reports every case in which a response differs', () => {
-    const different = [...cases.keys()].filter((number) => observed[number]![0]!.join() !== observed[number]![1]!.join());
+    const different = [...cases.keys()].filter(
+      (number) => observed[number]![0]!.join() !== observed[number]![1]!.join(),
+    );
     expect(different.length).to.be.above(CASES / 4);
-    for (const number of different) expect(kindsOf(number), JSON.stringify(cases[number])).not.to.deep.equal([]);
+    for (const number of different)
+      expect(kindsOf(number), JSON.stringify(cases[number])).not.to.deep.equal([]);
   });
 
   it('fails on unprotected wherever a denied request now reaches a backend', () => {
-    const isOpened = ([before, after]: string[][]) => before!.some((one, path) => one === '403,403' && after![path]!.includes('/'));
+    const isOpened = ([before, after]: string[][]) =>
+      before!.some((one, path) => one === '403,403' && after![path]!.includes('/'));
     const opened = [...cases.keys()].filter((number) => isOpened(observed[number]!));
     expect(opened.length).to.be.above(0);
-    for (const number of opened) expect(kindsOf(number), JSON.stringify(cases[number])).to.include('unprotected');
+    for (const number of opened)
+      expect(kindsOf(number), JSON.stringify(cases[number])).to.include('unprotected');
   });
 });

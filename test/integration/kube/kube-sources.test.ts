@@ -205,7 +205,7 @@ describe('kube/kube-sources', () => {
     const seen = follow(sources, 'Secret');
     await untilTrue(() => seen.keys === 'ns/tls', 'the TLS Secret');
 
-    sources.requestNamedSecrets(new Set(['ns/tls', 'ns/ca', 'ns/gone', 'ns/a,b']));
+    void sources.requestNamedSecrets(new Set(['ns/tls', 'ns/ca', 'ns/gone', 'ns/a,b']));
     const selectors = (): string =>
       [
         ...new Set(
@@ -221,7 +221,7 @@ describe('kube/kube-sources', () => {
 
     server.put(inNamespace('ns', 'secrets', 'gone'), secret('Opaque'));
     await untilTrue(() => seen.keys === 'ns/ca ns/gone ns/tls', 'the Secret that came later');
-    sources.requestNamedSecrets(new Set(['ns/tls']));
+    void sources.requestNamedSecrets(new Set(['ns/tls']));
     await untilTrue(() => seen.keys === 'ns/tls' && server.watching === 1, 'only the TLS Secret');
   });
 

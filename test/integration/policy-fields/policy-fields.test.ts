@@ -40,7 +40,7 @@ describeOverProtocols('fields of a TricksterCachePolicy', function (protocol) {
   it('all have a row', () => {
     const schema: TSchema = TricksterCachePolicySchema;
     const spec = propertyOf(schema, 'spec');
-    const fields = fieldsOf(spec, '').filter((field) => !field.startsWith('targetRefs'));
+    const fields = fieldsOf(spec, '').filter((field) => !field.startsWith('target'));
     expect(Object.keys(ROWS)).to.have.members(fields);
   });
 

@@ -1,5 +1,3 @@
-import type { ObjectRef } from '../object-ref.js';
-
 /** No object of a cluster can have such a name. */
 const MARK = 'ingress:';
 
@@ -29,7 +27,13 @@ export function shownName(name: string): string {
 }
 
 /** Whether an object was made for Ingresses. */
-export function isImplied({ namespace, name }: Pick<ObjectRef, 'namespace' | 'name'>): boolean {
+export function isImplied({
+  namespace,
+  name,
+}: {
+  readonly namespace: string;
+  readonly name: string;
+}): boolean {
   return name.startsWith(MARK) || namespace === GATEWAY_NAMESPACE;
 }
 

@@ -15,8 +15,9 @@ interface Denial {
 
 /** The permissions that the API server has denied to this process and has not granted since. */
 export class MissingPermissions {
+  readonly #messages$ = new BehaviorSubject<readonly string[]>([]);
   /** State: one sentence for each permission. */
-  readonly messages$ = new BehaviorSubject<readonly string[]>([]);
+  readonly messages$ = this.#messages$.asObservable();
   /** By request. */
   readonly #denials = new Map<string, Denial>();
 
@@ -41,6 +42,6 @@ export class MissingPermissions {
 
   #publish(): void {
     const messages = [...new Set([...this.#denials.values()].map(({ message }) => message))].sort();
-    if (messages.join() !== this.messages$.value.join()) this.messages$.next(messages);
+    if (messages.join() !== this.#messages$.value.join()) this.#messages$.next(messages);
   }
 }

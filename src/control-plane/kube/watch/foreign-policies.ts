@@ -67,7 +67,7 @@ export function watchForeignPolicies(options: ForeignPoliciesOptions): Observabl
     filter((paths, index) => index === 0 || paths.some((path) => !open.has(path))),
     switchMap((paths) => {
       for (const path of paths) open.set(path, sourceOf(path));
-      return open.size === 0 ? of([]) : combineLatest([...open.values()]);
+      return open.size === 0 ? of([]) : combineLatest(Array.from(open.values()));
     }),
     map((snapshots) =>
       snapshots.flatMap((snapshot) => [...snapshot.values()].filter((object) => 'targetRefs' in object)),

@@ -141,7 +141,9 @@ export class KubeSources {
     if (keys !== this.#wantedSecrets$.value) this.#wantedSecrets$.next(keys);
     if (this.#unreadSecrets$.value.size > 0) {
       const read$ = this.#unreadSecrets$.pipe(filter(({ size }) => size === 0));
-      await firstValueFrom(read$.pipe(timeout({ first: SECRET_WAIT_MS, with: () => of(undefined) })));
+      await firstValueFrom(read$.pipe(timeout({ first: SECRET_WAIT_MS, with: () => of(undefined) })), {
+        defaultValue: undefined,
+      });
       this.#unreadSecrets$.next(new Set());
     }
     return this.#secrets$.value;

@@ -152,7 +152,9 @@ describe('external authorization over gRPC', () => {
     });
     const head = new PlainResponseHead(200, new FieldList(['set-cookie', 'own=1']));
     responseStep?.run(exchange, head);
-    expect(head.fields.getAll('set-cookie')).to.deep.equal(['own=1', 'a=1', 'b=2']);
+    expect(head.fields.getAll('set-cookie')).to.deep.equal(['own=1']);
+    // The exchange adds session cookies after all response steps.
+    expect([...(exchange.sessionCookies?.values() ?? [])]).to.deep.equal([['a=1', 'b=2']]);
     const other = new PlainResponseHead(200);
     responseStep?.run(new FakeExchange(), other);
     expect(fieldsOf(other.fields), 'another request').to.deep.equal({});

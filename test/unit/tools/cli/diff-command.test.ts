@@ -91,7 +91,9 @@ describe('diff', () => {
     expect(summary([WEB, acl('x', 'web')], [WEB, acl('x', 'web', '0.0.0.0/0')])).to.deep.equal([
       'unprotected /,/*: widens IP ACL',
     ]);
-    expect(summary([WEB, acl('x', 'web')], [WEB, acl('x', 'web', '10.1.0.0/16')])).to.deep.equal(['access /,/*: changes IP ACL']);
+    expect(summary([WEB, acl('x', 'web')], [WEB, acl('x', 'web', '10.1.0.0/16')])).to.deep.equal([
+      'access /,/*: changes IP ACL',
+    ]);
     expect(summary([WEB], [WEB, acl('x', 'web')])).to.deep.equal(['protected /,/*: gains IP ACL']);
   });
 
@@ -221,42 +223,80 @@ describe('diff', () => {
 
   it('finds a pattern that takes a path away from its access control', () => {
     const before = [WEB, ADMIN, acl('office', 'admin')];
-    const after = manifests([...before, route('shop/php', [rule(String.raw`/.*\.php`, 'a', 'RegularExpression')])]);
+    const after = manifests([
+      ...before,
+      route('shop/php', [rule(String.raw`/.*\.php`, 'a', 'RegularExpression')]),
+    ]);
     const { text, exitCode } = runDiff(manifests(before), after, { failOn: ['unprotected'] });
     expect(text).to.contain('loses IP ACL').and.contain("curl 'http://shop.test/admin/x.php'");
     expect(exitCode).to.equal(1);
   });
 
   it('fails an inconclusive comparison only for the kinds that it may hide', () => {
-    const snippet = (locationSnippet: string) => manifests([WEB, policy('TricksterTrafficPolicy', 'x', 'web', { nginx: { locationSnippet } })]);
-    const codes = ['unprotected', 'caching'].map((kind) => runDiff(snippet('deny all;'), snippet('allow all;'), { failOn: [kind] }).exitCode);
+    const snippet = (locationSnippet: string) =>
+      manifests([WEB, policy('TricksterTrafficPolicy', 'x', 'web', { nginx: { locationSnippet } })]);
+    const codes = ['unprotected', 'caching'].map(
+      (kind) => runDiff(snippet('deny all;'), snippet('allow all;'), { failOn: [kind] }).exitCode,
+    );
     expect(codes).to.deep.equal([1, 0]);
   });
 
   it('shows old and new values, but no header value', () => {
-    const version = (request: string, value: string) => manifests([
-      route('shop/web', [{ ...rule('/', 'a'), timeouts: { request }, filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set: [{ name: 'X-Key', value }] } }] }]),
-    ]);
+    const version = (request: string, value: string) =>
+      manifests([
+        route('shop/web', [
+          {
+            ...rule('/', 'a'),
+            timeouts: { request },
+            filters: [
+              { type: 'RequestHeaderModifier', requestHeaderModifier: { set: [{ name: 'X-Key', value }] } },
+            ],
+          },
+        ]),
+      ]);
     const { text } = runDiff(version('60s', 'old-secret'), version('60ms', 'new-secret'));
-    expect(text).to.contain('requestMs: 60000 → 60').and.contain('filters[0].set[0].value: (hidden) → (hidden)');
+    expect(text)
+      .to.contain('requestMs: 60000 → 60')
+      .and.contain('filters[0].set[0].value: (hidden) → (hidden)');
     expect(text).not.to.contain('-secret');
   });
 
   it('ignores the order of a set', () => {
-    const list = (...allow: string[]) => [WEB, policy('TricksterTrafficPolicy', 'x', 'web', { ipACL: { allow } })];
+    const list = (...allow: string[]) => [
+      WEB,
+      policy('TricksterTrafficPolicy', 'x', 'web', { ipACL: { allow } }),
+    ];
     expect(summary(list('10.0.0.0/8', '192.0.2.0/24'), list('192.0.2.0/24', '10.0.0.0/8'))).to.deep.equal([]);
   });
 
   for (const [what, before, after, value] of [
-    ['endpoint annotation', { metadata: { annotations: { 'trickstercache.org/endpoint': '127.0.0.1:3001' } } }, { metadata: { annotations: { 'trickstercache.org/endpoint': '127.0.0.1:3009' } } }, 'endpoints: 127.0.0.1:3001 → 127.0.0.1:3009'],
-    ['selector', { spec: { selector: { app: 'blue' } } }, { spec: { selector: { app: 'green' } } }, 'selector: app=blue → app=green'],
+    [
+      'endpoint annotation',
+      { metadata: { annotations: { 'trickstercache.org/endpoint': '127.0.0.1:3001' } } },
+      { metadata: { annotations: { 'trickstercache.org/endpoint': '127.0.0.1:3009' } } },
+      'endpoints: 127.0.0.1:3001 → 127.0.0.1:3009',
+    ],
+    [
+      'selector',
+      { spec: { selector: { app: 'blue' } } },
+      { spec: { selector: { app: 'green' } } },
+      'selector: app=blue → app=green',
+    ],
   ] as const) {
     it(`reports a Service whose ${what} changes`, () => {
-      const version = (part: { metadata?: object; spec?: object }) => manifests([
-        route('shop/web', [rule('/', 'c')]),
-        { apiVersion: 'v1', kind: 'Service', metadata: { namespace: 'shop', name: 'c', ...part.metadata }, spec: { ports: [{ port: 80 }], ...part.spec } },
-      ]);
-      expect(runDiff(version(before), version(after)).text).to.contain('BACKEND').and.contain(value);
+      const version = (part: { metadata?: object; spec?: object }) =>
+        manifests([
+          route('shop/web', [rule('/', 'c')]),
+          {
+            apiVersion: 'v1',
+            kind: 'Service',
+            metadata: { namespace: 'shop', name: 'c', ...part.metadata },
+            spec: { ports: [{ port: 80 }], ...part.spec },
+          },
+        ]);
+      expect(runDiff(version(before), version(after)).text)
+        .to.contain('BACKEND')
+        .and.contain(value);
     });
   }
 

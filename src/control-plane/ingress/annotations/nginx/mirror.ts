@@ -4,7 +4,7 @@ import type { IngressFeatures } from '../ingress-features.js';
 
 /** A target that gets the original path and query. */
 const TARGET =
-  /^(?<place>(?<scheme>https?):\/\/(?<host>[a-zA-Z0-9.-]+)(?::(?<port>[0-9]{1,5}))?)(?<path>\/[^$\s]*)?\$request_uri$/;
+  /^(?<location>(?<scheme>https?):\/\/(?<host>[a-zA-Z0-9.-]+)(?::(?<port>[0-9]{1,5}))?)(?<path>\/[^$\s]*)?\$request_uri$/;
 /** The cluster DNS name of a Service. */
 const SERVICE = /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?\.?$/;
 

@@ -1,0 +1,90 @@
+/** Input that is valid, but rarely what its author meant. */
+import { readFileSync } from 'node:fs';
+
+import { TypeGuard } from '@sinclair/typebox';
+
+import { type AnyObject, isOfKind } from '../../control-plane/apis/objects.js';
+import { fieldPath, type FieldProblem } from '../../control-plane/apis/validation/field-problem.js';
+import { decodeText } from '../../control-plane/files/decode-text.js';
+import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { parseDocuments } from '../../control-plane/files/parse-document.js';
+import { NO_OBJECT } from '../../control-plane/files/identify.js';
+import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
+import { lineOf } from '../../control-plane/files/tracked-object.js';
+import { OptionsSchema } from '../../options/schema.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import { nearest } from '../../shared/util/text/nearest.js';
+
+const PREFIX = 'trickstercache.org/';
+/** The annotations of ours on kinds other than Ingress, whose own annotations the translation checks. */
+const ANNOTATIONS = [
+  ENDPOINT_ANNOTATION.slice(PREFIX.length),
+  'ignore-policies',
+  'acme-solver-namespaces',
+  'address-of',
+];
+
+export function likelyMistakes({ objects, files }: FilesState): readonly FileProblem[] {
+  const ofObjects = [...objects.values()].flatMap(({ object, found }) =>
+    [...literalWildcards(object), ...misspelledAnnotations(object)].map(({ path, message }): FileProblem => ({
+      severity: 'warning',
+      file: found.file,
+      line: lineOf(found, path),
+      object: problemNameOf(object),
+      path,
+      message,
+    })),
+  );
+  const configurations = [...files].filter(
+    ([file, reading]) =>
+      reading.objects.length === 0 &&
+      reading.foreign.some(({ kind }) => kind === NO_OBJECT) &&
+      isConfiguration(file),
+  );
+  const message =
+    'looks like a configuration file, which is not checked as a manifest: pass it with --config';
+  return [
+    ...ofObjects,
+    ...configurations.map(([file]): FileProblem => ({ severity: 'warning', file, path: '', message })),
+  ];
+}
+
+function* literalWildcards(object: AnyObject): Generator<FieldProblem> {
+  if (!isOfKind('HTTPRoute', object)) return;
+  for (const [rule, { matches }] of object.spec.rules.entries())
+    for (const [match, { path }] of matches.entries()) {
+      if (path.type === 'RegularExpression' || !path.value.includes('*')) continue;
+      const message =
+        'contains *, which is not a wildcard here. PathPrefix /a already matches everything below /a; for patterns, use RegularExpression';
+      yield { path: `spec.rules[${rule}].matches[${match}].path.value`, message };
+    }
+}
+
+function* misspelledAnnotations({ kind, metadata }: AnyObject): Generator<FieldProblem> {
+  if (kind === 'Ingress') return;
+  for (const key of Object.keys(metadata.annotations ?? {})) {
+    const name = key.slice(PREFIX.length);
+    const meant =
+      key.startsWith(PREFIX) && !ANNOTATIONS.includes(name) ? nearest(name, ANNOTATIONS) : undefined;
+    if (meant !== undefined)
+      yield {
+        path: fieldPath('metadata.annotations', key),
+        message: `is not a known annotation, did you mean "${PREFIX}${meant}"?`,
+      };
+  }
+}
+
+function isConfiguration(file: string): boolean {
+  try {
+    const value = parseDocuments(decodeText(readFileSync(file)))[0]?.value;
+    const keys = isRecord(value) ? Object.keys(value) : [];
+    return (
+      keys.length > 0 &&
+      keys.every((key) => TypeGuard.IsObject(OptionsSchema) && Object.hasOwn(OptionsSchema.properties, key))
+    );
+  } catch {
+    // Standard input cannot be read twice.
+    return false;
+  }
+}

@@ -1,0 +1,110 @@
+/** The ordinary objects that the flags of `trickster-gateway proxy` stand for. */
+import { isIP } from 'node:net';
+
+import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../../control-plane/apis/groups.js';
+import { ENDPOINT_ANNOTATION } from '../../control-plane/files/service-endpoints.js';
+import { OperatorError } from '../../shared/util/errors.js';
+
+export interface ProxySettings {
+  readonly to: URL;
+  readonly port: number;
+  readonly hostname?: string | undefined;
+  readonly hasTls: boolean;
+  readonly isCached: boolean;
+  readonly provider?: string | undefined;
+  readonly controllerName: string;
+}
+
+export const PROXY_NAME = 'proxy';
+
+const API = `${GATEWAY_GROUP}/v1`;
+
+export function parseBackendUrl(text: string): URL {
+  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
+  if (!url || !['http:', 'https:'].includes(url.protocol))
+    throw new OperatorError('ERR_USAGE', '--to must be an http or https URL, such as http://localhost:3000');
+  if (url.username + url.password + url.search + url.hash !== '')
+    throw new OperatorError('ERR_USAGE', '--to must not have credentials, a query or a fragment');
+  if (url.protocol === 'https:' && isAddress(url))
+    throw new OperatorError(
+      'ERR_USAGE',
+      "--to with https needs a hostname, to verify the backend's certificate",
+    );
+  return url;
+}
+
+/** For `run --source`. The Secret of a TLS listener is not among them. */
+export function standaloneObjects(settings: ProxySettings): readonly object[] {
+  const { to, controllerName } = settings;
+  const service = { name: 'backend', port: portOf(to) };
+  const annotations = { [ENDPOINT_ANNOTATION]: `${to.hostname}:${service.port}` };
+  return [
+    { apiVersion: API, kind: 'GatewayClass', metadata: { name: 'trickster' }, spec: { controllerName } },
+    ...routingObjects(settings, service, undefined),
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: service.name, annotations },
+      spec: { ports: [{ port: service.port }] },
+    },
+  ];
+}
+
+/** For `kubectl apply`. The host of the URL names an existing Service, and the objects join its namespace. */
+export function clusterObjects(settings: ProxySettings): readonly object[] {
+  const { to } = settings;
+  const [name = '', namespace, domain = 'svc'] = to.hostname.split('.');
+  if (isAddress(to) || name === 'localhost' || domain !== 'svc')
+    throw new OperatorError(
+      'ERR_USAGE',
+      '--print cluster needs --to with a Service, such as http://shop:80 or http://shop.team.svc:80',
+    );
+  return routingObjects(settings, { name, port: portOf(to) }, namespace);
+}
+
+function routingObjects(
+  { to, port, hostname, hasTls, isCached, provider }: ProxySettings,
+  service: { readonly name: string; readonly port: number },
+  namespace: string | undefined,
+): readonly object[] {
+  const object = (apiVersion: string, kind: string, spec: object): object => ({
+    apiVersion,
+    kind,
+    metadata: { name: PROXY_NAME, namespace },
+    spec,
+  });
+  const protocol = hasTls
+    ? { name: 'https', protocol: 'HTTPS', tls: { certificateRefs: [{ name: PROXY_NAME }] } }
+    : { name: 'http', protocol: 'HTTP' };
+  const backendTls = {
+    targetRefs: [{ group: '', kind: 'Service', name: service.name }],
+    validation: { hostname: to.hostname, wellKnownCACertificates: 'System' },
+  };
+  const caching = { targetRefs: [{ kind: 'HTTPRoute', name: PROXY_NAME }], handler: 'proxycache', provider };
+  return [
+    object(API, 'Gateway', { gatewayClassName: 'trickster', listeners: [{ ...protocol, port, hostname }] }),
+    object(API, 'HTTPRoute', {
+      parentRefs: [{ name: PROXY_NAME }],
+      rules: [{ filters: rewritesOf(to), backendRefs: [service] }],
+    }),
+    ...(to.protocol === 'https:' ? [object(API, 'BackendTLSPolicy', backendTls)] : []),
+    ...(isCached ? [object(`${TRICKSTER_GROUP}/v1alpha1`, 'TricksterCachePolicy', caching)] : []),
+  ];
+}
+
+/** An HTTPS server expects the name of its certificate in `Host`. */
+function rewritesOf({ protocol, hostname, pathname }: URL): readonly object[] | undefined {
+  const urlRewrite = {
+    ...(protocol === 'https:' && { hostname }),
+    ...(pathname !== '/' && { path: { type: 'ReplacePrefixMatch', replacePrefixMatch: pathname } }),
+  };
+  return Object.keys(urlRewrite).length === 0 ? undefined : [{ type: 'URLRewrite', urlRewrite }];
+}
+
+function portOf({ port, protocol }: URL): number {
+  return Number(port) || (protocol === 'https:' ? 443 : 80);
+}
+
+function isAddress({ hostname }: URL): boolean {
+  return hostname.startsWith('[') || isIP(hostname) !== 0;
+}
