@@ -239,7 +239,7 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
         '"/users"',
       ])
         assert.ok(pod.includes(part), part);
-      const file = ofKind('ConfigMap', ...values)?.data?.['trickster-gateway.yaml'] ?? '';
+      const file = render(...values).flatMap(({ data }) => data?.['trickster-gateway.yaml'] ?? [])[0] ?? '';
       assert.match(
         JSON.stringify(parseOptions(file, 'chart').caches),
         /"folder":"\/var\/cache\/trickster-gateway"/,
