@@ -70,7 +70,8 @@ export function guardRules(
     const controlsOf = (policy: TricksterTrafficNode, stage: Stage): readonly AccessControl[] => {
       const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
       const level = levels[attached.indexOf(policy)] ?? 'route';
-      const skipped = isRedirect || isChallenge ? all.filter(({ type }) => type === 'authentication') : [];
+      const isOpen = isRedirect || isChallenge || isExempt(rule, policy);
+      const skipped = isOpen ? all.filter(({ type }) => type === 'authentication') : [];
       const running = isRedirect ? all.filter((one) => !skipped.includes(one)) : withExemptions(all, policy);
       if (level !== 'route') owned.push(...[...running, ...skipped].map((one) => [one, level] as const));
       return running;

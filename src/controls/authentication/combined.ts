@@ -11,10 +11,13 @@ import {
 } from './authenticator.js';
 import { IdentityFields } from './identity-fields.js';
 
+type Strip = (request: RequestHead) => void;
+
 /** Combines several authentication methods, which are tried in order. Cheap ones should come first. */
 export class Combined implements Authenticator {
   readonly identityFields: IdentityFields;
-  readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly strip: Strip | undefined;
+  readonly stripOwn: Strip | undefined;
   readonly hideInUrl: ((url: string) => string) | undefined;
   readonly #ways: readonly Authenticator[];
   readonly #isOneEnough: boolean;
@@ -22,13 +25,8 @@ export class Combined implements Authenticator {
   constructor(satisfy: 'all' | 'any', ways: readonly Authenticator[]) {
     this.#ways = ways;
     this.#isOneEnough = satisfy === 'any';
-    const strips = ways.flatMap(({ strip }) => strip ?? []);
-    this.strip =
-      strips.length === 0
-        ? undefined
-        : (request) => {
-            for (const strip of strips) strip(request);
-          };
+    this.strip = inTurn(ways.flatMap(({ strip }) => strip ?? []));
+    this.stripOwn = inTurn(ways.flatMap(({ strip, stripOwn }) => stripOwn ?? strip ?? []));
     const hiders = ways.flatMap(({ hideInUrl }) => hideInUrl ?? []);
     this.hideInUrl =
       hiders.length === 0 ? undefined : (url) => hiders.reduce((rest, hide) => hide(rest), url);
@@ -60,6 +58,13 @@ export class Combined implements Authenticator {
       return refusalOf(verdicts.filter((each) => !each.allowed));
     return admissionOf(verdicts.filter((each) => each.allowed));
   }
+}
+
+function inTurn(strips: readonly Strip[]): Strip | undefined {
+  if (strips.length === 0) return undefined;
+  return (request) => {
+    for (const strip of strips) strip(request);
+  };
 }
 
 /** Merges the identities from all methods. If several name the user, the last one wins. */

@@ -16,6 +16,9 @@ import { stripSessionCookies } from './oidc/session-cookies.js';
 import { oidcStep } from './oidc/step.js';
 import type { CredentialSource } from '../../engine/exchange/client/credentials.js';
 
+/** Browsers send login cookies to every host of a cookie domain, also to one that has no route. */
+export const DOMAIN_CREDENTIALS: CredentialSource = { strip: stripSessionCookies };
+
 /** Removes the identity headers of an authentication from requests that are exempt from it. */
 class IdentityRemover implements CompiledControl {
   readonly identityFields: IdentityFields;
@@ -84,10 +87,11 @@ export const identityRemovalStep: ControlStep<IdentityRemoval> = {
 };
 
 function withAllCredentials(authenticator: Authenticator): Authenticator {
-  const { identityFields, strip, hideInUrl } = authenticator;
+  const { identityFields, strip, stripOwn, hideInUrl } = authenticator;
   return {
     identityFields,
     strip,
+    stripOwn,
     hideInUrl,
     close: () => authenticator.close?.(),
     authenticate: (exchange) =>

@@ -13,7 +13,7 @@ import { memoryOfControl } from './control-memory.js';
 import { ControlSlot } from './control-slot.js';
 import { deferLimits } from './defer-limits.js';
 import type { HttpRule } from '../../shared/ir/http.js';
-import { trustSteps } from './trust-steps.js';
+import { claimForListener, trustSteps } from './trust-steps.js';
 
 type Controls = ReadonlyMap<string, PlainControl>;
 
@@ -49,9 +49,13 @@ export class AccessControls {
 
   /** Returns the steps that run the controls of a rule. */
   steps(
-    { accessControls: keys = [], trustLevels = {}, filters = [] }: Partial<HttpRule>,
+    { accessControls: keys = [], trustLevels = {}, filters = [], listenerLevel }: Partial<HttpRule>,
     controls = this.#controls,
   ): ControlSteps {
+    if (listenerLevel) {
+      const claim = claimForListener(listenerLevel, trustLevels, (key) => this.#slotOf(key));
+      return { claimCredentials: claim, requestSteps: [], responseSteps: [] };
+    }
     const stepOf = (key: string): ControlStep | undefined => stepOfKey(controls, key);
     const slots = keys.map((key) => this.#slotOf(key));
     const releasing = slots.filter(({ key }) => stepOf(key)?.releases);

@@ -1,4 +1,5 @@
 /** Runs the controls of a rule at their trust levels, so that none has to check what it may see. */
+import { DOMAIN_CREDENTIALS } from '../../controls/authentication/step.js';
 import { TRUST_LEVELS, type TrustLevel } from '../../shared/ir/request-order.js';
 import { Credentials, type CredentialSource } from '../exchange/client/credentials.js';
 import { CONTINUE } from '../exchange/contracts/step-outcome.js';
@@ -43,6 +44,27 @@ export function trustSteps(
   };
 }
 
+/**
+ * The filters of a listener run before the route is known, so they get no credentials of any more trusted authenticator
+ * on the host.
+ */
+export function claimForListener(
+  level: TrustLevel,
+  trustLevels: RuleTrust['trustLevels'],
+  slotOf: (key: string) => ControlSlot,
+): RuleEntry['claimCredentials'] {
+  const above = Object.entries(trustLevels)
+    .filter(([, owner]) => TRUST_LEVELS.indexOf(owner) > TRUST_LEVELS.indexOf(level))
+    .map(([key, owner]) => [slotOf(key), owner] as const);
+  return (exchange) => {
+    const credentials = (exchange.credentials ??= new Credentials(exchange));
+    credentials.claimUntilRouted(DOMAIN_CREDENTIALS, 'gateway');
+    for (const [{ control }, owner] of above)
+      if (control?.credentials) credentials.claimUntilRouted(control.credentials, owner);
+    credentials.showTo(level);
+  };
+}
+
 function showingTo(level: TrustLevel): RequestStep {
   return {
     run: ({ credentials }) => {
@@ -61,7 +83,7 @@ const SEAL: RequestStep = {
 
 /** A redirect must keep a token in the URL, because the client repeats the request with the new one. */
 function inHeaders(source: CredentialSource | undefined): CredentialSource | undefined {
-  const strip = source?.strip;
+  const strip = source?.stripOwn ?? source?.strip;
   return (
     strip && {
       strip: (request) => {

@@ -128,6 +128,12 @@ export class DataPlane {
     this.#caches.adjust(negativeCaches);
   }
 
+  /** Rejects the new requests and connections of these namespaces, until the next call. */
+  throttle(namespaces: ReadonlySet<string>): void {
+    this.#http.throttle(namespaces);
+    this.#streams.throttle(namespaces);
+  }
+
   connectTier(cache: string, connection: TierConnection): void {
     this.#caches.connectTier(cache, connection);
   }
@@ -203,8 +209,7 @@ export class DataPlane {
           this.#http.protocols.abortRequests(namespace, count);
         },
         throttle: (namespaces) => {
-          this.#http.throttle(namespaces);
-          this.#streams.throttle(namespaces);
+          this.throttle(namespaces);
         },
       },
     });

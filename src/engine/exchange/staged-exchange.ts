@@ -121,7 +121,7 @@ export abstract class StagedExchange extends RespondingExchange {
     this.route = route;
     this.rule = rule;
     if (isFirst) this.cdnLoop = readCdnLoop(this.request.fields);
-    else this.#leaveRule(route);
+    else this.#leaveRule();
     rule.claimCredentials?.(this);
     if (!this.#isAdmitted(route)) return;
     this.awaitRequest(rule);
@@ -129,12 +129,11 @@ export abstract class StagedExchange extends RespondingExchange {
     this.#advance();
   }
 
-  #leaveRule({ next }: RouteEntry): void {
+  #leaveRule(): void {
     this.#step = 0;
     this.errorPages = undefined;
     this.credentials?.leaveRule();
-    // The filters of a listener run before any authenticator, so they have seen the whole request before.
-    this.credentials?.showTo(next ? 'operator' : 'route');
+    this.credentials?.showTo('route');
   }
 
   /** Returns false if the request was refused. */

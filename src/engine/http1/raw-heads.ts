@@ -81,7 +81,7 @@ export class RawRequestHead implements RequestHead, Pooled {
     this.#queryStart = -1;
   }
 
-  get protocol(): string {
+  get protocol(): '1.0' | '1.1' {
     return this.minor === 1 ? '1.1' : '1.0';
   }
 

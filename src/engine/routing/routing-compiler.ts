@@ -124,7 +124,7 @@ export class RoutingCompiler<R> {
     if (last?.table.virtualHost === virtualHost && isSameList(last.compiled.routes, routes)) return last;
     const { precedence, listenerFilters } = virtualHost;
     const compiled = precedence ? this.#compileGroups(precedence, routes) : this.#compilePaths(routes);
-    const filters = listenerFilters && { filters: this.#compileFilters(listenerFilters) };
+    const filters = listenerFilters && { filters: this.#compileFilters(listenerFilters, routes) };
     return { table: { virtualHost, paths: compiled.paths, ...filters }, compiled };
   }
 
@@ -138,8 +138,12 @@ export class RoutingCompiler<R> {
     return { routes, paths: tableOf(groups) };
   }
 
-  #compileFilters({ listener, filters }: ListenerFilters): R {
-    const rule: HttpRule = { index: 0, matches: [], filters, backends: [], timeouts: {} };
+  #compileFilters({ listener, level, filters }: ListenerFilters, routes: readonly HttpRoute[]): R {
+    const trustLevels = Object.fromEntries(
+      routes.flatMap(({ rules }) => rules.flatMap((one) => Object.entries(one.trustLevels ?? {}))),
+    );
+    const listenerLevel = level ?? 'gateway';
+    const rule: HttpRule = { index: 0, matches: [], filters, backends: [], timeouts: {}, trustLevels, listenerLevel };
     const [, namespace = '', name = ''] = listener.split('/');
     return this.#compileRule(rule, {
       key: listener,

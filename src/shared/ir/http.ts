@@ -19,6 +19,8 @@ export interface VirtualHost {
 export interface ListenerFilters {
   /** `Gateway/ns/name/listener`, for the access log. */
   readonly listener: string;
+  /** Set if a ListenerSet owns one of the filters. Otherwise they belong to the Gateway's owner. */
+  readonly level?: 'listener-set';
   readonly filters: readonly HttpFilter[];
 }
 
@@ -48,6 +50,8 @@ export interface HttpRule {
    * names the authenticators that the rule skips, because their credentials are withheld all the same.
    */
   readonly trustLevels?: Readonly<Record<string, TrustLevel>>;
+  /** Only on the rule that the engine makes of a listener's filters: their owner. */
+  readonly listenerLevel?: TrustLevel;
   /** In the order in which they are applied. */
   readonly filters: readonly HttpFilter[];
   /** Weights are relative to their sum, invalid ones included. Empty, or all zero: 500. */

@@ -49,6 +49,7 @@ interface PendingVerdict {
 export class BasicAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip: ((request: RequestHead) => void) | undefined;
+  readonly stripOwn: ((request: RequestHead) => void) | undefined;
   readonly #options: BasicOptions;
   readonly #stored: readonly string[];
   readonly #isQuick: boolean;
@@ -65,6 +66,11 @@ export class BasicAuthenticator implements Authenticator {
     this.#options = options;
     this.identityFields = new IdentityFields(userHeader === undefined ? [] : [userHeader]);
     this.strip = options.forwardCredentials ? undefined : stripCredentials;
+    const stripOwn = (request: RequestHead): void => {
+      const user = credentialsOf(request.fields.get('authorization') ?? '')?.user;
+      if (user !== undefined && users.has(user)) stripCredentials(request);
+    };
+    this.stripOwn = this.strip && stripOwn;
     this.#stored = [...users.values()];
     this.#isQuick = this.#stored.every(isQuick);
     const challenge = `Basic realm=${quoted(realm)}, charset="UTF-8"`;

@@ -78,6 +78,11 @@ export class DigestAuthenticator implements Authenticator {
     if (/^digest /i.test(fields.get('authorization') ?? '')) fields.remove('authorization');
   };
 
+  readonly stripOwn = (request: RequestHead): void => {
+    const given = parametersOf(request.fields.get('authorization') ?? '');
+    if (given('realm') === this.#options.realm) this.strip(request);
+  };
+
   authenticate({ request, originalMethod, originalPath }: Exchange): Verdict {
     const { users, nonces } = this.#options;
     const given = parametersOf(onlyValue(request.fields, 'authorization') ?? '');

@@ -12,6 +12,11 @@ import type { RequestHead } from '../message/heads.js';
 export interface CredentialSource {
   /** Removes the credentials from a request. If absent, every step and the backend receive them. */
   readonly strip?: ((request: RequestHead) => void) | undefined;
+  /**
+   * Replaces `strip` where the authenticator does not run. It leaves credentials that are evidently not the authenticator's,
+   * because the backend may have a login of its own there.
+   */
+  readonly stripOwn?: ((request: RequestHead) => void) | undefined;
   /** Removes them from a URL that is logged or reported to a service. */
   readonly hideInUrl?: ((url: string) => string) | undefined;
 }
@@ -34,6 +39,8 @@ const rankOf = (level: TrustLevel): number => TRUST_LEVELS.indexOf(level);
 export class Credentials {
   readonly #exchange: CredentialHolder;
   readonly #sources = new Map<CredentialSource, TrustLevel>();
+  /** The sources that count only until the request leaves the current rule. */
+  readonly #temporary: CredentialSource[] = [];
   #level: TrustLevel = 'route';
   #withheld: Withheld | undefined = undefined;
   #isSealed = false;
@@ -52,8 +59,16 @@ export class Credentials {
     this.#sources.set(source, level);
   }
 
+  /** Like {@link claim}, for the filters of a listener: it is not yet known which authenticators the route has. */
+  claimUntilRouted({ strip, hideInUrl }: CredentialSource, level: TrustLevel): void {
+    const source = { strip, hideInUrl };
+    this.#temporary.push(source);
+    this.claim(source, level);
+  }
+
   /** Called when the request moves on to another rule. The authenticators of the route no longer concern it. */
   leaveRule(): void {
+    for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
     for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
   }
 

@@ -29,8 +29,8 @@ export interface RequestHead {
   readonly fields: Fields;
   /** The length of the body in bytes: 0 if there is none, and -1 if it is unknown until the body ends. */
   readonly contentLength: number;
-  /** The client's HTTP version: `1.0`, `1.1` or `2.0`. */
-  readonly protocol: string;
+  /** The client's HTTP version. */
+  readonly protocol: HttpVersion;
   /** The requested upgrade protocol in lower case (`websocket`), or `''`. */
   readonly upgrade: string;
   /** The client waits for `100 Continue` before it sends the body. */
@@ -42,6 +42,9 @@ export interface RequestHead {
   /** Keeps the head from being reused for another request until the lease ends. */
   lease(): Lease<RequestHead>;
 }
+
+/** The versions that clients can use. The table test of the safeguards has a row for each. */
+export type HttpVersion = '1.0' | '1.1' | '2.0' | '3.0';
 
 /** The head of a response. Interim responses (1xx) are heads too. */
 export interface ResponseHead {
@@ -64,7 +67,7 @@ export interface RequestHeadInit {
   readonly path: string;
   readonly fields?: Fields;
   readonly contentLength?: number;
-  readonly protocol?: string;
+  readonly protocol?: HttpVersion;
   readonly upgrade?: string;
   readonly expectContinue?: boolean;
   readonly acceptsTrailers?: boolean;
@@ -78,7 +81,7 @@ export class PlainRequestHead implements RequestHead {
   path: string;
   readonly fields: Fields;
   contentLength: number;
-  readonly protocol: string;
+  readonly protocol: HttpVersion;
   readonly upgrade: string;
   readonly expectContinue: boolean;
   readonly acceptsTrailers: boolean;
