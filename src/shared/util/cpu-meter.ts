@@ -10,6 +10,8 @@ export const MAX_CPU_MS = 50;
 export const CHECK_STEPS = 50_000;
 /** Reading the CPU time is a system call, so it happens at most once in this time. */
 const SAMPLE_MS = 1;
+/** The most that one sample adds. A longer one is garbage collection or compilation, which the request did not cause. */
+const MAX_SAMPLE_MS = 10;
 
 export const CPU_LIMIT_EXCEEDED = `the request took more than ${MAX_CPU_MS} ms of CPU time`;
 
@@ -72,7 +74,7 @@ class CpuMeter {
     // CPU time, not wall time: a throttled container must not fail requests.
     const { user, system } = process.threadCpuUsage();
     const cpuMs = (user + system) / 1000;
-    account.cpuMs += this.#sampledCpuMs < 0 ? SAMPLE_MS : cpuMs - this.#sampledCpuMs;
+    account.cpuMs += this.#sampledCpuMs < 0 ? SAMPLE_MS : Math.min(cpuMs - this.#sampledCpuMs, MAX_SAMPLE_MS);
     this.#sampledCpuMs = cpuMs;
   }
 }

@@ -1,12 +1,17 @@
-import type { IncomingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 
 import { expect } from 'chai';
 
 import { STEPS } from '../../../src/controls/steps.js';
+import type { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
+import { backendConnections } from '../../../src/engine/exchange/attempts/backend-connections.js';
+import type { HttpVersion } from '../../../src/engine/exchange/message/heads.js';
+import { cpuMeter } from '../../../src/shared/util/cpu-meter.js';
 import {
   AccessFixture,
   BASIC,
   passwordOf,
+  type FixtureRequest,
   type FixtureResponse,
 } from '../../support/access/access-fixture.js';
 import { type ClientProtocol, describeOverProtocols } from '../../support/client-protocols.js';
@@ -14,7 +19,7 @@ import { until } from '../../support/until.js';
 
 const APP = { name: 'app', port: 80 };
 const SLOW_PATTERN = '.*a.{990}b';
-const SLOW_TEXT = `b${'a'.repeat(12_000)}`;
+const SLOW_TEXT = `b${'a'.repeat(1_200)}`;
 
 /** A way from a client to a server of the route's owner. */
 interface Way {
@@ -23,7 +28,33 @@ interface Way {
   readonly isCached?: boolean;
   /** The requests that the team's servers get for one of a client. */
   readonly requests?: number;
+  /** These requests are in progress at the same time. */
+  readonly isConcurrent?: boolean;
+  readonly path?: string;
+  /** Text in the headers that the client or the servers get, which shows that the request took this way. */
+  readonly evidence?: string;
 }
+
+/** A row for each version of HTTP, so this does not compile if a new one has none. */
+const VERSIONS: Readonly<Record<HttpVersion, { readonly over: ClientProtocol } & Partial<FixtureRequest>>> = {
+  '1.0': { over: 'TCP', isHttp10: true },
+  '1.1': { over: 'TCP' },
+  '2.0': { over: 'TCP', isHttp2: true },
+  '3.0': { over: 'HTTP/3' },
+};
+
+/** Only the configuration file has request rules. This one applies to the host of its row. */
+const REQUEST_RULE = {
+  request_rewriters: { mark: { instructions: [['header', 'set', 'X-Rule', 'by-rule']] } },
+  rules: {
+    row: {
+      input_source: 'hostname',
+      operation: 'eq',
+      cases: { '1': { matches: ['request-rule.test'], req_rewriter_name: 'mark' } },
+    },
+  },
+  defaults: { rule_name: 'row' },
+};
 
 const COPY_PASSWORD = 'proxy_set_header X-Copy $http_authorization;';
 const snippet = (locationSnippet: string): Way => ({ policy: { nginx: { locationSnippet } } });
@@ -45,9 +76,8 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
   },
   'ip-acl': { policy: { ipACL: { allow: ['127.0.0.0/8'] } } },
   'rate-limit': { policy: { rateLimits: [{ limit: 1_000, window: '1h' }] } },
-  'request-copies': { policy: { mirror: { backendRef: APP } }, requests: 2 },
-  // Only the configuration file has request rules, so the owner of a route cannot attach one.
-  'request-rule': {},
+  'request-copies': { policy: { mirror: { backendRef: APP } }, requests: 2, isConcurrent: true },
+  'request-rule': { evidence: 'by-rule' },
   'response-rate': { policy: { responseRate: { maxPerSecond: '1Mi' } } },
   'response-rewriter': { policy: { responseRewriter: [{ part: 'location', from: '/a', to: '/b' }] } },
   rewriter: { policy: { requestRewriter: [['header', 'set', 'X-Team', 'shop']] } },
@@ -60,14 +90,15 @@ const WAYS: Readonly<Record<string, Way>> = {
   ...CONTROL_WAYS,
   plain: {},
   cache: { isCached: true },
+  'cache-refresh': { isCached: true, path: '/stale', evidence: 'detail=stale-while-revalidate' },
   'second-password': { policy: { authentication: { basic: { ...BASIC, forwardCredentials: true } } } },
-  'mirror-filter': { filters: [{ type: 'RequestMirror', requestMirror: { backendRef: APP } }], requests: 2 },
+  'mirror-filter': { filters: [{ type: 'RequestMirror', requestMirror: { backendRef: APP } }], requests: 2, isConcurrent: true },
   'external-auth': {
     filters: [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef: APP, http: {} } }],
     requests: 2,
   },
   rewrite: snippet(`rewrite ^/$ /other last; ${COPY_PASSWORD}`),
-  'snippet-location': snippet(`location /in { proxy_pass http://upstream_balancer; ${COPY_PASSWORD} }`),
+  'snippet-location': { ...snippet(`location /in { proxy_pass http://upstream_balancer; ${COPY_PASSWORD} }`), path: '/in' },
 };
 
 const LISTENER_FILTERS = {
@@ -89,24 +120,59 @@ describeOverProtocols('the safeguards of the pipeline', function (protocol) {
   });
 });
 
+const STALE = { 'cache-control': 'public, max-age=10, stale-while-revalidate=3600', age: '20', etag: '"1"' };
+
+/** The backend connections in use, by namespace. */
+function connectionsInUse(): Record<string, number> {
+  const held = new Map<string, number>();
+  backendConnections.countDescriptors(held);
+  return Object.fromEntries(held);
+}
+
+/** Metered work seems to take 10 ms between two readings of the clocks, however fast the machine is. */
+async function withSlowCpu<T>(work: () => Promise<T>): Promise<T> {
+  const [now, usage] = [performance.now.bind(performance), process.threadCpuUsage.bind(process)];
+  let ms = 0;
+  performance.now = () => now() + (cpuMeter.isActive ? (ms += 10) : 0);
+  process.threadCpuUsage = () => ({ user: ms * 1000, system: 0 });
+  try {
+    return await work();
+  } finally {
+    performance.now = now;
+    process.threadCpuUsage = usage;
+  }
+}
+
 function testSafeguards(protocol: ClientProtocol, listenerFilters: object | undefined): void {
   const fixture = new AccessFixture(protocol);
   fixture.listenerFilters = listenerFilters;
   const received: IncomingHttpHeaders[] = [];
+  /** The server responds when it has this many requests, and records the connections that are charged then. */
+  let concurrency = 1;
+  const waiting: ServerResponse[] = [];
+  const charged: Record<string, number>[] = [];
+  let dataPlane: DataPlane;
 
   before(async () => {
-    fixture.service('app', ({ headers }, response) => {
+    fixture.service('app', ({ headers, url }, response) => {
       received.push(headers);
-      response.writeHead(200, { 'cache-control': 'no-cache' }).end('app');
+      waiting.push(response.writeHead(200, url === '/stale' ? STALE : { 'cache-control': 'no-cache' }));
+      if (waiting.length < concurrency) return;
+      charged.push(connectionsInUse());
+      for (const one of waiting.splice(0)) one.end('app');
+    });
+    fixture.service('pages', (_request, response) => {
+      response.writeHead(200, { 'content-type': 'text/html' }).end('a'.repeat(200_000));
     });
     fixture.service('login', (_request, response) => response.setHeader('set-cookie', 'session=1').end());
     fixture.gatewayTraffic({
       authentication: { basic: BASIC },
-      rateLimits: [{ limit: 1_000, window: '1h' }],
+      rateLimits: [{ limit: 100_000, window: '1h' }],
     });
     fixture.gatewayTraffic({
       authentication: { service: { backendRef: { name: 'login', port: 80 }, clientHeaders: ['Set-Cookie'] } },
     });
+    fixture.gatewayTraffic({ denyHeaders: [{ name: 'X-Slow', patterns: [SLOW_PATTERN] }] });
     const set = ['Cache-Control', 'CDN-Cache-Control'].map((name) => ({ name, value: 'public, max-age=60' }));
     const publish = { type: 'ResponseHeaderModifier', responseHeaderModifier: { set } };
     for (const [name, { policy, filters = [], isCached }] of Object.entries(WAYS)) {
@@ -122,7 +188,13 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
         locationSnippet: 'add_header X-Kind $kind;',
       },
     });
-    await fixture.start();
+    const filters = Array.from({ length: 2_000 }, (_, index) => `sub_filter aaaa${index} b;`);
+    for (const [name, locationSnippet] of Object.entries({ few: 'sub_filter aaaa b;', many: filters.join('') })) {
+      fixture.route(name, [{ backendRefs: [{ name: 'pages', port: 80 }] }]);
+      fixture.traffic(name, { nginx: { locationSnippet } });
+    }
+    await fixture.start(1, REQUEST_RULE);
+    dataPlane = await fixture.moveToThisThread();
   });
 
   after(() => fixture.stop());
@@ -133,19 +205,57 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
 
   it('limits the CPU time of response steps', async () => {
     const headers = { ...passwordOf('ann'), 'x-late': SLOW_TEXT };
-    expect((await fixture.send({ host: 'late.test', headers })).status).to.equal(503);
+    expect((await withSlowCpu(() => fixture.send({ host: 'late.test', headers }))).status).to.equal(503);
   });
 
-  for (const isHttp2 of protocol === 'TCP' ? [false, true] : [false])
-    for (const [name, { requests = 1 }] of Object.entries(WAYS))
-      describe(`${name}${isHttp2 ? ', HTTP/2' : ''}`, () => {
-        const path = name === 'snippet-location' ? '/in' : '/';
+  it('limits the CPU time of sub_filter', async () => {
+    const page = (host: string): Promise<string> =>
+      fixture.send({ host, headers: passwordOf('ann') }).then(
+        ({ body }) => body.slice(0, 2),
+        () => 'aborted',
+      );
+    expect(await page('few.test')).to.equal('ba');
+    expect(await withSlowCpu(() => page('many.test'))).to.equal('aborted');
+  });
+
+  for (const [version, client] of Object.entries(VERSIONS).filter(([, { over }]) => over === protocol))
+    for (const [name, { requests = 1, isConcurrent, path = '/', evidence = '' }] of Object.entries(WAYS))
+      describe(`${name}, HTTP/${version}`, () => {
         const send = async (headers: Record<string, string>, expected: number): Promise<FixtureResponse> => {
-          received.length = 0;
-          const response = await fixture.send({ host: `${name}.test`, path, headers, isHttp2 });
-          if (response.status === 200) await until(() => received.length >= expected);
+          await until(() => Object.keys(connectionsInUse()).length === 0, 1);
+          received.length = charged.length = 0;
+          concurrency = isConcurrent ? requests : 1;
+          const response = await fixture.send({ ...client, host: `${name}.test`, path, headers });
+          if (response.status === 200) await until(() => received.length >= expected, 1);
           return response;
         };
+
+        if (name === 'cache-refresh') before(() => send(passwordOf('ann'), requests));
+
+        it('charges each backend connection to the namespace', async () => {
+          const { headers } = await send(passwordOf('ann'), requests);
+          expect(JSON.stringify([headers, received])).to.contain(evidence);
+          if (name === 'plain') expect(received[0]?.via).to.equal(`${version} trickster-gateway`);
+          expect(charged).to.deep.equal(Array.from({ length: requests / concurrency }, () => ({ shop: concurrency })));
+        });
+
+        it('rejects the requests of a throttled namespace, and of no other', async () => {
+          try {
+            dataPlane.throttle(new Set(['shop']));
+            expect((await send(passwordOf('ann'), 0)).status).to.equal(503);
+            expect(received).to.deep.equal([]);
+            dataPlane.throttle(new Set(['other']));
+            expect((await send(passwordOf('ann'), requests)).status).to.equal(200);
+          } finally {
+            dataPlane.throttle(new Set());
+          }
+        });
+
+        it('stops a request at the CPU limit', async () => {
+          const { status } = await withSlowCpu(() => send({ ...passwordOf('ann'), 'x-slow': SLOW_TEXT }, 0));
+          expect(status).to.equal(503);
+          expect(received).to.deep.equal([]);
+        });
 
         it("requires the Gateway's password", async () => {
           expect((await send({}, 0)).status).to.equal(401);

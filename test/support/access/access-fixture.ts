@@ -8,6 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { CompactSign } from 'jose';
 import { stringify } from 'yaml';
 
+import type { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../certificates.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
@@ -21,6 +22,8 @@ export interface FixtureRequest {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   readonly isHttp2?: boolean;
+  /** Without TLS and without a body. */
+  readonly isHttp10?: boolean;
   /** The request comes from an address that is not a trusted proxy. */
   readonly isDirect?: boolean;
   /** The request uses TLS and HTTP/1.1. */
@@ -62,6 +65,7 @@ export class AccessFixture {
   /** The `filters` of both listeners. */
   listenerFilters: object | undefined = undefined;
   readonly #objects: object[] = [];
+  readonly #listenerSets = new Map<string, object | undefined>();
   readonly #services: FixtureService[] = [];
   readonly #protocol: ClientProtocol;
   #gateway: FixtureGateway | undefined;
@@ -84,6 +88,18 @@ export class AccessFixture {
         rules: rules.map((rule) => ({ backendRefs: [{ name: 'app', port: 80 }], ...rule })),
       },
     });
+  }
+
+  /** A ListenerSet for the host `NAME.test`, and a route of the same name. */
+  listenerSet(name: string, filters?: object): void {
+    this.#listenerSets.set(name, filters);
+    const rules = [{ backendRefs: [{ name: 'app', port: 80 }] }];
+    this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, { spec: { parentRefs: [{ kind: 'ListenerSet', name }], rules } });
+  }
+
+  /** Any other object. The listeners accept the routes of every namespace. */
+  object(manifest: object): void {
+    this.#objects.push(manifest);
   }
 
   /** `target` is `route` or `route/rule`. */
@@ -150,6 +166,12 @@ export class AccessFixture {
     if (this.#protocol === 'HTTP/3') this.#http3 = new Http3Agent(this.#gateway.ports.https);
   }
 
+  /** See {@link FixtureGateway.moveToThisThread}. Call it before the first request. */
+  moveToThisThread(): Promise<DataPlane> {
+    if (!this.#gateway) throw new Error('the fixture is not started');
+    return this.#gateway.moveToThisThread();
+  }
+
   async stop(): Promise<void> {
     await this.#http3?.close();
     await this.#gateway?.stop();
@@ -158,7 +180,7 @@ export class AccessFixture {
 
   /** Sends the path exactly as given. Over TCP, each request has a new connection. */
   send(request: FixtureRequest): Promise<FixtureResponse> {
-    if (!this.#gateway) throw new Error('the lab is not started');
+    if (!this.#gateway) throw new Error('the fixture is not started');
     const { http, https } = this.#gateway.ports;
     const location = {
       host: '127.0.0.1',
@@ -166,12 +188,17 @@ export class AccessFixture {
       localAddress: request.isDirect ? '127.0.0.2' : '127.0.0.1',
     };
     if (this.#http3) return this.#http3.send({ ...request, localAddress: location.localAddress });
+    if (request.isHttp10) return sendHttp10(location, request);
     return request.isHttp2 && !request.certificate
       ? sendHttp2(location, request)
       : sendHttp1(location, request);
   }
 
   #addGateway({ http, https }: FixtureGateway['ports']): void {
+    for (const [name, filters] of this.#listenerSets) {
+      const listeners = [{ name: 'http', port: http, protocol: 'HTTP', hostname: `${name}.test`, filters }];
+      this.#add(`${GATEWAY_API}/v1`, 'ListenerSet', name, { spec: { parentRef: { name: 'edge' }, listeners } });
+    }
     const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'clients' }];
     this.#add(`${GATEWAY_API}/v1`, 'Gateway', 'edge', {
       metadata: {
@@ -181,10 +208,11 @@ export class AccessFixture {
       },
       spec: {
         gatewayClassName: 'edge',
+        allowedListeners: { namespaces: { from: 'Same' } },
         listeners: [
           { name: 'http', port: http, protocol: 'HTTP' },
           { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'server' }] } },
-        ].map((listener) => ({ ...listener, filters: this.listenerFilters })),
+        ].map((listener) => ({ ...listener, filters: this.listenerFilters, allowedRoutes: { namespaces: { from: 'All' } } })),
         tls: { frontend: { default: { validation: { caCertificateRefs, mode: 'AllowInsecureFallback' } } } },
       },
     });
@@ -207,6 +235,21 @@ interface Location {
   readonly host: string;
   readonly port: number;
   readonly localAddress: string;
+}
+
+async function sendHttp10(location: Location, { host, path = '/', headers }: FixtureRequest): Promise<FixtureResponse> {
+  const socket = connect(location);
+  const lines = Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
+  socket.write(`GET ${path} HTTP/1.0\r\n${lines.join('')}\r\n`);
+  const [head = '', ...body] = (await buffer(socket)).toString('latin1').split('\r\n\r\n');
+  const [statusLine = '', ...fields] = head.split('\r\n');
+  const received: IncomingHttpHeaders = {};
+  for (const field of fields) {
+    const name = field.slice(0, field.indexOf(':')).toLowerCase();
+    const values = [received[name] ?? [], field.slice(name.length + 1).trim()].flat();
+    received[name] = name === 'set-cookie' ? values : values.join(', ');
+  }
+  return { status: Number(statusLine.split(' ')[1]), headers: received, body: body.join('\r\n\r\n') };
 }
 
 function sendHttp1(

@@ -5,29 +5,46 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 
 import { GatewayProcess } from '../../../src/app/gateway-process.js';
+import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
+import { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
+import { BusNode } from '../../../src/engine/threads/message-bus.js';
+import { transportFactories } from '../../../src/engine/transport/select-transport.js';
+import type { Options } from '../../../src/options/options.js';
+import { dataPlaneOptions } from '../../../src/options/run-options.js';
+import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
+import { createLogger } from '../../../src/shared/telemetry/logger.js';
+import { TrafficCounters } from '../../../src/shared/telemetry/traffic-counters.js';
+import { TRANSPORT_NAMES } from '../transports.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedEvent } from '../../../src/control-plane/planning/events.js';
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
 import type { GatewayPorts } from './send-request.js';
 
+interface Served {
+  readonly options: Options;
+  events: readonly PlannedEvent[];
+  configuration: ProxyConfiguration;
+}
+
 /** A running gateway that serves objects given as YAML. */
 export class FixtureGateway {
   readonly ports: GatewayPorts & { readonly mgmt?: number; readonly metrics?: number };
   readonly #directory: string;
   readonly #process: GatewayProcess;
-  readonly #events: { latest: readonly PlannedEvent[] };
+  readonly #served: Served;
+  #dataPlane: DataPlane | undefined;
 
   private constructor(
     ports: FixtureGateway['ports'],
     directory: string,
     process: GatewayProcess,
-    events: { latest: readonly PlannedEvent[] },
+    served: Served,
   ) {
     this.ports = ports;
     this.#directory = directory;
     this.#process = process;
-    this.#events = events;
+    this.#served = served;
   }
 
   /** Resolves when everything is served; `manifests` gets the ports of which its listeners are to be. */
@@ -69,12 +86,13 @@ export class FixtureGateway {
       }),
       'test',
     );
-    const events: { latest: readonly PlannedEvent[] } = { latest: [] };
+    const served: Served = { options, events: [], configuration: EMPTY_CONFIGURATION };
     const input = { type: 'files', directory } as const;
     const process = await GatewayProcess.create({ input, options, version: '1.2.3' }, (outcome) => {
-      events.latest = outcome.events;
+      served.events = outcome.events;
+      served.configuration = outcome.configuration;
     });
-    const gateway = new FixtureGateway(ports, directory, process, events);
+    const gateway = new FixtureGateway(ports, directory, process, served);
     try {
       await process.start();
       await until(
@@ -90,11 +108,32 @@ export class FixtureGateway {
   }
 
   get events(): readonly PlannedEvent[] {
-    return this.#events.latest;
+    return this.#served.events;
+  }
+
+  /** Replaces the process with a data plane in this thread, whose state a test can read and change. */
+  async moveToThisThread(): Promise<DataPlane> {
+    await until(() => this.#served.configuration !== EMPTY_CONFIGURATION);
+    const { options, configuration } = this.#served;
+    await this.#process.stop(AbortSignal.abort());
+    const [transport = 'net'] = TRANSPORT_NAMES;
+    const dataPlane = new DataPlane({
+      transport: transportFactories()[transport]((fault) => {
+        throw fault;
+      }),
+      options: dataPlaneOptions(options),
+      counters: new TrafficCounters(),
+      logger: createLogger('silent'),
+      bus: new BusNode(),
+    });
+    this.#dataPlane = dataPlane;
+    await dataPlane.prepare(1, [configurationDelta(EMPTY_CONFIGURATION, configuration)], []);
+    await dataPlane.commit(1);
+    return dataPlane;
   }
 
   async stop(): Promise<void> {
-    await this.#process.stop(AbortSignal.abort());
+    await (this.#dataPlane?.close() ?? this.#process.stop(AbortSignal.abort()));
     rmSync(this.#directory, { recursive: true });
   }
 }

@@ -60,6 +60,13 @@ describe('compileAccessLogFormat', () => {
     expect(compileAccessLogFormat('common')(forged, TIME)).to.include('\\"\\n');
   });
 
+  for (const format of ['json', 'common', 'combined', '%r', '%U%q'])
+    it(`masks the code and state of a refused login callback in ${format}`, () => {
+      const originalPath = `/oauth2/callback?code=hunter2&state=${'hunter2'.repeat(8)}&iss=a`;
+      const line = compileAccessLogFormat(format)(exchangeRecord({ originalPath, status: 429 }), TIME);
+      expect(line).to.contain('/oauth2/callback').and.not.contain('hunter2');
+    });
+
   it('names a token that it does not know', () => {
     expect(() => compileAccessLogFormat('%h %Z')).to.throw('unknown access log token %Z;');
     expect(() => compileAccessLogFormat('%{colour}x')).to.throw('unknown access log token %{colour}x;');
