@@ -183,7 +183,9 @@ export class HttpServerWriter {
       ...(filtering.length > 0 && {
         listenerFilters: {
           listener: filtering.map(({ listener }) => listener.key).join(),
-          ...(filtering.some(({ listener }) => listener.owner.kind === 'ListenerSet') && { level: 'listener-set' }),
+          ...(filtering.some(({ listener }) => listener.owner.kind === 'ListenerSet') && {
+            level: 'listener-set',
+          }),
           filters: filtering.flatMap(({ features }) => features?.filters ?? []),
         },
       }),

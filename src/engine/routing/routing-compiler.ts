@@ -143,7 +143,15 @@ export class RoutingCompiler<R> {
       routes.flatMap(({ rules }) => rules.flatMap((one) => Object.entries(one.trustLevels ?? {}))),
     );
     const listenerLevel = level ?? 'gateway';
-    const rule: HttpRule = { index: 0, matches: [], filters, backends: [], timeouts: {}, trustLevels, listenerLevel };
+    const rule: HttpRule = {
+      index: 0,
+      matches: [],
+      filters,
+      backends: [],
+      timeouts: {},
+      trustLevels,
+      listenerLevel,
+    };
     const [, namespace = '', name = ''] = listener.split('/');
     return this.#compileRule(rule, {
       key: listener,

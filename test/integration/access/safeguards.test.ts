@@ -1,4 +1,5 @@
-import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
+import { get, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from 'node:http';
+import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
@@ -92,13 +93,20 @@ const WAYS: Readonly<Record<string, Way>> = {
   cache: { isCached: true },
   'cache-refresh': { isCached: true, path: '/stale', evidence: 'detail=stale-while-revalidate' },
   'second-password': { policy: { authentication: { basic: { ...BASIC, forwardCredentials: true } } } },
-  'mirror-filter': { filters: [{ type: 'RequestMirror', requestMirror: { backendRef: APP } }], requests: 2, isConcurrent: true },
+  'mirror-filter': {
+    filters: [{ type: 'RequestMirror', requestMirror: { backendRef: APP } }],
+    requests: 2,
+    isConcurrent: true,
+  },
   'external-auth': {
     filters: [{ type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef: APP, http: {} } }],
     requests: 2,
   },
   rewrite: snippet(`rewrite ^/$ /other last; ${COPY_PASSWORD}`),
-  'snippet-location': { ...snippet(`location /in { proxy_pass http://upstream_balancer; ${COPY_PASSWORD} }`), path: '/in' },
+  'snippet-location': {
+    ...snippet(`location /in { proxy_pass http://upstream_balancer; ${COPY_PASSWORD} }`),
+    path: '/in',
+  },
 };
 
 const LISTENER_FILTERS = {
@@ -151,6 +159,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
   let concurrency = 1;
   const waiting: ServerResponse[] = [];
   const charged: Record<string, number>[] = [];
+  let page: ServerResponse | undefined;
   let dataPlane: DataPlane;
 
   before(async () => {
@@ -162,7 +171,8 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
       for (const one of waiting.splice(0)) one.end('app');
     });
     fixture.service('pages', (_request, response) => {
-      response.writeHead(200, { 'content-type': 'text/html' }).end('a'.repeat(200_000));
+      page = response.writeHead(200, { 'content-type': 'text/html' });
+      page.write('-');
     });
     fixture.service('login', (_request, response) => response.setHeader('set-cookie', 'session=1').end());
     fixture.gatewayTraffic({
@@ -188,11 +198,9 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
         locationSnippet: 'add_header X-Kind $kind;',
       },
     });
-    const filters = Array.from({ length: 2_000 }, (_, index) => `sub_filter aaaa${index} b;`);
-    for (const [name, locationSnippet] of Object.entries({ few: 'sub_filter aaaa b;', many: filters.join('') })) {
-      fixture.route(name, [{ backendRefs: [{ name: 'pages', port: 80 }] }]);
-      fixture.traffic(name, { nginx: { locationSnippet } });
-    }
+    const filters = Array.from({ length: 50 }, (_, index) => `sub_filter x${index} y;`);
+    fixture.route('filtered', [{ backendRefs: [{ name: 'pages', port: 80 }] }]);
+    fixture.traffic('filtered', { nginx: { locationSnippet: `sub_filter - +; ${filters.join('')}` } });
     await fixture.start(1, REQUEST_RULE);
     dataPlane = await fixture.moveToThisThread();
   });
@@ -209,13 +217,25 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
   });
 
   it('limits the CPU time of sub_filter', async () => {
-    const page = (host: string): Promise<string> =>
-      fixture.send({ host, headers: passwordOf('ann') }).then(
-        ({ body }) => body.slice(0, 2),
-        () => 'aborted',
-      );
-    expect(await page('few.test')).to.equal('ba');
-    expect(await withSlowCpu(() => page('many.test'))).to.equal('aborted');
+    /** The server sends the page when the response has begun, so that only the body filter is slow. */
+    const load = async (): Promise<() => Promise<string>> => {
+      const headers = { host: 'filtered.test', ...passwordOf('ann') };
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        get({ host: '127.0.0.1', port: fixture.httpPort, headers, agent: false }, resolve).on(
+          'error',
+          reject,
+        );
+      });
+      return () => {
+        page?.end('a'.repeat(200_000));
+        return text(response).then(
+          (body) => body.slice(0, 2),
+          () => 'aborted',
+        );
+      };
+    };
+    expect(await (await load())()).to.equal('+a');
+    expect(await withSlowCpu(await load())).to.equal('aborted');
   });
 
   for (const [version, client] of Object.entries(VERSIONS).filter(([, { over }]) => over === protocol))
@@ -234,9 +254,12 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
 
         it('charges each backend connection to the namespace', async () => {
           const { headers } = await send(passwordOf('ann'), requests);
-          expect(JSON.stringify([headers, received])).to.contain(evidence);
+          const seen = JSON.stringify([headers, received]);
+          expect(seen).to.contain(evidence);
           if (name === 'plain') expect(received[0]?.via).to.equal(`${version} trickster-gateway`);
-          expect(charged).to.deep.equal(Array.from({ length: requests / concurrency }, () => ({ shop: concurrency })));
+          expect(charged).to.deep.equal(
+            Array.from({ length: requests / concurrency }, () => ({ shop: concurrency })),
+          );
         });
 
         it('rejects the requests of a throttled namespace, and of no other', async () => {

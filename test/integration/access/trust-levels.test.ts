@@ -32,7 +32,8 @@ function withServices(fixture: AccessFixture) {
   return async (host: string, path = '/', headers: Record<string, string> = passwordOf('ann')) => {
     received = {};
     const { status } = await fixture.send({ host: `${host}.test`, path, headers });
-    const having = (text: string): string[] => Object.keys(received).filter((name) => received[name]?.includes(text));
+    const having = (text: string): string[] =>
+      Object.keys(received).filter((name) => received[name]?.includes(text));
     return { status, called: Object.keys(received), having };
   };
 }
@@ -116,7 +117,10 @@ describe("the credentials of the Gateway's login", () => {
   });
 
   it("include login cookies, which a ListenerSet's filter never gets", async () => {
-    const { having } = await send('set', '/', { ...passwordOf('ann'), cookie: 'theme=dark; trickster-oidc-1=sealed' });
+    const { having } = await send('set', '/', {
+      ...passwordOf('ann'),
+      cookie: 'theme=dark; trickster-oidc-1=sealed',
+    });
     expect(having('theme=dark')).to.include('set-filter');
     expect(having('sealed')).not.to.include('set-filter');
   });
@@ -147,7 +151,8 @@ describe('the owners of ListenerSets and routes', () => {
     });
     const nginx = {
       httpSnippet: 'map $http_x_key $known { default 0; open 1; }',
-      locationSnippet: 'if ($known = 1) { return 204; } if ($remote_addr = 192.0.2.1) { return 204; } return 403;',
+      locationSnippet:
+        'if ($known = 1) { return 204; } if ($remote_addr = 192.0.2.1) { return 204; } return 403;',
     };
     fixture.object({
       apiVersion: 'trickstercache.org/v1alpha1',

@@ -94,7 +94,9 @@ export class AccessFixture {
   listenerSet(name: string, filters?: object): void {
     this.#listenerSets.set(name, filters);
     const rules = [{ backendRefs: [{ name: 'app', port: 80 }] }];
-    this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, { spec: { parentRefs: [{ kind: 'ListenerSet', name }], rules } });
+    this.#add(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
+      spec: { parentRefs: [{ kind: 'ListenerSet', name }], rules },
+    });
   }
 
   /** Any other object. The listeners accept the routes of every namespace. */
@@ -197,7 +199,9 @@ export class AccessFixture {
   #addGateway({ http, https }: FixtureGateway['ports']): void {
     for (const [name, filters] of this.#listenerSets) {
       const listeners = [{ name: 'http', port: http, protocol: 'HTTP', hostname: `${name}.test`, filters }];
-      this.#add(`${GATEWAY_API}/v1`, 'ListenerSet', name, { spec: { parentRef: { name: 'edge' }, listeners } });
+      this.#add(`${GATEWAY_API}/v1`, 'ListenerSet', name, {
+        spec: { parentRef: { name: 'edge' }, listeners },
+      });
     }
     const caCertificateRefs = [{ group: '', kind: 'ConfigMap', name: 'clients' }];
     this.#add(`${GATEWAY_API}/v1`, 'Gateway', 'edge', {
@@ -212,7 +216,11 @@ export class AccessFixture {
         listeners: [
           { name: 'http', port: http, protocol: 'HTTP' },
           { name: 'https', port: https, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'server' }] } },
-        ].map((listener) => ({ ...listener, filters: this.listenerFilters, allowedRoutes: { namespaces: { from: 'All' } } })),
+        ].map((listener) => ({
+          ...listener,
+          filters: this.listenerFilters,
+          allowedRoutes: { namespaces: { from: 'All' } },
+        })),
         tls: { frontend: { default: { validation: { caCertificateRefs, mode: 'AllowInsecureFallback' } } } },
       },
     });
@@ -237,7 +245,10 @@ interface Location {
   readonly localAddress: string;
 }
 
-async function sendHttp10(location: Location, { host, path = '/', headers }: FixtureRequest): Promise<FixtureResponse> {
+async function sendHttp10(
+  location: Location,
+  { host, path = '/', headers }: FixtureRequest,
+): Promise<FixtureResponse> {
   const socket = connect(location);
   const lines = Object.entries({ host, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.write(`GET ${path} HTTP/1.0\r\n${lines.join('')}\r\n`);
@@ -280,7 +291,9 @@ async function sendHttp2(
   try {
     return await new Promise((resolve, reject) => {
       session.on('error', reject);
-      const stream = session.request({ ':path': path, ':method': method, ...headers }, { endStream: false });
+      // A GET that may have a body bypasses the cache.
+      const endStream = method === 'GET' && body === undefined;
+      const stream = session.request({ ':path': path, ':method': method, ...headers }, { endStream });
       stream.on('response', (received) => {
         const status = received[':status'] ?? 0;
         resolve(

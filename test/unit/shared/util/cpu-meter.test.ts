@@ -22,7 +22,8 @@ function work(intervals: readonly (readonly [wallMs: number, cpuMs: number])[]):
   }
 }
 
-const times = (length: number, wallMs: number, cpuMs: number) => Array.from({ length }, () => [wallMs, cpuMs] as const);
+const times = (length: number, wallMs: number, cpuMs: number) =>
+  Array.from({ length }, () => [wallMs, cpuMs] as const);
 
 describe('the CPU meter', () => {
   it('stops work after about 50 ms', () => {
