@@ -119,7 +119,7 @@ export class FixtureGateway {
     const [transport = 'net'] = TRANSPORT_NAMES;
     const dataPlane = new DataPlane({
       transport: transportFactories()[transport]((fault) => {
-        throw fault;
+        throw new Error('the transport failed', { cause: fault });
       }),
       options: dataPlaneOptions(options),
       counters: new TrafficCounters(),

@@ -22,24 +22,27 @@ function work(intervals: readonly (readonly [wallMs: number, cpuMs: number])[]):
   }
 }
 
+const working = (intervals: Parameters<typeof work>[0]) => () => {
+  work(intervals);
+};
 const times = (length: number, wallMs: number, cpuMs: number) =>
   Array.from({ length }, () => [wallMs, cpuMs] as const);
 
 describe('the CPU meter', () => {
   it('stops work after about 50 ms', () => {
-    expect(() => work(times(45, 1, 1))).not.to.throw();
-    expect(() => work(times(55, 1, 1))).to.throw(CpuLimitExceeded);
+    expect(working(times(45, 1, 1))).not.to.throw();
+    expect(working(times(55, 1, 1))).to.throw(CpuLimitExceeded);
   });
 
   it('does not count the time that the thread waits for a busy machine', () => {
-    expect(() => work(times(200, 500, 0.1))).not.to.throw();
+    expect(working(times(200, 500, 0.1))).not.to.throw();
   });
 
   it('does not fail a request for one long garbage collection', () => {
-    expect(() => work([...times(3, 1, 1), [300, 300], ...times(3, 1, 1)])).not.to.throw();
+    expect(working([...times(3, 1, 1), [300, 300], ...times(3, 1, 1)])).not.to.throw();
   });
 
   it('stops work whose every step is slow', () => {
-    expect(() => work(times(8, 30, 30))).to.throw(CpuLimitExceeded);
+    expect(working(times(8, 30, 30))).to.throw(CpuLimitExceeded);
   });
 });
