@@ -42,7 +42,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
+            reason: "SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
     - key: HTTPRoute/shop/shop@Gateway/shop/edge
       kind: HTTPRoute
       namespace: shop
@@ -73,7 +73,7 @@ configuration:
           timeouts: {}
           refusal:
             status: 500
-            reason: "SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
+            reason: "SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
 statuses:
   - object: Gateway shop/edge
     generation: 1
@@ -113,7 +113,7 @@ statuses:
           name: edge
         controllerName: trickstercache.org/gateway-controller
         conditions:
-          - "Accepted False PolicyNotApplied: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
+          - "Accepted False PolicyNotApplied: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
   - object: HTTPRoute shop/shop
     generation: 1
@@ -128,9 +128,9 @@ statuses:
         conditions:
           - "Accepted True Accepted: The route is accepted"
           - "ResolvedRefs True ResolvedRefs: All references of the route are resolved"
-          - "PartiallyInvalid True PolicyNotApplied: Dropped Rule 1: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
+          - "PartiallyInvalid True PolicyNotApplied: Dropped Rule 1: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
 events:
   - "Warning Gateway shop/edge PolicyNotApplied: BackendTrafficPolicy shop/tuning of gateway.envoyproxy.io targets this Gateway but is not enforced, because trickster-gateway does not support it"
   - "Normal GatewayClass /ours Accepted: The GatewayClass is accepted by this controller"
-  - "Warning HTTPRoute shop/admin PolicyNotApplied: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
-  - "Warning HTTPRoute shop/shop PolicyNotApplied: Dropped Rule 1: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
+  - "Warning HTTPRoute shop/admin PolicyNotApplied: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"
+  - "Warning HTTPRoute shop/shop PolicyNotApplied: Dropped Rule 1: SecurityPolicy shop/login of gateway.envoyproxy.io restricts access to this route and cannot be enforced, so requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or accept the difference with the annotation trickstercache.org/ignore-policies: SecurityPolicy/login"

@@ -10,8 +10,16 @@ commands:
       END
     retry: true
     timeout: 30
-  # It is looked for once a minute.
+  # New CRDs are discovered once a minute.
   - run: k describe httproute members
     expect: ['Warning +PolicyNotApplied .*SecurityPolicy [a-z0-9-]*/login of gateway.envoyproxy.io']
     retry: true
     timeout: 90
+  # The route fails closed on every replica until its owner accepts the difference.
+  - run: request http://any/ --host members.$CASE.test --at every --status 500
+    retry: true
+    timeout: 90
+  - run: k annotate httproute members trickstercache.org/ignore-policies=SecurityPolicy/login
+  - run: request http://any/ --host members.$CASE.test --at every --status 200
+    retry: true
+    timeout: 30

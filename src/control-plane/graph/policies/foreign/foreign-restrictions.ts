@@ -238,7 +238,7 @@ function describe({ policy, parent }: Restriction, route: RouteNode): string {
   const target = parent === undefined ? 'this route' : `its parent ${parent.replace('/', ' ')}`;
   const isHttp = route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute';
   const effect = isHttp
-    ? 'requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL , or'
+    ? 'requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or'
     : 'connections are closed. To serve them,';
   return `${describeForeignPolicy(policy)} restricts access to ${target} and cannot be enforced, so ${effect} accept the difference with the annotation ${IGNORE_POLICIES}: ${referenceTo(policy, route.namespace)}`;
 }
