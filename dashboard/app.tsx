@@ -5,11 +5,14 @@ import { countText } from '../src/tools/management/api/format.js';
 import type { Overview } from '../src/tools/management/api/overview.js';
 import { type Location, useLocation } from './data/location.js';
 import { type Theme, useTheme } from './data/theme.js';
+import { type Observation, useObservation } from './data/use-observation.js';
 import { useOverview } from './data/use-overview.js';
+import { type TrafficById, useTraffic } from './data/use-traffic.js';
 import { AdviceView } from './views/advice.js';
 import { CacheView } from './views/cache.js';
 import { CertificatesView } from './views/certificates.js';
 import { ExplainView } from './views/explain.js';
+import { ObjectsView } from './views/objects.js';
 import { OverviewView } from './views/overview.js';
 import { RouteView } from './views/route.js';
 import { RoutesView } from './views/routes.js';
@@ -18,6 +21,9 @@ import { TailView } from './views/tail.js';
 const VIEWS = new Map([
   ['', 'Overview'],
   ['routes', 'Routes'],
+  ['gateways', 'Gateways'],
+  ['backends', 'Backends'],
+  ['policies', 'Policies'],
   ['cache', 'Cache'],
   ['advice', 'Advice'],
   ['certificates', 'Certificates'],
@@ -29,6 +35,8 @@ export function App(): VNode {
   const location = useLocation();
   const [theme, toggleTheme] = useTheme();
   const { data: overview, error } = useOverview();
+  const traffic = useTraffic();
+  const observation = useObservation();
   const main = useRef<HTMLElement>(null);
   const { view, id } = location;
   useEffect(() => {
@@ -49,6 +57,7 @@ export function App(): VNode {
             <a key={name} href={`#/${name}`} aria-current={name === view && 'page'}>
               {title}
               {name === '' && !!overview?.problemCount && <span class="count">{overview.problemCount}</span>}
+              {name === 'advice' && observation.isRunning && <span class="count running">on</span>}
             </a>
           ))}
         </nav>
@@ -61,7 +70,7 @@ export function App(): VNode {
           </p>
         )}
         {overview && <Coverage overview={overview} />}
-        {overview && <View location={location} overview={overview} theme={theme} />}
+        {overview && <View {...{ location, overview, theme, traffic, observation }} />}
       </main>
     </>
   );
@@ -71,10 +80,14 @@ function View({
   location,
   overview,
   theme,
+  traffic,
+  observation,
 }: {
   location: Location;
   overview: Overview;
   theme: Theme;
+  traffic: TrafficById | undefined;
+  observation: Observation;
 }): VNode {
   const { view, id, query } = location;
   switch (view) {
@@ -82,14 +95,18 @@ function View({
       return <OverviewView overview={overview} theme={theme} query={query} />;
     case 'routes':
       return id ? (
-        <RouteView key={id} id={id} overview={overview} />
+        <RouteView key={id} id={id} overview={overview} traffic={traffic} theme={theme} />
       ) : (
-        <RoutesView overview={overview} query={query} />
+        <RoutesView overview={overview} traffic={traffic} query={query} />
       );
+    case 'gateways':
+    case 'backends':
+    case 'policies':
+      return <ObjectsView kind={view} location={location} overview={overview} traffic={traffic} />;
     case 'cache':
       return <CacheView />;
     case 'advice':
-      return <AdviceView />;
+      return <AdviceView observation={observation} />;
     case 'certificates':
       return <CertificatesView />;
     case 'explain':

@@ -72,6 +72,9 @@ export function Chart(props: ChartProps): VNode {
             {label} <b>{orDash(values[index], format)}</b>
           </li>
         ))}
+        <li class="when">
+          {hovered === undefined ? 'latest' : CLOCK.format((times[index] ?? 0) * 1000)}
+        </li>
       </ul>
     </section>
   );
@@ -88,7 +91,7 @@ function optionsOf(
   return {
     width: container.clientWidth,
     height: HEIGHT,
-    padding: [10, 12, 0, 0],
+    padding: [10, 26, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, sync: { key: 'overview' } },
     hooks: {

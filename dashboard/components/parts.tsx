@@ -1,7 +1,9 @@
 /** Small building blocks of all views. */
 import type { ComponentChildren, VNode } from 'preact';
+import { useState } from 'preact/hooks';
 
 import { partsOf, percentText } from '../../src/tools/management/api/format.js';
+import type { Setting } from '../../src/tools/management/api/routes.js';
 import { type RequestError, storeToken } from '../data/request.js';
 
 export function Card({
@@ -58,14 +60,85 @@ export function Meter({ value }: { value: number }): VNode {
   );
 }
 
-/** An object's name with its kind. Routes link to their page. */
+/** A long name or host wraps after a dot or slash, rather than within a word. */
+export function Wrapping({ text }: { text: string }): VNode {
+  return (
+    <>
+      {text.split(/(?<=[./])(?=[a-z])/i).flatMap((part, i) => (i === 0 ? [part] : [<wbr key={i} />, part]))}
+    </>
+  );
+}
+
+export function Settings({ settings = [] }: { settings: readonly Setting[] | undefined }): VNode | null {
+  if (settings.length === 0) return null;
+  return (
+    <ul class="settings mono">
+      {settings.map(({ name, value }) => (
+        <li key={name}>
+          <span class="muted">
+            <Wrapping text={name} />:
+          </span>{' '}
+          <Wrapping text={value} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** An object's name with its kind. It links to the object's page, if there is one. */
 export function ObjectName({ id }: { id: string }): VNode {
   const { kind, name } = partsOf(id);
+  const link = linkTo(id);
   return (
     <span class="object">
       {kind && <span class="kind">{kind} </span>}
-      {isRoute(id) ? <a href={`#/routes/${id}`}>{name}</a> : <span class="name">{name}</span>}
+      {link ? (
+        <a href={link}>
+          <Wrapping text={name} />
+        </a>
+      ) : (
+        <span class="name">
+          <Wrapping text={name} />
+        </span>
+      )}
     </span>
+  );
+}
+
+function linkTo(id: string): string | undefined {
+  const { kind } = partsOf(id);
+  // A policy's target can have a section as its fourth part.
+  const object = id.split('/', 3).join('/');
+  if (isRoute(id)) return `#/routes/${object}`;
+  if (kind === 'Gateway' || kind === 'ListenerSet') return `#/gateways/${object}`;
+  if (kind === 'Service' || kind === 'XBackend') return `#/backends/${/\/\d+$/.test(id) ? id : object}`;
+  if (kind.endsWith('Policy')) return `#/policies/${object}`;
+  if (kind === 'Secret') return '#/certificates';
+  return id.startsWith('Cache ') ? '#/cache' : undefined;
+}
+
+/** The first objects of a list, and the others on request. `total` may exceed the length of `ids`. */
+export function ObjectNames({ ids, total = ids.length }: { ids: readonly string[]; total?: number }): VNode {
+  const [isExpanded, setExpanded] = useState(false);
+  const shown = isExpanded ? ids : ids.slice(0, 3);
+  return (
+    <div class="names">
+      {shown.map((id) => (
+        <ObjectName key={id} id={id} />
+      ))}
+      {shown.length < ids.length ? (
+        <button
+          class="link"
+          onClick={() => {
+            setExpanded(true);
+          }}
+        >
+          and {total - shown.length} more
+        </button>
+      ) : (
+        total > ids.length && <small>and {total - ids.length} more</small>
+      )}
+    </div>
   );
 }
 
@@ -77,8 +150,8 @@ export function isRoute(id: string): boolean {
 export interface Column<Row> {
   readonly title: string;
   readonly cell: (row: Row) => ComponentChildren;
-  /** `number` aligns right. `wide` takes the remaining width and wraps anywhere. */
-  readonly style?: 'number' | 'wide';
+  /** `number` aligns right. `text` wraps. `wide` wraps and takes the remaining width. */
+  readonly style?: 'number' | 'text' | 'wide';
 }
 
 export function Table<Row>({
@@ -109,7 +182,7 @@ export function Table<Row>({
           {rows.map((row, i) => (
             <tr key={keyOf?.(row) ?? i}>
               {columns.map(({ title, cell, style }) => (
-                <td key={title} class={style}>
+                <td key={title} class={style} data-title={title}>
                   {cell(row)}
                 </td>
               ))}

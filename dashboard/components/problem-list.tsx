@@ -3,43 +3,64 @@ import { useState } from 'preact/hooks';
 
 import { countText } from '../../src/tools/management/api/format.js';
 import type { Problem } from '../../src/tools/management/api/overview.js';
-import { ObjectName } from './parts.js';
+import { ObjectNames } from './parts.js';
 
 const SHOWN_AT_FIRST = 4;
 
 export function ProblemList({ problems, total }: { problems: readonly Problem[]; total: number }): VNode {
   const [isExpanded, setExpanded] = useState(false);
+  const groups = [...Map.groupBy(problems, ({ severity, cause, fix }) => `${severity} ${cause} ${fix}`)];
   return (
     <section class="card problems" aria-label="Problems">
-      <h2>{countText(total, 'problem')}</h2>
+      <h2>
+        {countText(total, 'problem')}{' '}
+        {total > problems.length && <small>the first {problems.length} are listed</small>}
+      </h2>
       <ul>
-        {(isExpanded ? problems : problems.slice(0, SHOWN_AT_FIRST)).map(
-          ({ severity, subject, cause, fix, replicas }, i) => (
-            <li key={i}>
-              <span class={`badge ${severity}`}>{severity}</span>
-              <ObjectName id={subject} />
-              <div>
-                <p>{cause}</p>
-                <p class="muted">
-                  <b>Fix:</b> {fix} {replicas && `Reported by ${replicas.join(', ')}.`}
-                </p>
-              </div>
-            </li>
-          ),
-        )}
+        {(isExpanded ? groups : groups.slice(0, SHOWN_AT_FIRST)).map(([key, group]) => (
+          <Cause key={key} problems={group} />
+        ))}
       </ul>
-      {problems.length > SHOWN_AT_FIRST && (
+      {groups.length > SHOWN_AT_FIRST && (
         <button
           aria-expanded={isExpanded}
           onClick={() => {
             setExpanded(!isExpanded);
           }}
         >
-          {isExpanded
-            ? 'Show fewer'
-            : `Show ${total > problems.length ? 'the first' : 'all'} ${problems.length}`}
+          {isExpanded ? 'Show fewer' : `Show all ${groups.length} causes`}
         </button>
       )}
     </section>
+  );
+}
+
+/** Problems that differ only in their object. */
+function Cause({ problems }: { problems: readonly Problem[] }): VNode | null {
+  const [first] = problems;
+  if (!first) return null;
+  const distinct = (read: (problem: Problem) => readonly string[] | undefined): readonly string[] => [
+    ...new Set(problems.flatMap((problem) => read(problem) ?? [])),
+  ];
+  const routes = distinct((problem) => problem.routes);
+  const replicas = problems.every((problem) => problem.replicas)
+    ? distinct((problem) => problem.replicas)
+    : [];
+  return (
+    <li>
+      <span class={`badge ${first.severity}`}>{first.severity}</span>
+      <ObjectNames ids={distinct(({ subject }) => [subject])} />
+      <div class="cause">
+        <p>{first.cause}</p>
+        <p class="muted">
+          <b>Fix:</b> {first.fix} {replicas.length > 0 && `Reported by ${replicas.join(', ')}.`}
+        </p>
+        {routes.length > 0 && (
+          <div class="affected">
+            <small>Affects</small> <ObjectNames ids={routes} />
+          </div>
+        )}
+      </div>
+    </li>
   );
 }

@@ -7,9 +7,9 @@ import type {
   PolicyView,
   RuleView,
 } from '../../src/tools/management/api/routes.js';
-import { numberText, orDash, rateText } from '../data/numbers.js';
+import { orDash, rateText, ratio } from '../data/numbers.js';
 import type { Traffic } from '../data/use-traffic.js';
-import { ObjectName } from './parts.js';
+import { ObjectName, Settings, Wrapping } from './parts.js';
 
 interface FlowProps {
   readonly listeners: readonly ListenerView[];
@@ -37,7 +37,7 @@ export function RuleFlow({ listeners, hosts = [], rules, traffic }: FlowProps): 
             </div>
           ))}
           {hosts.map((host) => (
-            <code key={host}>{host === '*' ? 'any host' : host}</code>
+            <code key={host}>{host === '*' ? 'any host' : <Wrapping text={host} />}</code>
           ))}
         </div>
         {rules.map((rule) => (
@@ -49,7 +49,7 @@ export function RuleFlow({ listeners, hosts = [], rules, traffic }: FlowProps): 
 }
 
 function Rule({ rule, traffic }: { rule: RuleView; traffic: FlowProps['traffic'] }): VNode {
-  const { index, name, matches, controls = [], filters, policies, refusal, backends } = rule;
+  const { index, name, matches, controls = [], filters, settings, policies, refusal, backends } = rule;
   return (
     <div class="rule">
       <div class={`node next ${refusal ? 'error' : ''}`}>
@@ -59,6 +59,7 @@ function Rule({ rule, traffic }: { rule: RuleView; traffic: FlowProps['traffic']
           </b>
         ))}
         <small>{[`rule ${name ?? index}`, ...controls, ...filters].join(' · ')}</small>
+        <Settings settings={settings} />
         {refusal && <span class="problem">{refusal}</span>}
       </div>
       <div class={`node next ${policies.length === 0 ? 'none' : ''}`}>
@@ -77,10 +78,11 @@ function Rule({ rule, traffic }: { rule: RuleView; traffic: FlowProps['traffic']
 function Policies({ policies }: { policies: readonly PolicyView[] }): VNode {
   return (
     <>
-      {policies.map(({ id, attachedTo }) => (
-        <span key={id + attachedTo}>
+      {policies.map(({ id, attachedTo, settings }) => (
+        <div key={id + attachedTo}>
           <ObjectName id={id} /> <small class="block">attached to the {attachedTo}</small>
-        </span>
+          <Settings settings={settings} />
+        </div>
       ))}
     </>
   );
@@ -99,9 +101,9 @@ function Backend({ backend, traffic }: { backend: BackendView; traffic: Traffic 
         {id ? <ObjectName id={id} /> : <b>Invalid reference</b>}
         {facts.length > 0 && <small>{facts.join(' · ')}</small>}
         {traffic && (
-          <small title="From all routes that use this backend">
-            {orDash(traffic.rate, rateText)} · {numberText(traffic.total.requests)} total ·{' '}
-            {percentText(traffic.total.serverErrors / traffic.total.requests)} 5xx
+          <small title="In the last minute, from all routes that use this backend">
+            {orDash(traffic.rate, rateText)} ·{' '}
+            {orDash(ratio(traffic.recent.serverErrors, traffic.recent.requests), percentText)} 5xx
           </small>
         )}
         <Policies policies={policies} />

@@ -1,46 +1,70 @@
-import { combineCounts, minus, NO_TRAFFIC } from '../../src/tools/management/api/traffic.js';
-import type { NamedTraffic, TrafficCounts, TrafficReport } from '../../src/tools/management/api/traffic.js';
+import { combineCounts, minus, NO_TRAFFIC, plus, SAMPLE_MS } from '../../src/tools/management/api/traffic.js';
+import type { TrafficCounts, TrafficReport } from '../../src/tools/management/api/traffic.js';
 import { requestJson } from './request.js';
 import { usePolling } from './use-polling.js';
+
+/** The gateway keeps only totals for routes and backends, so the page records their history while it is open. */
+export const RECENT_SECONDS = 60;
 
 export interface Traffic {
   /** Since the gateway started. */
   readonly total: TrafficCounts;
-  /** Requests per second between the last two polls. Undefined after the first poll. */
+  /** Within {@link RECENT_SECONDS}. */
+  readonly recent: TrafficCounts;
+  /** Recent requests per second. Undefined after the first poll. */
   readonly rate: number | undefined;
 }
 
-interface TrafficById {
+/** The traffic between two polls. */
+interface Interval {
   readonly atMs: number;
-  readonly routes: ReadonlyMap<string, Traffic>;
-  readonly backends: ReadonlyMap<string, Traffic>;
+  readonly seconds: number;
+  readonly counts: ReadonlyMap<string, TrafficCounts>;
+}
+
+export interface TrafficById {
+  readonly atMs: number;
+  /** By the id of a route or backend. */
+  readonly byId: ReadonlyMap<string, Traffic>;
+  /** Oldest first. */
+  readonly intervals: readonly Interval[];
+  /** Some routes are counted together. */
+  readonly isPartial: boolean;
 }
 
 export function useTraffic(): TrafficById | undefined {
   return usePolling<TrafficById>(
-    async (signal, previous) => {
-      const { atMs, routes, backends } = await requestJson<TrafficReport>('traffic', signal);
-      const seconds = (atMs - (previous?.atMs ?? 0)) / 1000;
-      return {
-        atMs,
-        routes: withRates(routes, previous?.routes, seconds),
-        backends: withRates(backends, previous?.backends, seconds),
-      };
-    },
+    async (signal, previous) => withReport(previous, await requestJson<TrafficReport>('traffic', signal)),
     'traffic',
-    2_000,
+    SAMPLE_MS,
   ).data;
 }
 
-function withRates(
-  entries: readonly NamedTraffic[],
-  before: ReadonlyMap<string, Traffic> | undefined,
-  seconds: number,
-): ReadonlyMap<string, Traffic> {
-  return new Map(
-    entries.map((total) => {
-      const { requests } = combineCounts(total, before?.get(total.id)?.total ?? NO_TRAFFIC, minus);
-      return [total.id, { total, rate: before && requests / seconds }];
+function withReport(
+  previous: TrafficById | undefined,
+  { atMs, routes, backends }: TrafficReport,
+): TrafficById {
+  const totals = [...routes, ...backends].filter(({ id }) => id !== 'other');
+  const startMs = atMs - RECENT_SECONDS * 1000;
+  const intervals = (previous?.intervals ?? []).filter((interval) => interval.atMs > startMs);
+  // After a long pause, as in a hidden tab, the difference is not recent traffic.
+  if (previous && previous.atMs > startMs && previous.atMs < atMs) {
+    const counts = new Map<string, TrafficCounts>();
+    for (const total of totals) {
+      const added = combineCounts(total, previous.byId.get(total.id)?.total ?? NO_TRAFFIC, minus);
+      if (added.requests > 0) counts.set(total.id, added);
+    }
+    intervals.push({ atMs, seconds: (atMs - previous.atMs) / 1000, counts });
+  }
+  const seconds = intervals.reduce((sum, interval) => sum + interval.seconds, 0);
+  const sums = new Map<string, TrafficCounts>();
+  for (const [id, added] of intervals.flatMap(({ counts }) => [...counts]))
+    sums.set(id, combineCounts(sums.get(id) ?? NO_TRAFFIC, added, plus));
+  const byId = new Map(
+    totals.map((total): [string, Traffic] => {
+      const recent = sums.get(total.id) ?? NO_TRAFFIC;
+      return [total.id, { total, recent, rate: seconds > 0 ? recent.requests / seconds : undefined }];
     }),
   );
+  return { atMs, byId, intervals, isPartial: routes.some(({ id }) => id === 'other') };
 }

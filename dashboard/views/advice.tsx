@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 
 import {
   type Advice,
@@ -17,12 +17,22 @@ import {
   percentText,
   sizeText,
 } from '../../src/tools/management/api/format.js';
-import { Card, type Column, Empty, Failure, Meter, Stat, Table, TokenForm } from '../components/parts.js';
-import { request, RequestError } from '../data/request.js';
+import {
+  Card,
+  type Column,
+  Empty,
+  Failure,
+  Meter,
+  ObjectName,
+  Stat,
+  Table,
+  TokenForm,
+} from '../components/parts.js';
+import type { Observation } from '../data/use-observation.js';
 import { useJson } from '../data/use-polling.js';
 
 const OBSTACLES: readonly Column<Obstacle>[] = [
-  { title: 'Obstacle', cell: ({ obstacle }) => obstacle },
+  { title: 'Obstacle', style: 'text', cell: ({ obstacle }) => obstacle },
   { title: 'Requests', style: 'number', cell: ({ share }) => percentText(share) },
   { title: 'Remedy', style: 'wide', cell: remedyText },
 ];
@@ -31,7 +41,15 @@ const SIZES: readonly Column<RouteAdvice['bySize'][number]>[] = [
   { title: 'Hit ratio', style: 'wide', cell: ({ hitRatio }) => <Meter value={hitRatio} /> },
 ];
 
-export function AdviceView(): VNode {
+const OTHERS: readonly Column<RouteAdvice>[] = [
+  { title: 'Route', style: 'text', cell: ({ route }) => <ObjectName id={route} /> },
+  { title: 'Result', style: 'wide', cell: ({ summary }) => summary },
+  { title: 'Requests', style: 'number', cell: ({ requests }) => requests.toLocaleString('en') },
+];
+/** The verdicts that get a card, with the gains first. The other routes share a table. */
+const DETAILED: readonly RouteAdvice['verdict'][] = ['cache', 'time-series', 'unsafe', 'no-gain'];
+
+export function AdviceView({ observation }: { observation: Observation }): VNode {
   const [attempt, setAttempt] = useState(0);
   const { data, error } = useJson<AdviceState>('advice', 1_000, String(attempt));
   const isLocked = error?.status === 401 || error?.status === 403;
@@ -48,7 +66,7 @@ export function AdviceView(): VNode {
       ) : (
         <Failure error={error} />
       )}
-      {data && <Controls untilMs={data.observingUntilMs} />}
+      {data && <Controls observation={observation} untilMs={data.observingUntilMs} />}
       {data &&
         (data.advice ? (
           <Result advice={data.advice} />
@@ -61,27 +79,14 @@ export function AdviceView(): VNode {
   );
 }
 
-/** The observation lasts as long as its request, so leaving the view ends it. */
-function Controls({ untilMs }: { untilMs: number | undefined }): VNode {
-  const [duration, setDuration] = useState('');
-  const [error, setError] = useState<RequestError>();
-  useEffect(() => {
-    const controller = new AbortController();
-    if (duration !== '') {
-      setError(undefined);
-      void request(`advise?for=${duration}`, controller.signal)
-        .then((response) => response.text())
-        .catch((cause: unknown) => {
-          if (!controller.signal.aborted) setError(RequestError.of(cause));
-        })
-        .then(() => {
-          setDuration('');
-        });
-    }
-    return () => {
-      controller.abort();
-    };
-  }, [duration]);
+function Controls({
+  observation,
+  untilMs,
+}: {
+  observation: Observation;
+  untilMs: number | undefined;
+}): VNode {
+  const { isRunning, error, start, stop } = observation;
   return (
     <>
       <Failure error={error} />
@@ -89,22 +94,14 @@ function Controls({ untilMs }: { untilMs: number | undefined }): VNode {
         {untilMs !== undefined && (
           <span role="status">Observing traffic: {ageText((untilMs - Date.now()) / 1000)} left</span>
         )}
-        {duration !== '' && (
-          <button
-            onClick={() => {
-              setDuration('');
-            }}
-          >
-            Stop and show advice
-          </button>
-        )}
+        {isRunning && <button onClick={stop}>Stop and show advice</button>}
         {untilMs === undefined &&
-          duration === '' &&
+          !isRunning &&
           ['1m', '10m'].map((time) => (
             <button
               key={time}
               onClick={() => {
-                setDuration(time);
+                start(time);
               }}
             >
               Observe for {time}
@@ -120,6 +117,8 @@ function Result({
 }: {
   advice: Advice;
 }): VNode {
+  const detailed = DETAILED.flatMap((each) => routes.filter(({ verdict }) => verdict === each));
+  const others = routes.filter(({ verdict }) => !DETAILED.includes(verdict));
   return (
     <>
       <p class="muted">
@@ -127,9 +126,15 @@ function Result({
         Savings are for an empty cache of {cacheSizeText(cacheBytes)}.
       </p>
       {routes.length === 0 && <Empty>No request reached a backend.</Empty>}
-      {routes.map((route) => (
+      {detailed.map((route) => (
         <RouteCard key={route.route} advice={route} />
       ))}
+      {others.length > 0 && (
+        <details class="card" open={others.length <= 10}>
+          <summary>{countText(others.length, 'route')} with a cache policy or too little traffic</summary>
+          <Table columns={OTHERS} rows={others} empty="" />
+        </details>
+      )}
     </>
   );
 }
@@ -138,30 +143,32 @@ function RouteCard({ advice }: { advice: RouteAdvice }): VNode {
   const { route, requests, summary, savings, bySize, obstacles, confirm, policy } = advice;
   return (
     <Card title={labelOf(route)} hint={countText(requests, 'request')}>
-      <p>{summary}</p>
-      {savings && policy !== undefined && (
-        <div class="stats">
-          <Stat label="Hit ratio" value={percentText(savings.hitRatio)} hint="predicted" />
-          <Stat label="Backend requests" value={savings.requests.toLocaleString('en')} hint="saved" />
-          <Stat label="Backend bytes" value={sizeText(savings.bytes)} hint="saved" />
-          <Stat label="Backend time" value={latencyText(savings.backendMs)} hint="saved" />
-        </div>
-      )}
-      {obstacles.length > 0 && <Table columns={OBSTACLES} rows={obstacles} empty="" />}
-      {policy !== undefined && (
-        <div class="columns">
-          <div>
-            <p>Confirm before you apply this policy:</p>
-            <ul>
-              {confirm.map((line) => (
-                <li key={line}>{line}</li>
-              ))}
-            </ul>
-            <pre class="mono">{policy}</pre>
+      <div class="stack advice">
+        <p>{summary}</p>
+        {savings && policy !== undefined && (
+          <div class="stats">
+            <Stat label="Hit ratio" value={percentText(savings.hitRatio)} hint="predicted" />
+            <Stat label="Backend requests" value={savings.requests.toLocaleString('en')} hint="saved" />
+            <Stat label="Backend bytes" value={sizeText(savings.bytes)} hint="saved" />
+            <Stat label="Backend time" value={latencyText(savings.backendMs)} hint="saved" />
           </div>
-          {bySize.length > 0 && <Table columns={SIZES} rows={bySize} empty="" />}
-        </div>
-      )}
+        )}
+        {obstacles.length > 0 && <Table columns={OBSTACLES} rows={obstacles} empty="" />}
+        {policy !== undefined && (
+          <div class="columns">
+            <div>
+              <h3>Confirm before you apply this policy</h3>
+              <ul>
+                {confirm.map((line) => (
+                  <li key={line}>{line}</li>
+                ))}
+              </ul>
+              <pre class="mono">{policy}</pre>
+            </div>
+            {bySize.length > 0 && <Table columns={SIZES} rows={bySize} empty="" />}
+          </div>
+        )}
+      </div>
     </Card>
   );
 }

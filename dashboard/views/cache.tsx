@@ -16,7 +16,11 @@ const TIERS: readonly Column<TierReport>[] = [
     title: 'Health',
     cell: ({ problem }) => <span class={`badge ${problem ? 'error' : 'ok'}`}>{problem ? 'down' : 'ok'}</span>,
   },
-  { title: 'Cache', cell: ({ cache, replica }) => (replica ? `${cache} on ${replica}` : cache) },
+  {
+    title: 'Cache',
+    style: 'text',
+    cell: ({ cache, replica }) => (replica ? `${cache} on ${replica}` : cache),
+  },
   {
     title: 'Tier',
     style: 'wide',

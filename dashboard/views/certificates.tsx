@@ -10,14 +10,18 @@ const MAX_ROWS = 500;
 const COLUMNS: readonly Column<InventoryEntry>[] = [
   { title: 'Expires', cell: ({ validTo }) => <Expiry leftMs={Date.parse(validTo) - Date.now()} /> },
   { title: 'Date (UTC)', cell: ({ validTo }) => validTo.slice(0, 16).replace('T', ' ') },
-  { title: 'Secret', cell: ({ secret }) => <b>{secret}</b> },
+  { title: 'Secret', style: 'text', cell: ({ secret }) => <b>{secret}</b> },
   {
     title: 'Names',
     style: 'wide',
     cell: ({ names }) => <span class="mono">{names.replaceAll(/DNS:|IP Address:/g, '')}</span>,
   },
-  { title: 'Issuer', cell: ({ issuer }) => issuer.split('\n').at(-1) },
-  { title: 'Used by', cell: ({ usedBy }) => usedBy.map((user) => <div key={user}>{userText(user)}</div>) },
+  { title: 'Issuer', style: 'text', cell: ({ issuer }) => issuer.split('\n').at(-1) },
+  {
+    title: 'Used by',
+    style: 'text',
+    cell: ({ usedBy }) => usedBy.map((user) => <div key={user}>{userText(user)}</div>),
+  },
 ];
 
 /** A listener is `Gateway/namespace/name/listener`; anything else is a backend. */

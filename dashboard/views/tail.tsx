@@ -41,9 +41,10 @@ const COLUMNS: readonly Column<TailRow>[] = [
   },
   {
     title: 'Route',
+    style: 'text',
     cell: ({ route }) => (route ? <a href={`#/routes/${route}`}>{partsOf(route).name}</a> : '–'),
   },
-  { title: 'Rule', cell: ({ rule }) => rule ?? '–' },
+  { title: 'Rule', style: 'text', cell: ({ rule }) => rule ?? '–' },
   { title: 'Endpoint', cell: ({ endpoint }) => <span class="mono">{endpoint ?? '–'}</span> },
   {
     title: 'Cache',
@@ -52,7 +53,7 @@ const COLUMNS: readonly Column<TailRow>[] = [
   },
   { title: 'Duration', style: 'number', cell: ({ durationMs }) => latencyText(durationMs) },
 ];
-const REPLICA: Column<TailRow> = { title: 'Replica', cell: ({ replica }) => replica };
+const REPLICA: Column<TailRow> = { title: 'Replica', style: 'text', cell: ({ replica }) => replica };
 
 export function TailView({ query, hasReplicas }: { query: URLSearchParams; hasReplicas: boolean }): VNode {
   const [isPaused, setPaused] = useState(false);

@@ -19,7 +19,11 @@ export interface Session {
 }
 
 /** Waits until the element shows all of the texts. */
-async function shows(page: Page, selector: string, ...texts: readonly (string | RegExp)[]): Promise<void> {
+export async function shows(
+  page: Page,
+  selector: string,
+  ...texts: readonly (string | RegExp)[]
+): Promise<void> {
   await texts
     .reduce((found, hasText) => found.filter({ hasText }), page.locator(selector))
     .first()
@@ -30,6 +34,7 @@ export async function checkEmptyViews({ page, gateway, check, open, screenshot }
   const views = {
     '': 'No problems found',
     routes: 'No routes yet',
+    policies: 'No policies yet',
     cache: 'The memory tier is empty',
     certificates: 'No listener terminates TLS',
     explain: 'No request is sent',
@@ -67,12 +72,14 @@ export async function checkViews(session: Session): Promise<void> {
     await page.getByRole('link', { name: 'default/storefront' }).click();
     await shows(page, '.flow', 'listener https', 'shop.localhost', '10% of requests', /\d\/s/);
     await shows(page, '.rule', '/reviews/*', 'default/shop-content', 'down-on-purpose', 'failing');
+    await shows(page, '.rule .settings', 'handler: proxycache');
+    await shows(page, '.chart[aria-label=Errors]', /[1-9][\d.]*% in the last/);
     await screenshot('route');
   });
   await check('the cache view shows hit ratios, remedies, objects and tiers', async () => {
     await open('cache');
     await shows(page, '[aria-label="Hit ratio by route"] tr', 'default/assets', /\d%/);
-    await shows(page, '[aria-label="Reasons for misses"] tr', 'set-cookie', 'bypass.setCookie');
+    await shows(page, '[aria-label="Reasons for misses"] tr', 'set-cookie', 'may be personal');
     await shows(page, '[aria-label="Largest objects"]', 'static.localhost/app.');
     await shows(page, '[aria-label="Tiers"] tr', 'memory', 'ok');
     await screenshot('cache');
@@ -100,6 +107,10 @@ async function checkForms({ page, gateway, check, open, screenshot }: Session): 
     await open('advice');
     await page.getByRole('button', { name: 'Observe for 1m' }).click();
     await shows(page, '[role=status]', 'Observing traffic: 5');
+    await page.getByRole('link', { name: 'Overview' }).click();
+    await shows(page, 'h1', 'Overview');
+    await page.getByRole('link', { name: 'Advice' }).click();
+    await shows(page, '[role=status]', /Observing traffic: \d/);
     await page.getByRole('button', { name: 'Stop and show advice' }).click();
     await shows(page, 'main', 'Already has a cache policy');
     await screenshot('advice');
@@ -139,7 +150,7 @@ async function checkKeyboardAndThemes({ page, check, open, screenshot }: Session
     await page.keyboard.press('/');
     await page.keyboard.type('static');
     await shows(page, '[role=status]', '1 route.');
-    for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+    for (const key of ['Tab', 'Tab', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
     await shows(page, 'h1', 'HTTPRoute default/assets');
     await page.goBack();
     assert.equal(await page.getByLabel('Search').inputValue(), 'static');

@@ -15,6 +15,7 @@ import {
   checkViews,
   type Session,
 } from './checks.js';
+import { checkLongNames } from './long-names.js';
 
 const HAS_SCREENSHOTS = process.env['SCREENSHOTS'] === '1';
 const TOKEN = 'dashboard-test-token';
@@ -40,7 +41,8 @@ try {
     check: (name, run) => list.check(name, run),
     open: (view) => page.goto(`${gateway.dashboardUrl}#/${view}`),
     screenshot: async (name) =>
-      HAS_SCREENSHOTS && page.screenshot({ path: `build/dashboard/${name}.png`, fullPage: name !== 'tail' }),
+      HAS_SCREENSHOTS &&
+      page.screenshot({ path: `build/dashboard/${name}.png`, fullPage: !/^(tail|long-)/.test(name) }),
   });
 
   await Promise.all([empty.useFreePorts(), busy.useFreePorts()]);
@@ -53,6 +55,7 @@ try {
   const chartsAreFull = HAS_SCREENSHOTS && setTimeout(70_000);
 
   await checkEmptyViews(sessionOf(empty));
+  await checkLongNames(sessionOf(busy));
   await chartsAreFull;
   await checkViews(sessionOf(busy));
   await checkMergedReplicas(sessionOf(busy));

@@ -77,6 +77,7 @@ export async function openManagementPort(
         traffic: () => trafficReport(engine, clock.now()),
         routes: () => diagnostics.routes(),
         route: (id) => diagnostics.route(id),
+        objects: () => diagnostics.objects(),
       }),
       '/trickster/cache': cacheHandler({
         inspect: (url) => engine.inspect(url),
@@ -154,6 +155,7 @@ function createDiagnostics(container: Container, state: ProcessState): Diagnosti
         fix: 'Check the connection to the API server, and the gateway’s RBAC rules.',
       };
   return new Diagnostics({
+    isStandalone: state.isStandalone,
     served: state.outcome,
     inputProblems: () => [
       ...state.configurationProblems(),

@@ -11,7 +11,7 @@ import type { Upstream } from '../../shared/ir/upstream.js';
 import type { TierReport } from '../management/api/cache.js';
 import { EXPIRY_WARNING_MS, type InventoryEntry } from '../management/api/certificates.js';
 import { bySeverity, type Problem } from '../management/api/overview.js';
-import type { RouteDetail, RouteSummary } from '../management/api/routes.js';
+import type { RelatedObjects, RouteDetail, RouteSummary } from '../management/api/routes.js';
 import { certificateInventory } from '../management/certificate-inventory.js';
 import type { KnownFailure } from './backend-failures.js';
 import { tierReport } from './cache-report.js';
@@ -20,6 +20,7 @@ import { type ExplainedRequest, explainRequest } from './explain.js';
 import { backendId } from './object-ids.js';
 import { objectProblems } from './object-problems.js';
 import { PolicyIndex } from './policy-index.js';
+import { backendSummaries, gatewaySummaries } from './related-objects.js';
 import { RouteIndex } from './route-index.js';
 
 /** The result of the last pass of the control plane. */
@@ -31,6 +32,8 @@ interface Served {
 }
 
 export interface DiagnosticSources {
+  /** Without a cluster there are no pods, so some fixes differ. */
+  readonly isStandalone: boolean;
   readonly served: () => Served | undefined;
   /** Problems of the configuration file and of the object sources. */
   readonly inputProblems: () => readonly Problem[];
@@ -80,6 +83,17 @@ export class Diagnostics {
     return served && this.#index(served).detail(id, this.#endpointStates());
   }
 
+  objects(): RelatedObjects {
+    const served = this.#sources.served();
+    if (!served) return { gateways: [], backends: [], policies: [] };
+    const index = this.#index(served);
+    return {
+      gateways: gatewaySummaries(served.cluster, served.statuses),
+      backends: backendSummaries(served.configuration.upstreams, index.summaries(), this.#endpointStates()),
+      policies: index.policies(),
+    };
+  }
+
   explain(request: ExplainedRequest): object | undefined {
     const served = this.#sources.served();
     if (!served) return undefined;
@@ -98,7 +112,7 @@ export class Diagnostics {
     const idle = idleUpstreams(served.configuration);
     const problems = suspects
       .filter(({ key, endpoints }) => endpoints.length > 0 || !idle.has(key))
-      .flatMap((upstream) => backendProblems(upstream, states.of(upstream)));
+      .flatMap((upstream) => backendProblems(upstream, states.of(upstream), this.#sources.isStandalone));
     if (problems.length === 0) return [];
     const uses = this.#index(served)
       .summaries()
@@ -147,7 +161,7 @@ export class Diagnostics {
 
 /** Problems that no object's status shows: failing backends and cache tiers, and certificates that expire. */
 const UNREACHABLE =
-  'Check that the backend is running and listens on this port, and that no NetworkPolicy blocks it.';
+  'Check that the backend is running and listens on this port, and that no firewall or NetworkPolicy blocks it.';
 const NOT_HTTP = 'Check the Service’s appProtocol, and whether the port expects TLS.';
 const CRASHES = 'Check the backend’s logs for crashes and restarts.';
 
@@ -162,10 +176,16 @@ const FIXES: Readonly<Record<EndpointFailure['kind'], string>> = {
   status: 'The errors come from the backend itself. Check its logs.',
 };
 
-function backendProblems(upstream: Upstream, endpoints: readonly EndpointState[]): readonly Problem[] {
+function backendProblems(
+  upstream: Upstream,
+  endpoints: readonly EndpointState[],
+  isStandalone: boolean,
+): readonly Problem[] {
   const subject = backendId(upstream.key);
   if (endpoints.length === 0 && !upstream.refusal) {
-    const fix = 'Check that pods match the Service’s selector and pass their readiness probes.';
+    const fix = isStandalone
+      ? 'Give the Service the annotation trickstercache.org/endpoint with the backend’s HOST:PORT, and check its spelling.'
+      : 'Check that pods match the Service’s selector and pass their readiness probes.';
     return [{ severity: 'error', subject, cause: 'The backend has no ready endpoints.', fix }];
   }
   const bad = endpoints.filter(({ problem }) => problem !== undefined);

@@ -12,6 +12,12 @@ const NO_ADDRESS =
 const CERTIFICATE = 'Create or correct the Secret: it needs type kubernetes.io/tls, tls.crt and tls.key.';
 const NO_BACKEND = 'Create the Service, or correct its name and port in the route.';
 const CONFLICT = 'Remove or change one of the conflicting objects. Until then the older one applies.';
+const CA = 'Create or correct the referenced object: it needs a PEM certificate in ca.crt.';
+const LISTENERS = 'Correct the listeners that the message names. Their conditions give the details.';
+const PARENT = 'Correct the problems of the parent Gateway first.';
+const OVERLAP = 'Give the listeners distinct hostnames and certificates, or move one to another port.';
+const FIELD =
+  'Change the field in the message to a supported value, or remove it. trickster-gateway validate checks the file before you apply it.';
 
 /** By the reason of a condition or Event. */
 const FIXES = new Map([
@@ -27,10 +33,72 @@ const FIXES = new Map([
   ['InvalidCertificateRef', CERTIFICATE],
   ['InvalidCertificate', CERTIFICATE],
   ['TLSSecret', 'Put a valid certificate for this hostname into the Secret.'],
+  ['InvalidClientCertificateRef', CERTIFICATE],
+  ['InvalidCACertificateRef', CA],
+  ['NoValidCACertificate', CA],
+  ['InvalidCACertificateKind', 'Put the CA into a ConfigMap or a Secret, and refer to that.'],
+  ['OverlappingHostnames', OVERLAP],
+  ['OverlappingCertificates', OVERLAP],
   [
-    'InvalidCACertificateRef',
-    'Create or correct the referenced object: it needs a PEM certificate in ca.crt.',
+    'ConfigurationChanged',
+    'Remove AllowInsecureFallback, unless clients without a valid certificate may connect.',
   ],
+  ['Invalid', FIELD],
+  ['Rejected', FIELD],
+  ['UnsupportedValue', FIELD],
+  ['UnsupportedFilter', FIELD],
+  ['UnsupportedField', 'Remove the field, or upgrade the gateway to a version that supports it.'],
+  ['IncompatibleFilters', 'Remove one of the filters, or move it to a rule of its own.'],
+  [
+    'InvalidParameters',
+    'Create or correct the ConfigMap in parametersRef of the class. A Gateway cannot have parameters of its own.',
+  ],
+  ['UnsupportedAddress', 'Use the type IPAddress or Hostname in spec.addresses.'],
+  [
+    'PartiallyAssigned',
+    'Remove the listed entries from spec.addresses, or use a class that can provide them.',
+  ],
+  ['SharedAddress', 'To separate the Gateways, use a class with addressing: service.'],
+  [
+    'UnsupportedProtocol',
+    'Use a supported protocol in the listener or in the Service’s appProtocol. A backend with TLS needs a BackendTLSPolicy.',
+  ],
+  [
+    'InvalidKind',
+    'Correct the group and kind of the reference, such as Service for a backend or ConfigMap for a CA.',
+  ],
+  ['InvalidRouteKinds', 'List only kinds in allowedRoutes.kinds that the listener’s protocol supports.'],
+  ['InvalidListenerFilterRef', 'Create the Service of the listener’s filter, or correct its name and port.'],
+  ['ListenersNotValid', LISTENERS],
+  ['ListenersNotResolved', LISTENERS],
+  ['NotAllowed', 'Allow this namespace in spec.allowedListeners of the Gateway.'],
+  ['ParentNotAccepted', PARENT],
+  ['ParentNotProgrammed', PARENT],
+  [
+    'Pending',
+    'If this lasts, look in the gateway’s log for a rejected configuration or a port that cannot be opened.',
+  ],
+  ['Unavailable', 'Free the UDP port and use a runtime with QUIC, or turn off HTTP/3.'],
+  ['CacheNotFound', 'Define the cache under caches in the configuration file, or correct cacheName.'],
+  ['RefNotFound', 'Create or correct the ConfigMap or Secret, in the namespace of the policy.'],
+  ['NotAccepted', 'Correct the error in the policy’s Accepted condition.'],
+  [
+    'Closed',
+    'Correct the error in the policy’s Accepted condition. Until then its targets respond with 500.',
+  ],
+  ['NotClaimed', 'Target an object that a route of this gateway uses, or delete the policy.'],
+  ['NotCaching', 'Add handler: proxycache to the policy.'],
+  ['NoSettings', 'Add settings, such as handler: proxycache, or delete the policy.'],
+  ['Overridden', 'Change the more specific policies instead, or delete this one.'],
+  [
+    'ListenerLimit',
+    'Lower requestBody.maxSize, or raise max_request_body_size_bytes in the configuration file.',
+  ],
+  ['NoAudienceOrClaim', 'Set audiences or requiredClaims in the policy.'],
+  ['NoValues', 'List the accepted values of the required claim.'],
+  ['NoIssuerOrTenant', 'Set issuer in the policy, or require the claim tid.'],
+  ['EndpointsFailing', 'Check the backend’s logs, and the health check in its policy.'],
+  ['IgnoredSetting', 'Remove the key from the ConfigMap, and use the replacement if the message names one.'],
   ['NoMatchingParent', 'Set sectionName and port in parentRefs to those of a listener of the Gateway.'],
   ['NoMatchingListenerHostname', 'Use a hostname that the listener’s hostname covers.'],
   ['NotAllowedByListeners', 'Allow the route’s namespace and kind in allowedRoutes of the listener.'],
@@ -130,5 +198,5 @@ function fixFor(reason: string, message: string): string {
   if (message.includes('which another namespace owns'))
     return 'Use a hostname outside that wildcard, or have its owner narrow it. The class parameter cross_namespace_paths lets namespaces share it.';
   if (reason.includes('Conflict')) return CONFLICT;
-  return FIXES.get(reason) ?? `Correct what the message names. The reason is ${reason}.`;
+  return FIXES.get(reason) ?? `Look up the reason ${reason} in the manual’s page “Conditions and Events”.`;
 }

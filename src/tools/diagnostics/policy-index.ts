@@ -1,8 +1,10 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { selectedTargets } from '../../control-plane/graph/policies/selected-targets.js';
-import type { PolicyView } from '../management/api/routes.js';
+import type { ObjectSummary, PolicyView } from '../management/api/routes.js';
 import type { PlannedStatus, StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { objectId } from './object-ids.js';
+import { objectSummary } from './related-objects.js';
+import { policySettings } from './settings.js';
 
 const POLICY_KINDS = [
   'TricksterTrafficPolicy',
@@ -17,6 +19,7 @@ export class PolicyIndex {
   readonly #services: ClusterSnapshot['Service'];
   /** Policy ids by `Kind/namespace/name[/section]` of the target. */
   readonly #byTarget = new Map<string, string[]>();
+  readonly #policies = new Map<string, { readonly spec: object; readonly targets: readonly string[] }>();
 
   constructor(cluster: ClusterSnapshot, statuses: StatusPlan) {
     this.#services = cluster.Service;
@@ -27,6 +30,7 @@ export class PolicyIndex {
         const targets = [...(spec.targetRefs ?? []), ...selectedTargets({ metadata, spec }, cluster)].map(
           (ref) => targetKey(metadata.namespace, ref),
         );
+        this.#policies.set(id, { spec, targets });
         for (const target of targets.filter((each) => !losers.has(id) && !losers.has(`${id} ${each}`)))
           this.#byTarget.set(target, [...(this.#byTarget.get(target) ?? []), id]);
       }
@@ -34,7 +38,17 @@ export class PolicyIndex {
   }
 
   attachedTo(target: string, attachedTo: string): readonly PolicyView[] {
-    return (this.#byTarget.get(target) ?? []).map((id) => ({ id, attachedTo }));
+    return (this.#byTarget.get(target) ?? []).map((id) => ({
+      id,
+      attachedTo,
+      settings: policySettings(this.#policies.get(id)?.spec ?? {}),
+    }));
+  }
+
+  summaries(): readonly ObjectSummary[] {
+    return [...this.#policies].map(([id, { spec, targets }]) =>
+      objectSummary(id, policySettings(spec), targets),
+    );
   }
 
   /** `backend` is `Service/namespace/name/port`. */

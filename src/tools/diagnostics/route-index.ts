@@ -8,6 +8,7 @@ import {
   type BackendView,
   type ListenerView,
   MAX_ENDPOINTS,
+  type ObjectSummary,
   type PolicyView,
   type RouteAttachment,
   type RouteDetail,
@@ -17,6 +18,7 @@ import {
 import type { EndpointStates } from './endpoint-states.js';
 import { backendId, listenerName, routeId } from './object-ids.js';
 import type { PolicyIndex } from './policy-index.js';
+import { ruleSettings } from './settings.js';
 
 interface Location {
   readonly listener: Listener;
@@ -71,6 +73,10 @@ export class RouteIndex {
       .map((id) => this.#summary(id)));
   }
 
+  policies(): readonly ObjectSummary[] {
+    return this.#policies.summaries();
+  }
+
   /** The first rule of each route that fails closed. */
   refusals(): readonly { readonly id: string; readonly text: string }[] {
     return (this.#refusals ??= [...this.#routes].flatMap(([id, routes]) => {
@@ -92,12 +98,13 @@ export class RouteIndex {
 
   rule(route: HttpRoute, rule: HttpRule, states: EndpointStates): RuleView {
     const { index, name, matches, filters, backends, policy } = rule;
-    const refusal = this.#refusalOf(rule);
+    const [refusal, settings] = [this.#refusalOf(rule), ruleSettings(rule)];
     return {
       index,
       ...(name !== undefined && { name }),
       matches: matches.map(matchText),
       filters: filters.map(({ type }) => type),
+      ...(settings.length > 0 && { settings }),
       policies: this.#rulePolicies(route, rule),
       ...(rule.accessControls && {
         controls: rule.accessControls.flatMap((key) => this.#controlTitles.get(key) ?? []),

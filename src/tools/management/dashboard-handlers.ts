@@ -1,5 +1,5 @@
 import { MAX_PROBLEMS, type Overview, type Problem } from './api/overview.js';
-import type { RouteDetail, RouteSummary } from './api/routes.js';
+import type { RelatedObjects, RouteDetail, RouteSummary } from './api/routes.js';
 import type { TrafficReport, TrafficSample } from './api/traffic.js';
 import { compactJson, type Handler } from './management-server.js';
 
@@ -10,6 +10,7 @@ export interface DashboardView {
   traffic(): TrafficReport;
   routes(): readonly RouteSummary[];
   route(id: string): RouteDetail | undefined;
+  objects(): RelatedObjects;
 }
 
 /** The JSON that the dashboard and the `status` command read. None of it is request data. */
@@ -29,6 +30,7 @@ export function dashboardHandlers(view: DashboardView): Record<string, Handler> 
     },
     '/trickster/traffic': () => compactJson(view.traffic()),
     '/trickster/routes': ({ searchParams }) => {
+      if (searchParams.get('view') === 'objects') return compactJson(view.objects());
       const id = searchParams.get('id');
       const found = id === null ? view.routes() : view.route(id);
       return found

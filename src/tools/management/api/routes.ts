@@ -38,6 +38,8 @@ export interface RuleView {
   /** The titles of its access controls, in the order in which they run. */
   readonly controls?: readonly string[];
   readonly filters: readonly string[];
+  /** Its timeouts and retries, and the targets of its rewrites and redirects. */
+  readonly settings?: readonly Setting[];
   /** Least specific first. */
   readonly policies: readonly PolicyView[];
   /** Why the rule responds with an error. */
@@ -50,7 +52,32 @@ export interface PolicyView {
   readonly id: string;
   /** Where it is attached: `Gateway`, `route`, `rule`, `Service`, `GatewayClass`. */
   readonly attachedTo: string;
+  readonly settings?: readonly Setting[];
 }
+
+export interface Setting {
+  /** `freshness.maxTTL`. */
+  readonly name: string;
+  /** `hidden` for a value that could be a secret. */
+  readonly value: string;
+}
+
+/** The JSON of `/trickster/routes?view=objects`: the objects that routes depend on. */
+export interface RelatedObjects {
+  readonly gateways: readonly ObjectSummary[];
+  readonly backends: readonly ObjectSummary[];
+  readonly policies: readonly ObjectSummary[];
+}
+
+export interface ObjectSummary {
+  readonly id: string;
+  readonly settings: readonly Setting[];
+  /** The routes of a Gateway or backend, or the targets of a policy. At most {@link MAX_RELATED}. */
+  readonly related: readonly string[];
+  readonly relatedCount: number;
+}
+
+export const MAX_RELATED = 100;
 
 export interface BackendView {
   /** Absent for a reference that cannot be resolved. */

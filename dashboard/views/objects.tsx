@@ -1,0 +1,90 @@
+/** The lists of Gateways, backends and policies, and the page of one such object. */
+import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
+
+import { labelOf } from '../../src/tools/management/api/format.js';
+import type { Overview } from '../../src/tools/management/api/overview.js';
+import type { ObjectSummary, RelatedObjects } from '../../src/tools/management/api/routes.js';
+import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
+import { Card, type Column, Empty, Failure, ObjectNames, Settings } from '../components/parts.js';
+import { ProblemList } from '../components/problem-list.js';
+import type { Location } from '../data/location.js';
+import { useJson } from '../data/use-polling.js';
+import type { TrafficById } from '../data/use-traffic.js';
+
+/** The states of endpoints change without a new revision. */
+const REFRESH_MS = 10_000;
+
+const KINDS = {
+  gateways: { title: 'Gateways', noun: ['Gateway', 'Gateways'], settings: 'Listeners', related: 'Routes' },
+  backends: { title: 'Backends', noun: ['backend', 'backends'], settings: 'Endpoints', related: 'Routes' },
+  policies: { title: 'Policies', noun: ['policy', 'policies'], settings: 'Settings', related: 'Targets' },
+} as const;
+
+interface ObjectsProps {
+  readonly kind: keyof RelatedObjects;
+  readonly location: Location;
+  readonly overview: Overview;
+  readonly traffic: TrafficById | undefined;
+}
+
+export function ObjectsView({ kind, location: { id, query }, overview, traffic }: ObjectsProps): VNode {
+  const { data, error } = useJson<Partial<RelatedObjects>>(
+    'routes?view=objects',
+    REFRESH_MS,
+    overview.revision,
+  );
+  const items = useMemo(() => (data?.[kind] ?? []).map(listed), [data, kind]);
+  const { title, noun, settings, related } = KINDS[kind];
+  const columns: readonly Column<Row<ObjectSummary & Listed>>[] = [
+    { title: settings, style: 'wide', cell: (row) => <Settings settings={row.settings} /> },
+    {
+      title: related,
+      style: 'text',
+      cell: (row) => <ObjectNames ids={row.related} total={row.relatedCount} />,
+    },
+    ...(kind === 'backends' ? TRAFFIC_COLUMNS : []),
+  ];
+  // A Service stands for all of its ports.
+  const isSelected = (other: string): boolean => `${other}/`.startsWith(`${id}/`);
+  const selected = items.filter((item) => isSelected(item.id));
+  const problems = overview.problems.filter(({ subject }) => isSelected(subject));
+  return (
+    <>
+      <h1>{id ? labelOf(id) : title}</h1>
+      <Failure error={error} />
+      {problems.length > 0 && <ProblemList problems={problems} total={problems.length} />}
+      {data && id && selected.length === 0 && <Empty>The gateway does not use this {noun[0]}.</Empty>}
+      {selected.map((item) => (
+        <div key={item.id} class="columns">
+          <Card title={settings} hint={item.id === id ? '' : labelOf(item.id)}>
+            {item.settings.length === 0 ? <p class="muted">None</p> : <Settings settings={item.settings} />}
+          </Card>
+          <Card title={related}>
+            {item.relatedCount === 0 ? (
+              <p class="muted">None</p>
+            ) : (
+              <ObjectNames ids={item.related} total={item.relatedCount} />
+            )}
+          </Card>
+        </div>
+      ))}
+      {data && !id && (
+        <ObjectList
+          noun={noun}
+          items={items}
+          columns={columns}
+          empty={`No ${noun[1]} yet.`}
+          overview={overview}
+          traffic={kind === 'backends' ? traffic : undefined}
+          query={query}
+        />
+      )}
+    </>
+  );
+}
+
+function listed(object: ObjectSummary): ObjectSummary & Listed {
+  const settings = object.settings.flatMap(({ name, value }) => [name, value]);
+  return { ...object, terms: [...settings, ...object.related.map(labelOf)] };
+}
