@@ -72,9 +72,7 @@ export function Chart(props: ChartProps): VNode {
             {label} <b>{orDash(values[index], format)}</b>
           </li>
         ))}
-        <li class="when">
-          {hovered === undefined ? 'latest' : CLOCK.format((times[index] ?? 0) * 1000)}
-        </li>
+        <li class="when">{hovered === undefined ? 'latest' : CLOCK.format((times[index] ?? 0) * 1000)}</li>
       </ul>
     </section>
   );

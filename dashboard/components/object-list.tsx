@@ -66,25 +66,35 @@ function namespaceOf({ id }: Listed): string {
   return id.split('/')[1] ?? '';
 }
 
-export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
-  const {
-    noun: [one, many],
-    items,
-    columns,
-    empty,
-    overview,
-    traffic,
-    query,
-  } = props;
-  const [namespace, health] = [query.get('namespace') ?? '', query.get('health') ?? ''];
-  const [search, order] = [query.get('search') ?? '', query.get('sort') ?? 'problems'];
+/** If the list of problems is truncated, an object that is not in it may still have one. */
+function defaultHealth({ problemCount, problems }: Overview): Health {
+  return problemCount > problems.length ? 'unknown' : 'ok';
+}
+
+function filtersOf(
+  query: URLSearchParams,
+): Readonly<Record<'namespace' | 'health' | 'search' | 'order', string>> {
+  return {
+    namespace: query.get('namespace') ?? '',
+    health: query.get('health') ?? '',
+    search: query.get('search') ?? '',
+    order: query.get('sort') ?? 'problems',
+  };
+}
+
+function rowsOf<Item extends Listed>({
+  items,
+  overview,
+  traffic,
+  query,
+}: ListProps<Item>): readonly Row<Item>[] {
+  const { namespace, health, search, order } = filtersOf(query);
   const words = search.toLowerCase().split(/\s+/);
   const severities = new Map(
     overview.problems.toReversed().map(({ subject, severity }) => [subject, severity]),
   );
-  // If the list of problems is truncated, an object that is not in it may still have one.
-  const otherwise = overview.problemCount > overview.problems.length ? 'unknown' : 'ok';
-  const rows = items
+  const otherwise = defaultHealth(overview);
+  return items
     .filter((item) => namespace === '' || namespaceOf(item) === namespace)
     .filter(({ id, terms }) => {
       const text = search && [labelOf(id), ...terms].join(' ').toLowerCase();
@@ -97,15 +107,18 @@ export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
     })
     .filter((row) => health === '' || row.health === health)
     .sort(ORDERS.get(order) ?? (() => 0));
+}
+
+export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
+  const { noun, items, columns, empty, traffic, query } = props;
+  const [one, many] = noun;
+  const rows = rowsOf(props);
   const pages = Math.ceil(rows.length / PAGE_SIZE);
   const page = Math.max(1, Math.min(pages, Math.floor(Number(query.get('page'))) || 1));
   const first: readonly Column<Row<Item>>[] = [
     { title: 'Health', cell: (row) => <span class={`badge ${row.health}`}>{row.health}</span> },
     { title: 'Name', style: 'text', cell: ({ id }) => <ObjectName id={id} /> },
   ];
-  const namespaces = [...new Set([...items.map(namespaceOf), namespace])]
-    .filter((each) => each !== '')
-    .sort();
   const pageButton = (label: string, target: number): VNode => (
     <button
       disabled={target < 1 || target > pages}
@@ -118,17 +131,7 @@ export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
   );
   return (
     <>
-      <div class="fields">
-        <Search value={search} />
-        <Choice label="Namespace" name="namespace" value={namespace} options={['', ...namespaces]} />
-        <Choice label="Health" name="health" value={health} options={['', 'error', 'warning', otherwise]} />
-        <Choice
-          label="Sort by"
-          name="sort"
-          value={order}
-          options={[...ORDERS.keys()].slice(0, traffic ? undefined : 2)}
-        />
-      </div>
+      <Filters {...props} />
       <div class="card list">
         <Table
           columns={[...first, ...columns]}
@@ -152,6 +155,27 @@ export function ObjectList<Item extends Listed>(props: ListProps<Item>): VNode {
         )}
       </div>
     </>
+  );
+}
+
+function Filters<Item extends Listed>({ items, overview, traffic, query }: ListProps<Item>): VNode {
+  const { namespace, health, search, order } = filtersOf(query);
+  const otherwise = defaultHealth(overview);
+  const namespaces = [...new Set([...items.map(namespaceOf), namespace])]
+    .filter((each) => each !== '')
+    .sort();
+  return (
+    <div class="fields">
+      <Search value={search} />
+      <Choice label="Namespace" name="namespace" value={namespace} options={['', ...namespaces]} />
+      <Choice label="Health" name="health" value={health} options={['', 'error', 'warning', otherwise]} />
+      <Choice
+        label="Sort by"
+        name="sort"
+        value={order}
+        options={[...ORDERS.keys()].slice(0, traffic ? undefined : 2)}
+      />
+    </div>
   );
 }
 

@@ -3,13 +3,22 @@ import { useState } from 'preact/hooks';
 
 import { countText } from '../../src/tools/management/api/format.js';
 import type { Problem } from '../../src/tools/management/api/overview.js';
-import { ObjectNames } from './parts.js';
+import { ObjectName, ObjectNames } from './parts.js';
 
 const SHOWN_AT_FIRST = 4;
+const MAX_SEPARATE_MESSAGES = 3;
+
+/** Messages often name their object, but the fix depends only on the cause. Many messages with one fix share a row. */
+function groupsOf(problems: readonly Problem[]): readonly (readonly [string, readonly Problem[]])[] {
+  return [...Map.groupBy(problems, ({ severity, fix }) => `${severity} ${fix}`)].flatMap(([key, similar]) => {
+    const byMessage = Map.groupBy(similar, ({ cause }) => `${key} ${cause}`);
+    return byMessage.size > MAX_SEPARATE_MESSAGES ? [[key, similar] as const] : [...byMessage];
+  });
+}
 
 export function ProblemList({ problems, total }: { problems: readonly Problem[]; total: number }): VNode {
   const [isExpanded, setExpanded] = useState(false);
-  const groups = [...Map.groupBy(problems, ({ severity, cause, fix }) => `${severity} ${cause} ${fix}`)];
+  const groups = groupsOf(problems);
   return (
     <section class="card problems" aria-label="Problems">
       <h2>
@@ -35,13 +44,14 @@ export function ProblemList({ problems, total }: { problems: readonly Problem[];
   );
 }
 
-/** Problems that differ only in their object. */
+/** Problems with the same severity and fix. */
 function Cause({ problems }: { problems: readonly Problem[] }): VNode | null {
   const [first] = problems;
   if (!first) return null;
   const distinct = (read: (problem: Problem) => readonly string[] | undefined): readonly string[] => [
     ...new Set(problems.flatMap((problem) => read(problem) ?? [])),
   ];
+  const others = problems.filter(({ cause }) => cause !== first.cause);
   const routes = distinct((problem) => problem.routes);
   const replicas = problems.every((problem) => problem.replicas)
     ? distinct((problem) => problem.replicas)
@@ -52,6 +62,16 @@ function Cause({ problems }: { problems: readonly Problem[] }): VNode | null {
       <ObjectNames ids={distinct(({ subject }) => [subject])} />
       <div class="cause">
         <p>{first.cause}</p>
+        {others.length > 0 && (
+          <details>
+            <summary>{countText(others.length, 'similar message')}</summary>
+            {others.map(({ subject, cause }, i) => (
+              <p key={i}>
+                <ObjectName id={subject} />: {cause}
+              </p>
+            ))}
+          </details>
+        )}
         <p class="muted">
           <b>Fix:</b> {first.fix} {replicas.length > 0 && `Reported by ${replicas.join(', ')}.`}
         </p>

@@ -34,10 +34,18 @@ export function ObjectsView({ kind, location: { id, query }, overview, traffic }
     REFRESH_MS,
     overview.revision,
   );
-  const items = useMemo(() => (data?.[kind] ?? []).map(listed), [data, kind]);
+  const items = useMemo(
+    () => (data?.[kind] ?? []).map(listed).sort((a, b) => a.id.localeCompare(b.id)),
+    [data, kind],
+  );
   const { title, noun, settings, related } = KINDS[kind];
   const columns: readonly Column<Row<ObjectSummary & Listed>>[] = [
-    { title: settings, style: 'wide', cell: (row) => <Settings settings={row.settings} /> },
+    {
+      title: settings,
+      style: 'wide',
+      cell: (row) =>
+        row.settings.length === 0 ? <span class="muted">None</span> : <Settings settings={row.settings} />,
+    },
     {
       title: related,
       style: 'text',
@@ -56,18 +64,7 @@ export function ObjectsView({ kind, location: { id, query }, overview, traffic }
       {problems.length > 0 && <ProblemList problems={problems} total={problems.length} />}
       {data && id && selected.length === 0 && <Empty>The gateway does not use this {noun[0]}.</Empty>}
       {selected.map((item) => (
-        <div key={item.id} class="columns">
-          <Card title={settings} hint={item.id === id ? '' : labelOf(item.id)}>
-            {item.settings.length === 0 ? <p class="muted">None</p> : <Settings settings={item.settings} />}
-          </Card>
-          <Card title={related}>
-            {item.relatedCount === 0 ? (
-              <p class="muted">None</p>
-            ) : (
-              <ObjectNames ids={item.related} total={item.relatedCount} />
-            )}
-          </Card>
-        </div>
+        <Details key={item.id} item={item} kind={kind} id={id} />
       ))}
       {data && !id && (
         <ObjectList
@@ -81,6 +78,24 @@ export function ObjectsView({ kind, location: { id, query }, overview, traffic }
         />
       )}
     </>
+  );
+}
+
+function Details({ item, kind, id }: { item: ObjectSummary; kind: keyof RelatedObjects; id: string }): VNode {
+  const { settings, related } = KINDS[kind];
+  return (
+    <div class="columns">
+      <Card title={settings} hint={item.id === id ? '' : labelOf(item.id)}>
+        {item.settings.length === 0 ? <p class="muted">None</p> : <Settings settings={item.settings} />}
+      </Card>
+      <Card title={related}>
+        {item.relatedCount === 0 ? (
+          <p class="muted">None</p>
+        ) : (
+          <ObjectNames ids={item.related} total={item.relatedCount} />
+        )}
+      </Card>
+    </div>
   );
 }
 

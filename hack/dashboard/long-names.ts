@@ -49,6 +49,8 @@ export async function checkLongNames({ page, gateway, check, open, screenshot }:
     await open('');
     await shows(page, '.problems li', 'no ready endpoints', 'trickstercache.org/endpoint', 'and 9 more');
     assert.equal(await page.locator('.problems li', { hasText: 'no ready endpoints' }).count(), 1);
+    assert.equal(await page.locator('.problems li', { hasText: 'No certificate' }).count(), 1);
+    await shows(page, '.problems li', 'No certificate', 'similar messages');
     await page.locator(`.problems a[href="#/backends/Service/default/${NAME}-0/80"]`).click();
     await shows(page, '[aria-label=Routes]', `default/${NAME}-0`);
   });
