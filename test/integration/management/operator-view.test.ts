@@ -299,7 +299,7 @@ describe('what an operator sees of a running gateway', function () {
     });
 
     it('rejects an invalid filter as a usage error', async () => {
-      for (const filter of [{ status: '6xx' }, { route: 'web' }, { route: 'Pod/a/b' }, { host: 'a b' }]) {
+      for (const filter of [{ status: '6xx' }, { route: 'shop/' }, { route: 'Pod/a/b' }, { host: 'a b' }]) {
         const error: unknown = await tailCommand(
           { ...gateway, ...filter },
           { print: () => false, warn: () => undefined },
