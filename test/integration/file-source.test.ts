@@ -119,7 +119,7 @@ describe('FileSource', () => {
     expect(states.every(({ cluster }) => cluster.HTTPRoute.size === 1)).to.equal(true);
   });
 
-  it('does not lose an object while an editor puts a new file in the place of the old', async () => {
+  it('does not lose an object while an editor puts a new file over the old one', async () => {
     const file = directory.write('a.yaml', route('a'));
     start();
     renameSync(file, `${file}~`);

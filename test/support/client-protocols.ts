@@ -1,7 +1,7 @@
 import { loadQuic } from '../../src/engine/quic/library.js';
 import { hasEpoll } from '../../src/engine/transport/epoll/system-calls.js';
 
-/** How a lab sends its requests. Over TCP, each request may select HTTP/1.1 or HTTP/2. */
+/** How a fixture sends its requests. Over TCP, each request may select HTTP/1.1 or HTTP/2. */
 export type ClientProtocol = 'TCP' | 'HTTP/3';
 
 export function canServeHttp3(): boolean {

@@ -102,7 +102,7 @@ export function transportAddressContract(name: string, create: (report: FaultRep
       expect(codes).to.deep.equal(['EADDRINUSE', 'EADDRNOTAVAIL']);
     });
 
-    it('shares a port when asked to, and frees it', async () => {
+    it('shares a port on request, and frees it', async () => {
       const first = await bench.listen(() => undefined, { reusePort: true });
       const second = await bench.listen(() => undefined, { reusePort: true, port: first.port });
       expect(second.port).to.equal(first.port);
@@ -112,7 +112,7 @@ export function transportAddressContract(name: string, create: (report: FaultRep
       expect(third.port).to.equal(first.port);
     });
 
-    it('does not join those that share a port unless asked to', async () => {
+    it('does not join those that share a port unless requested', async () => {
       const { port } = await bench.listen(() => undefined, { reusePort: true });
       const [outcome] = await Promise.allSettled([bench.listen(() => undefined, { port })]);
       expect(outcome).to.have.nested.property('reason.code', 'EADDRINUSE');

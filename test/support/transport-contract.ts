@@ -98,7 +98,7 @@ export function transportContract(name: string, create: (report: FaultReport) =>
       expect(client.received.equals(down)).to.equal(true);
     });
 
-    it('says PENDING to a slow reader, keeps order, and drains', async () => {
+    it('reports PENDING to a slow reader, keeps order, and drains', async () => {
       const { acceptor, next } = await bench.serve(() => undefined);
       const client = bench.connect(acceptor.port, undefined);
       const server = await next();
@@ -191,7 +191,7 @@ export function transportContract(name: string, create: (report: FaultReport) =>
       expect(seen).to.deep.equal([65_536, 10, 20, 30, 40]);
     });
 
-    it('half-closes: the client ends first, the server answers on', async () => {
+    it('half-closes: the client ends first, the server responds on', async () => {
       const { client, server } = await pair();
       client.connection.write(Buffer.from('request'));
       client.connection.end();

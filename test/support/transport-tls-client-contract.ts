@@ -200,7 +200,7 @@ export function transportTlsClientContract(name: string, create: (report: FaultR
       expect(client.received.equals(down)).to.equal(true);
     });
 
-    it('says PENDING to a slow reader and drains', async () => {
+    it('reports PENDING to a slow reader and drains', async () => {
       const { acceptor, next } = await bench.secureServer();
       const client = bench.secureClient(acceptor.port);
       const server = await next();

@@ -102,7 +102,7 @@ export function transportTlsContextContract(name: string, create: (report: Fault
       expect([await shown('RSA-PSS+SHA256'), await shown('ECDSA+SHA256')]).to.deep.equal(['rsa', 'ec']);
     });
 
-    it('throws what OpenSSL says of certificates and keys that are of no use', () => {
+    it('throws what OpenSSL reports for certificates and keys that are of no use', () => {
       const pair = pairOf(leaf);
       const making = (changed: object) => () =>
         bench.transport.createServerContext({ ...siteA, keyPairs: [{ ...pair, ...changed }] });

@@ -71,7 +71,7 @@ export function transportTlsServerContract(name: string, create: (report: FaultR
       expect(server.events).to.deep.equal(['close']);
     });
 
-    it('asks nobody for a certificate when it should not', async () => {
+    it('requests no client certificate unless configured', async () => {
       const { acceptor, next } = await bench.secureServer({}, undefined, () => sending);
       const me = clientAuthority.client('me');
       bench.nodeClient(acceptor.port, { cert: me.certificate, key: me.privateKey });
@@ -124,7 +124,7 @@ export function transportTlsServerContract(name: string, create: (report: FaultR
 
     const forged = forge(clientAuthority.client('me', { keyType: 'rsa' }));
     for (const version of ['TLSv1.2', 'TLSv1.3'] as const) {
-      it(`lets in on request whose certificate only claims to be of a known CA (${version})`, async () => {
+      it(`allows, if configured, a client whose certificate only claims to be of a known CA (${version})`, async () => {
         const { acceptor, next } = await bench.secureServer({ clientCertificate: 'request' });
         const client = bench.nodeClient(acceptor.port, {
           maxVersion: version,

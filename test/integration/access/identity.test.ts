@@ -57,7 +57,7 @@ describeOverProtocols('identity and the responses of the gateway', function (pro
       service: { backendRef: { name: 'by-address', port: 80 }, cache: { key: ['client_ip'] } },
     },
   });
-  it('a decision that is cached by address does not let in the next client of the same proxy', async () => {
+  it('a decision that is cached by address does not admit the next client of the same proxy', async () => {
     const clients = ['192.0.2.10', '203.0.113.7', '::ffff:c000:20a'].map((address) => ({
       'x-forwarded-for': address,
     }));

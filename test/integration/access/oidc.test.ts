@@ -322,7 +322,7 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     ['wrong-issuer', 503, 'Set the issuer to'],
     ['no-secret', 500, ''],
   ] as const)
-    it(`fails closed for ${name}, and says what to do`, async () => {
+    it(`fails closed for ${name}, and reports what to do`, async () => {
       const response = await browser().visit(`http://${name}.test/`);
       expect(response.status).to.equal(status);
       expect(response.body).to.include(advice);

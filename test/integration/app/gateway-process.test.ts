@@ -108,7 +108,7 @@ describe('GatewayProcess on files', function () {
     rmSync(directory, { recursive: true });
   });
 
-  it('serves what the files say once it is ready', async () => {
+  it('serves what the files specify once it is ready', async () => {
     const response = await sendRequest('/x');
     expect(response.status).to.equal(200);
     expect(response.headers.get('x-marker')).to.equal('first');
@@ -181,7 +181,7 @@ describe('GatewayProcess on files', function () {
     expect(await load).to.be.greaterThan(0);
   });
 
-  it('invariant 10: a broken edit is reported with its place, and what was good stays in service', async () => {
+  it('invariant 10: a broken edit is reported with its file and line, and what was good stays in service', async () => {
     const good = readFileSync(join(directory, 'route.yaml'), 'utf8');
     writeFileSync(join(directory, 'route.yaml'), good.replace('port: 80}]\n---', 'port: eighty}]\n---'));
     const problems = async (): Promise<string[]> =>
@@ -197,7 +197,7 @@ describe('GatewayProcess on files', function () {
     expect(await problems()).to.deep.equal([]);
   });
 
-  it('a Service that is gone is reported, answers 500, and heals', async () => {
+  it('a Service that is gone is reported, responds with 500, and heals', async () => {
     const both = route(originPort, 'third');
     writeFileSync(join(directory, 'route.yaml'), both.split('---')[0] ?? '');
     await until(async () => (await sendRequest()).status === 500);
@@ -207,7 +207,7 @@ describe('GatewayProcess on files', function () {
     await untilMarker('third');
   });
 
-  it('a cache policy under which nothing is stored says why, until something is', async () => {
+  it('a cache policy under which nothing is stored reports why, until something is', async () => {
     const mgmtUrl = `http://127.0.0.1:${String(mgmtPort)}`;
     const status = (): Promise<string> => statusCommand('TricksterCachePolicy', { mgmt: mgmtUrl });
     writeFileSync(join(directory, 'policy.yaml'), POLICY);
@@ -238,7 +238,7 @@ describe('GatewayProcess on files', function () {
     rmSync(join(directory, 'other.yaml'));
   });
 
-  it('routes that are added one by one response 404 until they answer 200, and never 404 again', async () => {
+  it('routes that are added one by one respond with 404 until they respond with 200, and never 404 again', async () => {
     const at = (path: string): string => `
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

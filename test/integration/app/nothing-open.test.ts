@@ -114,7 +114,7 @@ ${service('odd', secure.port, 'example.com/odd')}${service('untrusted', secure.p
     expect(await statusOf('/')).to.equal(200);
   });
 
-  it('answers 500 where a match or a filter has a field of a newer API', async () => {
+  it('responds with 500 where a match or a filter has a field of a newer API', async () => {
     const received = open.peers.reduce((sum, { bytes }) => sum + bytes, 0);
     expect(await statusOf('/admin')).to.equal(500);
     expect(await statusOf('/filtered')).to.equal(500);
@@ -132,7 +132,7 @@ ${service('odd', secure.port, 'example.com/odd')}${service('untrusted', secure.p
     await until(() => gateway.status('HTTPRoute', 'shop').includes('UnsupportedProtocol'));
   });
 
-  it('asks clients for certificates where a Gateway of API v1.3 does', async () => {
+  it('requests client certificates where a Gateway of API v1.3 does', async () => {
     const sendRequest = (credentials: ConnectionOptions): Promise<string> =>
       new Promise((resolve) => {
         const options = { ca: authority.certificate, servername: 'shop.example.test', ...credentials };

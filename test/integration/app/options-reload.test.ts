@@ -87,14 +87,14 @@ ${more}`,
     expect(await scrape()).to.include('trickster_config_restart_required{key="engine.workers"} 1');
   });
 
-  it('changes nothing when it has a fault, and says which', async () => {
+  it('changes nothing when it has a fault, and reports which', async () => {
     mount('listeners: {default: {max_request_body_size_byte: 50}}');
     await until(async () => (await status()).includes('did you mean max_request_body_size_bytes?'));
     expect(await post()).to.equal(413);
     expect(await scrape()).to.include('trickster_config_last_reload_successful 0');
   });
 
-  it('has nothing to say any more when it is right again', async () => {
+  it('has nothing to report any more when it is right again', async () => {
     mount('engine: {workers: 1}');
     await until(async () => (await post()) === 200);
     expect(await status()).not.to.include('BAD');

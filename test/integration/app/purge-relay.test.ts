@@ -68,7 +68,7 @@ describe('the relay of PURGE requests', () => {
     expect(purged.map(([name]) => name)).not.to.include('foreign');
   });
 
-  it('says so if the replicas are unknown', async () => {
+  it('reports it if the replicas are unknown', async () => {
     expect((await relayOf('a', ['aa']).send(REQUEST)).problems.join()).to.contain('published_service');
   });
 });

@@ -198,7 +198,7 @@ describe('advise', function () {
     expect(advice.get('metrics')?.policy).to.contain('provider: prometheus').and.contain('- x-scope-orgid');
   });
 
-  it('says when there is too little traffic', () => {
+  it('reports when there is too little traffic', () => {
     expect(advice.get('quiet')).to.include({ verdict: 'too-little-traffic', requests: 20 });
   });
 

@@ -90,7 +90,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
     expect(validated.exitCode).to.equal(0);
   });
 
-  it('leaves out what the API refuses, and says so', async () => {
+  it('leaves out what the API refuses, and reports it', async () => {
     const annotations = {
       'nginx.ingress.kubernetes.io/enable-cors': 'true',
       'nginx.ingress.kubernetes.io/cors-allow-origin': 'https://shop.example.com, capacitor://localhost',
@@ -128,7 +128,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
     expect(text).to.include('old.example.com').and.not.to.include('web.example.com');
   });
 
-  it('says what does not come along, and counts it for --check', async () => {
+  it('reports what does not come along, and counts it for --check', async () => {
     const path = save(
       'all.yaml',
       AROUND,
@@ -195,7 +195,7 @@ spec: {targetRefs: [{kind: Ingress, name: web}], handler: proxycache}
     expect(exitCode).to.equal(1);
   });
 
-  it('asks a cluster for what annotations name, and for no other Secret', async () => {
+  it('reads from a cluster the Secrets that annotations name, and no others', async () => {
     const api = await FakeApiServer.start();
     const annotated = (name: string, annotation: string): void => {
       const text = ingress(name, 'nginx', `{nginx.ingress.kubernetes.io/${annotation}}`);

@@ -41,7 +41,7 @@ describe('trickster-gateway', function () {
     rmSync(directory, { recursive: true });
   });
 
-  it('says its version', () => {
+  it('reports its version', () => {
     expect(run('version')).to.include({ status: 0, error: '' });
     expect(run('version').out).to.match(/^trickster-gateway \d+\.\d+\.\d+ \(Node v24\S+, OpenSSL 3\./);
   });
@@ -61,7 +61,7 @@ describe('trickster-gateway', function () {
     expect({ status, stdout }).to.deep.equal({ status: 0, stdout: '1 object, no problem\n' });
   });
 
-  it('obeys SIGTERM before the program is loaded, as process 1 of a container must ask for it', () => {
+  it('obeys SIGTERM before the program is loaded, because PID 1 gets only signals that it handles', () => {
     // What the entry does last before it loads the rest.
     const atLoading = `process.setSourceMapsEnabled = () => process.kill(process.pid, 'SIGTERM')`;
     const { status, signal } = spawnSync(

@@ -50,7 +50,7 @@ describe('purging by the management port', () => {
     return error instanceof Error ? error.message : 'there was none';
   };
 
-  it('says what every replica has done', async () => {
+  it('reports what every replica has done', async () => {
     const { host } = new URL(options.mgmt);
     const urls = ['https://a.test/?b=1&c'];
     expect(await purgeCommand(urls, { ...options, tag: ['x', 'y'], soft: true })).to.equal(
@@ -76,7 +76,7 @@ describe('purging by the management port', () => {
     expect(purged).to.deep.equal([]);
   });
 
-  it('says what is wrong before anything is purged', async () => {
+  it('reports what is wrong before anything is purged', async () => {
     expect(await fault(purgeCommand([], options))).to.contain('nothing to purge');
     expect(await fault(purgeCommand(['/cart'], options))).to.contain('url "/cart" is not an absolute URL');
     expect(await fault(purgeCommand([], { ...options, tag: ['a'], tokenFile: '/none' }))).to.contain('/none');
@@ -106,7 +106,7 @@ describe('purging by the management port', () => {
     ]);
   });
 
-  it('names the replica that does not answer', async () => {
+  it('names the replica that does not respond', async () => {
     await server.close();
     expect(await fault(purgeCommand([], { ...options, tag: ['a'] }))).to.match(
       /^The purge did not succeed on every replica:\n127\.0\.0\.1:\d+: No gateway responds/,

@@ -78,7 +78,7 @@ describe('trickster-gateway validate', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('reports different mistakes in one run, each with a place and what is wrong', () => {
+  it('reports different mistakes in one run, each with a location and what is wrong', () => {
     writeFileSync(join(directory, 'gateway.yaml'), GATEWAY);
     writeFileSync(join(directory, 'routes.yaml'), ROUTES);
     const { text, exitCode } = validateCommand([directory]);
@@ -111,7 +111,7 @@ describe('trickster-gateway validate', () => {
     expect(validateCommand([directory])).to.deep.equal({ text: '2 objects, no problem\n', exitCode: 0 });
   });
 
-  it('checks a route whose Gateway and Services the cluster has; --strict asks for all of them', () => {
+  it('checks a route whose Gateway and Services the cluster has; --strict requests all of them', () => {
     const text =
       route('web', 'backendRefs: [{name: web, port: 80}]') +
       route('bad', 'backendRefs: [{kind: Widget, name: web}]');

@@ -175,7 +175,7 @@ describe('authentication, through the whole engine', () => {
     expect((await sendRequest({ authorization: `Bearer ${token}x` })).status).to.equal(401);
   });
 
-  it('answers calls of gRPC with a status of gRPC', async () => {
+  it('denies gRPC calls with a gRPC status', async () => {
     await pool.apply(configurationOf({ jwt: { keys: { target: TARGET } } }));
     const response = await sendRequest({ 'content-type': 'application/grpc' });
     expect(response.status).to.equal(200);
@@ -204,7 +204,7 @@ describe('authentication, through the whole engine', () => {
     expect(reached[0]).to.include({ 'x-user': 'alice' });
   });
 
-  it('invariant 6: lets nobody in while the service is gone', async () => {
+  it('invariant 6: denies every client while the service is gone', async () => {
     await pool.apply(configurationOf({ service: { address: { target: TARGET } } }));
     service.close();
     expect((await sendRequest()).status).to.equal(503);

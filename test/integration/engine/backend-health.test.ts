@@ -108,7 +108,7 @@ describe('Endpoints that are watched', function () {
   const bodiesOf = (responses: readonly Response[]): readonly string[] =>
     [...new Set(responses.map(({ body }) => body))].sort();
 
-  it('takes out who answers 500 after a few requests, whichever worker has them', async () => {
+  it('ejects an endpoint that responds with 500 after a few requests, whichever worker has them', async () => {
     await pool.apply(configurationOf({ ejection: { ...EJECTION, baseMs: 60_000, maxMs: 60_000 } }));
     await origins[0]!.become('failing');
     const responses = await sendMany(60);
@@ -116,7 +116,7 @@ describe('Endpoints that are watched', function () {
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/most recently status 500/);
   });
 
-  it('tries again later who was taken out', async () => {
+  it('tries an ejected endpoint again later', async () => {
     await pool.apply(configurationOf({ ejection: EJECTION }));
     await origins[0]!.become('failing');
     await sendMany(30);
@@ -145,7 +145,7 @@ describe('Endpoints that are watched', function () {
     expect(pool.endpoints.impaired[0]?.out[0]?.problem).to.match(/response timeout/);
   });
 
-  it('asks with health checks, sends nothing to who fails them, and notices when one is back', async () => {
+  it('queries with health checks, sends nothing to an endpoint that fails them, and notices when one is back', async () => {
     await pool.apply(configurationOf({ health: HEALTH }));
     await origins[2]!.become('gone');
     await until(() => pool.endpoints.impaired.length > 0);
@@ -156,7 +156,7 @@ describe('Endpoints that are watched', function () {
     expect(bodiesOf(await sendMany(12))).to.deep.equal(['a', 'b', 'c']);
   });
 
-  it('probes from one place, however many workers there are, and only while it is configured', async () => {
+  it('probes from one thread, however many workers there are, and only while it is configured', async () => {
     await pool.apply(configurationOf({ health: { ...HEALTH, intervalMs: 100 } }));
     const startedAt = performance.now();
     // Probes begin while the workers still take up the revision.
@@ -228,7 +228,7 @@ describe('Endpoints that are watched', function () {
     expect(bodiesOf(await sendMany(12))).to.have.length(1);
   });
 
-  it('sends to who has the fewest requests in flight of all workers', async () => {
+  it('sends to an endpoint that has the fewest requests in flight of all workers', async () => {
     await pool.apply(configurationOf({ balancing: { method: 'lc' } }));
     for (const origin of origins) await origin.become('hanging');
     const held: Promise<Response>[] = [];

@@ -102,7 +102,7 @@ for (const transport of TRANSPORTS) {
       return opened;
     }
 
-    it('answers the second request from the store', async () => {
+    it('serves the second request from the store', async () => {
       const origin = await responding(() => ok('hello', `${FRESH}ETag: "a"\r\nX-O: 1\r\n`));
       const one = await client();
       const miss = await one.get('/x?q=1');
@@ -175,7 +175,7 @@ for (const transport of TRANSPORTS) {
       expect(origin.requests).to.equal(1);
     });
 
-    it('asks the origin once for a hundred clients', async () => {
+    it('queries the origin once for a hundred clients', async () => {
       const { origin, requested } = await silent();
       const many = await Promise.all(Array.from({ length: 100 }, client));
       const responses = many.map((each) => each.get('/'));
@@ -255,7 +255,7 @@ for (const transport of TRANSPORTS) {
       ['sized', ok('hello', `${FRESH}ETag: "a"\r\n`)],
       ['chunked', `${CHUNKED}5\r\nhello\r\n0\r\n\r\n`],
     ] as const) {
-      it(`answers a condition while a ${kind} body goes to the store`, async () => {
+      it(`evaluates a conditional request while a ${kind} body goes to the store`, async () => {
         const origin = await responding(() => response);
         const one = await client();
         const first = await one.get('/', 'app.test', 'If-None-Match: "a"\r\n');

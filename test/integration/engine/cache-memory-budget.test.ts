@@ -101,7 +101,7 @@ describe('compressed responses from the cache', function () {
     }
   });
 
-  it('follow what response filters say about the body', async () => {
+  it('follow what response filters report about the body', async () => {
     let fields: Readonly<Record<string, string>> = { vary: 'Origin' };
     responseSteps.push({
       run: (_, head) => {

@@ -238,7 +238,7 @@ for (const transport of TRANSPORTS) {
       expectRange(await get(one, '100000-300000'), 100_000, 300_000);
     });
 
-    it('says that the backend is down, and asks it no more than it has to', async () => {
+    it('reports that the backend is down, and queries it no more than it has to', async () => {
       const one = await viewer();
       await get(one, '0-1');
       film.isDown = true;
@@ -266,7 +266,7 @@ for (const transport of TRANSPORTS) {
       expectRange(await get(one, '0-400000'), 0, 400_000);
     });
 
-    it('answers conditions, and ranges behind the end', async () => {
+    it('handles conditional requests, and ranges beyond the end', async () => {
       const one = await viewer();
       await get(one, '0-1');
       expect((await get(one, '', 'If-None-Match: "one"\r\n')).status).to.equal(304);
@@ -285,7 +285,7 @@ for (const transport of TRANSPORTS) {
       expect(store.statistics.objects).to.equal(0);
     });
 
-    it('lets a backend without ranges answer as it does', async () => {
+    it('lets a backend without ranges respond as it does', async () => {
       film.acceptsRanges = false;
       const reply = await get(await viewer(), '10-20');
       expect([reply.status, reply.body.length]).to.deep.equal([200, LENGTH]);

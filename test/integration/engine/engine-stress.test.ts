@@ -30,7 +30,7 @@ describe('engine under stress', function () {
 
   for (const transport of TRANSPORT_NAMES) {
     for (const violence of [0, 10]) {
-      it(`answers every client with its own bytes (${transport}, ${violence} % abandoned and cut)`, async () => {
+      it(`serves every client with its own bytes (${transport}, ${violence} % abandoned and cut)`, async () => {
         const faults: string[] = [];
         origin = await PatternOrigin.start(new Dice(seed + 1), (fault) => faults.push(fault));
         const [http = 0, https = 0] = await freePorts(2);

@@ -66,7 +66,7 @@ fixtureSuite('the seam between exchange and cache', ({ startFixture, responding,
     return { fixture, origin, client: await fixture.client() };
   }
 
-  it('a tap hears the response and its end', async () => {
+  it('a tap receives the response and its end', async () => {
     const tap = new ProbeTap();
     const { client, fixture } = await cached((exchange) => {
       exchange.tap = tap;
@@ -79,13 +79,13 @@ fixtureSuite('the seam between exchange and cache', ({ startFixture, responding,
     client.destroy();
   });
 
-  it('is not asked without a policy that says so', async () => {
+  it('is not used without a caching policy', async () => {
     const { client } = await cached(() => TAKEN, ok('x'), { handler: 'proxy' });
     expect((await client.get('/')).body).to.equal('x');
     client.destroy();
   });
 
-  it('answers by itself, at once or later, or passes after waiting', async () => {
+  it('responds by itself, at once or later, or passes after waiting', async () => {
     const { client, origin } = await cached((exchange) => {
       const hit = Buffer.from('stored');
       const respond = (): void => {
@@ -128,7 +128,7 @@ fixtureSuite('the seam between exchange and cache', ({ startFixture, responding,
     client.destroy();
   });
 
-  it('swallows a 304 and answers with what is stored', async () => {
+  it('swallows a 304 and responds with what is stored', async () => {
     const tap = new ProbeTap();
     tap.onHead = (exchange, head) => {
       tap.received.push(`head ${String(head.status)}`);
@@ -151,7 +151,7 @@ fixtureSuite('the seam between exchange and cache', ({ startFixture, responding,
     client.destroy();
   });
 
-  it('answers for a backend that fails (stale-if-error), or lets the gateway refuse', async () => {
+  it('responds for a backend that fails (stale-if-error), or lets the gateway refuse', async () => {
     const tap = new ProbeTap();
     const { client } = await cached((exchange) => {
       exchange.tap = tap;

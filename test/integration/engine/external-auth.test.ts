@@ -139,7 +139,7 @@ describe('external authorization over gRPC, through the whole engine', () => {
     expect(reached).to.deep.equal([]);
   });
 
-  it('gives the denial to the client, and the backend hears nothing', async () => {
+  it('gives the denial to the client, and the backend receives nothing', async () => {
     const response = await sendRequest('guess');
     expect([response.status, await response.text()]).to.deep.equal([401, 'who are you?']);
     expect(reached).to.deep.equal([]);

@@ -54,7 +54,7 @@ describe('files below memory that cannot be used', () => {
     });
   }
 
-  it('are done without and tried again; it is said once', async () => {
+  it('are done without and tried again; it is reported once', async () => {
     folder.write('cache', 'a file where the folder should be');
     const tier = open();
     for (let i = 0; i < 20; i++) {
@@ -66,7 +66,7 @@ describe('files below memory that cannot be used', () => {
     await expectInUse(tier);
   });
 
-  it('because the system has no place for the folder hold up nothing', () => {
+  it('because the system has no room for the folder hold up nothing', () => {
     open('/proc/no/such/folder');
     expect(problems).to.deep.equal(['the cache file cannot be opened, continuing without it']);
   });

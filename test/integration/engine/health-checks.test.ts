@@ -74,7 +74,7 @@ describe('Health checks', () => {
     return watch.impaired[0]?.out[0]?.problem?.replace('health check failed: ', '') ?? 'well';
   }
 
-  it('ask by HTTP what they are told, and look at status, headers and body', async () => {
+  it('query by HTTP what they are told, and look at status, headers and body', async () => {
     const port = await listen(
       createHttp((request, response) => {
         let body = '';
@@ -104,7 +104,7 @@ describe('Health checks', () => {
     ['a header that is not there', { answerHeaders: [['X-State', 'up']] }, 'header X-State is not up'],
     ['another body', { answerBody: 'fine' }, 'the body does not contain the expected text'],
   ] as const) {
-    it(`say so when ${what} is expected`, async () => {
+    it(`fail when ${what} is expected`, async () => {
       const port = await listen(createHttp((_request, response) => response.end('well')));
       expect(await verdictOn(port, { ...HTTP, ...change })).to.equal(problem);
     });
@@ -124,7 +124,7 @@ describe('Health checks', () => {
     [1, 'well'],
     [2, 'the gRPC health status is not SERVING'],
   ] as const) {
-    it(`ask a gRPC server that says ${status} by its own protocol`, async () => {
+    it(`query a gRPC server that reports ${status} by its own protocol`, async () => {
       const server = createHttp2();
       const requests: string[] = [];
       server.on('stream', (stream: ServerHttp2Stream, headers) => {

@@ -29,7 +29,7 @@ fixtureSuite('HTTP/1.1 fields and steps', ({ responding, start, startFixture }) 
       client.destroy();
     });
 
-    it('names the host of each request, whatever was asked before on the connection', async () => {
+    it('names the host of each request, whatever was queried before on the connection', async () => {
       const fixture = await startFixture();
       const origin = await responding(() => ok('x'));
       fixture.route('/', [origin.port]);
@@ -43,7 +43,7 @@ fixtureSuite('HTTP/1.1 fields and steps', ({ responding, start, startFixture }) 
       client.destroy();
     });
 
-    it('continues what a trusted proxy says', async () => {
+    it('continues what a trusted proxy reports', async () => {
       const fixture = await startFixture({ settings: { trustedProxies: ['127.0.0.0/8'] } });
       const origin = await responding(() => ok('x'));
       fixture.route('/', [origin.port]);
@@ -131,7 +131,7 @@ fixtureSuite('HTTP/1.1 fields and steps', ({ responding, start, startFixture }) 
   });
 
   describe('steps', () => {
-    it('answer, suspend, and change responses', async () => {
+    it('respond, suspend, and change responses', async () => {
       const fixture = await startFixture();
       const origin = await responding(() => ok('secret', 'X-Old: 1\r\n'));
       const deny: RequestStep = {

@@ -177,7 +177,7 @@ fixtureSuite('HTTP/1.1 limits', ({ responding, start, startFixture }) => {
   });
 
   describe('drain', () => {
-    it('idle connections close, busy ones after a response that says so', async () => {
+    it('idle connections close, busy ones after a response with Connection: close', async () => {
       const fixture = await startFixture();
       const origin = await start((connection) => {
         connection.onRequest(() => undefined);

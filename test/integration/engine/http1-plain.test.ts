@@ -40,7 +40,7 @@ fixtureSuite('HTTP/1.1 proxying', (suite) => {
     client.destroy();
   });
 
-  it('answers 404 where nothing matches, 500 and 503 where the rule says so', async () => {
+  it('responds with 404 where nothing matches, 500 and 503 where the rule requires it', async () => {
     fixture.rule('/none', {});
     fixture.rule('/refused', { refusal: { status: 500, reason: 'r' } });
     fixture.route('/empty', []);
@@ -139,7 +139,7 @@ fixtureSuite('HTTP/1.1 proxying', (suite) => {
     expect(origin.received.match(/POST/g)).to.have.length(1);
   });
 
-  it('answers HEAD without a body and goes on', async () => {
+  it('serves HEAD without a body and goes on', async () => {
     await responding((head) =>
       head.startsWith('HEAD') ? 'HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n' : ok('body'),
     );
@@ -151,7 +151,7 @@ fixtureSuite('HTTP/1.1 proxying', (suite) => {
     client.destroy();
   });
 
-  it('answers pipelined requests in order, one at a time', async () => {
+  it('serves pipelined requests in order, one at a time', async () => {
     const origin = await responding((head) => ok(head.split(' ')[1]!));
     const client = await fixture.client();
     client.send(

@@ -85,7 +85,7 @@ fixtureSuite('HTTP/1.1 tunnels', ({ start, startFixture }) => {
     ]);
   });
 
-  it('the backend ends first: what the client says goes on', async () => {
+  it('the backend ends first: what the client sends is still relayed', async () => {
     const { fixture, client, backend } = await openTunnel();
     backend.socket.end('bye');
     await client.closed();

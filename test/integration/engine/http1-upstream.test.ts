@@ -145,7 +145,7 @@ fixtureSuite('HTTP/1.1 backends', (suite) => {
     client.destroy();
   });
 
-  it('a bad backendRef answers 500 for its share of the requests only', async () => {
+  it('a bad backendRef responds with 500 for its share of the requests only', async () => {
     const origin = await responding(() => ok('alive'));
     fixture.route('/a', [origin.port]);
     const good = fixture.backend('Service/test//a/80', { weight: 3 });
@@ -161,7 +161,7 @@ fixtureSuite('HTTP/1.1 backends', (suite) => {
   describe('retries', () => {
     const retry = { attempts: 2, codes: [500, 503], backoffMs: 5 };
 
-    it('asks attempts + 1 times at most and passes the last response on', async () => {
+    it('queries attempts + 1 times at most and passes the last response on', async () => {
       const origin = await responding(() => 'HTTP/1.1 503 No\r\nContent-Length: 2\r\n\r\nno');
       fixture.route('/', [origin.port], { retry });
       const client = await fixture.client();
@@ -217,7 +217,7 @@ fixtureSuite('HTTP/1.1 backends', (suite) => {
       client.destroy();
     });
 
-    it('retries connection errors and says 503 when none is left', async () => {
+    it('retries connection errors and responds with 503 when none is left', async () => {
       fixture.route('/', [DEAD_PORT], { retry });
       const client = await fixture.client();
       expect((await client.get('/')).status).to.equal(503);
@@ -252,7 +252,7 @@ fixtureSuite('HTTP/1.1 backends', (suite) => {
     for (const path of ['/request', '/backend', '/head']) {
       const started = performance.now();
       expect((await client.get(path)).status).to.equal(504);
-      // No upper bound: the other times of the lab are a minute and more, which the test's own limit would notice.
+      // No upper bound: the other times of the fixture are a minute and more, which the test's own limit would notice.
       expect(performance.now() - started).to.be.at.least(49);
     }
     await until(() => origin.connections.every(({ closed }) => closed));

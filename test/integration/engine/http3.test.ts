@@ -327,7 +327,7 @@ describe('HTTP/3 through a data plane', function () {
     expect(response.status).to.equal(413);
   });
 
-  it('selects certificates by name, follows their rotation, and answers 421 for another server', async () => {
+  it('selects certificates by name, follows their rotation, and responds with 421 for another server', async () => {
     await serve({ 'a.test': {}, 'b.test': {} });
     const first = await connect({ serverName: 'b.test' });
     expect([first.serverSubject, (await connect()).serverSubject]).to.eql(['CN=b.test', 'CN=a.test']);

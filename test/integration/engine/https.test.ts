@@ -234,7 +234,7 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
     );
   });
 
-  it('answers a client without SNI, for the hosts of one server only', async () => {
+  it('serves a client without SNI, for the hosts of one server only', async () => {
     const port = await freePort();
     const servers = { '*.example.test': plain('Secret/ns/wild'), 'other.test': plain('Secret/ns/other') };
     await fixture().serve(
@@ -265,7 +265,7 @@ streamSuite('HTTPS listeners', ({ fixture, cleanUp }) => {
     }
   });
 
-  it('client certificates are asked for on the ports that require them', async () => {
+  it('client certificates are requested on the ports that require them', async () => {
     const [open, fallback, strict] = [await freePort(), await freePort(), await freePort()];
     const validated = (mode: 'require' | 'insecure-fallback'): ServerTls => ({
       certificates: ['c'],

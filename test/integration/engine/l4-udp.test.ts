@@ -46,7 +46,7 @@ streamSuite('UDP sessions beside TCP', ({ fixture, cleanUp }) => {
     return peer.datagrams[before]!.bytes.toString();
   }
 
-  it('relays datagrams and answers from the address of the listener', async () => {
+  it('relays datagrams and responds from the address of the listener', async () => {
     const started = await origin('a');
     await fixture().serve({ listeners: [listener], upstreams: [streamUpstream(A, [started.port])] });
     const one = await client();

@@ -66,7 +66,7 @@ describeWithRedis('Redis below memory', () => {
   };
   describeTier('redis', bench);
 
-  describe('that has no place left', () => {
+  describe('that has no room left', () => {
     const running: TierProcess[] = [];
     let location: TierBench;
     const start = async (): Promise<TierProcess> => {

@@ -12,7 +12,7 @@ describe('the cache of two workers', function () {
   let fixture: CachingPool;
   afterEach(() => fixture.close());
 
-  it('answers everybody with the new version once a client has put it there', async () => {
+  it('serves everybody with the new version once a client has put it there', async () => {
     let version = 1;
     let fetches = 0;
     fixture = new CachingPool({
@@ -70,7 +70,7 @@ describe('the cache of two workers', function () {
     });
   });
 
-  it('says what it has, and why it has not', async () => {
+  it('reports what it has, and why it has not', async () => {
     fixture = new CachingPool({
       workers: 2,
       origin: ({ url = '' }, response) => {
@@ -107,7 +107,7 @@ describe('the cache of two workers', function () {
     expect(endless.last?.said).to.contain('detail=size');
   });
 
-  it('asks once for 300 clients, however long the origin takes', async () => {
+  it('fetches once for 300 clients, however long the origin takes', async () => {
     let fetches = 0;
     fixture = new CachingPool({
       workers: 2,
@@ -151,7 +151,7 @@ describe('the cache of two workers', function () {
     expect(fetches).to.equal(1);
   });
 
-  it('asks once for each part of a film that viewers on both seek in', async () => {
+  it('fetches once for each part of a film that viewers on both seek in', async () => {
     const LENGTH = 5_000_000;
     const received: string[] = [];
     fixture = new CachingPool({
@@ -182,7 +182,7 @@ describe('the cache of two workers', function () {
     expect(received.length).to.equal(new Set(received).size);
   });
 
-  it('asks once for each variant, for all who reload, and for what has expired', async () => {
+  it('fetches once for each variant, for all who reload, and for what has expired', async () => {
     const received: string[] = [];
     fixture = new CachingPool({
       workers: 2,

@@ -121,7 +121,7 @@ describe('a cache with files below memory', function () {
   });
 
   for (const workers of [1, 2]) {
-    it(`answers from before a restart, all variants (${String(workers)} workers)`, async () => {
+    it(`responds from before a restart, all variants (${String(workers)} workers)`, async () => {
       const first = await replicas.start(workers);
       const texts = ['a', 'b'].map((accept) => ({ headers: { accept } }));
       const before: Response[] = [];
@@ -162,7 +162,7 @@ describe('a cache with files below memory', function () {
     expect((await third.sendRequest('/kept')).body).to.equal('version 3');
   });
 
-  it('answers only-if-cached and HEAD from files as well', async () => {
+  it('serves only-if-cached and HEAD from files as well', async () => {
     const first = await replicas.start();
     await sendKeptAlive(first, '/a');
     await first.close();

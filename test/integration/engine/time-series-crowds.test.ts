@@ -10,7 +10,7 @@ import { until } from '../../support/until.js';
 const THEN = 1_700_000_000;
 const CROWD = 60;
 
-describe('many who ask a database the same', function () {
+describe('many clients with the same query', function () {
   this.timeout(60_000);
   let pool: CachingPool;
   let requests: string[];
@@ -97,10 +97,10 @@ describe('many who ask a database the same', function () {
   });
 });
 
-describe('many who ask Graphite for the first time', function () {
+describe('many clients that query Graphite for the first time', function () {
   this.timeout(30_000);
 
-  it('have each worker ask once how far apart points are', async () => {
+  it('have each worker query once how far apart points are', async () => {
     const { listener, requests } = serveModel(MODEL_GRAPHITE);
     const pool = new CachingPool({
       workers: 2,

@@ -98,7 +98,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
       model.responseFor({ parameters: new URLSearchParams(parametersOf(window)), body: '' }, Date.now());
     const textOf = ({ body }: Response): string => Buffer.from(body, 'latin1').toString();
 
-    it('answers any windows as the database alone would', async () => {
+    it('serves any windows as the database alone would', async () => {
       let stored = 0;
       await fc.assert(
         fc.asyncProperty(windows, async (requests) => {
@@ -131,7 +131,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
     });
 
     for (const [mode, starts, ends] of provider === 'graphite' ? [] : ALIGNMENTS) {
-      it(`answers ${mode} as the database answers for these buckets`, async () => {
+      it(`responds ${mode} as the database responds for these buckets`, async () => {
         // In the midst of a bucket at both ends.
         const to = Math.floor(Date.now() / 3_600_000) * 3600 - 16 * 3600 + 130;
         const window = { from: to - 1200, to, step: 300, fill: '' };

@@ -57,7 +57,7 @@ describe('time series when the backend fails', function () {
     Buffer.from(modelResponse(parametersOf(query, points), Date.now())).toString('latin1');
   const DOWN = { status: 503, body: '{"status":"error","errorType":"unavailable","error":"no"}' };
 
-  it('answers what is wholly stored, and repeats the error where half of it is missing', async () => {
+  it('serves what is wholly stored, and repeats the error where half of it is missing', async () => {
     await sendRequest(pool, 'down', 40);
     prometheus.faults.push(() => DOWN);
     expect((await sendRequest(pool, 'down', 20)).body).to.equal(rightResponse('down', 20));
@@ -67,7 +67,7 @@ describe('time series when the backend fails', function () {
     expect(prometheus.requests).to.deep.equal([40, 20, 20]);
   });
 
-  it('answers the stored half with a warning where that is wanted, and never takes it for the whole', async () => {
+  it('serves the stored half with a warning where that is wanted, and never takes it for the whole', async () => {
     await sendRequest(partial, 'partial', 40);
     prometheus.faults.push(() => DOWN);
     const half = await sendRequest(partial, 'partial', 60);
@@ -83,7 +83,7 @@ describe('time series when the backend fails', function () {
     expect((await sendRequest(partial, 'nothing', 60)).status).to.equal(503);
   });
 
-  it('has the backend say all of it when the missing half comes with a warning', async () => {
+  it('fetches the whole range when the missing half comes with a warning', async () => {
     await sendRequest(pool, 'warned', 40);
     const warn = (reply: string): { status: number; body: string } => ({
       status: 200,

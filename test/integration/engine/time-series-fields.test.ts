@@ -29,7 +29,7 @@ describe('fields of queries', function () {
     )?.[0];
 
   for (const path of [`/api/v1/query_range?query=up&${WINDOW}`, `/api/v1/labels?${WINDOW}`]) {
-    it(`let pages of the origin that asks read ${path}`, async () => {
+    it(`let pages of the requesting origin read ${path}`, async () => {
       for (const origin of ['http://grafana.test', 'http://other.test', undefined]) {
         const responses = [
           await sendRequest(path, origin),
@@ -61,7 +61,7 @@ describe('fields of queries', function () {
       'start=1700000000&end=1700003600',
     ],
   ] as const) {
-    it(`renew stored ${name} when a client wants no stored answer`, async () => {
+    it(`renew stored ${name} when a client wants no stored response`, async () => {
       faults.push((reply) => ({ status: 200, body: reply.replaceAll('"api"', '"old"') }));
       expect((await sendRequest(path)).body).to.include('"old"');
       const small = path.replace(/start=\d+&end=\d+/, part);

@@ -45,7 +45,7 @@ describe('stored series of Flux', function () {
   after(() => pool.close());
 
   for (const [aggregate, annotations] of PANELS)
-    it(`are the database's own answers for ${aggregate}`, async () => {
+    it(`are the database's own responses for ${aggregate}`, async () => {
       let cacheStatus;
       for (const [start, stop, status] of SESSION) {
         const range = `range(start: 2023-11-14T22:${start}Z, stop: 2023-11-14T22:${stop}Z)`;

@@ -19,7 +19,7 @@ describe('metrics of time series', function () {
   before(() => pool.start());
   after(() => pool.close());
 
-  it('say how many steps were stored, how many were fetched, and which queries were refused', async () => {
+  it('report how many steps were stored, how many were fetched, and which queries were refused', async () => {
     const sendRequest = async (points: number): Promise<number> => {
       const end = THEN + 15 * (points - 1);
       return (await pool.sendRequest(`/api/v1/query_range?query=up&step=15&start=${THEN}&end=${end}`)).status;

@@ -54,7 +54,7 @@ describe('queries that are stored as a whole', function () {
     '/api/v1/query_exemplars?query=up',
     '/api/v1/query?query=up&time=1700000000',
   ]) {
-    it(`asks the backend once for ${path}`, async () => {
+    it(`queries the backend once for ${path}`, async () => {
       expect(statusOf(await pool.sendRequest(path))).to.equal('kmiss');
       const again = await pool.sendRequest(path);
       expect([statusOf(again), again.body]).to.deep.equal(['hit', LONG]);
@@ -92,13 +92,13 @@ describe('queries that are stored as a whole', function () {
     }
   });
 
-  it('asks once for what many want at the same time, whichever worker they are at', async () => {
+  it('fetches once for what many want at the same time, whichever worker they are at', async () => {
     const responses = await pool.requestAll(40, '/api/v1/labels?match[]=together');
     expect(new Set(responses.map(({ body }) => body))).to.deep.equal(new Set([LONG]));
     expect(requests).to.have.length(1);
   });
 
-  it('compresses for who takes that', async () => {
+  it('compresses for a client that takes that', async () => {
     const decoders = { gzip: gunzipSync, zstd: zstdDecompressSync };
     await pool.sendRequest('/api/v1/labels?c');
     for (const [coding, decode] of Object.entries(decoders)) {

@@ -46,7 +46,7 @@ describe('time series', function () {
   };
   const resultOf = ({ headers }: Response): string => String(headers['x-trickster-result']);
 
-  it('answers any windows as the backend alone would', async () => {
+  it('serves any windows as the backend alone would', async () => {
     const window = fc.record({
       query: fc.constantFrom('up', 'rate(up[5m])', 'up @ end()'),
       from: fc.integer({ min: 0, max: 4000 }),
@@ -75,7 +75,7 @@ describe('time series', function () {
     );
   });
 
-  it('fetches only what is missing, whichever worker is asked', async () => {
+  it('fetches only what is missing, whichever worker is queried', async () => {
     const first = { query: 'missing', start: THEN, end: THEN + 15 * 99, step: 15 };
     expect(resultOf(await sendRequest(first))).to.match(
       /^engine=DeltaProxyCache; status=kmiss; fetched=\[1700000000000-1700001485000\]$/,
@@ -88,7 +88,7 @@ describe('time series', function () {
     expect(prometheus.requests).to.deep.equal([100, 10]);
   });
 
-  it('asks once for what many want at the same time', async () => {
+  it('fetches once for what many want at the same time', async () => {
     const window = { query: 'together', start: THEN, end: THEN + 600, step: 15 };
     const responses = await Promise.all(Array.from({ length: 50 }, () => sendRequest(window)));
     expect(new Set(responses.map(({ body }) => body)).size).to.equal(1);

@@ -275,7 +275,7 @@ describe('WorkerPool', function () {
     });
   });
 
-  it('does not say that it serves when no worker lives', async () => {
+  it('does not report that it serves when no worker lives', async () => {
     pool = start(1);
     const port = await freePort();
     await handles[0]?.started;

@@ -58,7 +58,7 @@ stringData: {alice: '${HASH}'}
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('let in who knows the password and keep it from the backend', async () => {
+  it('allow a client that knows the password and keep it from the backend', async () => {
     const refused = await file.sendRequest();
     expect(refused.status).to.equal(401);
     expect(refused.headers['www-authenticate']).to.match(/realm="Staff only"/);
@@ -68,13 +68,13 @@ stringData: {alice: '${HASH}'}
     expect((await map.sendRequest('/', alice)).status).to.equal(200);
   });
 
-  it('are asked for in whichever way a path is written', async () => {
+  it('are requested in whichever way a path is written', async () => {
     for (const path of ['/admin', '//admin', '/./admin//x', '/%61dmin'])
       expect((await admin.sendRequest(path)).status, path).to.equal(401);
     expect((await site.sendRequest('//administrator')).status).to.equal(200);
   });
 
-  it('close what they guard when the users cannot be found or asked', async () => {
+  it('close what they guard when the users cannot be found or queried', async () => {
     for (const [closed, status] of [
       [away, 503],
       [digest, 503],
@@ -114,7 +114,7 @@ stringData: {auth: 'alice:${HASH}'}
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('are not asked of who makes the certificate of the host', async () => {
+  it('are not required for ACME challenges', async () => {
     expect((await site.sendRequest(challenge)).status).to.equal(200);
     for (const path of ['/', `${challenge}d`, '/.well-known/acme-challenge/..;/admin'])
       expect((await site.sendRequest(path)).status, path).to.equal(401);

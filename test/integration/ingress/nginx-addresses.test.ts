@@ -18,12 +18,12 @@ describeOverProtocols('allow and deny lists of ingress-nginx', function (protoco
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('let in who is allowed and keep out all others', async () => {
+  it('allow listed addresses and deny all others', async () => {
     expect((await allowed.sendRequest()).status).to.equal(200);
     expect((await others.sendRequest()).status).to.equal(403);
   });
 
-  it('keep out who is denied, allowed or not', async () => {
+  it('deny an address on the deny list, even if it is also allowed', async () => {
     expect((await denied.sendRequest()).status).to.equal(403);
     expect((await both.sendRequest()).status).to.equal(403);
   });

@@ -36,7 +36,7 @@ describe('sessions of ingress-nginx', function () {
   const cookieOf = async (ingress: FixtureIngress) =>
     (await ingress.sendRequest()).headers['set-cookie']?.[0] ?? '';
 
-  it('have the cookie that they ask for', async () => {
+  it('have the cookie that they request', async () => {
     expect((await cookieOf(plain)).replace(/=[^;]*/, '')).to.equal('INGRESSCOOKIE; Path=/; HttpOnly');
     expect((await cookieOf(all)).replace(/=[^;]*/, '')).to.equal(
       'SHOP; Path=/; Max-Age=600; Domain=all.test; HttpOnly; SameSite=Lax; Secure',

@@ -33,17 +33,17 @@ describe('timeouts and further attempts of ingress-nginx', function () {
     return [hasResponse, service.requests.length - before];
   };
 
-  it('answer 504 when a backend is silent for too long', async () => {
+  it('respond with 504 when a backend is silent for too long', async () => {
     expect((await read.sendRequest()).status).to.equal(504);
   });
 
-  it('send a request again that got no response, as often as they say', async () => {
+  it('send a request again that got no response, as often as configured', async () => {
     expect(await attemptsOf(plain)).to.deep.equal([503, 3]);
     expect(await attemptsOf(tries)).to.deep.equal([503, 2]);
     expect(await attemptsOf(off)).to.deep.equal([503, 1]);
   });
 
-  it('send a request again for a status that is named, and a POST only when that is said', async () => {
+  it('send a request again for a status that is named, and a POST only when that is configured', async () => {
     expect(await attemptsOf(status)).to.deep.equal([502, 3]);
     expect(await attemptsOf(status, 'POST')).to.deep.equal([502, 1]);
     expect(await attemptsOf(all, 'POST')).to.deep.equal([502, 3]);

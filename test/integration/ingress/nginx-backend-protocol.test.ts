@@ -65,7 +65,7 @@ describeOverProtocols('protocols of backends of ingress-nginx', function (protoc
     expect((await untrusted.sendRequest()).status).to.equal(503);
   });
 
-  it('are said to be missing or unverified', async () => {
+  it('are reported to be missing or unverified', async () => {
     expect((await ajp.sendRequest()).body).to.equal('1.1 plain nobody');
     expect(ajp.problems()).to.match(/"AJP" is not supported/);
     expect((await unproven.sendRequest()).body).to.equal('1.1 TLS nobody');

@@ -43,7 +43,7 @@ describe('requests to backends of ingress-nginx', function () {
   );
   after(() => fixture.stop());
 
-  it('have a connection each where that is asked for', async () => {
+  it('have a connection each where that is requested', async () => {
     for (const { sendRequest, service } of closing) {
       await sendRequest();
       await sendRequest();

@@ -104,7 +104,7 @@ describe('references of an Ingress beyond its namespace', function () {
     expect(login.problems()).to.deep.equal([]);
   });
 
-  it('call an auth-url by address, with variables, and without verification if the operator says so', async () => {
+  it('call an auth-url by address, with variables, and without verification if the operator allows it', async () => {
     const statusAt = async (host: string, path: string) => (await fixture.sendRequest({ host, path })).status;
     expect([
       await statusAt('by-address.test', '/a'),

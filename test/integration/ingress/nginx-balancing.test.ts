@@ -49,7 +49,7 @@ describe('balancing of ingress-nginx', function () {
     expect(await responsesOf((index) => byAddress.sendRequest(`/${String(index)}`))).to.equal(1);
   });
 
-  it('say which variable tells nobody apart', async () => {
+  it('report which variable tells nobody apart', async () => {
     expect(await responsesOf(() => byNothing.sendRequest())).to.equal(3);
     expect(byNothing.problems()).to.match(/"\$msec" is not one of/);
   });

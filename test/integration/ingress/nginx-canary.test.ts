@@ -36,7 +36,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
     (await main.sendRequest('/some/path', sending)).body.endsWith('canary');
   const by = (name: string, text: string): RequestSpec => ({ headers: { [name]: text } });
 
-  it('get who asks for them by a header', async () => {
+  it('are selected by a header', async () => {
     expect(await isCanary(header)).to.equal(false);
     expect(await isCanary(header, by('x-canary', 'always'))).to.equal(true);
     expect(await isCanary(header, by('x-canary', 'never'))).to.equal(false);
@@ -52,7 +52,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
     expect(fixture.problemsOf('capital-canary')).to.deep.equal([]);
   });
 
-  it('ask the header before the cookie and the cookie before the weight', async () => {
+  it('check the header before the cookie and the cookie before the weight', async () => {
     expect(await isCanary(cookie)).to.equal(true);
     expect(await isCanary(cookie, by('cookie', 'a=b; beta=never'))).to.equal(false);
     expect(await isCanary(cookie, by('cookie', 'alphabeta=never'))).to.equal(true);
@@ -75,7 +75,7 @@ describeOverProtocols('canaries of ingress-nginx', function (protocol) {
     expect(await shareOf(idle)).to.equal(0);
   });
 
-  it('without an Ingress beside them get nothing, and say so', async () => {
+  it('without an Ingress beside them get nothing, and report it', async () => {
     expect((await lost.main.sendRequest('/other')).body).to.equal('lost');
     expect(lost.canary.problems()).to.match(/no other Ingress of this namespace has the same host/);
     expect(weight.canary.problems()).to.deep.equal([]);

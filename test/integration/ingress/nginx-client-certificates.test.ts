@@ -17,7 +17,7 @@ const alice = showing(partners.client('alice'));
 const mallory = showing(outsiders.client('alice'));
 const server = showing(partners.server(['alice']));
 
-describe('certificates of clients, as ingress-nginx asks for them', function () {
+describe('certificates of clients, as ingress-nginx requests them', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const addSecret = (name: string, stringData: object, namespace = 'shop'): void => {
@@ -96,7 +96,7 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('let in who has one of the CA, and tell the backend whose it is', async () => {
+  it('allow a client that has one of the CA, and tell the backend whose it is', async () => {
     expect((await on.sendRequest('/', nobody)).status).to.equal(400);
     expect((await on.sendRequest('/', mallory)).status).to.equal(400);
     expect((await on.sendRequest('/', server)).status).to.equal(400);
@@ -120,7 +120,7 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
     );
   });
 
-  it('are asked for at the whole host, and at no other', async () => {
+  it('are requested at the whole host, and at no other', async () => {
     for (const one of [beside, relaxed, strict]) {
       const path = `/${one.name}`;
       expect((await one.sendRequest(path, nobody)).status, one.name).to.equal(400);
@@ -131,13 +131,13 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
     expect((await open.sendRequest('/', mallory)).status).to.equal(200);
   });
 
-  it('are asked for at all hosts of an Ingress that shares one, which is said', async () => {
+  it('are requested at all hosts of an Ingress that shares one, which is reported', async () => {
     expect((await wider.sendRequest('/wider', nobody)).status).to.equal(400);
     expect((await fixture.sendRequest({ host: 'wider.test', path: '/wider' })).status).to.equal(400);
     expect(wider.problems()).to.have.length(1);
   });
 
-  it('are not asked of who makes the certificate of the host', async () => {
+  it('are not required for ACME challenges', async () => {
     expect((await solver.sendRequest(challenge)).status).to.equal(200);
   });
 
@@ -154,7 +154,7 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
     expect(any.service.requests[0]?.headers['ssl-client-verify']).to.match(/^FAILED:/);
   });
 
-  it('are not made up by clients where nobody asks for them', async () => {
+  it('are not made up by clients where nobody requests them', async () => {
     const headers = { 'ssl-client-verify': 'SUCCESS', 'ssl-client-subject-dn': 'CN=root' };
     expect((await off.sendRequest('/', { ...nobody, headers })).status).to.equal(200);
     const seen = off.service.requests[0]?.headers;
@@ -163,13 +163,13 @@ describe('certificates of clients, as ingress-nginx asks for them', function () 
       .and.not.to.have.property('ssl-client-subject-dn');
   });
 
-  it('can be asked for a name', async () => {
+  it('can be required to have a name', async () => {
     expect((await named.sendRequest('/', alice)).status).to.equal(200);
     expect((await named.sendRequest('/', nobody)).status).to.equal(400);
     expect((await bob.sendRequest('/', alice)).status).to.equal(403);
   });
 
-  it('send who has none to a page', async () => {
+  it('send a client that has none to a page', async () => {
     const { status, headers } = await page.sendRequest('/', nobody);
     expect([status, headers.location]).to.deep.equal([302, 'https://help.test/tls']);
     expect((await page.sendRequest('/', alice)).status).to.equal(200);

@@ -111,7 +111,7 @@ describe('the controller behaviour of ingress-nginx', function () {
     ).to.equal(404);
   });
 
-  it('answers /healthz for unknown hosts only', async () => {
+  it('serves /healthz for unknown hosts only', async () => {
     expect((await fixture.sendRequest({ host: '10.0.0.1', path: '/healthz' })).status).to.equal(200);
     expect((await fixture.sendRequest({ host: '10.0.0.1', path: '/other' })).status).to.equal(404);
     expect((await plain.sendRequest('/healthz')).body).to.equal('plain');

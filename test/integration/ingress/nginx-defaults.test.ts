@@ -60,11 +60,11 @@ data: {X-Path: $request_uri}
     expect([status, headers.location]).to.deep.equal([302, 'https://outer.test/a']);
   });
 
-  it('has everybody asked who he is, but where an Ingress says no', async () => {
+  it('requires authentication everywhere, unless an Ingress opts out', async () => {
     expect((await authenticated.sendRequest()).status).to.equal(401);
   });
 
-  it('has who asks too much answered its status', async () => {
+  it('sets the status for rate-limited clients', async () => {
     const statuses = [];
     for (let time = 0; time < 3; time += 1) statuses.push((await limited.sendRequest()).status);
     expect(statuses).to.deep.equal([200, 200, 429]);

@@ -136,7 +136,7 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
     expect((await ofGateway.sendRequest('/404')).body).to.equal('app');
   });
 
-  it('leave what browsers need to ask for a password', async () => {
+  it('leave what browsers need to request a password', async () => {
     const reply = await guarded.sendRequest();
     expect(reply.status).to.equal(418);
     expect(reply.headers['www-authenticate']).to.match(/^Basic realm="Restricted"/);
@@ -156,7 +156,7 @@ stringData: {auth: 'alice:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}
     expect((await limited.sendRequest()).status).to.equal(403);
   });
 
-  it('are plain while the default backend does not answer', async () => {
+  it('are plain while the default backend does not respond', async () => {
     for (const { sendRequest } of [broken, silent]) {
       const reply = await sendRequest('/404');
       expect([reply.status, reply.body]).to.deep.equal([404, '404 Not Found\n']);

@@ -57,7 +57,7 @@ data: {X-Shop: toys}
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('lets in whom the service lets in, and tells the backend what it says', async () => {
+  it('allows the clients that the service allows, and forwards its headers', async () => {
     expect((await plain.sendRequest()).status).to.equal(401);
     expect(
       (await plain.sendRequest('/', { headers: { ...alice.headers, 'x-user': 'mallory' } })).status,
@@ -73,7 +73,7 @@ data: {X-Shop: toys}
     ]);
   });
 
-  it('sends users to sign in, and asks whoever serves the path of the same host', async () => {
+  it('sends users to sign in, and queries whoever serves the path of the same host', async () => {
     const reply = await signIn.sendRequest('/toys?a=1');
     expect([reply.status, reply.headers.location]).to.deep.equal([302, '/oauth2/start?rd=%2Ftoys%3Fa%3D1']);
     expect((await signIn.sendRequest('/toys', alice)).status).to.equal(200);
@@ -82,7 +82,7 @@ data: {X-Shop: toys}
     );
   });
 
-  it('understands what its services ask for', async () => {
+  it('understands what its services request', async () => {
     expect((await authelia.sendRequest('/a')).headers.location).to.equal(
       'https://login.test?rm=GET&rd=http%3A%2F%2Fauthelia.test%2Fa',
     );
@@ -97,14 +97,14 @@ data: {X-Shop: toys}
     expect([...authelia.problems(), ...authentik.problems()]).to.deep.equal([]);
   });
 
-  it('remembers answers', async () => {
+  it('remembers responses', async () => {
     const before = auth.requests.length;
     for (let time = 0; time < 3; time += 1)
       expect((await remembered.sendRequest('/', alice)).status).to.equal(200);
     expect(auth.requests.length - before).to.equal(1);
   });
 
-  it('closes what it guards when nobody can be asked', async () => {
+  it('fails closed when the service cannot be called', async () => {
     for (const closed of [nobody, insecure, published]) {
       expect((await closed.sendRequest('/shop', alice)).status, closed.name).to.equal(503);
       expect(closed.problems(), closed.name).to.have.length(1);

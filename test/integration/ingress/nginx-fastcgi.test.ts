@@ -93,7 +93,7 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
     expect(await blog.sendRequest('/crash').catch((error: unknown) => error)).to.be.instanceOf(Error);
   });
 
-  it('are not asked without their parameters', async () => {
+  it('are not queried without their parameters', async () => {
     expect((await lost.sendRequest()).status).to.equal(503);
     expect(lost.problems()).to.match(/ConfigMap shop\/missing, which does not exist/);
   });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 
-describe('whom the ConfigMap of ingress-nginx keeps out and lets in', function () {
+describe('clients that the ConfigMap of ingress-nginx denies and allows', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   fixture.add(`

@@ -100,12 +100,12 @@ for (const transport of ['handle', 'net'])
       expect((await visit('flat', chain)).status).to.equal('400');
     });
 
-    it('let nobody in who is revoked', async () => {
+    it('deny a revoked certificate', async () => {
       expect((await visit('listed', shown(alice))).status).to.equal('200');
       expect((await visit('listed', shown(gone))).status).to.equal('400');
     });
 
-    it('with backends are as they are asked for', async () => {
+    it('with backends are as they are requested', async () => {
       expect((await old.sendRequest('/', { isSecure: true })).body).to.equal(LONG);
       expect((await auto.sendRequest()).body).to.equal('plain');
       expect((await auto.sendRequest('/', { isSecure: true })).body).to.match(/^TLS_/);

@@ -36,7 +36,7 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
     expect(response.headers['access-control-allow-headers']).to.match(/Range,Authorization$/);
   });
 
-  it('let pages of some origins ask, with credentials', async () => {
+  it('allow requests with credentials from some origins', async () => {
     const { headers } = await some.sendRequest('/', { headers: { origin: 'https://x.b.test:8443' } });
     expect(headers['access-control-allow-origin']).to.equal('https://x.b.test:8443');
     expect(headers['access-control-allow-credentials']).to.equal('true');
@@ -48,21 +48,21 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
     expect(some.problems()).to.match(/"b a d"/);
   });
 
-  it('are added to answers as a ConfigMap has them, or nothing is served', async () => {
+  it('are added to responses as a ConfigMap has them, or nothing is served', async () => {
     const { headers } = await custom.sendRequest();
     expect([headers['x-frame-options'], headers['x-price']]).to.deep.equal(['DENY', '$5']);
     expect((await lost.sendRequest()).status).to.equal(503);
     expect(custom.problems()).to.deep.equal([]);
   });
 
-  it('tell backends the host that they want to hear', async () => {
+  it('tell backends the host that they want to receive', async () => {
     await mesh.sendRequest();
     const [requests] = mesh.service.requests;
     expect(requests?.headers.host).to.equal('mesh.shop.svc.cluster.local');
     expect(requests?.headers['x-forwarded-host']).to.equal('mesh.test');
   });
 
-  it('tell backends who asks, whatever the client says', async () => {
+  it('send backends the client address, whatever the client claims', async () => {
     await open.sendRequest('/', {
       headers: { 'x-real-ip': '192.0.2.1', 'x-scheme': 'https', 'x-request-id': 'given' },
     });

@@ -6,7 +6,7 @@ import { IngressFixture, type FixtureIngress } from '../../support/ingress/ingre
 import type { Response } from '../../support/ingress/fixture-service.js';
 import { until } from '../../support/until.js';
 
-/** Responses that wait for {@link letGo}, those of both gateways of the lab. */
+/** Responses that wait for {@link letGo}, those of both gateways of the fixture. */
 const waiting: ServerResponse[] = [];
 const hold: Response = (_request, response) => waiting.push(response);
 
@@ -43,7 +43,7 @@ describe('limits of ingress-nginx', function () {
     return statuses;
   };
 
-  it('answer 503 to who has used up the burst, which comes after a request in time', async () => {
+  it('respond with 503 to a client that has used up the burst, which comes after a request in time', async () => {
     const begun = performance.now();
     const allowed = (await statusesOf(perSecond, 20)).indexOf(503);
     // Each second that the requests take allows one more.
@@ -51,7 +51,7 @@ describe('limits of ingress-nginx', function () {
     expect(await statusesOf(perMinute, 7)).to.deep.equal([200, 200, 200, 200, 200, 200, 503]);
   });
 
-  it('answer 429 beyond a global limit, which counts by its key', async () => {
+  it('respond with 429 beyond a global limit, which counts by its key', async () => {
     const of = async (tenant: string) =>
       (await overall.sendRequest('/', { headers: { 'x-tenant': tenant } })).status;
     expect([await of('a'), await of('a'), await of('a'), await of('b')]).to.deep.equal([200, 200, 429, 200]);

@@ -36,7 +36,7 @@ proxy-cookie-path: /app/ /
   before(() => fixture.start());
   after(() => fixture.stop());
 
-  it('are changed to the places that clients know', async () => {
+  it('are changed to the locations that clients know', async () => {
     const { headers } = await moved.sendRequest();
     expect(headers.location).to.equal('https://shop.test/start');
     expect(headers['refresh']).to.equal('5; url=https://shop.test/later');

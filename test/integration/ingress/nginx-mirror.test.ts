@@ -41,7 +41,7 @@ describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
     expect(changed.problems()).to.deep.equal([]);
   });
 
-  it('are told of when nobody can be asked', async () => {
+  it('report a target that cannot be used', async () => {
     expect((await outside.sendRequest()).status).to.equal(200);
     expect(outside.problems()).to.match(/is not a supported URL/);
   });
@@ -105,7 +105,7 @@ describeOverProtocols('copies of requests', function (protocol) {
     outside.stop();
   });
 
-  it('go where a policy says, with TLS, as the client has sent them', async () => {
+  it('go where a policy specifies, with TLS, as the client has sent them', async () => {
     expect((await shop.sendRequest('/old/a?b=c')).body).to.equal('shop');
     expect(shop.service.requests[0]?.url).to.equal('/new?b=c');
     await until(() => requests.length > 0);

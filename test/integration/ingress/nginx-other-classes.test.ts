@@ -32,7 +32,7 @@ spec: {controller: trickstercache.org/gateway-controller}
     }
   });
 
-  it('change nothing else, and say so', async () => {
+  it('change nothing else, and report it', async () => {
     expect((await rewritten.sendRequest('/old')).status).to.equal(200);
     expect(rewritten.service.requests[0]?.url).to.equal('/old');
     expect(rewritten.problems()).to.match(/rewrite-target"\] is ignored/);

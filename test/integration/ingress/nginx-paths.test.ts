@@ -89,7 +89,7 @@ describe('paths and redirects of ingress-nginx', function () {
     ]);
   });
 
-  it('send those who ask for the root to the application', async () => {
+  it('send those who request the root to the application', async () => {
     const root = await appRoot.sendRequest('/');
     expect([root.status, root.headers.location?.replace(/:[0-9]+/, '')]).to.deep.equal([
       302,
@@ -105,7 +105,7 @@ describe('paths and redirects of ingress-nginx', function () {
     expect(behind.status).to.equal(200);
   });
 
-  it('say what cannot be read, and serve the rest', async () => {
+  it('report what cannot be read, and serve the rest', async () => {
     expect((await bad.sendRequest('/')).status).to.equal(200);
     expect(bad.problems()).to.have.length(4);
   });

@@ -96,7 +96,7 @@ describe('snippets of ingress-nginx', function () {
     expect(headers.problems()).to.deep.equal([]);
   });
 
-  it('answer without a backend', async () => {
+  it('respond without a backend', async () => {
     const response = await gone.sendRequest();
     expect([response.status, response.body]).to.deep.equal([410, 'no more']);
     const { status, body, headers } = await calm.sendRequest();
@@ -107,7 +107,7 @@ describe('snippets of ingress-nginx', function () {
     expect((await away.sendRequest('/a?b=c')).headers.location).to.equal('https://new.test/a?b=c');
   });
 
-  it('let in addresses', async () => {
+  it('allow addresses', async () => {
     expect((await others.sendRequest()).status).to.equal(403);
     expect((await friends.sendRequest()).status).to.equal(200);
   });

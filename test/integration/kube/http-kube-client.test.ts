@@ -59,7 +59,7 @@ describe('kube/http-kube-client', () => {
     expect(second.resourceVersion).to.match(/^\d+$/);
   });
 
-  it('selects by field and label, and says who asks', async () => {
+  it('selects by field and label, and identifies itself', async () => {
     await client.list(THINGS, { fieldSelector: 'type=kubernetes.io/tls', labelSelector: 'tier=app' });
     const request = server.requests[0];
     expect(request?.query.get('fieldSelector')).to.equal('type=kubernetes.io/tls');
@@ -109,7 +109,7 @@ describe('kube/http-kube-client', () => {
     expect(await watching).to.equal('ended');
   });
 
-  it('says once that the API server answers again', async () => {
+  it('reports once that the API server responds again', async () => {
     const recoveries = countRecoveries();
     await client.list(THINGS, {});
     for (const fault of [{ status: 503 }, { reset: true }, { status: 403 }] as const) server.plan(any, fault);
@@ -233,7 +233,7 @@ describe('kube/http-kube-client', () => {
       await withExec.close();
     });
 
-    it('asks an exec plugin again after it has failed, and takes a password', async () => {
+    it('queries an exec plugin again after it has failed, and takes a password', async () => {
       const script = join(folder, 'plugin');
       const user = (exec: object): object => ({
         'current-context': 'x',
@@ -258,7 +258,7 @@ describe('kube/http-kube-client', () => {
       await withPassword.close();
     });
 
-    it('says which file is at fault', () => {
+    it('reports which file is at fault', () => {
       const missing = join(folder, 'missing');
       expect(() => loadKubeConfig({ kubeconfig: missing })).to.throw(`${missing} cannot be read`);
       const empty = join(folder, 'empty');

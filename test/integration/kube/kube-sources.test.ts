@@ -82,7 +82,7 @@ describe('kube/kube-sources', () => {
     return seen;
   }
 
-  it('reads all pages before it says anything, then follows changes', async () => {
+  it('reads all pages before it reports anything, then follows changes', async () => {
     for (let index = 0; index < 501; index += 1)
       server.put(inNamespace('ns', 'services', `s${index}`), service());
     const seen = follow(open().sources, 'Service');
@@ -125,7 +125,7 @@ describe('kube/kube-sources', () => {
     await untilTrue(() => seen.keys === 'ns/b ns/c', 'the object after garbage');
   });
 
-  it('does not wait on when others are answered again', async () => {
+  it('does not wait on when others are served again', async () => {
     server.put(inNamespace('ns', 'services', 'a'), service());
     server.plan(({ path }) => path === SERVICES, { reset: true });
     const { sources } = open({ backoff: { initialMs: 60_000, maxMs: 60_000 } });
@@ -134,7 +134,7 @@ describe('kube/kube-sources', () => {
     expect(server.count('GET', SERVICES)).to.be.greaterThan(1);
   });
 
-  it('keeps the last snapshot while the API server is away, and says so', async () => {
+  it('keeps the last snapshot while the API server is away, and reports it', async () => {
     server.put(inNamespace('ns', 'services', 'a'), service());
     const { sources } = open();
     const health: string[] = [];

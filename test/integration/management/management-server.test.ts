@@ -88,7 +88,7 @@ describe('management port', () => {
       .deep.equal([{ key: 'Secret/a/b', chain: 'PEM', privateKey: 'redacted' }]);
   });
 
-  it('answers what it does not know with what it does', async () => {
+  it('lists its paths in response to an unknown one', async () => {
     const response = await get('/trickster');
     expect(response.status).to.equal(404);
     expect(await response.text()).to.include('/trickster/ready');
@@ -104,7 +104,7 @@ describe('management port', () => {
     expect(await (await get('/trickster/explain?url=http://a/b')).json()).to.deep.equal({ path: '/b' });
   });
 
-  it('says which port it could not have', async () => {
+  it('reports which port it could not have', async () => {
     const again = ManagementServer.listen({ address: '127.0.0.1', port: endpoint.port, handlers: {} });
     const fault: unknown = await again.catch((error: unknown) => error);
     expect(fault).to.have.property('code', 'ERR_ENVIRONMENT');

@@ -19,7 +19,7 @@ interface ReceivedRequest {
 /** Of all servers, for the name `backend.test`. */
 export const CERTIFICATE = selfSigned(['backend.test']);
 
-/** A Service of the lab with the servers behind it, which speak HTTP/1.1 and HTTP/2, with TLS and without. */
+/** A Service of the fixture with the servers behind it, which speak HTTP/1.1 and HTTP/2, with TLS and without. */
 export class FixtureService {
   readonly name: string;
   readonly #responses: readonly Response[];

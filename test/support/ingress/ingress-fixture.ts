@@ -53,7 +53,7 @@ interface IngressParts {
  * A running gateway that serves Ingresses of ingress-nginx's class. Beside it runs another one that serves what `migrate`
  * makes of them: each query goes to both, and fails when their responses differ.
  *
- * Everything is named first, then the lab is started:
+ * Everything is named first, then the fixture is started:
  *
  *     const lab = new IngressFixture();
  *     const small = lab.ingress('small', 'proxy-body-size: 1k');

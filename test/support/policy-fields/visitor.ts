@@ -24,7 +24,7 @@ export interface FixturePorts {
   readonly http3?: Http3Agent;
 }
 
-/** What may purge in the lab. */
+/** What may purge in the fixture. */
 export const TOKEN = 'token-of-the-lab';
 
 /** A client of one host that can also inspect the requests that its backends received. */

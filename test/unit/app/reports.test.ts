@@ -14,7 +14,7 @@ function logOf() {
 }
 
 describe('reports in the log', () => {
-  it('say once that a port cannot be opened, and once that it is open', () => {
+  it('report once that a port cannot be opened, and once that it is open', () => {
     const { lines, logger } = logOf();
     const report = new ListenerReport(logger);
     const failed = { state: 'failed', code: 'EADDRINUSE', message: 'taken' } as const;

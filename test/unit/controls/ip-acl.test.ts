@@ -85,7 +85,7 @@ describe('AddressGuard', () => {
     expect(guard.admit(exchangeFrom('10.1.1.1', { 'x-forwarded-for': '198.51.100.1' }))).to.equal(CONTINUE);
   });
 
-  it('action drop answers nothing', () => {
+  it('action drop sends no response', () => {
     const exchange = exchangeFrom('192.0.2.1');
     expect(new AddressGuard(ipAclOf({ action: 'drop' })).admit(exchange)).to.equal(RESPONDED);
     expect(exchange.refusedWith?.status).to.equal(0);

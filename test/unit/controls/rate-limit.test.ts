@@ -34,7 +34,7 @@ describe('RateGuard', () => {
     now = 600_000; // a window begins
   });
 
-  it('lets in as many as the limit says, and says when there is room again', () => {
+  it('allows as many as the limit specifies, and reports when there is room again', () => {
     const { sendRequest, passes } = guarded({ requests: 3, windowMs: 60_000 });
     expect(times(5, passes)).to.equal(3);
     const { refusedWith } = sendRequest();
@@ -128,7 +128,7 @@ describe('RateGuard', () => {
   });
 
   describe('connections', () => {
-    it('are as many at a time as the limit says', () => {
+    it('are as many at a time as the limit specifies', () => {
       const { sendRequest, passes } = guarded({ connections: 2 });
       const [first] = [sendRequest(), sendRequest()];
       expect([passes(), passes('192.0.2.2')]).to.deep.equal([false, true]);
@@ -153,7 +153,7 @@ describe('RateGuard', () => {
 });
 
 describe('CountTable', () => {
-  it('keeps those with the most requests when there are more keys than places', () => {
+  it('keeps those with the most requests when there are more keys than slots', () => {
     const table = new CountTable(createCountMemory(false));
     const find = (key: string): number => {
       table.startKey();

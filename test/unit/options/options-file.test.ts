@@ -52,7 +52,7 @@ demo_origin: {listen_ports: [1]}`,
     ]);
   });
 
-  it('has nothing that waits any more when the file says again what holds', () => {
+  it('has nothing that waits any more when the file matches the running options again', () => {
     const { file, before } = change('engine: {workers: 1}', 'engine: {workers: 2}');
     expect(file.options, 'nothing was taken up').to.equal(before);
     write('engine: {workers: "1"}\nmetrics:\ncaches: {default: {filesystem: {max_size_bytes: 1024Mi}}}');

@@ -8,7 +8,7 @@ import { RespondingRunner } from '../../../support/engine/relay-runner.js';
 import { until } from '../../../support/until.js';
 
 describeHttp2('HTTP/2 client connection', (server) => {
-  it('answers a request whose bytes come one by one', async () => {
+  it('serves a request whose bytes come one by one', async () => {
     const peer = new RawPeer(server().bench.socket(server().port));
     peer.socket.setNoDelay();
     const bytes = Buffer.concat([
@@ -89,7 +89,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
     expect(server().runner.exchanges[0]!.trailers).to.deep.equal(['x-sum', '1']);
   });
 
-  it('joins cookie crumbs, and drops what a client may not say', async () => {
+  it('joins cookie crumbs, and drops headers that a client may not send', async () => {
     const peer = server().greeted();
     peer.send(
       peer.request(1, '/', [
@@ -114,7 +114,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
     expect(server().runner.exchanges[0]!.head.path).to.equal('/c?d=/../e');
   });
 
-  it('takes capitals and underscores in the authority, and Host in its place', async () => {
+  it('takes capitals and underscores in the authority, and Host instead of it', async () => {
     const peer = server().greeted();
     const start = [':method', 'GET', ':scheme', 'http', ':path', '/'];
     peer.send(peer.headers(1, [...start, ':authority', 'My_Host.Test:8080', 'host', 'my_host.test:8080']));
@@ -185,7 +185,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
     expect((await peer.body(1)).toString()).to.equal('hello');
   });
 
-  it('drains in two steps and answers what was on its way', async () => {
+  it('drains in two steps and serves what was on its way', async () => {
     const peer = server().greeted();
     peer.send(peer.request(1, '/', [], false));
     await until(() => server().runner.exchanges.length === 1);
@@ -205,7 +205,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
     await peer.until(() => peer.closed);
   });
 
-  it('drains a client that does not answer the PING once it is idle', async () => {
+  it('drains a client that does not acknowledge the PING once it is idle', async () => {
     const peer = server().greeted();
     peer.send(peer.request(1));
     await peer.body(1);
@@ -220,7 +220,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
     await peer.until(() => peer.closed);
   });
 
-  it('gives up a client that takes nothing of what it asked for', async () => {
+  it('gives up a client that takes nothing of what it requested', async () => {
     server().response = { status: 200, body: Buffer.alloc(1000) };
     const peer = server().greeted([frame.SETTINGS_INITIAL_WINDOW_SIZE, 0]);
     peer.send(peer.request(1));

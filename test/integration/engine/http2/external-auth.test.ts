@@ -89,7 +89,7 @@ describe('external authorization over gRPC', () => {
     return compiled;
   }
 
-  it('tells who asks for what, and an OK lets it pass', async () => {
+  it('describes the client and the request, and an OK allows it', async () => {
     let timeout: unknown;
     reply = (_seen, call) => {
       timeout = Number(call.getDeadline()) - Date.now();
@@ -125,7 +125,7 @@ describe('external authorization over gRPC', () => {
     expect(seen?.attributes.request.http.headers).to.deep.equal({ 'x-token': 't' });
   });
 
-  it('changes the request and the response as the service says', async () => {
+  it('changes the request and the response as the service instructs', async () => {
     reply = () =>
       encodeVerdict({
         status: { code: 0 },
@@ -184,7 +184,7 @@ describe('external authorization over gRPC', () => {
     ['that says nothing', {}, 403],
   ];
   for (const [title, response, status] of denials) {
-    it(`denies at an answer ${title}`, async () => {
+    it(`denies at a response ${title}`, async () => {
       reply = () => encodeVerdict(response);
       const exchange = new FakeExchange();
       await run(exchange);
@@ -212,7 +212,7 @@ describe('external authorization over gRPC', () => {
     });
   }
 
-  it('denies when nobody answers in time, is there, or speaks gRPC', async () => {
+  it('denies when nobody responds in time, is there, or speaks gRPC', async () => {
     reply = () => undefined;
     const late = new FakeExchange();
     let nowMs = 0;

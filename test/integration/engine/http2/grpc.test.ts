@@ -131,7 +131,7 @@ describe('gRPC through the gateway, h2c', () => {
     expect(seen.status?.metadata.get('x-trailer')).to.deep.equal(['last']);
   });
 
-  it('says that a method is not known', async () => {
+  it('reports that a method is not known', async () => {
     const response = await new Promise<grpc.ServiceError | null>((resolve) => {
       client.makeUnaryRequest(
         '/test.Echo/None',
@@ -222,7 +222,7 @@ describe('gRPC through the gateway, h2c', () => {
   });
 });
 
-describe('gRPC answers of the gateway', () => {
+describe('gRPC responses of the gateway', () => {
   it('ends a call by a head with grpc-status and nothing else', async () => {
     const bench = new Http2Bench();
     const runner = new RespondingRunner(() => ({

@@ -127,7 +127,7 @@ describeHttp2('HTTP/2 requests that are refused', (server) => {
     ],
   ];
   for (const [what, status, fields] of refused) {
-    it(`answers ${status} to ${what}`, async () => {
+    it(`responds with ${status} to ${what}`, async () => {
       const peer = server().greeted();
       peer.send(...blockFrames(1, peer.block(fields)));
       expect((await peer.head(1)).slice(0, 2)).to.deep.equal([':status', status]);

@@ -188,7 +188,7 @@ for (const { name, secure, handle } of [
       expect(relay.exchanges[0]?.failures[0]?.kind).to.be.oneOf(['truncated', 'early']);
     });
 
-    it('passes 103 on and answers 100-continue itself', async () => {
+    it('passes 103 on and responds with 100-continue itself', async () => {
       onStream = (stream, headers) => {
         expect(headers.expect).to.equal(undefined);
         stream.additionalHeaders({ ':status': 103, link: '</a>; rel=preload' });

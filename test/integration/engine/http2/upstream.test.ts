@@ -54,7 +54,7 @@ describe('HTTP/2 backend connection', () => {
     return peers[index]!;
   }
 
-  it('sends a request and hears the whole response', async () => {
+  it('sends a request and receives the whole response', async () => {
     const call = new UpstreamRecorder(
       connector,
       { ...POST, path: '/x', acceptsTrailers: true },
@@ -181,7 +181,7 @@ describe('HTTP/2 backend connection', () => {
     await until(() => peer.closed);
   });
 
-  it('says how a connection ended: early, truncated, not made', async () => {
+  it('reports how a connection ended: early, truncated, not made', async () => {
     const early = new UpstreamRecorder(connector);
     (await requests(1)).socket.destroy();
     expect((await early.over()).failure?.kind).to.equal('early');
@@ -319,7 +319,7 @@ describe('HTTP/2 backend connection', () => {
     expect(await peer.reset(1)).to.equal(frame.FLOW_CONTROL_ERROR);
   });
 
-  it('takes PENDING for its word and asks for more when the backend opens its window', async () => {
+  it('takes PENDING for its word and requests more when the backend opens its window', async () => {
     greeting = settingsOf([frame.SETTINGS_INITIAL_WINDOW_SIZE, 5]);
     new UpstreamRecorder(connector).stream.abort();
     const peer = await requests(1);
@@ -345,7 +345,7 @@ describe('HTTP/2 backend connection', () => {
     expect((await new UpstreamRecorder(connector).over()).failure?.kind).to.equal('early');
   });
 
-  it('gives up a backend that says nothing', async () => {
+  it('gives up a silent backend', async () => {
     greeting = undefined;
     expect((await new UpstreamRecorder(connector).over()).failure?.kind).to.equal('early');
   });

@@ -68,7 +68,7 @@ function relativeDate(text: string): string {
   return /1970|2037/.test(text) ? text : `in ${String(Math.abs(hours))} h`;
 }
 
-/** A lab with an Ingress for each case. `httpSnippet` of the cases goes to the ConfigMap. */
+/** A fixture with an Ingress for each case. `httpSnippet` of the cases goes to the ConfigMap. */
 export async function startSnippetFixture(): Promise<IngressFixture> {
   const fixture = new IngressFixture();
   const service = fixture.service('backend', snippetBackend);

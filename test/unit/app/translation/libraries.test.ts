@@ -20,7 +20,7 @@ describe('createLibraries', () => {
   const libraries = createLibraries(() => NOW);
   const good = issue();
 
-  it('takes a pair and says its names', () => {
+  it('takes a pair and reports its names', () => {
     const check = libraries.checkCertificate(good.certificate, good.privateKey);
     expect(check)
       .to.deep.include({ ok: true, names: ['a.test', '*.b.test'] })
@@ -97,7 +97,7 @@ describe('createLibraries', () => {
     });
   }
 
-  it('says what RE2 does not take', () => {
+  it('reports what RE2 does not take', () => {
     expect(libraries.regexProblem('/a[0-9]+')).to.equal(undefined);
     expect(libraries.regexProblem('(?>a)')).to.be.a('string');
   });

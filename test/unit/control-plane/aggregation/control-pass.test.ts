@@ -91,14 +91,14 @@ describe('ControlPass', () => {
     return status?.shape === 'gateway' ? status.conditions[0] : undefined;
   };
 
-  it('says what the engine says', async () => {
+  it('reports what the engine reports', async () => {
     const { pass, metrics } = setup(translateTo({ ...EMPTY_CONFIGURATION }));
     const outcome = await pass.run(input);
     expect(programmed(outcome?.statuses)).to.include({ status: 'True' });
     expect(await metrics.text()).to.include('trickster_kgw_reconciles_total{result="applied"} 1');
   });
 
-  it('invariant 3: a refused configuration leaves the last good one serving and says so', async () => {
+  it('invariant 3: a refused configuration leaves the last good one serving and reports it', async () => {
     const first = { ...EMPTY_CONFIGURATION };
     const { pass, engine, metrics } = setup(translateTo(first));
     await pass.run(input);

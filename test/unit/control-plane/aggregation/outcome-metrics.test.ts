@@ -61,7 +61,7 @@ const STATUSES: readonly PlannedStatus[] = [
 ];
 
 describe('registerOutcome', () => {
-  it('says how many objects are in order, and when certificates expire', async () => {
+  it('reports how many objects are in order, and when certificates expire', async () => {
     const { certificate: chain, privateKey } = selfSigned(['a.test']);
     const certificates = [
       { key: 'Secret/shop/tls', chain, privateKey: new SecretBytes(privateKey) },

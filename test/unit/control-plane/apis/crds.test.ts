@@ -16,7 +16,7 @@ const folder = new URL('../../../../crds/', import.meta.url);
 describe('CRDs of our own kinds', () => {
   const generated = customResourceDefinitions();
 
-  it('are what the schemas say (npx tsx hack/generate-crds.ts writes them)', () => {
+  it('are what the schemas specify (npx tsx hack/generate-crds.ts writes them)', () => {
     expect(readdirSync(folder).sort()).to.deep.equal([...generated.keys()].sort());
     for (const [name, text] of generated)
       expect(readFileSync(new URL(name, folder), 'utf8'), name).to.equal(text);
@@ -148,7 +148,7 @@ describe('CEL rules of our CRDs', () => {
     ).map(([name, spec, violated]) => ({ kind: 'TricksterTrafficPolicy' as const, name, spec, violated })),
   ];
   for (const { kind, name, spec, violated } of cases) {
-    it(`say of ${kind} (${name}) what the file source says`, () => {
+    it(`report for ${kind} (${name}) what the file source reports`, () => {
       const schema: TSchema = DEFINITIONS[kind].schema;
       const node = propertyOf(schema, 'spec');
       const violations = node ? celViolations(toOpenApi(node), parse(spec)) : ['no schema'];

@@ -107,7 +107,7 @@ describe('parseObject', () => {
       expect(result).to.not.have.nested.property('object.unsupportedFields');
     });
 
-    it('are refused when a type is wrong, whatever the server said', () => {
+    it('are refused when a type is wrong, whatever the server reported', () => {
       expect(parseObject('HTTPRoute', { metadata, spec: { rules: 'all' } })).to.deep.equal({
         problems: [{ path: 'spec.rules', message: 'must be a list, not "all"' }],
       });

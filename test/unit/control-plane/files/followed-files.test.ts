@@ -45,7 +45,7 @@ function keysOf({ objects, derived }: FilesState): readonly string[] {
 }
 
 describe('files that are followed', () => {
-  it('say what a look at everything finds', () => {
+  it('report what a look at everything finds', () => {
     const step = fc.record({ name: fc.constantFrom(...names), isThere: fc.boolean(), label: fc.nat(3) });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 15 }), (steps) => {

@@ -297,7 +297,7 @@ describe('readFiles', () => {
       ]);
     });
 
-    it('say that a path does not exist', () => {
+    it('report that a path does not exist', () => {
       const state = readFiles([directory.at('nowhere')]);
       expect(problems(state)).to.deep.equal(['nowhere: does not exist: create it or correct the path']);
     });

@@ -7,7 +7,7 @@ import { CONTROLLER_NAME, testSettings } from '../../../support/translation/sett
 const OPTIONS = { controllerName: CONTROLLER_NAME, regexProblem: () => undefined };
 
 describe('IngressExpander', () => {
-  it('makes nothing anew for a Service that no Ingress asks about, and follows one that it does', () => {
+  it('makes nothing anew for a Service that no Ingress refers to, and follows one that it does', () => {
     const service = (name: string, port: number) =>
       objectFrom({
         kind: 'Service',

@@ -9,7 +9,7 @@ function eventOf(nth: number, uid = 'first'): PlannedEvent {
 }
 
 describe('planning/event-set', () => {
-  it('has what its sources say now, in order and once, and so has a set that follows it', () => {
+  it('has what its sources report now, in order and once, and so has a set that follows it', () => {
     const output = fc.array(
       fc.nat(600).map((nth) => eventOf(nth)),
       { maxLength: 400, size: 'max' },
@@ -29,7 +29,7 @@ describe('planning/event-set', () => {
     );
   });
 
-  it('stays the same when the same is said again, but not of an object that was made anew', () => {
+  it('stays the same when the same is reported again, but not of an object that was made anew', () => {
     const set = new EventSet();
     set.set('a', [eventOf(1)]);
     const { events } = set;

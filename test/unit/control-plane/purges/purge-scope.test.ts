@@ -30,7 +30,7 @@ describe('hosts of a CachePurge', () => {
     expect(strange(EMPTY_CONFIGURATION, { hosts: ['shop.test'] })).to.deep.equal(['shop.test']);
   });
 
-  it('are all when a route of the namespace answers for all', () => {
+  it('are all when a route of the namespace responds for all', () => {
     expect(strange(configurationOf({ shop: [''] }), { hosts: ['any.test', '[::1]:80'] })).to.deep.equal([]);
   });
 });

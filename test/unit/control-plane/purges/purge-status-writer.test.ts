@@ -84,7 +84,7 @@ describe('PurgeStatusWriter', () => {
     replicas.stop();
   });
 
-  it('says it is complete when every replica has said so, and deletes it when its time is over', async () => {
+  it('reports it is complete when every replica has reported it, and deletes it when its time is over', async () => {
     const a = replicas.start('a', true);
     const b = replicas.start('b', false);
     a.writer.report(PURGE, { result: 'Purged', objects: 2 });
@@ -106,7 +106,7 @@ describe('PurgeStatusWriter', () => {
     expect(replicas.api.objects.size).to.equal(0);
   });
 
-  it('says what is wrong, as an Event too', async () => {
+  it('reports what is wrong, as an Event too', async () => {
     replicas.names = ['a'];
     const { writer } = replicas.start('a', true);
     writer.report(PURGE, { result: 'Refused', message: 'no route serves x.test' });

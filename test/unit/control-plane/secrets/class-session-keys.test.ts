@@ -45,7 +45,7 @@ describe('ClassSessionKeys', () => {
     expect((await keysOf(other))[0]!.equals(key!)).to.equal(true);
   });
 
-  it('are no reason to stop when a Secret is too short: it is said once', async () => {
+  it('are no reason to stop when a Secret is too short: it is reported once', async () => {
     for (const cluster of [clusterWith('short'), clusterWith('short')])
       keys.update(cluster, 'example.net/ours');
     expect(await keysOf(keys)).to.deep.equal([]);

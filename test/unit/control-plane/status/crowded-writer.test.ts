@@ -64,7 +64,7 @@ describe('status/status-writer, while many wait for their status', () => {
     expect(await messageAfter(200)).to.equal('two');
   });
 
-  it('does not keep back what is said of a new generation', async () => {
+  it('does not keep back what is reported of a new generation', async () => {
     put('x', 2);
     writer.publish([plan('x', 'edited', 2), ...CROWD]);
     expect(await messageAfter(200)).to.equal('edited');

@@ -79,7 +79,7 @@ describe('status/kube-event-sink', () => {
     ]);
   });
 
-  it('says nothing about objects that are gone, nor that updates of success are over', () => {
+  it('reports nothing about objects that are gone, nor that updates of success are over', () => {
     leadership$.next(leading(1));
     sink.publish([], there);
     sink.publish([warning('x'), { ...warning('y', 'Accepted'), type: 'Normal' }], there);
@@ -147,7 +147,7 @@ describe('status/patient-event-sink', () => {
   };
   const starting = warning('web', 'NoEndpoints');
 
-  it('says nothing of a Service whose first pod starts in time', async () => {
+  it('reports nothing of a Service whose first pod starts in time', async () => {
     const { clock, published, sink } = setup();
     sink.publish([], there);
     sink.publish([starting, warning('missing')], there);

@@ -52,7 +52,7 @@ describe('status/merge-status', () => {
     });
   });
 
-  it('answers nothing when nothing differs, whatever the time', () => {
+  it('returns nothing when nothing differs, whatever the time', () => {
     const status = routeStatus(['edge', condition('Accepted'), condition('ResolvedRefs')]);
     const first = merge(undefined, status);
     expect(merge(first, status, 1, T2)).to.equal(undefined);
@@ -72,7 +72,7 @@ describe('status/merge-status', () => {
     expect(listAt(listAt(flipped, 'parents')[0], 'conditions')[0]).to.include({ lastTransitionTime: day2 });
   });
 
-  it('invariant 8: keeps entries of other controllers byte for byte, in their place', () => {
+  it('invariant 8: keeps entries of other controllers byte for byte, in their position', () => {
     const before = { parents: [foreignParent, { ...foreignParent, controllerName: '' }] };
     const text = JSON.stringify(before.parents);
     const first = merge(before, routeStatus(['edge', condition('Accepted')]));

@@ -88,7 +88,7 @@ describe('status/overlay-apply-result', () => {
     },
   ];
   for (const { name, listeners, want } of table) {
-    it(`says of ${name}`, () => {
+    it(`reports for ${name}`, () => {
       expect(outcome(overlayApplyResult([two], result(listeners)))).to.deep.equal(want);
     });
   }
@@ -130,7 +130,7 @@ describe('status/overlay-apply-result', () => {
     ]);
   });
 
-  it('invariant 3: says of a refused configuration that the one before is being served', () => {
+  it('invariant 3: reports for a refused configuration that the one before is being served', () => {
     const plan = overlayRejection([two, route], 'upstream 7 has no address');
     expect(outcome(plan)).to.deep.equal(['False/Pending', 'False/Pending', 'False/Pending']);
     expect(plan.at(1)).to.equal(route);

@@ -53,12 +53,12 @@ describe('overlayStoring', () => {
     [target('Service', 'web'), 'NothingStored'],
     [target('Service', 'we'), 'Planned'],
   ] as const) {
-    it(`says of ${ref.kind} ${ref.name} ${ref.sectionName ?? ''}: ${reason}`, () => {
+    it(`reports for ${ref.kind} ${ref.name} ${ref.sectionName ?? ''}: ${reason}`, () => {
       expect(reasonOf(overlayStoring([planned(ref)], [STATE]))).to.equal(reason);
     });
   }
 
-  it('says it of an Ingress as well', () => {
+  it('reports it of an Ingress as well', () => {
     const state = { ...STATE, route: 'HTTPRoute/ns/ingress:web@Gateway/ingress:/trickster' };
     const output = ['web', 'we'].map((name) =>
       reasonOf(overlayStoring([planned(target('Ingress', name))], [state])),
@@ -66,7 +66,7 @@ describe('overlayStoring', () => {
     expect(output).to.deep.equal(['NothingStored', 'Planned']);
   });
 
-  it('says why, and what to do', () => {
+  it('reports why, and what to do', () => {
     const [policy] = overlayStoring([planned(target('HTTPRoute', 'shop'))], [STATE]);
     expect(JSON.stringify(policy)).to.include('no-lifetime').and.include('freshness.defaultTTL');
   });

@@ -332,7 +332,7 @@ describe('status/status-writer', () => {
     expect(logs.filter(({ msg }) => msg === 'status update rejected by the API server')).to.have.length(1);
   });
 
-  it('waits as long as the API server asks for', async () => {
+  it('waits as long as the API server requests', async () => {
     route('x');
     let refusals = 1;
     api.intercept = () => {

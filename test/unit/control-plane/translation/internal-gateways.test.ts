@@ -32,7 +32,7 @@ const site = (internal: object, parent = 'infra/internal') => [
   routeManifest('shop/shop', 'shop.test', ['infra/external']),
 ];
 
-describe('a Gateway that asks for another address than the shared one', () => {
+describe('a Gateway that requests another address than the shared one', () => {
   const cases: readonly (readonly [title: string, spec: object, isServed: boolean])[] = [
     ['an internal load balancer', INTERNAL, false],
     [

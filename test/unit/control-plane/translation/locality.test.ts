@@ -71,7 +71,7 @@ describe('zone-aware routing', () => {
     expect(distances([{ ...hinted('a'), conditions: { ready: false } }, hinted('b')])).to.equal('0');
   });
 
-  it('without hints, compares zones only if the Service asks for it', () => {
+  it('without hints, compares zones only if the Service requests it', () => {
     const endpoints = [{ zone: 'b' }, { zone: 'a' }, { zone: 'a', nodeName: 'n1' }];
     expect(distances(endpoints)).to.equal('000');
     expect(distances(endpoints, { trafficDistribution: 'PreferSameZone' })).to.equal('100');

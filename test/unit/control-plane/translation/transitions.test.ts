@@ -93,7 +93,7 @@ spec:
 `;
 
 describe('what follows from a change', () => {
-  it('a moved route is served by the new Gateway only, in the pass that says so', () => {
+  it('a moved route is served by the new Gateway only, in the pass that reports it', () => {
     const steps = new Steps(BASE);
     steps.put(routeTo('[{name: edge}]'));
     const before = steps.look();
@@ -326,7 +326,7 @@ spec:
     ['session persistence of a newer version', 'sessionPersistence: {type: Fingerprint}'],
   ];
   for (const [title, text] of restrictions) {
-    it(`invariant 6: ${title} that cannot be honoured answers 500 and never falls through`, () => {
+    it(`invariant 6: ${title} that cannot be honoured responds with 500 and never falls through`, () => {
       const steps = new Steps(BASE);
       const matches = text.startsWith('matches') ? '' : 'matches: [{path: {value: /admin}}]\n      ';
       const backends = text.startsWith('backendRefs') ? '' : 'backendRefs: [{name: v1, port: 80}]\n      ';

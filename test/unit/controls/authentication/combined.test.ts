@@ -22,7 +22,7 @@ const FORBIDDEN = denial(403, 'wrong address');
 const DOWN = denial(503, 'no keys');
 
 describe('several ways in of which one is enough', () => {
-  it('let in whom one of them knows, without asking those that follow', async () => {
+  it('allow a client that one of them knows, without trying the rest', async () => {
     const never: Authenticator = {
       identityFields: new IdentityFields([]),
       authenticate: () => {
@@ -43,7 +43,7 @@ describe('several ways in of which one is enough', () => {
     });
   });
 
-  it('do not say no for good while one of them cannot be asked', () => {
+  it('do not deny for good while one of them is unavailable', () => {
     expect(new Combined('any', [always(FORBIDDEN), always(DOWN)]).authenticate(new FakeExchange())).to.equal(
       DOWN,
     );
@@ -67,7 +67,7 @@ describe('several ways in that all have to be open', () => {
     });
   });
 
-  it('are shut by the first that says no, and by there being none', async () => {
+  it('deny at the first denial, and when there are none', async () => {
     expect(
       await new Combined('all', [always(alice, true), always(BASIC)]).authenticate(new FakeExchange()),
     ).to.equal(BASIC);

@@ -33,7 +33,7 @@ describe('AccessControls', () => {
     expect(status()).to.equal(403);
   });
 
-  it('invariant 6: a control that is not there lets nobody in, until it is', () => {
+  it('invariant 6: a control that is not there denies every client, until it is', () => {
     const controls = new AccessControls(controlServices());
     const status = statusOf(controls, [KEY]);
     expect(status()).to.equal(500);
@@ -45,7 +45,7 @@ describe('AccessControls', () => {
     expect(status()).to.equal(200);
   });
 
-  it('asks all of them, in order', () => {
+  it('runs all of them, in order', () => {
     const controls = new AccessControls(controlServices());
     controls.apply(tableOf(open, ipAclOf({ key: 'b', default: 'deny', status: 404 }), ipAclOf({ key: 'c' })));
     expect(statusOf(controls, [KEY, 'b', 'c'])()).to.equal(404);

@@ -19,7 +19,7 @@ function open(harness: CacheHarness, type: string): PendingFetch & { readonly he
 }
 
 describe('endless responses', () => {
-  it('are neither stored nor waited for if their type says so', () => {
+  it('are neither stored nor waited for if their content type is a stream', () => {
     const harness = new CacheHarness();
     harness.send();
     harness.send();
@@ -30,7 +30,7 @@ describe('endless responses', () => {
     expect(harness.store.statistics.bytes).to.equal(0);
   });
 
-  it('are not waited for by a client that asks for events', () => {
+  it('are not waited for by a client that requests events', () => {
     const harness = new CacheHarness();
     for (let client = 0; client < 3; client++) harness.send({ headers: { accept: 'text/event-stream' } });
     expect(harness.fetches).to.equal(3);

@@ -28,7 +28,7 @@ describe('eviction', () => {
     expect(kept.length).to.equal(KEPT);
   });
 
-  it('gives a key that comes back a better place', () => {
+  it('gives a key that comes back a better position', () => {
     const target = create();
     for (let i = 0; i < 200; i++) put(target, `once${i}`);
     expect(use(target, 'once0')).to.equal(false);

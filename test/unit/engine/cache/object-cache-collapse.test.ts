@@ -17,7 +17,7 @@ describe('ObjectCache: collapsed forwarding', () => {
     const sendMany = (request = {}): FakeExchange[] =>
       Array.from({ length: MANY }, () => harness.send(request));
 
-    it('asks once for a key that may be stored', () => {
+    it('fetches once for a key that may be stored', () => {
       const exchanges = sendMany();
       expect(harness.pending.length).to.equal(1);
       harness.reply({ headers: FRESH, body: 'hello' });
@@ -30,7 +30,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(exchanges[1]!.sent['cache-status']).to.match(/fwd=miss; collapsed/);
     });
 
-    it('does not ask again for what another thread has stored between the look and the claim', () => {
+    it('does not fetch again for what another thread has stored between the look and the claim', () => {
       const other = new CacheHarness();
       const claim = (): FlightClaim => {
         other.sendRequest({}, { headers: { ...FRESH, vary: 'accept' }, body: 'hello' });
@@ -42,7 +42,7 @@ describe('ObjectCache: collapsed forwarding', () => {
     });
 
     for (const before of [1, 2, 3]) {
-      it(`answers with a response when another thread stores the first variant before look ${before}`, () => {
+      it(`responds when another thread stores the first variant before look ${before}`, () => {
         const other = new CacheHarness();
         const response = { headers: { ...ETAG, vary: 'accept' }, body: 'hello' };
         const lookup = other.store.lookup.bind(other.store);
@@ -57,7 +57,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       });
     }
 
-    it('answers each with its own condition and range', () => {
+    it('serves each with its own condition and range', () => {
       harness.send();
       const conditional = harness.send({ headers: { 'if-none-match': '"a"' } });
       const part = harness.send({ headers: { range: 'bytes=0-0', 'if-none-match': '"z"' } });
@@ -67,7 +67,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(part.head).to.equal(undefined);
     });
 
-    it('lets everyone ask for what is not to be shared, and does not make the next ones wait', () => {
+    it('lets everyone request what is not to be shared, and does not make the next ones wait', () => {
       const exchanges = sendMany();
       harness.reply({ headers: { 'cache-control': 'private' }, body: 'one' });
       expect(harness.pending.length).to.equal(MANY - 1);
@@ -85,7 +85,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.pending.length, 'and forgotten').to.equal(1);
     });
 
-    it('asks again for another variant', () => {
+    it('fetches again for another variant', () => {
       harness.send({ headers: { accept: 'a' } });
       const other = harness.send({ headers: { accept: 'b' } });
       harness.reply({ headers: { ...FRESH, vary: 'accept' }, body: 'A' });
@@ -162,7 +162,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.fetches).to.equal(1);
     });
 
-    it('asks once for all who reload', () => {
+    it('fetches once for all who reload', () => {
       harness.sendRequest({}, { headers: FRESH, body: 'old' });
       harness.pass(1_000);
       const exchanges = ['no-cache', 'max-age=0', 'no-cache'].map((directive) =>
@@ -176,7 +176,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.fetches).to.equal(2);
     });
 
-    it('lets everyone ask when one after the other fails', () => {
+    it('lets every client fetch when one fetch after the other fails', () => {
       const exchanges = sendMany();
       for (let i = 0; i < 3; i++) {
         expect(harness.pending.length).to.equal(1);
@@ -186,7 +186,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(exchanges.slice(0, 3).every(({ status }) => status === 500)).to.equal(true);
     });
 
-    it('gives all who wait the stale answer that stands in for an error', () => {
+    it('gives all who wait the stale response that stands in for an error', () => {
       harness.sendRequest(
         {},
         { headers: { ...ETAG, 'cache-control': 'max-age=60, stale-if-error=600' }, body: 'old' },
@@ -198,7 +198,7 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.fetches).to.equal(2);
     });
 
-    it('lets another one ask when the client of the fetch does not read', () => {
+    it('lets another client fetch when the client of the fetch does not read', () => {
       const [leader, next, last] = sendMany();
       const slow = harness.pending.shift()!;
       leader!.isHeldUp = true;

@@ -90,7 +90,7 @@ describe('ObjectCache against a model', () => {
     ['no-store', 0],
   ];
   for (const [cacheControl, staleMs] of policies) {
-    it(`'${cacheControl}': answers are the right resource and never older than allowed`, () => {
+    it(`'${cacheControl}': responses are the right resource and never older than allowed`, () => {
       fc.assert(
         fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
           const harness = new CacheHarness();

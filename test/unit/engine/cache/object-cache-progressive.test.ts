@@ -37,7 +37,7 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
     expect(harness.sendRequest().body).to.equal('0123456789');
   });
 
-  it('gives nobody what was purged before they asked', () => {
+  it('gives no client what was purged before its request', () => {
     const early = harness.send();
     const fetch = harness.pending.shift()!;
     begin(fetch);
@@ -51,7 +51,7 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
     expect(harness.fetches).to.equal(2);
   });
 
-  it('breaks off with the backend, and lets another variant ask for itself', () => {
+  it('breaks off with the backend, and fetches another variant separately', () => {
     const [leader, follower, other] = ['a', 'a', 'b'].map((accept) => harness.send({ headers: { accept } }));
     const fetch = harness.pending.shift()!;
     begin(fetch, { vary: 'accept' });

@@ -4,7 +4,7 @@ import { fieldsOf, type FakeExchange, trickResultOf } from '../../../support/eng
 
 const FRESH = { 'cache-control': 'max-age=60' };
 
-describe('ObjectCache: stale answers and other methods', () => {
+describe('ObjectCache: stale responses and other methods', () => {
   let harness: CacheHarness;
   beforeEach(() => {
     harness = new CacheHarness();
@@ -81,7 +81,7 @@ describe('ObjectCache: stale answers and other methods', () => {
       expect(harness.sendRequest({}, { breaks: 'before' }).refusedWith?.status).to.equal(502);
     });
 
-    it('answers 504 for what must be revalidated and cannot be', () => {
+    it('responds with 504 for what must be revalidated and cannot be', () => {
       harness.sendRequest({}, { headers: { 'cache-control': 'max-age=1, must-revalidate', etag: '"a"' } });
       harness.pass(2_000);
       expect(harness.sendRequest({}, { breaks: 'before' }).refusedWith?.status).to.equal(504);

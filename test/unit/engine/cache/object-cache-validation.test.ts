@@ -17,7 +17,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
   });
 
   describe('validation', () => {
-    it('asks with the stored validators and renews what was stored', () => {
+    it('revalidates with the stored validators and renews what was stored', () => {
       const lastModified = new Date(START - 100_000).toUTCString();
       harness.sendRequest(
         {},
@@ -103,7 +103,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(exchange.body).to.equal('hello');
     });
 
-    it('answers client conditions from the store and on the way', () => {
+    it('serves client conditions from the store and on the way', () => {
       const headers = { 'if-none-match': '"a"' };
       const first = harness.send({ headers });
       expect(fieldsOf(harness.pending[0]!.requests.fields), 'the store needs the whole').to.deep.equal({});
@@ -131,10 +131,10 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     });
   });
 
-  describe('what clients ask of the cache', () => {
+  describe('request Cache-Control', () => {
     const cc = (value: string): object => ({ headers: { 'cache-control': value } });
 
-    it('no-store is neither answered from the store nor stored', () => {
+    it('no-store is neither served from the store nor stored', () => {
       harness.sendRequest({}, { headers: FRESH, body: 'a' });
       const exchange = harness.sendRequest(cc('no-store'), { headers: FRESH, body: 'b' });
       expect(exchange.body).to.equal('b');
@@ -142,7 +142,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(harness.send().body).to.equal('a');
     });
 
-    it('no-cache and max-age=0 ask the origin first', () => {
+    it('no-cache and max-age=0 query the origin first', () => {
       harness.sendRequest({}, { headers: ETAG, body: 'a' });
       harness.pass(1_000);
       for (const value of ['no-cache', 'max-age=0']) {
@@ -165,7 +165,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
   });
 
   describe('HEAD', () => {
-    it('is answered from a stored GET, with its length and without a body', () => {
+    it('is served from a stored GET, with its length and without a body', () => {
       harness.sendRequest({}, { headers: FRESH, body: 'hello' });
       const exchange = harness.send({ method: 'HEAD' });
       expect(trickResultOf(exchange)).to.equal('hit');
@@ -199,7 +199,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       harness.sendRequest({}, { headers: { ...ETAG, 'content-type': 'text/plain' }, body: '0123456789' });
     });
 
-    it('answers one range', () => {
+    it('serves one range', () => {
       const exchange = harness.send(range('bytes=2-4'));
       expect(exchange.status).to.equal(206);
       expect(exchange.body).to.equal('234');
@@ -211,7 +211,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(harness.send(range('bytes=-1')).body).to.equal('9');
     });
 
-    it('answers several', () => {
+    it('serves several', () => {
       const exchange = harness.send(range('bytes=0-0,2-2'));
       expect(exchange.status).to.equal(206);
       const boundary =
@@ -233,7 +233,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(harness.fetches).to.equal(1);
     });
 
-    it('asks for all of what may be small, and stores it', () => {
+    it('requests all of what may be small, and stores it', () => {
       const target = '/other';
       const part = harness.send({ target, ...range('bytes=1-2') });
       expect(fieldsOf(harness.pending[0]!.requests.fields)).to.deep.equal({ range: 'bytes=0-65535' });
@@ -284,7 +284,7 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       ['has no length', { headers: { ...FRESH, 'content-range': 'bytes 0-3/*' }, body: 'abcd' }],
       ['has no strong validator', { headers: { ...FRESH, 'content-range': 'bytes 0-65535/70000' } }],
     ] as const) {
-      it(`lets the backend answer a range when what it has ${name}`, () => {
+      it(`lets the backend serve a range when what it has ${name}`, () => {
         const target = '/other';
         const part = harness.send({ target, ...range('bytes=0-1') });
         harness.reply({ status: 206, ...response });

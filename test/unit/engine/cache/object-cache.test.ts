@@ -59,7 +59,7 @@ describe('ObjectCache', () => {
     );
   });
 
-  it('answers each as it asks, among many who ask for the same', () => {
+  it('respects the directives of each of many clients with the same request', () => {
     harness.sendRequest({}, { headers: { ...FRESH, etag: '"1"' }, body: 'hello' });
     for (let round = 0; round < 3; round++) {
       expect(harness.send().body).to.equal('hello');
@@ -71,7 +71,7 @@ describe('ObjectCache', () => {
     expect(harness.fetches).to.equal(1);
   });
 
-  it('hides the result header when the policy says so', () => {
+  it('omits the result header when the policy hides it', () => {
     harness = new CacheHarness({ policy: { resultHeader: 'hide' } });
     expect(harness.sendRequest({}, { headers: FRESH }).sent).to.not.have.property('x-trickster-result');
     const hit = harness.send();
@@ -216,7 +216,7 @@ describe('ObjectCache', () => {
     expect(harness.fetches).to.equal(4);
   });
 
-  it('stores answers of the negative cache and no error of the gateway', () => {
+  it('stores responses of the negative cache and no error of the gateway', () => {
     harness = new CacheHarness({
       policy: { negativeCacheName: 'short' },
       negativeCaches: new Map([

@@ -247,7 +247,7 @@ describe('SharedStore', () => {
     );
   });
 
-  it('makes place for a large body without throwing out much more', () => {
+  it('makes room for a large body without throwing out much more', () => {
     const LARGE = 1_000_000;
     const target = new SharedStore({ memory: memoryOf(16_000_000), thread: 0, maxObjectBytes: LARGE });
     const random = seededRandom(3);
@@ -266,7 +266,7 @@ describe('SharedStore', () => {
     }
   });
 
-  it('makes place for a large body of unknown length where it has begun', () => {
+  it('makes room for a large body of unknown length where it has begun', () => {
     const LARGE = 1_000_000;
     const target = new SharedStore({ memory: memoryOf(16_000_000), thread: 0, maxObjectBytes: LARGE });
     const put = (key: string, length: number): void => {

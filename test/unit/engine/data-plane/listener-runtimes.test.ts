@@ -68,7 +68,7 @@ describe('ListenerRuntimes', () => {
     // Who accepts every certificate verifies none: a signature that fails would end the connection.
     { mode: 'insecure-fallback', sends: 'request', knows: undefined },
   ] as const) {
-    it(`asks for client certificates as ${mode ?? 'nobody'} wants it`, () => {
+    it(`requests client certificates as ${mode ?? 'nobody'} wants it`, () => {
       const contexts = new RecordingContexts();
       const faults: string[] = [];
       const runtimes = new ListenerRuntimes({

@@ -72,7 +72,7 @@ describe('RuleCompiler', () => {
     };
     const backends = [backend()];
 
-    it('is what the most particular of policies, class and default says', () => {
+    it('is what the most particular of policies, class and default specifies', () => {
       expect(waits({ backends })).to.deep.equal([60_000]);
       expect(waits({ backends, timeouts: { answerMs: 5_000 } })).to.deep.equal([5_000]);
       expect(waits({ backends, timeouts: { answerMs: 5_000 }, policy: slow.key })).to.deep.equal([90_000]);
@@ -80,7 +80,7 @@ describe('RuleCompiler', () => {
       expect(waits({ backends: mixed, policy: slow.key })).to.deep.equal([1_000, 60_000, 90_000]);
     });
 
-    it('is for the route to say alone, when it does: longer, shorter, or without end', () => {
+    it('comes from the route alone, when it sets one: longer, shorter, or without end', () => {
       for (const timeouts of [
         { requestMs: 0 },
         { requestMs: 120_000 },

@@ -37,7 +37,7 @@ describe('HttpExchange', () => {
     expect(ended).to.deep.equal(['complete 200']);
   });
 
-  it('hears nothing after its end', () => {
+  it('receives nothing after its end', () => {
     const { client, ended, exchange, tick } = setUp();
     exchange.onUpstreamHead(response(200), part('a', true));
     const { length } = client.received;
@@ -127,7 +127,7 @@ describe('HttpExchange', () => {
       expect(ended).to.deep.equal(['gateway 413']);
     });
 
-    it('breaks off what was answered already', () => {
+    it('breaks off what was served already', () => {
       const { client, ended, exchange } = setUp({ method: 'POST', last: false, limit: 2 });
       exchange.onUpstreamHead(response(200), part('x'));
       exchange.onRequestData(part('abc'));
@@ -245,7 +245,7 @@ describe('HttpExchange', () => {
     });
   });
 
-  it('refuses without a backend to ask', () => {
+  it('refuses without a backend to query', () => {
     const none = setUp({ choices: [unavailable(503)] });
     expect(none.ended).to.deep.equal(['gateway 503']);
     const nothing = setUp({ upstream: undefined });

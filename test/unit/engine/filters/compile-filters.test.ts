@@ -202,7 +202,7 @@ describe('compileFilters', () => {
       expect(exchange.status).to.equal(500);
     });
 
-    it('asks the resolved service', () => {
+    it('queries the resolved service', () => {
       const received: string[] = [];
       const services = servicesOf({
         authorize: (_filter, { key }) => {
@@ -245,7 +245,7 @@ describe('CORS', () => {
     return exchange;
   }
 
-  it('answers a preflight of an allowed origin itself', () => {
+  it('serves a preflight of an allowed origin itself', () => {
     const exchange = preflight(cors, 'https://www.foo.com');
     expect(exchange.status).to.equal(204);
     expect(exchange.sent).to.deep.equal({
@@ -258,7 +258,7 @@ describe('CORS', () => {
     });
   });
 
-  it('answers before a redirect could', () => {
+  it('responds before a redirect could', () => {
     const redirect: HttpFilter = { type: 'redirect', status: 302, scheme: 'https' };
     expect(preflight(cors, 'https://www.foo.com', [redirect]).status).to.equal(204);
   });
@@ -312,7 +312,7 @@ describe('CORS', () => {
     expect(simple['access-control-expose-headers']).to.equal('x-one, vary');
   });
 
-  it('answers `*` to everyone when nothing depends on the origin', () => {
+  it('serves `*` to everyone when nothing depends on the origin', () => {
     const any: Cors = { ...cors, allowOrigins: ['*'], exposeHeaders: ['*'] };
     const exchange = new FakeExchange({ headers: { origin: 'https://x.test' } });
     expect(runResponse([any], exchange, [])).to.deep.equal({

@@ -63,7 +63,7 @@ describe('redirect', () => {
     expect(locationOf('/x/y//a//b')).to.equal('http://a.test/z/a//b');
   });
 
-  it('has what the rule says about responses', () => {
+  it('has what the rule specifies about responses', () => {
     const exchange = new FakeExchange({ target: '/x' });
     const hsts: ResponseStep = {
       run: (_exchange, head) => {

@@ -93,7 +93,7 @@ describe('SessionAffinity', () => {
     expect(remembered(affinityOf(), {}, true)['cookie']).to.match(/; Secure$/);
   });
 
-  it('uses a header when asked to', () => {
+  it('uses a header on request', () => {
     const affinity = affinityOf({ type: 'header', name: 'X-Session' });
     const { header = '', cookie } = remembered(affinity);
     expect(cookie).to.equal(undefined);

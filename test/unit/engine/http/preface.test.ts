@@ -12,7 +12,7 @@ describe('isForeignPreface', () => {
     ['INVALID CONNECTION PREF', false],
   ];
   for (const [text, want] of cases) {
-    it(`says ${String(want)} of ${JSON.stringify(text)}`, () => {
+    it(`reports ${String(want)} of ${JSON.stringify(text)}`, () => {
       const bytes = Buffer.from(text);
       expect(isForeignPreface(bytes, 0, bytes.length)).to.equal(want);
     });

@@ -70,7 +70,7 @@ function setUp(fields = '') {
 }
 
 describe('Http1Connector', () => {
-  it('asks once for how long a connection is kept', () => {
+  it('reads the keep-alive timeout once', () => {
     const { transports, sendRequest } = setUp();
     expect([sendRequest(ANY), sendRequest(ANY)]).to.deep.equal([0, 0]);
     expect(transports[0]?.writes.map((text) => text.includes('connection: keep-alive\r\n'))).to.deep.equal([
@@ -107,7 +107,7 @@ describe('Http1Connector', () => {
     expect(sendRequest(CERTAIN)).to.equal(3);
   });
 
-  it('believes what the backend says', () => {
+  it('believes what the backend reports', () => {
     const { transports, wait, sendRequest } = setUp('keep-alive: timeout=5\r\n');
     sendRequest(ANY);
     wait(3_500);

@@ -161,7 +161,7 @@ describe('parseRequestHead', () => {
     });
   }
 
-  it('says which status', () => {
+  it('reports which status', () => {
     expect(verdict('GET / HTTP/2.0\r\nHost: a\r\n\r\n').result).to.equal(-505);
     expect(verdict(GET + 'X: a\r\n'.repeat(100) + '\r\n').result).to.equal(-431);
     expect(verdict(`GET /${'a'.repeat(17 * 1024)} HTTP/1.1\r\n`).result).to.equal(-414);
@@ -207,7 +207,7 @@ describe('parseRequestHead', () => {
     expect(verdict(POST + withBody).head.upgrade).to.equal('');
   });
 
-  it('takes no upgrade when more than one is asked for', () => {
+  it('takes no upgrade when more than one is requested', () => {
     for (const lines of [
       'Upgrade: a\r\n'.repeat(2),
       'Upgrade: a\r\n'.repeat(3),
@@ -216,7 +216,7 @@ describe('parseRequestHead', () => {
       expect(verdict(GET + 'Connection: Upgrade\r\n' + lines + '\r\n').head.upgrade).to.equal('');
   });
 
-  it('drops hop-by-hop fields, those that Connection names, and what only the gateway may say', () => {
+  it('drops hop-by-hop fields, those that Connection names, and those that only the gateway may set', () => {
     const { head } = verdict(
       GET +
         'Connection: x-drop, X-Forwarded-For, Host, Content-Length, keep-alive\r\nKeep-Alive: timeout=5\r\n' +

@@ -62,7 +62,7 @@ describe('RawFields and FieldList', () => {
     );
   });
 
-  it('say when they do not fit', () => {
+  it('report when they do not fit', () => {
     for (const fields of both(['x-a', 'a'.repeat(100)])) {
       expect(fields.writeHttp1(Buffer.alloc(50), 0)).to.equal(-1);
       fields.remove('x-a');

@@ -163,7 +163,7 @@ describe('RequestReader', () => {
     expect(seen).to.deep.equal([NOTHING, NOTHING, NOTHING, NOTHING, ENDLESS]);
   });
 
-  it('says what it refuses', () => {
+  it('reports what it refuses', () => {
     for (const [text, event, status] of [
       [`${GET.slice(0, -2)}bad field\r\n\r\n`, BAD_REQUEST, 400],
       [`${post('transfer-encoding: chunked')}zz\r\n`, BAD_REQUEST, 400],

@@ -157,7 +157,7 @@ describe('RequestWriter', () => {
     expect(transport.writes).to.deep.equal([]);
   });
 
-  it('gives up the place of heads when the transport keeps it', () => {
+  it('gives up the head buffer when the transport keeps it', () => {
     const { worker, transport, writer } = connected();
     const { scratch } = worker;
     transport.outcome = PENDING;

@@ -127,7 +127,7 @@ describe('ResponseReader', () => {
     expect([reader.phase, reader.keeps, reader.trailers]).to.deep.equal([COMPLETE, true, undefined]);
   });
 
-  it('reads to the end of the connection where no length is said', () => {
+  it('reads to the end of the connection where no length is reported', () => {
     const { reader, read } = setUp();
     expect(read(`${OK}\r\na`)).to.deep.equal([HEAD, 'a']);
     expect([reader.phase, reader.keeps]).to.deep.equal([BODY_CLOSE, false]);
@@ -135,7 +135,7 @@ describe('ResponseReader', () => {
     expect(reader.phase).to.equal(COMPLETE);
   });
 
-  it('begins a tunnel only when it was asked for', () => {
+  it('begins a tunnel only when it was requested', () => {
     const switching = 'HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: echo\r\n\r\nhi';
     const requests = setUp({ upgrade: 'echo' });
     expect(requests.read(switching)).to.deep.equal([HEAD, 'hi']);
@@ -145,7 +145,7 @@ describe('ResponseReader', () => {
     expect(unasked.reader.problem).to.equal('the backend sent an unrequested upgrade');
   });
 
-  it('says what is malformed', () => {
+  it('reports what is malformed', () => {
     for (const [text, problem] of [
       ['nonsense\r\n\r\n', /./],
       [`${OK}transfer-encoding: chunked\r\n\r\nzz\r\n`, /chunk size is m/],

@@ -203,7 +203,7 @@ describe('ResponseWriter', () => {
     expect(setUp().writer.head(ok(0, ['x-a', LARGE.repeat(5)]), empty(true))).to.equal(FAILED);
   });
 
-  it('gives up the place of heads when the transport keeps it', () => {
+  it('gives up the head buffer when the transport keeps it', () => {
     const { worker, transport, writer } = setUp();
     const { scratch } = worker;
     writer.head(ok(5), part('a'));

@@ -10,7 +10,7 @@ describe('field lines, four bytes at a time', () => {
     { skip: skipPlainValue, isPlain: (byte: number) => byte >= 0x20 && byte !== 0x7f },
   ];
   for (const { skip, isPlain } of cases) {
-    it(`${skip.name} stops at the first other byte, for every pair of bytes at every place`, () => {
+    it(`${skip.name} stops at the first other byte, for every pair of bytes at every position`, () => {
       const bytes = Buffer.alloc(8);
       for (let pair = 0; pair < 0x10000; pair++)
         for (let location = 0; location < 4; location++) {

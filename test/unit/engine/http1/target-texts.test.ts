@@ -40,7 +40,7 @@ describe('TargetTexts', () => {
     }
   });
 
-  it('tells texts apart that share a place', () => {
+  it('tells texts apart that share a slot', () => {
     const texts = new TargetTexts();
     const buffer = Buffer.alloc(64);
     for (let i = 0; i < 15_000; i++) {

@@ -357,7 +357,7 @@ describe('Http1UpstreamConnection', () => {
     expect(socket.calls).to.deep.equal(['resume', 'pause', 'destroy']);
   });
 
-  it('says when the body of the request may flow again', () => {
+  it('reports when the body of the request may flow again', () => {
     const { socket, connection, handler } = setUp({
       method: 'POST',
       body: 'a',

@@ -14,7 +14,7 @@ const PING = '\0\0\x08\x06\0\0\0\0\0';
 const PONG = '\0\0\x08\x06\x01\0\0\0\0presence';
 
 describe('Http2Connector', () => {
-  it('asks whether a quiet backend is there as seldom as servers of gRPC allow', async () => {
+  it('pings an idle backend as rarely as gRPC servers require', async () => {
     let now = 0;
     const wheel = new TimerWheel(20, () => now);
     const pass = async (seconds: number): Promise<void> => {

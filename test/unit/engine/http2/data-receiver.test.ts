@@ -130,7 +130,7 @@ describe('DataReceiver', () => {
     });
   }
 
-  it('hears nothing after the end', () => {
+  it('receives nothing after the end', () => {
     const stream = new Stream(1);
     receiver.begin(stream, 0);
     receiver.end();

@@ -87,7 +87,7 @@ describe('FrameDispatcher', () => {
     ['PRIORITY', frameOf(frame.PRIORITY, 0, 1, Buffer.from('\0\0\0\x03\x10', 'latin1')), ['idle']],
     ['an unknown type', frameOf(0x42, 0, 1), ['idle']],
   ] as const) {
-    it(`tells what ${what} says`, () => {
+    it(`dispatches ${what}`, () => {
       expect(receive(SETTINGS, bytes).received).to.deep.equal(['settings 1', ...received]);
     });
   }
@@ -161,7 +161,7 @@ describe('FrameDispatcher', () => {
       [SETTINGS, frameOf(frame.PING, 0, 0, Buffer.alloc(16_385))],
     ],
   ] as const) {
-    it(`takes ${what} for an error of the connection, and hears nothing more`, () => {
+    it(`takes ${what} for an error of the connection, and receives nothing more`, () => {
       const { received } = receive(...frames, frameOf(frame.RST_STREAM, 0, 1, uint32(8)));
       expect(received.filter((text) => !text.startsWith('settings'))).to.deep.equal([`error ${code}`]);
     });

@@ -84,7 +84,7 @@ describe('output of an HTTP/2 connection', () => {
     expect(writer.dataRoom()).to.equal(0);
   });
 
-  it('writes before a frame that has no place any more', () => {
+  it('writes before a frame that has no room any more', () => {
     writer.bytes(Buffer.alloc(65_530));
     writer.ping(Buffer.from('12345678'), 0, true);
     expect(sent.bytes).to.equal(65_530);
@@ -104,7 +104,7 @@ describe('output of an HTTP/2 connection', () => {
     expect(sent.writes[0]?.at(-1)).to.equal(1);
   });
 
-  it('gives a peer up that does not read what it asked for', async () => {
+  it('gives a peer up that does not read what it requested', async () => {
     sent.outcome = PENDING;
     writer.acknowledgeSettings();
     await turn();

@@ -112,7 +112,7 @@ describe('request heads of HTTP/2', () => {
     expect(request).to.deep.include({ expectContinue: false, fields: ['expect', 'wonders'] });
   });
 
-  it('where the request came from is only what trusted peers say', () => {
+  it('where the request came from is only what trusted peers report', () => {
     const fields = [...BASE, 'x-forwarded-for', '192.0.2.1'];
     expect(read(fields).fields).to.deep.equal([]);
     expect(read(fields, true).fields).to.deep.equal(['x-forwarded-for', '192.0.2.1']);

@@ -21,7 +21,7 @@ describe('response heads of HTTP/2', () => {
     });
   }
 
-  it('say what goes on', () => {
+  it('report what goes on', () => {
     expect(readResponse([':status', '204', 'x', 'y', 'content-length', '0'])).to.deep.equal({
       status: 204,
       contentLength: 0,

@@ -221,7 +221,7 @@ describe('accepted connections', () => {
     expect(fixture.received).to.deep.equal(['refused']);
   });
 
-  it('say the port that the client connected to, which may not be the bound one', () => {
+  it('report the port that the client connected to, which may not be the bound one', () => {
     const runtime = runtimeOf({});
     const ports = [runtime, { ...runtime, listener: { ...runtime.listener, publicPort: 80 } }].map(
       (given) => {

@@ -93,7 +93,7 @@ function responses(tables: RoutingTables<string>, { listeners }: RoutingConfigur
 }
 
 describe('incremental RoutingCompiler', () => {
-  it('answers what one without a memory answers, and leaves the tables before as they were', () => {
+  it('routes like a table built from scratch, and leaves the tables before as they were', () => {
     const compileRule = (_: unknown, { name }: HttpRoute): string => name;
     const edits = fc.array(fc.array(fc.oneof(route, virtualHost, listener, removal), { maxLength: 3 }), {
       minLength: 3,

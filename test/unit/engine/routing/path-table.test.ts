@@ -143,7 +143,7 @@ describe('PathTable', () => {
     expect(sendRequest('v1', '/')).to.equal(undefined);
   });
 
-  it('routes a preflight as the request that it asks about, when the rule can answer it', () => {
+  it('routes a preflight as the request that it announces, when the rule can serve it', () => {
     const get = matchOf({ method: 'GET' });
     const cors = {
       type: 'cors' as const,

@@ -46,7 +46,7 @@ function matchRequest(...[table, sniServer, head]: Parameters<typeof findHosts>)
 }
 
 describe('matchRequest', () => {
-  it('asks only the most specific server, and in it the most specific virtual host', () => {
+  it('queries only the most specific server, and in it the most specific virtual host', () => {
     const any = routeOf('any', [[matchOf()]]);
     const deep = routeOf('deep', [[pathMatch('prefix', '/x')]]);
     const table = only(
@@ -246,7 +246,7 @@ describe('explainRoute', () => {
     });
   });
 
-  it('says how far a request got', () => {
+  it('reports how far a request got', () => {
     const outcome = (listener: string, sni: string | undefined, authority: string, target = '/'): string =>
       explainRoute(
         tables,

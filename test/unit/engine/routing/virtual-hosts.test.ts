@@ -37,7 +37,7 @@ function tableOf(
 }
 
 describe('VirtualHosts', () => {
-  it('answers what the table of the most specific host answers', () => {
+  it('matches with the table of the most specific host', () => {
     const hosts = fc.uniqueArray(fc.tuple(fc.constantFrom(...HOSTS), fc.array(anyMatch, { maxLength: 12 })), {
       selector: ([hostname]) => hostname,
     });
@@ -58,7 +58,7 @@ describe('VirtualHosts', () => {
     );
   });
 
-  it('answers in each version as it did, whatever is made of it later', () => {
+  it('responds in each version as it did, whatever is made of it later', () => {
     const change = fc.record({
       from: fc.nat(),
       hostname: fc.constantFrom(...HOSTS),

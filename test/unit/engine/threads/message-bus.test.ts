@@ -64,7 +64,7 @@ describe('BusNode', () => {
     ]);
   });
 
-  it('tells who joins later what was said last, for topics that keep it', async () => {
+  it('tells who joins later what was reported last, for topics that keep it', async () => {
     const threads = new Threads();
     const first = threads.start();
     threads.main.publish(LEVEL, 1);

@@ -57,7 +57,7 @@ describe('ThreadChannel', () => {
     expect(await response).to.contain('could not be cloned');
   });
 
-  it('leaves nobody waiting for a thread that is gone, nor whoever asks it later', async () => {
+  it('leaves nobody waiting for a thread that is gone, nor whoever queries it later', async () => {
     const responses = [outcomeOf(sending.call(WAIT, 'a')), outcomeOf(sending.call(DOUBLE, 1))];
     sending.close(new Error('gone'));
     responses.push(outcomeOf(sending.call(DOUBLE, 2)));

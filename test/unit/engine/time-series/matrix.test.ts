@@ -81,7 +81,7 @@ describe('matrix', () => {
     );
   });
 
-  it('says each remark about the query once, whichever part has it', () => {
+  it('reports each remark about the query once, whichever part has it', () => {
     const both = withNotes('infos', 'a', 'b');
     expect(merged(withNotes('infos', 'a'), response(), withNotes('infos', 'a', 'b'))).to.equal(both);
     expect(merged(withNotes('infos', 'a', 'b'), response())).to.equal(both);

@@ -39,7 +39,7 @@ describe('windowDependence', () => {
     });
   }
 
-  it('says which data after its own time a step may read', () => {
+  it('reports which data after its own time a step may read', () => {
     expect(windowDependence('rate(x[5m] offset -10m) - (y offset -1h30m)')).to.include({
       lookaheadMs: 6_000_000,
     });

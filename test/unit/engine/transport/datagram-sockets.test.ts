@@ -48,7 +48,7 @@ for (const name of TRANSPORT_NAMES) {
     }
 
     for (const address of ['127.0.0.1', '::1']) {
-      it(`sends to ${address} and answers whoever has asked`, async () => {
+      it(`sends to ${address} and replies to the sender`, async () => {
         const peer = { address, port: await freePort() };
         const bound = socketOf(server);
         await bound.bind(peer, false);
@@ -65,7 +65,7 @@ for (const name of TRANSPORT_NAMES) {
       });
     }
 
-    it('says that nobody listens, and nothing once it is closed', async () => {
+    it('reports that nobody listens, and nothing once it is closed', async () => {
       const port = await freePort();
       const connected = socketOf(client);
       connected.connect({ address: '127.0.0.1', port });
@@ -76,7 +76,7 @@ for (const name of TRANSPORT_NAMES) {
       expect(client.faults.length).to.equal(received);
     });
 
-    it('says that a port is taken, and shares it when that is asked for', async () => {
+    it('reports that a port is taken, and shares it when that is requested', async () => {
       const local = { address: '127.0.0.1', port: await freePort() };
       await socketOf(server).bind(local, true);
       await socketOf(server).bind(local, true);

@@ -158,7 +158,7 @@ function speakTls(client: Probe, text: string): void {
         expect(server.received.toString('latin1', first)).to.equal(`hello ${seed}`);
     });
 
-    it('says only that it has closed to who is destroyed between the read and its turn', async () => {
+    it('reports only that it has closed to a connection that is destroyed between the read and its turn', async () => {
       for (const { client, server } of pairs) {
         server.on.read = () => {
           for (const other of pairs) other.server.connection.destroy();
@@ -202,7 +202,7 @@ function speakTls(client: Probe, text: string): void {
     });
 
     for (const refused of ['createIoContext', 'submit'] as const)
-      it(`goes on one by one when the system refuses ${refused}, and asks once`, async () => {
+      it(`goes on one by one when the system refuses ${refused}, and tries it only once`, async () => {
         let tries = 0;
         loadSystemCalls()[refused] = () => {
           tries++;

@@ -101,7 +101,7 @@ const MSG_OOB = 1;
       expect(accepted).to.deep.equal(isDeferred ? ports.toReversed() : ports);
     });
 
-  it('lets connections wait while there is no descriptor, and says so once', async () => {
+  it('lets connections wait while there is no descriptor, and reports it once', async () => {
     const system = loadSystemCalls();
     let tries = 0;
     system.accept = () => {

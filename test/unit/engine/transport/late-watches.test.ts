@@ -33,7 +33,7 @@ import { pattern, type Probe, TransportBench } from '../../../support/transport-
     return { client, server: await next() };
   }
 
-  it('never watches one that is answered at once', async () => {
+  it('never watches one that is served at once', async () => {
     const system = loadSystemCalls();
     const watch = system.watch.bind(system);
     const serials: number[] = [];
@@ -51,7 +51,7 @@ import { pattern, type Probe, TransportBench } from '../../../support/transport-
     expect(serials).to.not.include(Reflect.get(server.connection, 'serial'));
   });
 
-  it('hears what comes all the same, and that it leaves', async () => {
+  it('receives what comes all the same, and that it leaves', async () => {
     const { client, server } = await sendRequest(() => undefined);
     client.connection.write(Buffer.from(' and more'));
     client.connection.end();

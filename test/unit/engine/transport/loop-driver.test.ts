@@ -68,7 +68,7 @@ import { type Probe, TransportBench } from '../../../support/transport-probe.js'
   };
   for (const [what, work] of Object.entries(others)) {
     for (const isBusy of [false, true]) {
-      it(`runs ${what} that a handler has asked for, while sockets are ${isBusy ? 'always' : 'never'} ready`, async () => {
+      it(`runs ${what} that a handler has requested, while sockets are ${isBusy ? 'always' : 'never'} ready`, async () => {
         const { client, server } = await rally(() => isBusy);
         const { read } = server.on;
         await new Promise((resolve) => {

@@ -56,14 +56,14 @@ class Broken extends NetTransport {
 }
 
 describe('selectTransport', () => {
-  it('chooses the fastest when it passes its self-test, and says nothing', async () => {
+  it('chooses the fastest when it passes its self-test, and reports nothing', async () => {
     const { logger, lines } = recorder();
     expect((await selectTransport('auto', logger)).name).to.equal(FASTEST);
     expect((await selectTransport('handle', logger)).name).to.equal('handle');
     expect(lines).to.deep.equal([]);
   });
 
-  it('chooses net when asked to', async () => {
+  it('chooses net on request', async () => {
     const { logger } = recorder();
     expect(await selectTransport('net', logger)).to.be.instanceOf(NetTransport);
   });
@@ -134,7 +134,7 @@ describe('selectTransport', () => {
     });
   }
 
-  it('serves with net when handle fails, and says why in one line', async () => {
+  it('serves with net when handle fails, and reports why in one line', async () => {
     const { logger, lines } = recorder();
     const deaf = (): Transport => new Broken(() => ({ onRead: () => undefined }));
     const transport = await selectTransport('auto', logger, {
@@ -165,7 +165,7 @@ describe('selectTransport', () => {
     );
   });
 
-  it('refuses when handle was asked for by name and cannot be made', async () => {
+  it('refuses when handle was requested by name and cannot be made', async () => {
     const { logger } = recorder();
     const error = await selectTransport('handle', logger, {
       ...transportFactories(),
@@ -242,7 +242,7 @@ describe('findBindings', () => {
     },
   ];
   for (const { name, get, reason } of cases) {
-    it(`says that ${name} is missing`, () => {
+    it(`reports that ${name} is missing`, () => {
       expect(() => findBindings(get)).to.throw(reason);
     });
   }

@@ -104,7 +104,7 @@ it('another one is found for whom a member has failed, and always the same', () 
   }
 });
 
-it('who is alone gets everything, nobody gets nothing', () => {
+it('a single endpoint gets every key, and an empty set gets none', () => {
   const only = member('a');
   expect(new MaglevTable([only]).find(5, only)).to.equal(only);
   expect(highest([only], 5, only)).to.equal(only);

@@ -32,26 +32,26 @@ describe('createPicker', () => {
   };
   const count = (text: string, name: string): number => text.split(name).length - 1;
 
-  it('rr takes all in turn, except who has just failed', () => {
+  it('rr takes all in turn, except an endpoint that has just failed', () => {
     expect(new Set(pick({ method: 'rr' }, 4))).to.deep.equal(new Set('abcd'));
     expect(pick({ method: 'rr' }, 9, { avoided: 1 })).not.to.include('b');
   });
 
-  it('lc takes who has the fewest requests in flight, and equals in turn', () => {
+  it('lc takes an endpoint that has the fewest requests in flight, and equals in turn', () => {
     for (const index of [0, 0, 1, 2]) members[index]!.state.begin();
     expect(pick({ method: 'lc' }, 3)).to.equal('ddd');
     members[3]!.state.begin();
     expect(new Set(pick({ method: 'lc' }, 6))).to.deep.equal(new Set('bcd'));
   });
 
-  it('lt takes who answers fast, unless much is waiting there', () => {
+  it('lt takes an endpoint that responds fast, unless much is waiting there', () => {
     for (const [index, ms] of [40, 10, 40, 40].entries()) members[index]!.state.succeeded(ms, undefined);
     expect(pick({ method: 'lt' }, 3)).to.equal('bbb');
     for (let waiting = 0; waiting < 5; waiting++) members[1]!.state.begin();
     expect(pick({ method: 'lt' }, 3)).not.to.include('b');
   });
 
-  it('lt takes who has not answered yet for a fast one, and does not send it everything', () => {
+  it('lt takes an endpoint that has not responded yet for a fast one, and does not send it everything', () => {
     for (const { state } of members.slice(1)) state.succeeded(20, undefined);
     expect(count(pick({ method: 'lt' }, 8), 'a')).to.equal(2);
     members[0]!.state.begin();
@@ -79,7 +79,7 @@ describe('createPicker', () => {
     expect(pick({ method: 'hrw' }, 1, { avoided })).not.to.equal(home);
   });
 
-  it('gives who has just come little at first, and all of its share in the end', () => {
+  it('gives an endpoint that has just come little at first, and all of its share in the end', () => {
     members[0]!.state.reset(false);
     now += 1_000;
     const slow = { slowStartMs: 10_000 };
@@ -91,7 +91,7 @@ describe('createPicker', () => {
   });
 
   for (const method of ['lc', 'lt', 'p2c'] as const) {
-    it(`${method} gives who has just come a part of its share, with little to do and with much`, () => {
+    it(`${method} gives an endpoint that has just come a part of its share, with little to do and with much`, () => {
       const slow = { slowStartMs: 10_000 };
       for (const { state } of members) state.succeeded(20, undefined);
       members[0]!.state.reset(false);

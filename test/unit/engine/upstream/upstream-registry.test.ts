@@ -73,7 +73,7 @@ describe('UpstreamRegistry', () => {
     expect(made[2]!.state).to.equal('retired');
   });
 
-  it('takes endpoints in turn, prefers and avoids as asked', () => {
+  it('takes endpoints in turn, prefers and avoids as requested', () => {
     apply(upstream([1, 2, 3]));
     expect(ports(4)).to.deep.equal([1, 2, 3, 1]);
     expect(ports(2, '10.0.0.1:3')).to.deep.equal([3, 3]);

@@ -58,7 +58,7 @@ describe('WatchedEndpoints', () => {
     return { chosen, fail, reports };
   }
 
-  it('leaves who is about to end to its own sessions, as long as it is well', () => {
+  it('leaves an endpoint that is about to end to its own sessions, as long as it is healthy', () => {
     const { chosen, fail } = watch({ ejection: EJECTION }, 3, 1);
     expect(chosen()).to.deep.equal([0, 2]);
     expect(chosen('10.0.0.1:1')).to.deep.equal([1]);
@@ -68,7 +68,7 @@ describe('WatchedEndpoints', () => {
     expect(chosen('10.0.0.1:1')).to.deep.equal([2]);
   });
 
-  it('takes out who fails as often in a row as it may, and nobody who succeeds in between', () => {
+  it('ejects an endpoint that fails the configured number of times in a row, and none that succeeds in between', () => {
     const { chosen, fail, reports } = watch({ ejection: EJECTION });
     fail(1, 2);
     reports[1]!.succeeded(5);
@@ -97,7 +97,7 @@ describe('WatchedEndpoints', () => {
     expect(chosen()).to.include(1);
   });
 
-  it('takes out no more than the share that may be out, and never who is alone', () => {
+  it('ejects no more than the share that may be out, and never an endpoint that is alone', () => {
     const { chosen, fail } = watch({ ejection: EJECTION });
     for (const index of [0, 1, 2, 3]) fail(index, 5);
     expect(chosen()).to.deep.equal([2, 3]);

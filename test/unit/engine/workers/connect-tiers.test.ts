@@ -7,7 +7,7 @@ import { ConnectionCounts, type TierConnection } from '../../../../src/engine/ca
 import { connectTiers } from '../../../../src/engine/workers/connect-tiers.js';
 
 describe('connectTiers', () => {
-  it('does not wait for a disk that hangs, and connects it when it answers', async () => {
+  it('does not wait for a disk that hangs, and connects it when it responds', async () => {
     const warnings: unknown[] = [];
     const write = (line: string): void => {
       warnings.push((JSON.parse(line) as { caches: unknown }).caches);

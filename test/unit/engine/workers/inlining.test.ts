@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { INLINING_LIMITS } from '../../../../src/engine/workers/worker-handle.js';
 
 describe('inlineMore', () => {
-  it('asks for what this V8 knows', () => {
+  it('sets only flags that this V8 knows', () => {
     const { status, stderr } = spawnSync(process.execPath, [...INLINING_LIMITS, '-e', '0'], {
       encoding: 'utf8',
     });

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/control-plane/graph/nodes/class-parameters.js';
 
 describe('the controls of the configuration file', () => {
-  it('have rewriters in the places of their names', () => {
+  it('inline the rewriters that they name', () => {
     const options = parseOptions(
       `
 request_rewriters:

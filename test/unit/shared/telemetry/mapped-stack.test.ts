@@ -15,7 +15,7 @@ describe('mappedStack', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('names places of the sources', async () => {
+  it('names locations of the sources', async () => {
     const source =
       'interface Removed {\n  a: string;\n}\n\nexport const fail = (): Error => new Error("x");\n';
     const { outputText, sourceMapText = '' } = ts.transpileModule(source, {
@@ -31,7 +31,7 @@ describe('mappedStack', () => {
     expect(mappedStack(stack)).to.include(`${urlOf('fault.ts')}:5:`);
   });
 
-  it('leaves places without a map as they are', () => {
+  it('leaves locations without a map as they are', () => {
     const stack = `Error: x\n    at f (${urlOf('none.js')}:3:7)\n    at node:internal/main:1:1`;
     expect(mappedStack(stack)).to.equal(stack);
   });

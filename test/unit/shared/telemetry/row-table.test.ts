@@ -28,7 +28,7 @@ describe('RowTable', () => {
     ]);
   });
 
-  it('gives a released row to the next name, and says that it was used', () => {
+  it('gives a released row to the next name, and reports that it was used', () => {
     const table = new RowTable(0, 3);
     table.assign(['a', 'b', 'c']);
     table.release(['a', 'c', 'unknown']);

@@ -70,7 +70,7 @@ size  hits   age  hottest
   const variant = { status: 200, bytes: 5, ageSeconds: 61, tags: ['a', 'b'], varies: ['accept'] };
   const cached = explained({ backends: [{ cached: true }] });
 
-  it('says whether the next request is a hit', () => {
+  it('reports whether the next request is a hit', () => {
     expect(describeAddress({ stored: [{ ...variant, freshSeconds: 30 }] }, cached, NOW)).to.equal(
       'Cached: 200, 5 B, 1m1s old, fresh for 30s; varies by accept; tags a, b\n',
     );
@@ -87,7 +87,7 @@ size  hits   age  hottest
     ]);
   });
 
-  it('says of a query to a database what becomes of it, not how old its parts are', () => {
+  it('reports for a query to a database what becomes of it, not how old its parts are', () => {
     const query = 'cached incrementally: only missing points are fetched';
     const series = explained({ backends: [{ cached: true, query }] });
     expect(describeAddress({ stored: [], series: { objects: 7, bytes: 51_200 } }, series, NOW)).to.equal(
@@ -108,7 +108,7 @@ size  hits   age  hottest
       .and.not.to.contain('defaultTTL');
   });
 
-  it('says why nothing is stored', () => {
+  it('reports why nothing is stored', () => {
     const requests = {
       stored: [],
       last: { said: 'fwd=uri-miss; fwd-status=200; detail=private', atMs: NOW - 5000 },

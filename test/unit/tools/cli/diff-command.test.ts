@@ -182,7 +182,7 @@ describe('diff', () => {
     );
   });
 
-  it('finds examples for regular expressions, and says that there may be more', () => {
+  it('finds examples for regular expressions, and reports that there may be more', () => {
     const versioned = (pattern: string) => [
       WEB,
       route('shop/api', [rule(pattern, 'b', 'RegularExpression')]),
@@ -204,7 +204,7 @@ describe('diff', () => {
     });
   }
 
-  it('says when missing objects keep it from comparing', () => {
+  it('reports when missing objects keep it from comparing', () => {
     const broken = [route('shop/web', [rule('/', 'elsewhere')])];
     expect(summary(broken, broken)).to.deep.equal(['inconclusive']);
     expect(runDiff(yamlOf([WEB]), yamlOf([ADMIN])).text).to.contain('neither input has a listener');

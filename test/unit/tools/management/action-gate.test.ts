@@ -25,7 +25,7 @@ describe('TokenGate', () => {
     expect(await statusOf(gate)).to.equal(403);
   });
 
-  it('lets in who has a token of the file, as the file is now', async () => {
+  it('allows a client that has a token of the file, as the file is now', async () => {
     const gate = new TokenGate({ tokenFile, reviewer: undefined });
     write('first\n\n  second  \n');
     expect(await statusOf(gate, 'Bearer first')).to.equal('token file');
@@ -38,14 +38,14 @@ describe('TokenGate', () => {
     expect(await statusOf(gate, 'Bearer first')).to.equal(401);
   });
 
-  it('lets nobody in by an empty or missing file', async () => {
+  it('denies every client by an empty or missing file', async () => {
     write('\n');
     expect(await statusOf(new TokenGate({ tokenFile, reviewer: undefined }), 'Bearer x')).to.equal(401);
     const gate = new TokenGate({ tokenFile: `${tokenFile}.gone`, reviewer: undefined });
     expect(await statusOf(gate, 'Bearer x')).to.equal(503);
   });
 
-  it('asks the cluster about other tokens, and takes silence for no', async () => {
+  it('queries the cluster about other tokens, and denies without a response', async () => {
     write('first');
     const requests: unknown[] = [];
     const reviewer: TokenReviewer = {
@@ -65,7 +65,7 @@ describe('TokenGate', () => {
     expect(JSON.stringify(admission)).to.not.contain('s3cret');
   });
 
-  it('asks the cluster about a few tokens at a time only', async () => {
+  it('queries the cluster about a few tokens at a time only', async () => {
     let requests = 0;
     const review = (): Promise<never> => {
       requests++;

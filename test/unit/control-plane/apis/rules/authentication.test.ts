@@ -15,10 +15,10 @@ function problemsOf(authentication: Authentication): readonly string[] {
   return [...trafficPolicyProblems(policy)].map(({ path, message }) => `${path} ${message}`);
 }
 
-describe('what spec.authentication must say', () => {
+describe('the rules of spec.authentication', () => {
   const url = 'https://issuer.test/keys';
 
-  it('is one way at least, and one place for keys and service', () => {
+  it('require one method at least, and one source for keys and service', () => {
     expect(problemsOf({})).to.deep.equal([
       'spec.authentication must have one of clientCertificate, jwt, basic, digest, oidc, service',
     ]);

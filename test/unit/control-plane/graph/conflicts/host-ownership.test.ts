@@ -15,7 +15,7 @@ const settings = testSettings();
 const libraries = fakeLibraries();
 
 describe('ownership of hosts', () => {
-  it('never lets routes of two namespaces answer for one host of the shared address', () => {
+  it('never lets routes of two namespaces respond for one host of the shared address', () => {
     fc.assert(
       fc.property(fc.array(arbitraryChange(), { minLength: 10, maxLength: 40 }), (changes) => {
         const objects = new Map(healthyCluster());

@@ -17,7 +17,7 @@ describe('Memo', () => {
     expect(memo.get('a', [{}, 1], compute)).to.deep.equal({ n: 3 });
   });
 
-  it('forgets what was not asked for during a pass', () => {
+  it('forgets what was not requested during a pass', () => {
     const cache = new GenerationCache<object>();
     const entry = {};
     cache.set('a', entry);
@@ -31,7 +31,7 @@ describe('Memo', () => {
 });
 
 describe('GenerationCache', () => {
-  it('finds what a map would, in whatever order it is asked', () => {
+  it('finds what a map would, in whatever order it is queried', () => {
     const key = fc.constantFrom('a', 'b', 'c', 'd');
     const step = fc.record({ key, isSet: fc.boolean() });
     fc.assert(
@@ -76,7 +76,7 @@ describe('renew', () => {
     expect(renew(first, ['x'], tables(2), compute).result).to.deep.equal({ port: 2 });
   });
 
-  it('also when what it asked for was not there', () => {
+  it('also when what it requested was not there', () => {
     const first = renew<Rows, { port: number }>(undefined, [], tables(undefined), compute);
     expect(renew(first, [], tables(undefined), compute)).to.equal(first);
     expect(renew(first, [], tables(3), compute).result).to.deep.equal({ port: 3 });

@@ -85,7 +85,7 @@ describe('class parameters', () => {
   });
 
   for (const key of ['authenticator_name', 'ip_acl_name', 'req_rewriter_name']) {
-    it(`refuse ${key} that names nothing: a class that asks for a control is not served without it`, () => {
+    it(`refuse ${key} that names nothing: a class that requests a control is not served without it`, () => {
       expect(parseClassParameters({ [key]: 'x' }, DEFAULT_CLASS_PARAMETERS, names).ok).to.equal(false);
     });
   }

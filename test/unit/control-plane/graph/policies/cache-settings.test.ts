@@ -144,7 +144,7 @@ describe('mergeCacheSettings', () => {
 });
 
 describe('toCachePolicy', () => {
-  it('caches when a cache is named, unless the policy says otherwise', () => {
+  it('caches when a cache is named, unless the policy specifies otherwise', () => {
     expect(toCachePolicy({ cacheName: 'c' }).handler).to.equal('proxycache');
     expect(toCachePolicy({ cacheName: 'c', handler: 'proxy' }).handler).to.equal('proxy');
     expect(toCachePolicy({ maxTtlMs: 1 }).handler).to.equal('proxy');

@@ -26,7 +26,7 @@ describe('kube/bundle-version', () => {
   }
 
   for (const version of ['v1.2.1', 'v1.7.0'])
-    it(`says nothing of ${version}`, async () => {
+    it(`reports nothing of ${version}`, async () => {
       expect(await read(crd(version), GATEWAYS)).to.deep.equal({ versions: [version], warnings: [] });
     });
 
@@ -35,7 +35,7 @@ describe('kube/bundle-version', () => {
       expect(await read(crd(version), GATEWAYS)).to.deep.equal({ versions: [version], warnings: [version] });
     });
 
-  it('asks once while the CRDs stay', async () => {
+  it('fetches once while the CRDs stay', async () => {
     let requests = 0;
     const get = (): Promise<unknown> => {
       requests += 1;

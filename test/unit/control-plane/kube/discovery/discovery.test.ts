@@ -121,7 +121,7 @@ describe('kube/discovery', () => {
     expect(seen.at(-1)).to.equal('Gateway.v1 Service.v1');
   });
 
-  it('keeps the last response of a group version that does not answer', async () => {
+  it('keeps the last response of a group version that does not respond', async () => {
     await settled();
     server.plurals.set('/apis/g/v1', 'broken');
     await pass(180_000);
@@ -131,7 +131,7 @@ describe('kube/discovery', () => {
     );
   });
 
-  it('says nothing before every group version has answered once, and tries again soon', async () => {
+  it('reports nothing before every group version has responded once, and tries again soon', async () => {
     subscription.unsubscribe();
     seen.length = 0;
     server.plurals.set('/apis/g/v1', 'broken');
@@ -147,7 +147,7 @@ describe('kube/discovery', () => {
     expect(seen).to.deep.equal(['served']);
   });
 
-  it('says which required kinds it waits for, once, and looks every five seconds until they are there', async () => {
+  it('reports which required kinds it waits for, once, and looks every five seconds until they are there', async () => {
     server.plurals.delete('/apis/g/v1');
     await pass(60_000);
     await pass(5_000);

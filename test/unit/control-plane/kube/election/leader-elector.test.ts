@@ -148,7 +148,7 @@ describe('kube/leader-elector', () => {
     await first.elector.stop();
   });
 
-  it('measures expiry on its own clock, whatever the times in the Lease say', async () => {
+  it('measures expiry on its own clock, whatever the times in the Lease specify', async () => {
     const old = {
       holderIdentity: 'gone',
       leaseDurationSeconds: 15,

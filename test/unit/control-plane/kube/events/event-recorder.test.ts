@@ -140,7 +140,7 @@ describe('kube/event-recorder', () => {
     expect(stored().filter(({ reason }) => reason === 'Other' || reason === 'Another')).to.have.length(1);
   });
 
-  it('tries again after a failure, as long as the API server asks for', async () => {
+  it('tries again after a failure, as long as the API server requests', async () => {
     let failures = 2;
     api.intercept = () => {
       failures -= 1;
@@ -176,7 +176,7 @@ describe('kube/event-recorder', () => {
     expect(logs.map(({ level, msg }) => [level, msg])).to.deep.equal([[20, 'event not recorded']]);
   });
 
-  it('keeps what the API server did not answer until it is back', async () => {
+  it('keeps what the API server did not accept until it is back', async () => {
     api.intercept = () => new KubeApiError('POST', { status: 0, reason: 'network' });
     recorder.record(event(), { term });
     await clock.advance(600_000);

@@ -71,7 +71,7 @@ describe('kube/key-secret', () => {
     expect(stored()).to.have.length(2);
   });
 
-  it('says what it cannot have, and tries again', async () => {
+  it('reports what it cannot have, and tries again', async () => {
     api.intercept = (call) => refusal(call, 403, { reason: 'Forbidden' });
     const seen = replica();
     await settled();

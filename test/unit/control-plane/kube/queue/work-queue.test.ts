@@ -93,7 +93,7 @@ describe('kube/work-queue', () => {
     expect(done).to.deep.equal(['a=1', 'a=2']);
   });
 
-  it('retries after the time that is asked for, with the newest value, and holds up no other key', async () => {
+  it('retries after the time that is requested, with the newest value, and holds up no other key', async () => {
     queue.add('a', 1);
     await finish('a', 1000);
     queue.add('a', 2);

@@ -74,7 +74,7 @@ describe('kube/object-store', () => {
     expect(read).to.equal(3);
   });
 
-  it('lets an observer see every raw object, also those that cannot be read, and hear when one goes', () => {
+  it('lets an observer see every raw object, also those that cannot be read, and notifies it of deletions', () => {
     const received: string[] = [];
     const store = new ObjectStore(decodeThing, {
       seen: (key) => received.push(`seen ${key}`),

@@ -10,7 +10,7 @@ import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
 import { FakeExchange, fieldsOf } from '../../../../support/engine/fake-exchange.js';
 import { PlayedService } from '../../../../support/engine/played-service.js';
 
-describe('an authentication service asked about each request', () => {
+describe('an authentication service queried about each request', () => {
   let service: PlayedService;
   let nowMs: number;
   let wheel: TimerWheel;
@@ -106,7 +106,7 @@ describe('an authentication service asked about each request', () => {
     expect(exchange.sent).to.deep.equal({ 'set-cookie': 'a=1 | b=2', 'cache-control': 'private' });
   });
 
-  it('may replace the credentials that it was asked about', async () => {
+  it('may replace the credentials that it was queried about', async () => {
     const exchange = new FakeExchange({ headers: { authorization: 'Bearer short' } });
     await run(exchange, guardOf({ responseHeaders: ['Authorization'] }), () => {
       service.sendResponse(200, ['authorization', 'Bearer long']);
@@ -115,7 +115,7 @@ describe('an authentication service asked about each request', () => {
     expect(exchange.request.fields.getAll('authorization')).to.deep.equal(['Bearer long']);
   });
 
-  it('sends who has to sign in to where that is done, with the way back', async () => {
+  it('sends a client that has to sign in to where that is done, with the way back', async () => {
     const signIn = { url: 'https://login.test/start?x=1', parameter: 'rd' };
     const exchange = new FakeExchange(
       {
@@ -156,7 +156,7 @@ describe('an authentication service asked about each request', () => {
     expect(exchange.status).to.equal(401);
   });
 
-  it('answers clients of gRPC in their own words instead', async () => {
+  it('gives gRPC clients a gRPC status instead', async () => {
     const exchange = new FakeExchange({ method: 'POST', headers: { 'content-type': 'application/grpc' } });
     await run(exchange, guardOf({ signIn: { url: '/start', parameter: 'rd' } }), () => {
       service.sendResponse(401);
@@ -171,7 +171,7 @@ describe('an authentication service asked about each request', () => {
     expect(exchange).to.include({ status: 403, body: '<p>no</p>' });
   });
 
-  it('lets nobody in by being down, late or broken', async () => {
+  it('denies every client while it is down, late or broken', async () => {
     service.unavailable = true;
     expect((await run(new FakeExchange(), guardOf())).refusedWith?.status).to.equal(503);
     service.unavailable = false;
@@ -200,7 +200,7 @@ describe('an authentication service asked about each request', () => {
     expect(exchange.request.fields.has('x-user')).to.equal(false);
   });
 
-  it('is not asked again for the same key while its response counts', async () => {
+  it('is not queried again for the same key while its response counts', async () => {
     const guard = guardOf({
       signIn: { url: '/start', parameter: 'rd' },
       memory: {

@@ -60,7 +60,7 @@ describe('basic authentication', () => {
     });
   });
 
-  it('asks everybody else for a password', async () => {
+  it('challenges every other client', async () => {
     for (const credentials of [undefined, 'jürgen:wrong', 'nobody:geheim', 'jürgen', 'jürgen:']) {
       expect(await sendRequest(authenticator(), credentials)).to.deep.include({
         allowed: false,
@@ -75,7 +75,7 @@ describe('basic authentication', () => {
     expect(verifier.requests).to.deep.equal([BCRYPT]);
   });
 
-  it('remembers who was right for minutes and who was wrong for seconds', async () => {
+  it('caches right passwords for minutes and wrong ones for seconds', async () => {
     const tested = authenticator();
     await sendRequest(tested, 'jürgen:geheim');
     await sendRequest(tested, 'jürgen:wrong');
@@ -97,7 +97,7 @@ describe('basic authentication', () => {
     expect(verifier.requests).to.have.length(1);
   });
 
-  it('lets nobody in while passwords cannot be verified, and remembers nothing of it', async () => {
+  it('denies every client while passwords cannot be verified, and remembers nothing of it', async () => {
     const tested = authenticator();
     verifier.fault = new Error('the thread is gone');
     expect(await sendRequest(tested, 'jürgen:geheim')).to.include({ allowed: false, status: 503 });
@@ -112,7 +112,7 @@ describe('basic authentication', () => {
     expect(request.fields.toList().toFlat()).to.deep.equal(['accept', '*/*']);
   });
 
-  it('answers at once where a hash takes no time', () => {
+  it('responds at once where a hash takes no time', () => {
     const tested = authenticator({ users: new Map([['a', '{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=']]) });
     expect(sendRequest(tested, 'a:password')).to.include({ allowed: true });
     expect(sendRequest(tested, 'a:Password')).to.include({ allowed: false });

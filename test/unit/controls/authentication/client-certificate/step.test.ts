@@ -119,7 +119,7 @@ describe('certificates of clients', () => {
     ['a subject', { subject: compilePattern('CN=(alice|bob)') }, true],
     ['another subject', { subject: compilePattern('CN=ali') }, false],
   ] as const) {
-    it(`are ${isIn ? 'let in' : 'refused'} when ${what} is asked for`, () => {
+    it(`are ${isIn ? 'let in' : 'refused'} when ${what} is requested`, () => {
       const exchange = new FakeExchange({}, { context: shown(certificate) });
       expect(authenticator(options).authenticate(exchange).allowed).to.equal(isIn);
     });

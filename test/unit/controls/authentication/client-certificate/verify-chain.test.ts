@@ -45,7 +45,7 @@ describe('the chain of a client', () => {
     };
   }
 
-  it('may be as long as the policy says', () => {
+  it('may be as long as the policy specifies', () => {
     const chain = [carol, lower.self, upper.self];
     expect(problemOf(chain, { intermediates: 2 })).to.equal(undefined);
     expect(problemOf(chain, { intermediates: 1 })).to.match(/unable to verify/);

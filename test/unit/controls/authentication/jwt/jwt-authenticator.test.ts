@@ -70,7 +70,7 @@ describe('bearer tokens', () => {
     return tested.authenticate(new FakeExchange({ headers: { authorization: `bearer ${token}` } }));
   }
 
-  it('are asked for without a word of errors when there is none', () => {
+  it('are requested without a word of errors when there is none', () => {
     expect(authenticator().authenticate(new FakeExchange())).to.deep.include({
       status: 401,
       challenges: ['Bearer realm="shop"'],
@@ -114,7 +114,7 @@ describe('bearer tokens', () => {
     }
   });
 
-  it('say who it is, once verified without another verification until they expire', async () => {
+  it('report who it is, once verified without another verification until they expire', async () => {
     const tested = authenticator({
       claimHeaders: [
         { claim: 'realm_access.roles', header: 'X-Roles' },
@@ -178,7 +178,7 @@ describe('bearer tokens', () => {
     expect(await sendRequest(tested, await (await signer('x')).sign({}, false))).to.include({ status: 401 });
   });
 
-  it('without a wanted scope or claim are forbidden, and the client hears which scope it needs', async () => {
+  it('without a wanted scope or claim are forbidden, and the client receives which scope it needs', async () => {
     const scoped = authenticator({ scopes: ['read', 'write'] });
     expect(await sendRequest(scoped, await first.sign({ scope: 'read other' }))).to.deep.include({
       status: 403,

@@ -156,7 +156,7 @@ describe('the life of an OpenID Connect session', () => {
     expect(await visit(sessions, request('other.test'))).to.equal('no session');
   });
 
-  it('is bound to its host, whatever X-Forwarded-Host says, or to its cookie domain', async () => {
+  it('is bound to its host, whatever X-Forwarded-Host reports, or to its cookie domain', async () => {
     const sessions = await signIn(replica());
     const others = [request('other.test'), request('other.test', { 'x-forwarded-host': 'shop.test' })];
     for (const other of others) expect(await visit(sessions, other)).to.equal('no session');

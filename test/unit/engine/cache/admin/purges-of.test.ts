@@ -23,7 +23,7 @@ describe('purgesOf', () => {
     );
   });
 
-  it('finds what was asked for without TLS, behind a load balancer that ends it', () => {
+  it('finds what was requested without TLS, behind a load balancer that ends it', () => {
     expect(targets({ urls: ['https://a.test/b?c'] })).to.deep.equal([
       'https://a.test/b?c',
       'http://a.test/b?c',
@@ -47,7 +47,7 @@ describe('purgesOf', () => {
     ).to.include.members(['http://a.test/api?query=up', 'http://a.test/api']);
   });
 
-  it('means everything when that is asked for', () => {
+  it('means everything when that is requested', () => {
     expect(targets({ everything: true, tags: ['a'] })).to.deep.equal(['everything']);
   });
 

@@ -255,7 +255,7 @@ describe('assess', () => {
 describe('age', () => {
   const age = (flat: string[], delayMs = 0): number => initialAge(new FieldList(flat), NOW - delayMs, NOW);
 
-  it('is the larger of what was said and what Date shows, and counts the delay', () => {
+  it('is the larger of what was reported and what Date shows, and counts the delay', () => {
     expect(age(['date', DATE])).to.equal(0);
     expect(age(['date', DATE, 'age', '30'])).to.equal(30_000);
     expect(age(['date', at(-40_000), 'age', '30'])).to.equal(40_000);

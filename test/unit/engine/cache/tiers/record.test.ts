@@ -12,7 +12,7 @@ describe('stored records', () => {
     }
   });
 
-  it('are written as the version says (else raise it, and name the commit in CONTRIBUTING.md)', () => {
+  it('are written as the version specifies (else raise it, and name the commit in CONTRIBUTING.md)', () => {
     const record = encodeRecord('key', { response: SAMPLE_RESPONSE, body: Buffer.from('body') });
     expect(record.toString('base64')).to.equal(WRITTEN_RECORDS[RECORD_VERSION]);
   });

@@ -43,7 +43,7 @@ describe('retry rules', () => {
     });
   }
 
-  it('retries the codes of the policy only, and as often as it says', () => {
+  it('retries the codes of the policy only, and as often as it allows', () => {
     const post = { status: 500, method: 'POST', attempts: 1 };
     expect(isRetriedStatus(undefined, post)).to.equal(false);
     expect(isRetriedStatus(policy, post)).to.equal(true);
@@ -57,7 +57,7 @@ describe('retry rules', () => {
     expect(isRetriedStatus(careful, { status: 500, method: 'GET', attempts: 1 })).to.equal(true);
   });
 
-  it('says 503, 504 or 502', () => {
+  it('responds with 503, 504 or 502', () => {
     const kinds = ['connect', 'tls', 'early', 'timeout', 'protocol', 'truncated'] as const;
     const statuses = kinds.map((kind) => statusOf({ kind, detail: '' }));
     expect(statuses).to.deep.equal([503, 503, 503, 504, 502, 502]);

@@ -95,7 +95,7 @@ describe('the client of a request', () => {
     expect(forwarded['x-real-ip']).to.equal('203.0.113.9');
   });
 
-  it('has a forwarded origin only if the backend is told something that the connection does not say', () => {
+  it('has a forwarded origin only if the backend is told something that the connection does not report', () => {
     const same = { 'x-forwarded-proto': 'http', 'x-forwarded-host': 'a.test', 'x-forwarded-port': '80' };
     expect(arrive({ ...same, forwarded: 'for=192.0.2.1;proto=http' }).client.forwardedOrigin).to.equal('');
     expect(arrive({ ...same, forwarded: 'host=b.test' }).client.forwardedOrigin).to.not.equal('');

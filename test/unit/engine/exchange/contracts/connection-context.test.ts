@@ -54,7 +54,7 @@ function added(
 describe('own fields', () => {
   const via = ['via', '2.0 trickster-gateway'];
 
-  it('say where a request came from in the form that is wanted', () => {
+  it('report where a request came from in the form that is wanted', () => {
     const x = ['x-forwarded-for', '10.0.0.1', 'x-forwarded-proto', 'https', 'x-forwarded-host', 'a.test'];
     const standard = ['forwarded', 'for=10.0.0.1;host="a.test";proto=https'];
     expect(added('x')).to.deep.equal([...x, ...via]);
@@ -64,7 +64,7 @@ describe('own fields', () => {
     expect(added('standard', { remoteAddress: '2001:db8::1' })[1]).to.match(/^for="\[2001:db8::1\]";/);
   });
 
-  it('continue what a trusted proxy said', () => {
+  it('continue what a trusted proxy reported', () => {
     const flat = ['x-forwarded-for', '1.1.1.1', 'x-forwarded-for', '2.2.2.2', 'x-forwarded-proto', 'http'];
     expect(added('x', { trusted: true }, flat)).to.deep.equal([
       'x-forwarded-proto', 'http', 'x-forwarded-for', '1.1.1.1, 2.2.2.2, 10.0.0.1', 'x-forwarded-host', 'a.test', ...via,

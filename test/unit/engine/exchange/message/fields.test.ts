@@ -45,7 +45,7 @@ const HOLDERS: Record<string, (flat: string[]) => Fields> = {
 
 for (const [how, make] of Object.entries(HOLDERS)) {
   describe(`fields ${how}`, () => {
-    it('say whether one of some names is there', () => {
+    it('report whether one of some names is there', () => {
       for (const [flat, expected] of [
         [['range', 'bytes=0-1'], true],
         [['x-a', '1', 'if-match', '*'], true],
@@ -61,7 +61,7 @@ for (const [how, make] of Object.entries(HOLDERS)) {
       }
     });
 
-    it('say whether they all are one value', () => {
+    it('report whether they all are one value', () => {
       for (const [flat, expected] of [
         [['x-a', 'one'], true],
         [['x-a', 'two'], false],
@@ -158,7 +158,7 @@ describe('FieldList', () => {
 });
 
 describe('FieldBlock', () => {
-  it('answers a new query anew', () => {
+  it('evaluates a new query again', () => {
     const block = new FieldBlock(['range', 'bytes=0-1']);
     expect(block.hasAny(VALIDATORS)).to.equal(true);
     expect(block.hasAny(new FieldNames(['cookie']))).to.equal(false);

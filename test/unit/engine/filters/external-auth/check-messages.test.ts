@@ -87,7 +87,7 @@ describe('messages of ext_authz', () => {
   });
 });
 
-describe('requests that ext_authz is asked about', () => {
+describe('requests that ext_authz is queried about', () => {
   function http(
     exchange: FakeExchange,
     value = '',
@@ -166,7 +166,7 @@ describe('verdicts of ext_authz', () => {
     });
   }
 
-  it('do not allow when they say nothing, or both', () => {
+  it('deny when they have no verdict, or both', () => {
     expect(decodeCheckResponse(Buffer.alloc(0))).to.include({ allowed: false, status: 403 });
     const both = encodeVerdict({ ...ok, okResponse: {}, deniedResponse: { status: { code: 401 } } });
     expect(decodeCheckResponse(both)).to.include({ allowed: false, status: 401 });
@@ -185,7 +185,7 @@ describe('verdicts of ext_authz', () => {
     ['append_action 3', { appendAction: 3 }, 'overwrite-if-exists'],
     ['an unknown append_action', { appendAction: 9 }, 'overwrite'],
   ] as const) {
-    it(`change a header of the request as asked: ${title}`, () => {
+    it(`change a header of the request as requested: ${title}`, () => {
       const bytes = encodeVerdict({ ...ok, okResponse: { headers: [headerOf('X', ' y ', more)] } });
       expect(decodeCheckResponse(bytes)).to.deep.equal({
         allowed: true,

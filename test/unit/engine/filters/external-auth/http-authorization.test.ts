@@ -35,7 +35,7 @@ describe('external authorization over HTTP', () => {
     return compileExternalAuth({ ...FILTER, ...filter }, service, wheel).requestStep.run(exchange);
   }
 
-  it('asks with host, method, path and the allowed headers', () => {
+  it('queries with host, method, path and the allowed headers', () => {
     const headers = { authorization: 'Bearer x', 'x-token': 't', cookie: 'secret' };
     const exchange = new FakeExchange({ method: 'PUT', target: '/a?b=1', authority: 'a.test:80', headers });
     expect(run(exchange)).to.equal(SUSPENDED);
@@ -52,7 +52,7 @@ describe('external authorization over HTTP', () => {
     });
   });
 
-  it('lets a request pass at 200, with what the service says and nothing that the client made up', () => {
+  it('lets a request pass at 200, with what the service reports and nothing that the client made up', () => {
     const exchange = new FakeExchange({ headers: { 'x-user': 'admin', 'x-other': '1' } });
     run(exchange);
     expect(exchange.proceeded).to.equal(0);
@@ -87,7 +87,7 @@ describe('external authorization over HTTP', () => {
     }
   });
 
-  it('denies when the service fails, does not answer, or is not there', () => {
+  it('denies when the service fails, does not respond, or is not there', () => {
     const failed = new FakeExchange();
     run(failed);
     service.handler?.onUpstreamFailure({ kind: 'connect', detail: 'ECONNREFUSED' });

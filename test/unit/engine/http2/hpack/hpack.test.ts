@@ -225,7 +225,7 @@ describe('HeaderEncoder', () => {
     }),
   );
 
-  it('is decoded to what was encoded, whatever table sizes the peer asks for', () => {
+  it('is decoded to what was encoded, whatever table sizes the peer requests', () => {
     const block = fc.record({
       fields: fc.array(fc.tuple(name, value), { maxLength: 12 }),
       limits: fc.array(fc.integer({ min: 0, max: 5000 }), { maxLength: 2 }),

@@ -106,7 +106,7 @@ describe('renderWindow', () => {
     });
   });
 
-  it('makes one of several when there are more, and asks so that as many are taken for one', () => {
+  it('makes one of several when there are more, and queries so that as many are taken for one', () => {
     const request = read('target=a&from=-1h&until=now&format=json&maxDataPoints=100');
     const window = renderWindow(request, 10);
     expect(window).to.include({ perPoint: 4 });

@@ -35,7 +35,7 @@ describe('a script of Flux', () => {
       });
   });
 
-  it('says in comments what it wants of the cache', () => {
+  it('reports in comments what it wants of the cache', () => {
     expect(queryOf(`// trickster-volatile-window:5\n${FROM} ${MEAN}`).hints).to.deep.equal({
       volatileMs: 5000,
     });
@@ -60,7 +60,7 @@ describe('a script of Flux', () => {
       expect(read(query)).to.deep.equal({ type: 'backend', reason });
     });
 
-  it("is the database's when the request asks for something else beside it", () => {
+  it("is passed to the database when the request contains other queries too", () => {
     for (const more of [
       { now: '2020-01-01T00:00:00Z' },
       { extern: {} },

@@ -34,7 +34,7 @@ const sql = (comment: string): QueryHints | undefined =>
 describe('comments in queries', () => {
   const hints = { volatileMs: 300_000, stepAlignment: 'drop' } as const;
 
-  it('say how long points may change and what becomes of cut steps', () => {
+  it('report how long points may change and what becomes of cut steps', () => {
     const words = 'trickster-backfill-tolerance:300 trickster-step-align:drop';
     expect(promql(`up # ${words}\n`)).to.deep.equal(hints);
     expect(influxql(`-- ${words}`)).to.deep.equal(hints);

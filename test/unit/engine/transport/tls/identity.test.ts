@@ -84,7 +84,7 @@ describe('identityRefusal', () => {
   const shown: PeerCertificate = { subject, subjectAltName, raw };
   const code = 'ERR_TLS_CERT_ALTNAME_INVALID';
 
-  it('asks for the server name when nothing else is said', () => {
+  it('requests the server name when nothing else is configured', () => {
     expect(identityRefusal(shown, { serverName: 'a.test' })).to.equal(undefined);
     const message = 'the certificate is not valid for b.test';
     expect(identityRefusal(shown, { serverName: 'b.test' })).to.deep.equal({ code, message });
@@ -98,7 +98,7 @@ describe('identityRefusal', () => {
     });
   });
 
-  it('refuses a server without a certificate, whatever the check says', () => {
+  it('refuses a server without a certificate, whatever the check reports', () => {
     const message = 'the server sent no certificate';
     expect(identityRefusal(undefined, { serverName: 'a.test', verify: () => undefined })).to.deep.equal({
       code,

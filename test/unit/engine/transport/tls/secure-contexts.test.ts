@@ -41,7 +41,7 @@ describe('SecureContexts', () => {
     }
   });
 
-  it('throws what OpenSSL says of a key that does not belong', () => {
+  it('throws what OpenSSL reports for a key that does not belong', () => {
     const contexts = new SecureContexts();
     const other = selfSigned(['a.test']).privateKey;
     expect(() => contexts.server({ keyPairs: [{ chain, privateKey: other }] })).to.throw(

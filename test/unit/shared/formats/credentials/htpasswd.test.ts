@@ -15,7 +15,7 @@ describe('lists of users with passwords', () => {
     expect(problems).to.deep.equal([]);
   });
 
-  it('say by line what cannot be used, and never what stood there', () => {
+  it('report by line what cannot be used, and never what stood there', () => {
     const text = ['hunter2', ':x', 'carl:hunter2', `dora:$2y$31$${'a'.repeat(53)}`, 'eve:{SHA}short'].join(
       '\n',
     );

@@ -39,7 +39,7 @@ const network = fc.oneof(
 const rows = fc.array(fc.record({ network, verdict: fc.constantFrom(1, 2) }), { maxLength: 12 });
 
 describe('NetworkTable', () => {
-  it('finds what the smallest network around an address says', () => {
+  it('finds what the smallest network around an address reports', () => {
     fc.assert(
       fc.property(rows, address, (given, requests) => {
         let expected = 0;
@@ -56,7 +56,7 @@ describe('NetworkTable', () => {
     );
   });
 
-  it('finds 2 wherever any network says so, when 2 takes precedence', () => {
+  it('finds 2 wherever any network reports it, when 2 takes precedence', () => {
     fc.assert(
       fc.property(rows, address, (given, requests) => {
         const around = given.filter((row) => contains(row.network, requests)).map(({ verdict }) => verdict);

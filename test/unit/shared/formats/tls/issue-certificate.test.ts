@@ -39,7 +39,7 @@ describe('issueCertificate', () => {
     expect(new Date(parsed.validTo).toISOString()).to.equal('2050-01-02T03:04:05.000Z');
   });
 
-  it('is what the helpers say', () => {
+  it('is what the helpers report', () => {
     expect(new X509Certificate(selfSigned(['x.test']).certificate).subject).to.equal('CN=x.test');
     const old = new X509Certificate(authority.client('me', expired()).certificate);
     expect(Date.parse(old.validTo)).to.be.below(Date.now());

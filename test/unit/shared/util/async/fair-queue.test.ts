@@ -39,7 +39,7 @@ describe('FairQueue', () => {
     expect((await Promise.all(flood)).filter((outcome) => outcome === 'done')).to.have.length(76);
   });
 
-  it('does no work for clients that have left, and gives their places to others', async () => {
+  it('does no work for clients that have left, and gives their slots to others', async () => {
     const queue = queueOf(4);
     let isWaiting = true;
     const gone = Array.from({ length: 4 }, () => add(queue, 'a', 1, () => isWaiting));

@@ -35,7 +35,7 @@ describe('shareStructure', () => {
     );
   });
 
-  it('keeps what only moved, and gives nothing of it to what came in its place', () => {
+  it('keeps what only moved, and gives nothing of it to what replaced it', () => {
     const [a, b] = [
       { key: 'a', routes: ['r'] },
       { key: 'b', routes: ['r'] },

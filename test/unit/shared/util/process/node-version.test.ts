@@ -13,7 +13,7 @@ describe('nodeVersionProblem', () => {
     expect(nodeVersionProblem('100.1.0')).to.equal(undefined);
   });
 
-  it('asks for what package.json asks for', () => {
+  it('requires the version in package.json', () => {
     const { engines } = JSON.parse(readFileSync('package.json', 'utf8')) as { engines: { node: string } };
     expect(engines.node).to.equal(`>=${String(OLDEST_NODE)}`);
   });

@@ -28,7 +28,7 @@ describe('the thread that verifies passwords', () => {
     }
   });
 
-  it('comes back after it has ended, and who waited for it hears that', async () => {
+  it('comes back after it has ended, and fails the calls that were waiting', async () => {
     const stored = hashSync('geheim', 12);
     const waiting = thread.verify('geheim', stored, ANN).catch((error: unknown) => String(error));
     await thread.close();
