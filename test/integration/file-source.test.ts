@@ -48,21 +48,16 @@ describe('FileSource', () => {
   const portOf = (name: string): number | undefined =>
     last()?.cluster.HTTPRoute.get(`default/${name}`)?.spec.rules[0]?.backendRefs?.[0]?.port;
 
-  it('warns of a policy of another product for an object of ours, also when it comes later', async () => {
+  it('follows the targets of a policy of another product', async () => {
     const policy = (name: string): string =>
       `apiVersion: gateway.envoyproxy.io/v1alpha1\nkind: SecurityPolicy\nmetadata: {name: login}\nspec: {targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: ${name}}]}\n`;
     directory.write('a.yaml', route('a'));
     directory.write('policy.yaml', policy('b'));
-    const problems: string[][] = [];
-    const source = start();
-    subscription.add(
-      source.problems$.subscribe(collect((all) => problems.push(all.map(({ message }) => message)))),
-    );
-    expect(problems).to.deep.equal([[]]);
+    start();
+    const targets = (): string => JSON.stringify(last()?.foreignPolicies);
+    expect(targets()).to.contain('"name":"b"');
     directory.write('policy.yaml', policy('a'));
-    await until(() => problems.length === 2);
-    expect(problems[1]).to.have.length(1);
-    expect(problems[1]?.[0]).to.include('HTTPRoute default/a is served without it');
+    await until(() => targets().includes('"name":"a"'));
   });
 
   it('gives the whole directory first, then each change', async () => {

@@ -269,7 +269,9 @@ export class FakeApiServer {
 
   #create({ path, body }: SeenRequest, response: ServerResponse): void {
     const key = `${path}/${textAt(body, 'metadata', 'name') ?? ''}`;
-    if (this.#objects.has(key)) refuse(response, 409, 'AlreadyExists', `${key} already exists`);
+    // A rules review is evaluated, not stored.
+    if (path.endsWith('/selfsubjectrulesreviews')) reply(response, 201, this.#objects.get(key) ?? {});
+    else if (this.#objects.has(key)) refuse(response, 409, 'AlreadyExists', `${key} already exists`);
     else reply(response, 201, this.put(key, isJsonObject(body) ? body : {}));
   }
 

@@ -110,7 +110,7 @@ export class Behaviors {
       const control = controlOf.get(key);
       if (!control) return { ...guardOf('a missing access control', NONE), protects: true };
       const description = descriptionOf(control);
-      const settings = this.#settings({ ...control, name: undefined });
+      const settings = this.#settings({ ...control, name: undefined, setting: undefined });
       return { ...guardOf(description.title, settings), control, protects: description.protects(control) };
     });
     this.#policy = (key) => {
@@ -295,6 +295,7 @@ const EXPLAINED_OF_RULE: readonly (keyof HttpRule)[] = [
   'backends',
   'policy',
   'refusal',
+  'sessionIdentity',
 ];
 const EXPLAINED_OF_BACKEND: readonly (keyof WeightedBackend)[] = [
   'weight',

@@ -24,10 +24,11 @@ describe('diff of Ingresses and their migrate output', () => {
     const directory = mkdtempSync(join(tmpdir(), 'diff-'));
     try {
       const config = join(directory, 'config.yaml');
-      // The Gateway API has no self-signed fallback certificate, and diff rightly reports its loss.
+      // The Gateway API has no fallback certificate and no default body limit, and diff rightly reports their loss.
       writeFileSync(
         config,
-        'kubernetes: { ingress: { controllers: [k8s.io/ingress-nginx], fallback_certificate: false } }',
+        'kubernetes: { ingress: { controllers: [k8s.io/ingress-nginx], fallback_certificate: false } }\n' +
+ 'listeners: { default: { max_request_body_size_bytes: -1 } }',
       );
       const backends = await Promise.all(services.map((service) => service.start()));
       const before = `${manifests}\n---\n${yamlOf([CLASS, ...backends, ...secrets])}`;

@@ -14,10 +14,10 @@ const STEPS = `
   const loaded = [];
   registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) });
   const of = (part) => loaded.filter((url) => url.includes('/@kubernetes/client-node/' + part)).length;
-  await import('${SOURCES}/cli/program.ts');
+  await import('${SOURCES}/tools/cli/program.ts');
   const withoutCluster = of('');
   const { loadClientOf } = await import('${SOURCES}/app/environment/client-library.ts');
-  const { loadKubeConfig } = await loadClientOf(() => import('${SOURCES}/kube/client/kube-config.ts'));
+  const { loadKubeConfig } = await loadClientOf(() => import('${SOURCES}/control-plane/kube/client/kube-config.ts'));
   const { server } = loadKubeConfig({ kubeconfig: process.argv[1] }).getCurrentCluster();
   console.log(JSON.stringify({ withoutCluster, server, models: of('dist/gen/models/') }));
 `;
