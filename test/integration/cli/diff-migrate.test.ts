@@ -28,7 +28,7 @@ describe('diff of Ingresses and their migrate output', () => {
       writeFileSync(
         config,
         'kubernetes: { ingress: { controllers: [k8s.io/ingress-nginx], fallback_certificate: false } }\n' +
- 'listeners: { default: { max_request_body_size_bytes: -1 } }',
+          'listeners: { default: { max_request_body_size_bytes: -1 } }',
       );
       const backends = await Promise.all(services.map((service) => service.start()));
       const before = `${manifests}\n---\n${yamlOf([CLASS, ...backends, ...secrets])}`;

@@ -60,7 +60,7 @@ describe('a script of Flux', () => {
       expect(read(query)).to.deep.equal({ type: 'backend', reason });
     });
 
-  it("is passed to the database when the request contains other queries too", () => {
+  it('is passed to the database when the request contains other queries too', () => {
     for (const more of [
       { now: '2020-01-01T00:00:00Z' },
       { extern: {} },
