@@ -7,7 +7,16 @@ import { revocationListsOf } from '../../../shared/formats/tls/x509-details.js';
 import { type References, Unresolved } from '../../control-definition.js';
 import { flag, header, text, texts } from '../../schema-parts.js';
 import type { MethodDefinition } from '../method-definition.js';
-import { addressOption, caOf, defined, flagOption, type MethodOptions, nameOption, namesOption, type ReadFile } from '../options.js';
+import {
+  addressOption,
+  caOf,
+  defined,
+  flagOption,
+  type MethodOptions,
+  nameOption,
+  namesOption,
+  type ReadFile,
+} from '../options.js';
 import type { CertificatePart, ClientCertificateAuth } from './config.js';
 
 /** Certificates of TLS connections. */
