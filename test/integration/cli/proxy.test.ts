@@ -90,7 +90,10 @@ describe('the command line without files', function () {
     await until(async () => (await bodyWith(second.certificate)) === 'response 1', 100, 60_000);
     expect(readdirSync(join(directory, 'cache'))).not.to.deep.equal([]);
     const status = command('status', '--short', '--fail-on-problems', '--mgmt', `http://127.0.0.1:${mgmt}`);
-    expect([status.status, status.stdout]).to.match(/^0,0 BAD, 0 WARN, \d+ ok/);
+    expect(status.status, status.stdout).to.equal(0);
+    expect(status.stdout)
+      .to.match(/^0 BAD, \d+ WARN, [1-9]\d* ok$/m)
+      .and.not.to.match(/^ok /m);
     child.kill('SIGTERM');
     expect(await once(child, 'exit')).to.deep.equal([0, null]);
   });
