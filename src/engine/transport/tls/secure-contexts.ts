@@ -168,7 +168,7 @@ let known: readonly string[] | undefined;
  * container, where an organisation adds its own. They are located by OpenSSL's rules: `SSL_CERT_FILE`,
  * `SSL_CERT_DIR`, or else the usual paths. Read once, on first use.
  */
-function systemAuthorities(): readonly string[] {
+export function systemAuthorities(): readonly string[] {
   known ??= [...new Set([...getCACertificates('bundled'), ...getCACertificates('system')])];
   return known;
 }

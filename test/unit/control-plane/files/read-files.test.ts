@@ -351,12 +351,16 @@ describe('readFiles', () => {
       ]);
     });
 
+    it('may be hostnames', () => {
+      expect(slices(read(service('example.com:80')))).to.deep.equal(['s FQDN example.com :80']);
+    });
+
     it('are refused one by one', () => {
-      const state = read(service('example.com:80,127.0.0.1:9000,127.0.0.1,127.0.0.1:0,x=127.0.0.1:1'));
+      const state = read(service('127.0.0.256:80,127.0.0.1:9000,127.0.0.1,127.0.0.1:0,x=127.0.0.1:1'));
       expect(slices(state)).to.deep.equal(['s IPv4 127.0.0.1 :9000']);
       expect(problems(state).length).to.equal(4);
       expect(problems(state)[0]).to.equal(
-        'a.yaml:6: Service default/s: metadata.annotations["trickstercache.org/endpoint"] must be "IP:port" or "localhost:port", several separated by commas, not "example.com:80"',
+        'a.yaml:6: Service default/s: metadata.annotations["trickstercache.org/endpoint"] must be "IP:port" or "hostname:port", several separated by commas, not "127.0.0.256:80"',
       );
     });
 
