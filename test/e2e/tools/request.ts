@@ -1,5 +1,5 @@
 /**
- * request URL [--host H] [--header N=V]... [--status N] [--body REGEX] [--response-header N=REGEX]
+ * request URL [--host H] [--method M] [--header N=V]... [--status N] [--body REGEX] [--response-header N=REGEX]
  *         [--no-response-header N] [--subject CN] [--at leader|every]: sends one request and checks the response.
  * Exits 1 when the response is another one; prints the response either way.
  *
@@ -18,6 +18,7 @@ const { values: wanted, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     host: { type: 'string' },
+    method: { type: 'string', default: 'GET' },
     header: { type: 'string', multiple: true, default: [] },
     status: { type: 'string' },
     body: { type: 'string', multiple: true, default: [] },
@@ -55,6 +56,7 @@ function send(url: URL): Promise<{ response: IncomingMessage; body: string; subj
     const headers = Object.fromEntries(wanted.header.map(split));
     const host = wanted.host ?? url.host;
     const options = {
+      method: wanted.method,
       headers: { ...headers, host },
       agent: false as const,
       timeout,

@@ -5,7 +5,12 @@ import { condition } from './condition.js';
 export const listenerConditions = {
   accepted: (): Condition => condition('Accepted', 'True', 'Accepted', 'The listener is accepted'),
   unsupportedProtocol: (protocol: string): Condition =>
-    condition('Accepted', 'False', 'UnsupportedProtocol', `Protocol ${protocol} is not supported`),
+    condition(
+      'Accepted',
+      'False',
+      'UnsupportedProtocol',
+      `Protocol ${protocol} is not supported${/^(?:https?|tls|tcp|udp)$/i.test(protocol) ? `, did you mean ${protocol.toUpperCase()}?` : ''}`,
+    ),
   unsupportedValue: (problem: string): Condition =>
     condition('Accepted', 'False', 'UnsupportedValue', problem),
   portUnavailable: (port: number): Condition =>
