@@ -5,10 +5,15 @@ import type { Upstream } from './upstream.js';
 /**
  * The configuration as `translate` and `/trickster/config` print it. Scripts read this output, so it keeps the fields
  * that the engine has replaced: `loadBalancing` (now `balancing.method`) and `keyParams` (now `keyQuery`).
+ * A listener without a body limit has `maxRequestBodyBytes: -1`.
  */
 export function printedConfiguration(configuration: ProxyConfiguration): ProxyConfiguration {
   return {
     ...configuration,
+    listeners: configuration.listeners.map((listener) => ({
+      ...listener,
+      settings: { maxRequestBodyBytes: -1, ...listener.settings },
+    })),
     upstreams: [...configuration.upstreams].map(withLoadBalancing),
     policies: [...configuration.policies].map(withKeyParams),
   };
