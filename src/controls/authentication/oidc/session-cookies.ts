@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 
 import type { Exchange } from '../../../engine/exchange/exchange.js';
+import { cookiePairsOf } from '../../../engine/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/exchange/message/heads.js';
 
 const PREFIX = 'trickster-oidc-';
@@ -156,10 +157,9 @@ export function policyIdsOf({ fields }: RequestHead): ReadonlySet<string> {
 export function stripSessionCookies({ fields }: RequestHead): void {
   const header = fields.getAll('cookie').join(';');
   if (!header.includes(PREFIX)) return;
-  const kept = header
-    .split(';')
-    .map((pair) => pair.trim())
-    .filter((pair) => pair !== '' && !pair.startsWith(PREFIX) && !pair.startsWith(HOST_PREFIX + PREFIX));
+  const kept = cookiePairsOf([header]).filter(
+    (pair) => !pair.startsWith(PREFIX) && !pair.startsWith(HOST_PREFIX + PREFIX),
+  );
   fields.remove('cookie');
   if (kept.length > 0) fields.add('cookie', kept.join('; '));
 }

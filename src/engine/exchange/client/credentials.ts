@@ -5,6 +5,7 @@
  * are moved out of the request, and they are put back for a step that may see them.
  */
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
+import { cookiePairsOf } from '../message/cookies.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead } from '../message/heads.js';
 
@@ -154,10 +155,7 @@ function missing(before: readonly string[], after: readonly string[]): readonly 
 }
 
 function cookiesOf(fields: Fields): readonly string[] {
-  return fields
-    .getAll('cookie')
-    .flatMap((line) => line.split(';').map((pair) => pair.trim()))
-    .filter((pair) => pair !== '');
+  return cookiePairsOf(fields.getAll('cookie'));
 }
 
 function parametersOf(path: string): readonly string[] {
