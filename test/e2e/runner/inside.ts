@@ -44,9 +44,13 @@ async function restore(context: Context): Promise<void> {
   await fault('apiserver-start');
 }
 
-/** Leaves without waiting: the namespaces of other cases are other ones. */
-async function cleanUp(context: Context): Promise<void> {
-  await run(['kubectl', 'delete', 'namespace', context.namespace, '--wait=false']);
+/**
+ * Deleting a namespace takes seconds, and nobody waits for it. Its Gateways and Ingresses go first: they share an address with
+ * the next case's Gateway, whose status names them.
+ */
+async function cleanUp({ namespace }: Context): Promise<void> {
+  await run(['kubectl', 'delete', 'gateways,ingresses', '--all', '--namespace', namespace, '--wait=false']);
+  await run(['kubectl', 'delete', 'namespace', namespace, '--wait=false']);
 }
 
 async function runCase(test: Case): Promise<boolean> {
