@@ -1,5 +1,7 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
@@ -9,6 +11,7 @@ import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { decodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import { type Change, FILE_KEYS, versionedBody } from '../../support/engine/killed/versioned-body.js';
 import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
 
 /** The short form; `STRESS_KILLS` makes it long. */
 const KILLS = Number(process.env['STRESS_KILLS'] ?? '3');
@@ -22,10 +25,58 @@ const VERSIONS = 1_000_000;
 const FILE_WRITER = new URL('../../support/engine/killed/file-writer.ts', import.meta.url);
 const CACHING_PROCESS = new URL('../../support/engine/killed/caching-process.ts', import.meta.url);
 
+function argumentsOf(entry: URL): readonly string[] {
+  return ['--import=./hack/register-typescript.mjs', fileURLToPath(entry)];
+}
+
 function start(entry: URL, ...args: readonly string[]): ChildProcess {
-  return spawn(process.execPath, ['--import=./hack/register-typescript.mjs', fileURLToPath(entry), ...args], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  return spawn(process.execPath, [...argumentsOf(entry), ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
+}
+
+function diskAt(folder: string): string {
+  return JSON.stringify({ provider: 'filesystem', folder, maxSizeBytes: 64 * 1024 * 1024, readTimeoutMs: 5_000 });
+}
+
+/** Clients of a caching process that compare every byte. */
+class Clients {
+  readonly wrong: string[] = [];
+  /** The responses that were cut off before the process was killed. */
+  readonly failures: string[] = [];
+  fromFiles = 0;
+
+  /** Returns `Cache-Status`. */
+  async send(port: number, path: string): Promise<string> {
+    const response = await fetch(`http://127.0.0.1:${String(port)}${path}`);
+    const body = Buffer.from(await response.arrayBuffer());
+    const version = Number(response.headers.get('etag')?.slice(1, -1));
+    const status = response.headers.get('cache-status') ?? '';
+    if (response.status !== 200 || !body.equals(versionedBody(path, version))) this.wrong.push(path);
+    if (status.includes('detail=filesystem')) this.fromFiles++;
+    return status;
+  }
+
+  /** The process is killed amid requests, after `finish`. */
+  async runUntilKilled(child: ChildProcess, finish?: (port: number) => Promise<void>): Promise<void> {
+    const [line] = (await once(createInterface({ input: child.stdout! }), 'line')) as [string];
+    const port = Number(line);
+    const closed = once(child, 'close');
+    let left = MAX_WORK / 2 + Math.random() * MAX_WORK;
+    const run = async (): Promise<void> => {
+      while (left-- > 0) {
+        const index = Math.floor(Math.random() * PATHS);
+        const path = `/${index % 16 === 0 ? 'large' : ''}${String(index)}`;
+        await this.send(port, path).catch(() => child.killed || this.failures.push(path));
+      }
+    };
+    const clients = Array.from({ length: CLIENTS }, run);
+    try {
+      await Promise.race(clients);
+      await finish?.(port);
+    } finally {
+      child.kill('SIGKILL');
+      await Promise.all([closed, ...clients]);
+    }
+  }
 }
 
 describe(`a process with stored files that is killed ${String(KILLS)} times`, function () {
@@ -73,32 +124,49 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
   });
 
   it('serves no wrong byte, before and after', async () => {
-    let [right, fromFiles] = [0, 0];
-    const wrong: string[] = [];
-    const sendRequest = async (port: number): Promise<void> => {
-      const path = `/${String(Math.floor(Math.random() * PATHS))}`;
-      const response = await fetch(`http://127.0.0.1:${String(port)}${path}`, {
-        headers: { host: 'a.test' },
-      });
-      const body = Buffer.from(await response.arrayBuffer());
-      const version = Number(response.headers.get('etag')?.slice(1, -1));
-      if (response.status !== 200 || !body.equals(versionedBody(path, version))) wrong.push(path);
-      right++;
-      if (response.headers.get('cache-status')?.includes('detail=filesystem')) fromFiles++;
-    };
+    const clients = new Clients();
+    for (let round = 1; round <= KILLS; round++)
+      await clients.runUntilKilled(start(CACHING_PROCESS, diskAt(folder.at('served')), String(round * VERSIONS)));
+    expect(clients.wrong).to.deep.equal([]);
+    expect(clients.fromFiles).to.be.greaterThan(0);
+  });
+
+  it('serves no wrong byte after a power loss has cut off files or left zeros in them', async () => {
+    const clients = new Clients();
+    const directory = folder.at('power/default.v2');
     for (let round = 1; round <= KILLS; round++) {
-      const child = start(CACHING_PROCESS, folder.at('served'), String(round * VERSIONS));
-      const [port] = (await once(createInterface({ input: child.stdout! }), 'line')) as [string];
-      let left = MAX_WORK / 2 + Math.random() * MAX_WORK;
-      const clients = Array.from({ length: CLIENTS }, async () => {
-        // What is cut off is an error, which a client sees.
-        while (left-- > 0) await sendRequest(Number(port)).catch(() => undefined);
-        child.kill('SIGKILL');
-      });
-      await Promise.all([once(child, 'close'), ...clients]);
+      await clients.runUntilKilled(start(CACHING_PROCESS, diskAt(folder.at('power')), String(round * VERSIONS)));
+      // SQLite syncs its own file, but not the log.
+      for (const [index, name] of readdirSync(directory).filter((each) => each !== 'index.db').entries()) {
+        const path = join(directory, name);
+        const bytes = readFileSync(path);
+        const at = Math.floor(Math.random() * bytes.length);
+        const { atime, mtime } = statSync(path);
+        if ((index + round) % 3 === 0) truncateSync(path, at);
+        if ((index + round) % 3 === 1) writeFileSync(path, bytes.fill(0, at, Math.min(bytes.length, at + 65_536)));
+        utimesSync(path, atime, mtime);
+      }
     }
-    expect(wrong).to.deep.equal([]);
-    expect(right).to.be.greaterThan(KILLS);
-    expect(fromFiles).to.be.greaterThan(0);
+    expect(clients.wrong).to.deep.equal([]);
+    expect(clients.failures, 'a damaged body is a miss, not a broken response').to.deep.equal([]);
+  });
+
+  it('serves every response on a disk that is smaller than the size limit, and keeps storing', async function () {
+    const path = folder.write('full/.keep', '').slice(0, -'/.keep'.length);
+    const mounted = ['-rm', 'sh', '-c', 'mount -t tmpfs -o size=8m none "$0" && exec "$@"', path];
+    // Not every system lets a user create a mount namespace.
+    if (spawnSync('unshare', [...mounted, 'true']).status !== 0) this.skip();
+    const command = [...mounted, process.execPath, ...argumentsOf(CACHING_PROCESS), diskAt(path)];
+    const child = spawn('unshare', command, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const clients = new Clients();
+    await clients.runUntilKilled(child, async (port) => {
+      let round = 0;
+      await until(async () => {
+        const large = `/large-late${round++}`;
+        await clients.send(port, large);
+        return (await clients.send(port, large)).includes('; hit');
+      });
+    });
+    expect([clients.wrong, clients.failures]).to.deep.equal([[], []]);
   });
 });

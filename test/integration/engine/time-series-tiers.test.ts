@@ -96,14 +96,14 @@ describeWithRedis('time series with Redis', function () {
   let a: CachingPool;
   let b: CachingPool;
 
-  const writes = async (): Promise<number> =>
-    Number(/cmdstat_set:calls=(\d+)/.exec(await redis.info('commandstats'))?.[1] ?? 0);
+  let monitor: Redis;
+  let writes = 0;
 
   /** Waits until the records that a request stores are in Redis. */
   async function shared<T>(records: number, request: () => Promise<T>): Promise<T> {
-    const before = await writes();
+    const before = writes;
     const result = await request();
-    await until(async () => (await writes()) >= before + records);
+    await until(() => writes >= before + records);
     return result;
   }
 
@@ -118,6 +118,10 @@ describeWithRedis('time series with Redis', function () {
   before(async () => {
     server = await RedisServer.start();
     redis = new Redis(server.port, '127.0.0.1');
+    monitor = await redis.monitor();
+    monitor.on('monitor', (_time: string, [command, key]: readonly string[]) => {
+      if (command === 'set' && key?.includes(':series:') === true) writes++;
+    });
     tier = {
       provider: 'redis',
       client: 'standard',
@@ -134,6 +138,7 @@ describeWithRedis('time series with Redis', function () {
 
   after(async () => {
     await closeAll();
+    monitor.disconnect();
     redis.disconnect();
     await server.stop();
   });

@@ -31,6 +31,8 @@ interface RequestSpec {
   /** The first bytes of a body are here. */
   readonly onBeginning?: () => void;
   readonly body?: string;
+  /** The port of another gateway. */
+  readonly port?: number;
 }
 
 interface CachingPoolOptions {
@@ -118,13 +120,13 @@ export class CachingPool {
   /** On a connection of its own, so that the kernel chooses the worker anew. */
   sendRequest(
     path: string,
-    { method = 'GET', headers = {}, body, onBeginning }: RequestSpec = {},
+    { method = 'GET', headers = {}, body, onBeginning, port = this.port }: RequestSpec = {},
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       const requests = request(
         {
           host: '127.0.0.1',
-          port: this.port,
+          port,
           path,
           method,
           headers: { host: 'a.test', ...headers },

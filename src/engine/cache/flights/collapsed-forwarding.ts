@@ -13,7 +13,7 @@ import { isSelected } from '../keys/vary.js';
 import { STORED } from './flight-table.js';
 import type { Arriving, Flight, WaitingRequest } from './flight.js';
 import type { Flights } from './flights.js';
-import { awaitReplicas } from './replica-flight.js';
+import { awaitReplicas, isNeverFresh, mayAwaitReplicas } from './replica-flight.js';
 import { hasPassedGateway } from '../../exchange/message/cdn-loop.js';
 
 interface CollapsingServices {
@@ -78,13 +78,7 @@ export class CollapsedForwarding {
     { stale, sinceMs }: Pick<FetchCause, 'stale'> & { sinceMs: number },
   ): boolean {
     const { now, variants } = this.#services;
-    // Such a request needs a response of its own, and one that has passed a gateway may be waiting for itself.
-    if (
-      request.terms.noCache ||
-      (stale && isNeverFresh(stale.response)) ||
-      hasPassedGateway(request.exchange.cdnLoop)
-    )
-      return false;
+    if (!mayAwaitReplicas(request, stale)) return false;
     const isSatisfied = (): boolean => {
       if (request.exchange.closed) return false;
       // With a variant index, the waiting requests start again under their own keys.
@@ -170,10 +164,6 @@ export class CollapsedForwarding {
 /** A backend may hold back the head of an event stream until its first event, so such a request waits for no other. */
 function wantsEvents({ request }: Exchange): boolean {
   return request.fields.get('accept') === 'text/event-stream';
-}
-
-function isNeverFresh({ terms }: StoredResponse): boolean {
-  return terms.lifetimeMs <= 0 || terms.alwaysValidate;
 }
 
 const COLLAPSED = 'fwd=miss; collapsed';

@@ -1,28 +1,22 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { PlainRequestHead } from '../../exchange/message/heads.js';
-import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import {
-  addValidators,
   type CacheRequest,
   freshnessContext,
   hasTried,
   hitOf,
-  unconditionalGet,
   withAttempt,
 } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
 import { conditionalResponse, rangesOf } from '../hits/conditional-response.js';
-import { ALONE, type FlightTable, type FlightOutcome } from '../flights/flight-table.js';
 import { HitHeads } from '../hits/hit-heads.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import type { StoredResponse } from '../stored-response.js';
-import { cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { standsInForError } from '../semantics/usability.js';
 import { variantKeyOf } from '../keys/variants.js';
-import { type FetchedSlice, SliceTap } from './slice-tap.js';
+import { ELSEWHERE, SliceFetches, type SliceFetchServices, type WantedSlice } from './slice-fetches.js';
+import type { FetchedSlice } from './slice-tap.js';
 import type { ArrivingSlice, HeldSlice } from './held-slice.js';
 import { SlicedBodySource, type SliceSource } from './sliced-body-source.js';
 import { isSliced, sliceAt, sliceBytesOf, sliceKeyOf, versionOf, wholeOf } from './sliced-response.js';
@@ -35,24 +29,11 @@ const UNSLICED_MS = 60_000;
  */
 const MAX_FETCHES = 128;
 
-interface SliceServices {
-  readonly now: () => number;
-  readonly background: BackgroundFetcher;
-  readonly sharedTable: FlightTable;
+interface SliceServices extends SliceFetchServices {
   /** Restarts the request as if it had just arrived. */
   readonly again: (request: CacheRequest) => void;
   /** Forwards the request to the backend unchanged. */
   readonly forward: (request: CacheRequest) => void;
-}
-
-/** Another thread has fetched the slice, so the store has to be checked. */
-const ELSEWHERE = 'elsewhere';
-type SliceCallback = (fetched: FetchedSlice | typeof ELSEWHERE | undefined) => void;
-
-/** A slice that was requested from the backend and is not in the store yet. */
-interface OpenFetch {
-  readonly waiting: SliceCallback[];
-  fetched: FetchedSlice | undefined;
 }
 
 /**
@@ -62,11 +43,14 @@ interface OpenFetch {
 export class SliceServer {
   readonly #services: SliceServices;
   readonly #heads = new HitHeads();
-  readonly #fetches = new Map<string, OpenFetch>();
+  readonly #fetches: SliceFetches;
   readonly #unsliced = new RecentKeys(UNSLICED_MS);
 
   constructor(services: SliceServices) {
     this.#services = services;
+    this.#fetches = new SliceFetches(services, ({ text }) => {
+      this.#unsliced.add(text, services.now());
+    });
   }
 
   /**
@@ -99,7 +83,7 @@ export class SliceServer {
     const result = this.#resultOf(request, whole);
     if (result.status !== 'hit' && this.#loadFromTier(request, whole)) return true;
     if (result.status !== 'hit' && !this.#mayFetch(request)) return false;
-    if (isStale) this.#fetch(request, this.#firstSlice(request, stored), stored, () => undefined);
+    if (isStale) this.#fetches.fetch(request, this.#firstSlice(request, stored), () => undefined);
     this.#sendResponse(request, { whole, slice: undefined }, result);
     return true;
   }
@@ -118,7 +102,7 @@ export class SliceServer {
   /** Fetches the first requested slice, and validates `stale` with the same request. */
   begin(request: CacheRequest, stale: StoredObject | undefined): void {
     const { exchange } = request;
-    this.#fetch(request, this.#firstSlice(request, stale), stale, (fetched) => {
+    this.#fetches.fetch(request, this.#firstSlice(request, stale), (fetched) => {
       if (exchange.closed) return;
       if (fetched === ELSEWHERE) {
         this.#services.again(request);
@@ -135,11 +119,11 @@ export class SliceServer {
     });
   }
 
-  #firstSlice(request: CacheRequest, known: StoredObject | undefined): ByteRange {
-    const offset = known
-      ? this.#wanted(request, wholeOf(known.response))[0]?.first
+  #firstSlice(request: CacheRequest, stale: StoredObject | undefined): WantedSlice {
+    const offset = stale
+      ? this.#wanted(request, wholeOf(stale.response))[0]?.first
       : firstByteOf(request.exchange.request.fields.get('range'));
-    return sliceAt(offset ?? 0, sliceBytesOf(request.store));
+    return { slice: sliceAt(offset ?? 0, sliceBytesOf(request.store)), stale, key: request.key };
   }
 
   /** RFC 5861 §4: serves the stored response if the backend fails and stale-if-error allows it. */
@@ -177,7 +161,8 @@ export class SliceServer {
         const slice = sliceAt(offset, sliceBytesOf(store), whole.length);
         const isCurrent = current?.first === slice.first;
         if (isCurrent && current?.isComplete === false) return current;
-        const [object] = store.lookup(sliceKeyOf(key, whole, slice));
+        const sliceKey = sliceKeyOf(key, whole, slice);
+        const [object] = store.lookup(sliceKey);
         const body = object && store.lease(object);
         if (body) return leased(store, object, { first: slice.first, body });
         // There was no room to store the slice.
@@ -188,7 +173,7 @@ export class SliceServer {
           done(true);
         };
         if (isNew && slicesOf(request, whole).loadFromTier([slice], retry)) return undefined;
-        this.#fetch(request, slice, undefined, (fetched) => {
+        this.#fetches.fetch(request, { slice, stale: undefined, key: sliceKey }, (fetched) => {
           if (fetched === ELSEWHERE) {
             done(true);
             return;
@@ -206,55 +191,6 @@ export class SliceServer {
         this.#services.forward(request);
       },
     };
-  }
-
-  /** Makes one backend request for all concurrent requests for the slice. */
-  #fetch(
-    request: CacheRequest,
-    slice: ByteRange,
-    stale: StoredObject | undefined,
-    onFetched: SliceCallback,
-  ): void {
-    const { exchange, key, store } = request;
-    // A request that needs the bytes cannot share a revalidation, which may return only a 304.
-    const name = `${key.text}/${stale ? 'validated' : 'fetched'}/${slice.first}`;
-    const known = this.#fetches.get(name);
-    if (known) {
-      if (known.fetched) onFetched(known.fetched);
-      else known.waiting.push(onFetched);
-      return;
-    }
-    const fetch: OpenFetch = { waiting: [onFetched], fetched: undefined };
-    this.#fetches.set(name, fetch);
-    const { now, background, sharedTable } = this.#services;
-    const notify: SliceCallback = (fetched) => {
-      for (const each of fetch.waiting.splice(0)) each(fetched);
-    };
-    const end = (outcome: FlightOutcome): void => {
-      this.#fetches.delete(name);
-      if (outcome === ALONE) this.#unsliced.add(key.text, now());
-    };
-    const claim = sharedTable.claim(cacheKeyOf(name), (outcome) => {
-      end(outcome);
-      notify(outcome === ALONE ? undefined : ELSEWHERE);
-    });
-    if (!claim) return;
-    // A response that has started needs its slices, even if the memory budget is now exhausted.
-    const memory = new MemoryLease('ranges', request.plan.namespace);
-    memory.force(slice.last - slice.first + 1);
-    const what = { request, slice, stale, requestedAtMs: now(), since: store.moment };
-    const tap = new SliceTap(what, now, {
-      onResponse: (fetched) => {
-        fetch.fetched = fetched;
-        notify(fetched);
-      },
-      onEnd: (outcome) => {
-        end(outcome);
-        memory.release();
-        claim.end(outcome);
-      },
-    });
-    background.fetch(exchange, sliceRequest(exchange, slice, stale), tap);
   }
 
   /** Reports how much of the requested range is stored. */
@@ -297,17 +233,6 @@ function leased(
     whenMore: () => undefined,
     release,
   };
-}
-
-function sliceRequest(
-  exchange: Exchange,
-  { first, last }: ByteRange,
-  stale: StoredObject | undefined,
-): PlainRequestHead {
-  const head = unconditionalGet(exchange);
-  head.fields.set('range', `bytes=${first}-${last}`);
-  if (stale) addValidators(head.fields, stale.response);
-  return head;
 }
 
 /**

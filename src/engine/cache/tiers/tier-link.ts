@@ -42,6 +42,7 @@ export class TierLink implements LowerTier {
   readonly #pace = new LookupThrottle();
   readonly #missed = new MissedPurges();
   readonly #tierLoads = new Map<string, ((isFound: boolean) => void)[]>();
+  readonly #claims = new Map<string, Promise<EndFetch | 'found'>>();
   #link: OpenLink | undefined;
 
   constructor({ provider, readTimeoutMs }: Pick<TierOptions, 'provider' | 'readTimeoutMs'>) {
@@ -81,7 +82,13 @@ export class TierLink implements LowerTier {
 
   claim(address: TierAddress, check: () => Promise<boolean>): Promise<EndFetch | 'found'> | undefined {
     const link = this.#link;
-    return link && this.isShared && !this.#pace.wasLate ? claim(link.channel, address, check) : undefined;
+    if (!link || !this.isShared || this.#pace.wasLate) return undefined;
+    // Later callers resume after the first one, and find its fetch in this thread.
+    const known = this.#claims.get(address.key);
+    if (known) return known.then((end) => (end === 'found' ? end : () => undefined));
+    const claiming = claim(link.channel, address, check).finally(() => this.#claims.delete(address.key));
+    this.#claims.set(address.key, claiming);
+    return claiming;
   }
 
   keep(address: TierAddress): void {

@@ -33,6 +33,9 @@ interface FetchJob<T> {
   readonly onEnd: () => void;
 }
 
+/** After this long, a failed fetch ends the wait although later ones are still running. Otherwise it might never end. */
+const MAX_RETRY_MS = 30_000;
+
 /**
  * One fetch for all requests that need the same response. If it is late while others wait, one of them starts another fetch, in one
  * worker, and the first response serves all. The delay grows with each fetch, so a slow backend gets only a few.
@@ -44,6 +47,7 @@ export class CollapsedFetch<T> {
   /** The requests that wait for another request's fetch. A request without followers is never sent twice. */
   readonly #followers: Exchange[] = [];
   readonly #claims = new Set<FlightClaim>();
+  readonly #firstStartMs: number;
   #fetches = 0;
   #running = 0;
   #lastStartMs = 0;
@@ -53,6 +57,7 @@ export class CollapsedFetch<T> {
   constructor(services: FetchServices, job: FetchJob<T>) {
     this.#services = services;
     this.#job = job;
+    this.#firstStartMs = services.now();
   }
 
   /**
@@ -112,11 +117,11 @@ export class CollapsedFetch<T> {
   }
 
   #settle(outcome: T, startMs: number, isFailure: boolean): void {
-    this.#running--;
-    if (this.#isOver || (isFailure && this.#running > 0)) return;
+    const { delays, now } = this.#services;
+    const mayRecover = --this.#running > 0 && now() - this.#firstStartMs < MAX_RETRY_MS;
+    if (this.#isOver || (isFailure && mayRecover)) return;
     this.#isOver = true;
     clearTimeout(this.#timer);
-    const { delays, now } = this.#services;
     if (!isFailure) delays.record(this.#job.queryKey, now() - startMs);
     // Workers that are waiting for a fetch that still hangs check the store again.
     for (const claim of this.#claims) claim.end(FAILED);

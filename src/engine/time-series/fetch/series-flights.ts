@@ -41,6 +41,15 @@ export class SeriesFlights {
     return this.#flights.get(key)?.filter(({ since }) => !store.hasPurged(uri, since)) ?? NONE;
   }
 
+  /** Resolves when the flights that now fetch any of the steps have ended. */
+  outcomesOf(identity: SeriesIdentity, steps: StepRange): Promise<readonly FlightOutcome[]> {
+    const outcomeOf = ({ fetch }: SeriesFlight): Promise<FlightOutcome> =>
+      new Promise((resolve) => {
+        fetch.await(resolve);
+      });
+    return Promise.all(this.find(identity).filter((flight) => commonSteps(flight, steps)).map(outcomeOf));
+  }
+
   add(key: string, flight: SeriesFlight): void {
     this.#flights.set(key, [...(this.#flights.get(key) ?? NONE), flight]);
   }

@@ -2,6 +2,8 @@ import type { ResultStatus } from '../../cache/cache-result.js';
 import { ALONE, FAILED, type FlightOutcome, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
 import { addResult } from '../../cache/semantics/received-fields.js';
 import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
+import type { StoredObject } from '../../cache/stores/cache-store.js';
+import type { LowerTier } from '../../cache/tiers/lower-tier.js';
 import {
   type BackgroundFetcher,
   type CacheVerdict,
@@ -59,10 +61,32 @@ export class ObjectResponder {
     if (this.#respondStored(requested)) return TAKEN;
     const { below } = client.store;
     if (!below || this.#fetches.has(identity.key)) return this.#fetch(requested, false);
-    void loadFromTier(identity, requested.key).then((isFound) => {
-      this.#resume(requested, false, isFound ? below.name : undefined);
-    });
+    void this.#searchTier(requested, below);
     return TAKEN;
+  }
+
+  /** Looks in the second tier, and lets one of the replicas that share it fetch. */
+  async #searchTier(requested: RequestedObject, below: LowerTier): Promise<void> {
+    const { exchange, identity, key } = requested;
+    const isFound = await loadFromTier(identity, key);
+    const isStored = (): boolean => this.#fresh(requested) !== undefined;
+    const mustFetch = !exchange.closed && !isStored() && !this.#fetches.has(identity.key);
+    const check = async (): Promise<boolean> => isStored() || ((await loadFromTier(identity, key)) && isStored());
+    const end = mustFetch ? await below.claim({ key: key.text, uri: identity.uri }, check) : undefined;
+    this.#resume(requested, false, isFound || end === 'found' ? below.name : undefined);
+    if (end === undefined || end === 'found') return;
+    const fetch = this.#fetches.get(identity.key);
+    if (!fetch) end(false);
+    fetch?.await(({ type }) => {
+      end(type !== 'lost' && !isStored());
+    });
+  }
+
+  #fresh(requested: RequestedObject): StoredObject | undefined {
+    const [stored] = requested.store.lookup(requested.key);
+    if (!stored) return undefined;
+    const { arrivedAtMs } = stored.response;
+    return this.#options.now() - arrivedAtMs < lifetimeOf(requested, arrivedAtMs) ? stored : undefined;
   }
 
   /** After waiting for the second tier or for another worker. */
@@ -72,14 +96,13 @@ export class ObjectResponder {
   }
 
   #respondStored(requested: RequestedObject, tier?: string): boolean {
-    const { store, key } = requested;
-    const [stored] = store.lookup(key);
-    if (!stored) return false;
+    const { store } = requested;
+    const stored = this.#fresh(requested);
+    const leased = stored && store.lease(stored);
+    if (!leased) return false;
     const { length, arrivedAtMs } = stored.response;
     const ageMs = this.#options.now() - arrivedAtMs;
-    const leftMs = lifetimeOf(requested, arrivedAtMs) - ageMs;
-    const leased = leftMs > 0 ? store.lease(stored) : undefined;
-    if (!leased) return false;
+    const leftMs = Math.max(0, lifetimeOf(requested, arrivedAtMs) - ageMs);
     const body = Buffer.from(leased.subarray(0, length));
     store.release(stored, leased);
     const head = new FieldList(storedFields(stored.response));

@@ -100,32 +100,27 @@ export class RangeResponder {
   #loadFirst(requested: RequestedRange): CacheVerdict {
     const loadingFromTier = loadMissing(this.#services, requested);
     if (!loadingFromTier) return this.#request(requested);
-    const { exchange, store } = requested;
-    const shared = loadingFromTier.then(async (isFound) => (await this.#awaitReplicas(requested)) || isFound);
-    void shared.then((isFound) => {
-      const tier = isFound ? store.below?.name : undefined;
-      if (!exchange.closed && this.#request({ ...requested, tier }) === FETCH) exchange.forward();
-    });
+    void loadingFromTier.then((isFound) => this.#requestOnce(requested, isFound));
     return TAKEN;
   }
 
-  /** Lets one replica fetch the steps that are still missing. Resolves with whether another one has stored them. */
-  async #awaitReplicas(requested: RequestedRange): Promise<boolean> {
+  /** Lets one of the replicas that share the second tier fetch the steps that are still missing. */
+  async #requestOnce(requested: RequestedRange, isFound: boolean): Promise<void> {
     const { exchange, store, identity } = requested;
-    const [first] = store.below?.isShared === true ? missingSteps(this.#services, requested) : [];
-    if (!first) return false;
-    const address = { key: `${identity.key}:${String(first.from)}-${String(first.to)}`, uri: identity.uri };
-    const end = await store.below?.claim(address, async () => {
-      await loadMissing(this.#services, requested);
-      return missingSteps(this.#services, requested).length === 0;
-    });
-    if (end === undefined || end === 'found') return end === 'found';
-    const endFetch = (): void => {
-      end(this.#uncacheable.find(identity.key, this.#now()) !== undefined);
+    const services = this.#services;
+    const [first] = store.below?.isShared === true ? missingSteps(services, requested) : [];
+    const check = async (): Promise<boolean> => {
+      await loadMissing(services, requested);
+      return missingSteps(services, requested).length === 0;
     };
-    if (exchange.closed) endFetch();
-    else exchange.atEnd(() => setImmediate(endFetch));
-    return false;
+    const key = first && `${identity.key}:${String(first.from)}-${String(first.to)}`;
+    const end = key === undefined ? undefined : await store.below?.claim({ key, uri: identity.uri }, check);
+    const tier = isFound || end === 'found' ? store.below?.name : undefined;
+    if (!exchange.closed && this.#request({ ...requested, tier }) === FETCH) exchange.forward();
+    if (!first || end === undefined || end === 'found') return;
+    // The other replicas wait for the backend, never for this client.
+    const outcomes = await services.fetcher.flights.outcomesOf(identity, first);
+    end(outcomes.some(({ type }) => type === 'uncacheable' || type === 'failed'));
   }
 
   #request(requested: RequestedRange): CacheVerdict {

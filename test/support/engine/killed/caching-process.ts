@@ -1,21 +1,24 @@
 /**
- * A gateway with a disk cache that reports its port and serves until it is killed. Each fetch from its
- * backend returns a new version.
+ * A gateway with a second tier that reports its port and serves until it is killed. Each fetch from its
+ * backend returns a new version. The backend never responds to a path that starts with `/hanging`.
  */
+import type { TierOptions } from '../../../../src/engine/cache/tiers/tier-options.js';
 import { CachingPool } from '../caching-pool.js';
 import { versionedBody } from './versioned-body.js';
 
-const [folder = '', first = ''] = process.argv.slice(2);
+const [tier = '', first = '0'] = process.argv.slice(2);
 let version = Number(first);
 const pool = new CachingPool({
   workers: 2,
   // Less than all responses take together, so that files are read as well as written.
   maxSizeBytes: 4 * 1024 * 1024,
-  tier: { provider: 'filesystem', folder, maxSizeBytes: 64 * 1024 * 1024, readTimeoutMs: 5_000 },
+  tier: JSON.parse(tier) as TierOptions,
   origin: ({ url = '' }, response) => {
-    version++;
-    response.writeHead(200, { 'cache-control': 'max-age=600', etag: `"${String(version)}"` });
-    response.end(versionedBody(url, version));
+    if (url.startsWith('/hanging')) return;
+    const body = versionedBody(url, ++version);
+    const headers = { 'cache-control': 'max-age=600', etag: `"${String(version)}"` };
+    response.writeHead(200, { ...headers, ...(version % 2 === 0 && { 'content-length': body.length }) });
+    response.end(body);
   },
 });
 await pool.start();

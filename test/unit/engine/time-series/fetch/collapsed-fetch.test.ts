@@ -92,8 +92,8 @@ describe('CollapsedFetch', () => {
 
   it('sends a slow backend a few requests for 1,000 clients in four workers, and takes the first response', () => {
     for (let worker = 0; worker < 4; worker++) bench.follow(bench.begin(), { count: 250 });
-    advance(30_000);
-    expect(bench.times).to.deep.equal([0, 2_000, 8_000, 26_000]);
+    advance(15_000);
+    expect(bench.times).to.deep.equal([0, 2_000, 7_000, 12_000]);
     bench.requests[0]?.respond('ok');
     advance(60_000);
     expect([bench.outcomes.length, bench.requests.length]).to.deep.equal([1_000, 4]);
@@ -122,6 +122,33 @@ describe('CollapsedFetch', () => {
       expect(bench.times).to.deep.equal([0, usualMs, usualMs + delayMs]);
     });
   }
+
+  it('tries again within 5 s, however long the backend has hung', () => {
+    bench.follow(bench.begin());
+    advance(120_000);
+    const before = bench.requests.length;
+    advance(5_000);
+    bench.requests[before]?.respond('ok');
+    expect(bench.outcomes).to.deep.equal(['ok']);
+  });
+
+  it('does not take one fetch that has hung for the usual duration', () => {
+    for (const [index, durationMs] of [100, 60_000].entries()) {
+      bench.begin();
+      advance(durationMs);
+      bench.requests[index]?.respond('ok');
+    }
+    bench.follow(bench.begin());
+    advance(3_000);
+    expect(bench.requests).to.have.length(4);
+  });
+
+  it('passes on the timeout of a backend that stays hung', () => {
+    bench.follow(bench.begin());
+    advance(60_000);
+    bench.requests[0]?.respond('failed');
+    expect(bench.outcomes).to.deep.equal(['failed']);
+  });
 
   it('fails only when no fetch is left', () => {
     for (const fetch of [bench.begin(), bench.begin()]) bench.follow(fetch);

@@ -1,0 +1,228 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+
+import { expect } from 'chai';
+import { Redis } from 'ioredis';
+
+import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
+import { CachingPool, type Response } from '../../support/engine/caching-pool.js';
+import { modelResponse } from '../../support/engine/model-prometheus.js';
+import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
+import { until } from '../../support/until.js';
+
+const CACHING_PROCESS = new URL('../../support/engine/killed/caching-process.ts', import.meta.url);
+const FILM = '0123456789'.repeat(300_000);
+const THEN = 1_700_000_100;
+const WINDOW = `start=${THEN}&end=${THEN + 600}&step=15`;
+const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
+
+function respond({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
+  const { pathname, searchParams } = new URL(url, 'http://a.test');
+  const cacheable = { 'cache-control': url.includes('private') ? 'no-store' : 'max-age=600', etag: '"1"' };
+  const [, first, last] = /^bytes=(\d+)-(\d+)$/.exec(headers.range ?? '') ?? [];
+  if (url.includes('invalid')) response.writeHead(400).end('invalid query');
+  else if (pathname.startsWith('/api/')) {
+    const isRange = pathname.endsWith('range');
+    response.writeHead(200, { 'content-type': 'application/json' });
+    response.end(isRange ? modelResponse(searchParams, Date.now()) : '{"status":"success","data":[]}');
+  } else if (headers['if-none-match'] === '"1"') response.writeHead(304, cacheable).end();
+  else if (first === undefined) response.writeHead(200, cacheable).end('page');
+  else {
+    const part = FILM.slice(Number(first), Number(last) + 1);
+    const range = `bytes ${first}-${Number(first) + part.length - 1}/${FILM.length}`;
+    response.writeHead(206, { ...cacheable, 'content-range': range }).end(part);
+  }
+}
+
+describeWithRedis('replicas that share Redis', function () {
+  this.timeout(120_000);
+  let server: RedisServer;
+  let redis: Redis;
+  let monitor: Redis;
+  let tier: TierOptions;
+  let a: CachingPool;
+  let b: CachingPool;
+  /** The backend requests of the current test. */
+  let fetches = 0;
+  /** The backend holds back its responses to this many further requests. */
+  let toHold = 0;
+  let held: (() => void)[] = [];
+  /** How often a replica has found a lock taken, and has looked at it. */
+  let polls = 0;
+
+  function origin(request: IncomingMessage, response: ServerResponse): void {
+    fetches++;
+    if (toHold-- > 0) held.push(respond.bind(undefined, request, response));
+    else respond(request, response);
+  }
+
+  async function start(workers: number): Promise<CachingPool> {
+    const pool = new CachingPool({ workers, tier, origin, policy: { provider: 'prometheus' } });
+    await pool.start();
+    return pool;
+  }
+
+  const release = (): void => {
+    for (const send of held.splice(0)) send();
+  };
+  const locks = async (): Promise<readonly (string | null)[]> =>
+    Promise.all((await redis.keys('test:1:default:fetch:*')).map((key) => redis.get(key)));
+
+  /** Starts a request whose fetch the backend holds back, and requests at the other replica that wait for it. */
+  async function contend(
+    ...request: Parameters<CachingPool['sendRequest']>
+  ): Promise<{ first: Promise<Response>; waiting: Promise<Response[]> }> {
+    [toHold, fetches, polls] = [1, 0, 0];
+    const first = a.sendRequest(...request);
+    await until(() => held.length === 1);
+    const waiting = b.requestAll(6, ...request);
+    await until(() => polls > 2);
+    return { first, waiting };
+  }
+
+  /** Returns the only body that all clients have received. */
+  async function collapsed(...request: Parameters<CachingPool['sendRequest']>): Promise<string> {
+    const { first, waiting } = await contend(...request);
+    release();
+    const { body } = await first;
+    expect((await waiting).every((response) => response.body === body)).to.equal(true);
+    return body;
+  }
+
+  before(async () => {
+    server = await RedisServer.start();
+    redis = new Redis(server.port, '127.0.0.1');
+    monitor = await redis.monitor();
+    monitor.on('monitor', (_time: string, [command, key]: readonly string[]) => {
+      if (command === 'get' && key?.includes(':fetch:') === true) polls++;
+    });
+    tier = {
+      provider: 'redis',
+      client: 'standard',
+      endpoints: [{ host: '127.0.0.1', port: server.port }],
+      db: 0,
+      keyPrefix: 'test',
+      readTimeoutMs: 20_000,
+      writeTimeoutMs: 20_000,
+      connectTimeoutMs: 20_000,
+      retry: { minMs: 10, maxMs: 100 },
+    };
+    [a, b] = await Promise.all([start(1), start(2)]);
+    let probes = 0;
+    for (const [from, to] of [[a, b] as const, [b, a] as const])
+      await until(async () => {
+        await from.sendRequest(`/probe${++probes}`);
+        return String((await to.sendRequest(`/probe${probes}`)).headers['cache-status']).includes('redis');
+      }, 100);
+  });
+
+  beforeEach(async () => {
+    [fetches, toHold, held] = [0, 0, []];
+    for (const key of await redis.keys('test:1:default:fetch:*')) await redis.del(key);
+  });
+
+  after(async () => {
+    await Promise.all([a.close(), b.close()]);
+    monitor.disconnect();
+    redis.disconnect();
+    await server.stop();
+  });
+
+  const kinds = {
+    'an object': { path: '/page' },
+    'a slice': { path: '/film', headers: { range: 'bytes=10-19' } },
+    'a range query': { path: `/api/v1/query_range?query=up&${WINDOW}` },
+    'an instant query': { path: `/api/v1/query?query=up&time=${THEN}` },
+  };
+  for (const [kind, { path, ...request }] of Object.entries(kinds)) {
+    it(`fetch ${kind} once`, async () => {
+      expect(await collapsed(path, request)).to.not.equal('');
+      expect(fetches).to.equal(1);
+    });
+  }
+
+  it('fetch a further slice once, and the further steps of a series', async () => {
+    await b.sendRequest('/longer-film', { headers: { range: 'bytes=0-9' } });
+    const body = await collapsed('/longer-film', { headers: { range: 'bytes=2500003-2500007' } });
+    expect([body, fetches]).to.deep.equal(['34567', 1]);
+    await collapsed(`/api/v1/query_range?query=longer&${WINDOW}`);
+    const longer = `query=longer&start=${THEN}&end=${THEN + 900}&step=15`;
+    const series = await collapsed(`/api/v1/query_range?${longer}`);
+    expect([series, fetches]).to.deep.equal([modelResponse(new URLSearchParams(longer), Date.now()), 1]);
+  });
+
+  for (const [kind, headers] of Object.entries({ object: {}, 'sliced object': { range: 'bytes=0-9' } })) {
+    it(`revalidate an expired ${kind} once`, async () => {
+      const path = `/expired-${kind.length}`;
+      await collapsed(path, { headers });
+      for (const { pool } of [a, b]) await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
+      // A response from the millisecond of a purge counts as purged.
+      const purgedAtMs = Date.now();
+      await until(() => Date.now() > purgedAtMs + 50);
+      await collapsed(path, { headers });
+      expect(fetches).to.equal(1);
+    });
+  }
+
+  for (const path of ['/private', `/api/v1/query_range?query=invalid&${WINDOW}`, '/api/v1/query?query=invalid']) {
+    it(`do not wait for a response that was uncacheable before (${path.split('?')[0]})`, async () => {
+      await a.sendRequest(path);
+      await until(async () => (await locks()).includes('uncacheable'));
+      [toHold, polls] = [2, 0];
+      const responses = Promise.all([a, b].map((pool) => pool.sendRequest(path)));
+      await until(() => held.length === 2);
+      expect(polls, 'one look for each replica').to.be.at.most(2);
+      release();
+      await responses;
+    });
+  }
+
+  it('serve a query while the fetch of another replica hangs', async () => {
+    const { first, waiting } = await contend(`/api/v1/query_range?query=hung&${WINDOW}`);
+    expect((await waiting).map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
+    release();
+    await first;
+  });
+
+  it('take over the fetch of a replica that is killed', async () => {
+    const args = ['--import=./hack/register-typescript.mjs', fileURLToPath(CACHING_PROCESS), JSON.stringify(tier)];
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    try {
+      const [port] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
+      let path = '';
+      // Until the replica is connected to Redis, it fetches without a lock.
+      await until(async () => {
+        if ((await locks()).includes('fetching')) return true;
+        path = `/hanging${path.length}${Date.now()}`;
+        a.sendRequest(path, { port: Number(port) }).catch(() => undefined);
+        return until(async () => (await locks()).includes('fetching'), 20, 2_000).then(
+          () => true,
+          () => false,
+        );
+      });
+      polls = 0;
+      const waiting = Promise.all([a, b].map((pool) => pool.requestAll(3, path)));
+      await until(() => polls > 2);
+      child.kill('SIGKILL');
+      expect((await waiting).flat().map(({ body }) => body)).to.deep.equal(Array(6).fill('page'));
+      expect(fetches).to.equal(1);
+    } finally {
+      child.kill('SIGKILL');
+    }
+  });
+
+  it('stop waiting for each other when Redis hangs', async () => {
+    const { first, waiting } = await contend('/while-redis-hangs');
+    server.signal('SIGSTOP');
+    try {
+      expect((await waiting).map(({ body }) => body)).to.deep.equal(Array(6).fill('page'));
+      release();
+      expect([(await first).body, fetches]).to.deep.equal(['page', 2]);
+    } finally {
+      server.signal('SIGCONT');
+    }
+  });
+});
