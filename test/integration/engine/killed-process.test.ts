@@ -34,7 +34,12 @@ function start(entry: URL, ...args: readonly string[]): ChildProcess {
 }
 
 function diskAt(folder: string): string {
-  return JSON.stringify({ provider: 'filesystem', folder, maxSizeBytes: 64 * 1024 * 1024, readTimeoutMs: 5_000 });
+  return JSON.stringify({
+    provider: 'filesystem',
+    folder,
+    maxSizeBytes: 64 * 1024 * 1024,
+    readTimeoutMs: 5_000,
+  });
 }
 
 /** Clients of a caching process that compare every byte. */
@@ -126,7 +131,9 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
   it('serves no wrong byte, before and after', async () => {
     const clients = new Clients();
     for (let round = 1; round <= KILLS; round++)
-      await clients.runUntilKilled(start(CACHING_PROCESS, diskAt(folder.at('served')), String(round * VERSIONS)));
+      await clients.runUntilKilled(
+        start(CACHING_PROCESS, diskAt(folder.at('served')), String(round * VERSIONS)),
+      );
     expect(clients.wrong).to.deep.equal([]);
     expect(clients.fromFiles).to.be.greaterThan(0);
   });
@@ -135,15 +142,20 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     const clients = new Clients();
     const directory = folder.at('power/default.v2');
     for (let round = 1; round <= KILLS; round++) {
-      await clients.runUntilKilled(start(CACHING_PROCESS, diskAt(folder.at('power')), String(round * VERSIONS)));
+      await clients.runUntilKilled(
+        start(CACHING_PROCESS, diskAt(folder.at('power')), String(round * VERSIONS)),
+      );
       // SQLite syncs its own file, but not the log.
-      for (const [index, name] of readdirSync(directory).filter((each) => each !== 'index.db').entries()) {
+      for (const [index, name] of readdirSync(directory)
+        .filter((each) => each !== 'index.db')
+        .entries()) {
         const path = join(directory, name);
         const bytes = readFileSync(path);
         const at = Math.floor(Math.random() * bytes.length);
         const { atime, mtime } = statSync(path);
         if ((index + round) % 3 === 0) truncateSync(path, at);
-        if ((index + round) % 3 === 1) writeFileSync(path, bytes.fill(0, at, Math.min(bytes.length, at + 65_536)));
+        if ((index + round) % 3 === 1)
+          writeFileSync(path, bytes.fill(0, at, Math.min(bytes.length, at + 65_536)));
         utimesSync(path, atime, mtime);
       }
     }

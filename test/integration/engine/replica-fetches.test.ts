@@ -158,7 +158,8 @@ describeWithRedis('replicas that share Redis', function () {
     it(`revalidate an expired ${kind} once`, async () => {
       const path = `/expired-${kind.length}`;
       await collapsed(path, { headers });
-      for (const { pool } of [a, b]) await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
+      for (const { pool } of [a, b])
+        await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
       // A response from the millisecond of a purge counts as purged.
       const purgedAtMs = Date.now();
       await until(() => Date.now() > purgedAtMs + 50);
@@ -167,7 +168,11 @@ describeWithRedis('replicas that share Redis', function () {
     });
   }
 
-  for (const path of ['/private', `/api/v1/query_range?query=invalid&${WINDOW}`, '/api/v1/query?query=invalid']) {
+  for (const path of [
+    '/private',
+    `/api/v1/query_range?query=invalid&${WINDOW}`,
+    '/api/v1/query?query=invalid',
+  ]) {
     it(`do not wait for a response that was uncacheable before (${path.split('?')[0]})`, async () => {
       await a.sendRequest(path);
       await until(async () => (await locks()).includes('uncacheable'));
@@ -188,7 +193,11 @@ describeWithRedis('replicas that share Redis', function () {
   });
 
   it('take over the fetch of a replica that is killed', async () => {
-    const args = ['--import=./hack/register-typescript.mjs', fileURLToPath(CACHING_PROCESS), JSON.stringify(tier)];
+    const args = [
+      '--import=./hack/register-typescript.mjs',
+      fileURLToPath(CACHING_PROCESS),
+      JSON.stringify(tier),
+    ];
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     try {
       const [port] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];

@@ -97,7 +97,10 @@ export class SliceFetches {
   #send(
     request: CacheRequest,
     { slice, stale, head }: WantedSlice & { readonly head: PlainRequestHead },
-    { onResponse, onEnd }: { readonly onResponse: SliceCallback; readonly onEnd: (outcome: FlightOutcome) => void },
+    {
+      onResponse,
+      onEnd,
+    }: { readonly onResponse: SliceCallback; readonly onEnd: (outcome: FlightOutcome) => void },
   ): void {
     const { now, background } = this.#services;
     // A response that has started needs its slices, even if the memory budget is now exhausted.

@@ -1,12 +1,6 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
-import {
-  type CacheRequest,
-  freshnessContext,
-  hasTried,
-  hitOf,
-  withAttempt,
-} from '../cache-request.js';
+import { type CacheRequest, freshnessContext, hasTried, hitOf, withAttempt } from '../cache-request.js';
 import type { CacheResult } from '../cache-result.js';
 import { conditionalResponse, rangesOf } from '../hits/conditional-response.js';
 import { HitHeads } from '../hits/hit-heads.js';

@@ -47,7 +47,11 @@ export class SeriesFlights {
       new Promise((resolve) => {
         fetch.await(resolve);
       });
-    return Promise.all(this.find(identity).filter((flight) => commonSteps(flight, steps)).map(outcomeOf));
+    return Promise.all(
+      this.find(identity)
+        .filter((flight) => commonSteps(flight, steps))
+        .map(outcomeOf),
+    );
   }
 
   add(key: string, flight: SeriesFlight): void {

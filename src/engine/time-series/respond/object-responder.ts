@@ -71,7 +71,8 @@ export class ObjectResponder {
     const isFound = await loadFromTier(identity, key);
     const isStored = (): boolean => this.#fresh(requested) !== undefined;
     const mustFetch = !exchange.closed && !isStored() && !this.#fetches.has(identity.key);
-    const check = async (): Promise<boolean> => isStored() || ((await loadFromTier(identity, key)) && isStored());
+    const check = async (): Promise<boolean> =>
+      isStored() || ((await loadFromTier(identity, key)) && isStored());
     const end = mustFetch ? await below.claim({ key: key.text, uri: identity.uri }, check) : undefined;
     this.#resume(requested, false, isFound || end === 'found' ? below.name : undefined);
     if (end === undefined || end === 'found') return;

@@ -13,6 +13,6 @@ const LARGE_BYTES = 1_500_000;
 
 /** No other key or version has the same, nor any part of it. */
 export function versionedBody(key: string, version: number): Buffer {
-  const length = (version * 7_919) % MAX_BYTES + (key.includes('large') ? LARGE_BYTES : 0);
+  const length = ((version * 7_919) % MAX_BYTES) + (key.includes('large') ? LARGE_BYTES : 0);
   return Buffer.alloc(length, `${key} ${String(version)} `);
 }

@@ -50,6 +50,8 @@ interface Segment {
 interface DataFilesOptions {
   readonly folder: string;
   readonly maxBytes: number;
+  /** The part of `maxBytes` that a file of an earlier format takes. */
+  readonly otherBytes: () => number;
   readonly index: DiskIndex;
   readonly users: FileUsers;
 }
@@ -58,11 +60,11 @@ export class DataFiles {
   evictions = 0;
   /** The caller appends these again, before it does anything else. */
   readonly spared: SparedObject[] = [];
+  readonly segmentBytes: number;
   /** Marks the files that this process has written or verified. */
   readonly verifier = newFileId();
   readonly #options: DataFilesOptions;
   readonly #index: DiskIndex;
-  readonly #segmentBytes: number;
   /** The room of each file that a worker is writing. */
   readonly #filling = new Map<number, number>();
   /** Evicted files that are still open. */
@@ -73,7 +75,7 @@ export class DataFiles {
   constructor(options: DataFilesOptions) {
     this.#options = options;
     this.#index = options.index;
-    this.#segmentBytes = Math.min(MAX_SEGMENT_BYTES, wholePages(options.maxBytes / 64));
+    this.segmentBytes = Math.min(MAX_SEGMENT_BYTES, wholePages(options.maxBytes / 64));
   }
 
   pathOf(file: number): string {
@@ -119,9 +121,8 @@ export class DataFiles {
     if (before === undefined) return undefined;
     const bytes = wholePages(length);
     const more = bytes - before;
-    const filling = [...this.#filling.values()].reduce((sum, each) => sum + each, more);
-    if (filling > wholePages(this.#options.maxBytes * MAX_FILL_SHARE) || !this.makeRoom(more))
-      return undefined;
+    if (!this.#mayFill(more)) this.sweep();
+    if (!this.#mayFill(more) || !this.makeRoom(more)) return undefined;
     const { bavail, bsize, blocks } = statfsSync(this.#options.folder);
     if (blocks > 0 && bavail * bsize < more)
       throw Object.assign(new Error(`${more} bytes are needed, ${bavail * bsize} are free`), {
@@ -166,17 +167,25 @@ export class DataFiles {
    * whether they fit now.
    */
   makeRoom(bytes: number): boolean {
-    const { maxBytes } = this.#options;
+    const maxBytes = this.#maxBytes;
     const excess = (): number => this.#index.fileBytes + this.#index.bytes + bytes - maxBytes;
-    const isTight = (): boolean => excess() + 2 * this.#segmentBytes > this.#closingBytes();
-    if (excess() + 2 * this.#segmentBytes <= 0) return true;
+    const isTight = (): boolean => excess() + 2 * this.segmentBytes > this.#closingBytes();
+    if (excess() + 2 * this.segmentBytes <= 0) return true;
     this.sweep();
     while (isTight()) {
-      const victim = this.#index.oldestFiles(2).find((file) => file !== this.#segment?.file);
+      const victim = this.#oldest();
       if (victim === undefined) break;
       this.#evict(victim);
     }
     return excess() <= 0;
+  }
+
+  /** For a disk that is full before the size limit is reached. The file goes first, because changing the index needs room. */
+  evictOldest(): void {
+    const victim = this.#oldest();
+    if (victim === undefined || this.#closingBytes() > 0) return;
+    rmSync(this.pathOf(victim), { force: true });
+    this.#evict(victim);
   }
 
   /** Deletes the files that have neither objects nor users. */
@@ -198,6 +207,21 @@ export class DataFiles {
     this.#seal();
   }
 
+  get #maxBytes(): number {
+    return this.#options.maxBytes - this.#options.otherBytes();
+  }
+
+  #oldest(): number | undefined {
+    return this.#index.oldestFiles(2).find((file) => file !== this.#segment?.file);
+  }
+
+  /** Nothing is evicted for a body that would not fit beside other downloads and the evicted files that clients still read. */
+  #mayFill(more: number): boolean {
+    const filling = [...this.#filling.values()].reduce((sum, each) => sum + each, more);
+    const pinned = [...this.#closing.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+    return filling <= wholePages(this.#maxBytes * MAX_FILL_SHARE) && filling + pinned <= this.#maxBytes;
+  }
+
   #segmentFor(length: number): Segment | undefined {
     const current = this.#segment;
     if (current && current.length + length <= current.capacity && current.objects < MAX_SEGMENT_OBJECTS) {
@@ -205,7 +229,7 @@ export class DataFiles {
       if (mtimeMs === current.stamp && nlink > 0) return current;
     }
     this.#seal();
-    const capacity = Math.max(this.#segmentBytes, wholePages(length));
+    const capacity = Math.max(this.segmentBytes, wholePages(length));
     if (!this.makeRoom(capacity)) return undefined;
     const file = newFileId();
     this.#index.size(file, capacity);
@@ -230,7 +254,7 @@ export class DataFiles {
     const { users } = this.#options;
     const known = this.#index.file(file);
     const objects = this.#index.objectsIn(file);
-    let room = this.spared.reduce((left, { length }) => left - length, this.#segmentBytes / 2);
+    let room = this.spared.reduce((left, { length }) => left - length, this.segmentBytes / 2);
     for (const object of objects) {
       const isSpared = known?.isWhole === false && object.length <= room && users.isInUse(object.key);
       const bytes = isSpared ? this.read(object, object.length) : undefined;

@@ -62,6 +62,8 @@ export class DiskIndex {
   objects: number;
   /** The total size of all files, including the room that is reserved for them to grow. */
   fileBytes: number;
+  /** A power loss could bring back an object that `remove` has removed, and with it undo a later purge of its URL. */
+  hasUnsyncedRemoval = false;
   readonly #database: Database;
   readonly #path: string;
   readonly #inode: bigint;
@@ -138,7 +140,9 @@ export class DiskIndex {
   }
 
   remove(key: string): void {
-    this.objects -= this.#database.run('DELETE FROM objects WHERE key = ?', key);
+    const removed = this.#database.run('DELETE FROM objects WHERE key = ?', key);
+    this.objects -= removed;
+    this.hasUnsyncedRemoval ||= removed > 0;
   }
 
   objectsOf({ uri }: Pick<TierAddress, 'uri'>): readonly IndexedObject[] {
@@ -224,6 +228,7 @@ export class DiskIndex {
   /** Makes all changes so far survive a power loss. */
   sync(): void {
     this.#database.checkpoint();
+    this.hasUnsyncedRemoval = false;
   }
 
   close(): void {

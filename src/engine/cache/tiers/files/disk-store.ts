@@ -45,6 +45,8 @@ export class DiskStore {
   readonly #maxBytes: number;
   readonly #oldPath: string;
   #old: Format1File | undefined;
+  /** The size of the records that have left the old file since its free pages were released. */
+  #movedBytes = 0;
 
   constructor({ base, maxBytes, users }: DiskStoreOptions) {
     const folder = folderOf(base);
@@ -59,7 +61,13 @@ export class DiskStore {
       this.#old?.close();
       throw error;
     }
-    this.files = new DataFiles({ folder, maxBytes, index: this.index, users });
+    this.files = new DataFiles({
+      folder,
+      maxBytes,
+      otherBytes: () => this.#old?.bytes ?? 0,
+      index: this.index,
+      users,
+    });
   }
 
   /** Deletes the files of all formats. The index goes last, because its lock protects the others. */
@@ -155,7 +163,7 @@ export class DiskStore {
     this.#old?.purge(purge);
     if (purge.by === 'uri') {
       const objects = this.index.objectsOf({ uri: purge.value });
-      if (objects.length === 0) return;
+      if (objects.length === 0 && !this.index.hasUnsyncedRemoval) return;
       for (const object of objects) this.#purgeObject(object, purge);
     } else {
       this.index.addPurge(purge);
@@ -165,7 +173,7 @@ export class DiskStore {
     this.index.sync();
   }
 
-  /** Moves one record of format 1, or deletes that file when it is empty. */
+  /** Moves one record of format 1, or deletes that file when it is empty. A record for which there is no room is evicted. */
   migrate(): void {
     const old = this.#old;
     const key = old?.oldestKey();
@@ -176,8 +184,16 @@ export class DiskStore {
     const bytes = old.read(key);
     const uri = bytes && decodeRecord(key, bytes)?.response.uri;
     // A key that cannot be deleted is one of a damaged index, and would come up again.
-    if (!old.remove({ key })) this.endMigration();
-    else if (bytes && uri !== undefined && !this.index.find(key)) this.write({ key, uri }, bytes);
+    if (!old.remove({ key })) {
+      this.endMigration();
+      return;
+    }
+    this.#movedBytes += bytes?.length ?? 0;
+    if (this.#movedBytes >= this.files.segmentBytes / 4) {
+      this.#movedBytes = 0;
+      old.releaseFreePages();
+    }
+    if (bytes && uri !== undefined && !this.index.find(key)) this.write({ key, uri }, bytes);
   }
 
   /** Deletes the file of format 1 with the records that it still has. */

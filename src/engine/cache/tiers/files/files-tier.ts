@@ -129,12 +129,15 @@ export class FilesTier implements TierBacking {
     try {
       return Promise.resolve(this.#file && work(this.#file));
     } catch (error) {
+      // Appended later, they could undo a purge or replace a newer version.
+      this.#file?.files.spared.splice(0);
       const code = error instanceof Error && 'code' in error ? error.code : undefined;
       if (codeOf(error) === FULL || FULL_CODES.has(code)) {
         this.#report('no space left on the disk, new objects are not written to the cache file', error);
-        // The records of format 1 take the room that their copies would need.
         void this.#erase((file) => {
-          file.endMigration();
+          // The records of format 1 take the room that their copies would need.
+          if (file.isMigrating) file.endMigration();
+          else file.files.evictOldest();
         });
       } else if (TRANSIENT_CODES.has(code)) this.#report('a cache file cannot be opened', error);
       else this.#startOver(error);
