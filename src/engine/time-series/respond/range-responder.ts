@@ -1,5 +1,6 @@
 import { type Counters, STEPS_FETCHED, STEPS_STORED } from '../../../shared/telemetry/engine-counters.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
+import type { LowerTier } from '../../cache/tiers/lower-tier.js';
 import {
   type BackgroundFetcher,
   type CacheVerdict,
@@ -18,7 +19,7 @@ import type { KnownQuery } from '../query/known-queries.js';
 import { stripConditionalHeaders } from '../query/query-request.js';
 import { UncacheableQueries } from '../query/uncacheable-queries.js';
 import type { SeriesFrame } from '../series.js';
-import { commonSteps, lengthOf, missingRanges } from '../step-grid.js';
+import { commonSteps, lengthOf, missingRanges, type StepRange } from '../step-grid.js';
 import { BlockStore } from '../store/block-store.js';
 import { mergeSeries } from '../store/merge-series.js';
 import { RecentResponses } from '../store/recent-responses.js';
@@ -107,19 +108,13 @@ export class RangeResponder {
   /** Lets one of the replicas that share the second tier fetch the steps that are still missing. */
   async #requestOnce(requested: RequestedRange, isFound: boolean): Promise<void> {
     const { exchange, store, identity } = requested;
-    const services = this.#services;
-    const [first] = store.below?.isShared === true ? missingSteps(services, requested) : [];
-    const check = async (): Promise<boolean> => {
-      await loadMissing(services, requested);
-      return missingSteps(services, requested).length === 0;
-    };
-    const key = first && `${identity.key}:${String(first.from)}-${String(first.to)}`;
-    const end = key === undefined ? undefined : await store.below?.claim({ key, uri: identity.uri }, check);
+    const [first] = store.below?.isShared === true ? missingSteps(this.#services, requested) : [];
+    const end = first && (await claimSteps(this.#services, requested, first));
     const tier = isFound || end === 'found' ? store.below?.name : undefined;
     if (!exchange.closed && this.#request({ ...requested, tier }) === FETCH) exchange.forward();
-    if (!first || end === undefined || end === 'found') return;
+    if (!first || typeof end !== 'function') return;
     // The other replicas wait for the backend, never for this client.
-    const outcomes = await services.fetcher.flights.outcomesOf(identity, first);
+    const outcomes = await this.#services.fetcher.flights.outcomesOf(identity, first);
     end(outcomes.some(({ type }) => type === 'uncacheable' || type === 'failed'));
   }
 
@@ -285,6 +280,18 @@ function loadMissing(services: RangeServices, requested: RequestedRangeQuery): P
   return missing.length > 0
     ? services.stored.loadFromTier(identity, query, missing).catch(() => false)
     : undefined;
+}
+
+function claimSteps(
+  services: RangeServices,
+  requested: RequestedRangeQuery,
+  { from, to }: StepRange,
+): ReturnType<LowerTier['claim']> {
+  const { store, key, uri } = requested.identity;
+  return store.below?.claim({ key: `${key}:${String(from)}-${String(to)}`, uri }, async () => {
+    await loadMissing(services, requested);
+    return missingSteps(services, requested).length === 0;
+  });
 }
 
 /** The storable steps that are neither in memory nor being fetched by this thread. */

@@ -188,12 +188,16 @@ export class DiskStore {
       this.endMigration();
       return;
     }
-    this.#movedBytes += bytes?.length ?? 0;
-    if (this.#movedBytes >= this.files.segmentBytes / 4) {
-      this.#movedBytes = 0;
-      old.releaseFreePages();
-    }
-    if (bytes && uri !== undefined && !this.index.find(key)) this.write({ key, uri }, bytes);
+    if (!bytes) return;
+    this.#release(old, bytes.length);
+    if (uri !== undefined && !this.index.find(key)) this.write({ key, uri }, bytes);
+  }
+
+  #release(old: Format1File, movedBytes: number): void {
+    this.#movedBytes += movedBytes;
+    if (this.#movedBytes < this.files.segmentBytes / 4) return;
+    this.#movedBytes = 0;
+    old.releaseFreePages();
   }
 
   /** Deletes the file of format 1 with the records that it still has. */
