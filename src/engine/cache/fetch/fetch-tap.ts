@@ -281,7 +281,9 @@ export class FetchTap implements ResponseTap {
     const release = (): void => {
       if (bytes) store.release(stored, bytes);
     };
-    return bytes && { bytes, release };
+    if (bytes && stored.placement !== 'disk') return { bytes, release };
+    release();
+    return undefined;
   }
 
   #handOver(): void {

@@ -22,7 +22,7 @@ export interface StoredObject {
 
 /**
  * Where a body is served from. `memory`, the default: the second tier loads it into memory first. `either`: it is in memory
- * now, and may be served from disk later. `disk`: memory holds a `BodyReference`, which `lease` returns instead of the body.
+ * now, and can become `disk` whenever it is not leased. `disk`: memory holds a `BodyReference`, which `lease` returns instead of the body.
  * Such an object has the length -1 while it arrives without a known length.
  */
 export type Placement = 'memory' | 'either' | 'disk';

@@ -201,7 +201,7 @@ export class TierHost {
     if (!response) return;
     const usefulMs = usefulMsOf(address, response, this.#now());
     if (usefulMs > 0 && this.#files?.servesFromFile(object) === true) {
-      await this.#counted('set', this.#files.writeBody(address, { response, body }), body.length);
+      await this.#counted('set', this.#files.writeBody(address, object, { response, body }), body.length);
       return;
     }
     const bytes = encodeRecord(address.key, { response, body });

@@ -161,7 +161,8 @@ export class DescriptionReader {
     this.#numbersAt = (start + NODE_CELLS * (1 + tags)) / 2;
     this.#lengthAt = 2 * (this.#numbersAt + NUMBERS);
     this.#lengthsEnd = this.#lengthAt + strings;
-    this.#text = memory.viewOf(start * CELL_BYTES + textAt, memory.textLength.get(slot) - textAt).toString();
+    const at = start * CELL_BYTES;
+    this.#text = memory.slab.toString('utf8', at + textAt, at + memory.textLength.get(slot));
   }
 
   get placement(): Placement {

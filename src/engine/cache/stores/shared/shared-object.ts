@@ -11,7 +11,8 @@ export interface Description {
 export class SharedObject implements StoredObject {
   readonly key: CacheKey;
   readonly response: StoredResponse;
-  readonly placement: Placement;
+  /** Changes from `either` to `disk` when this thread finds that the body has moved. It cannot move under a lease. */
+  placement: Placement;
   readonly slot: number;
   /** The stamp of the slot when it was read. Any other stamp means that the object is gone. */
   readonly stamp: number;

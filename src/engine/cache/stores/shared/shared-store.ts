@@ -113,7 +113,7 @@ export class SharedStore implements CacheStore {
   /** A copy of the body, which does not count as a use. */
   copy(object: StoredObject): Buffer | undefined {
     if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
-    const body = Buffer.allocUnsafe(object.response.length);
+    const body = Buffer.allocUnsafe(bytesOf(object));
     copyBytes(this.#bodyOf(object), body, 0);
     this.release(object);
     return body;
@@ -134,7 +134,34 @@ export class SharedStore implements CacheStore {
     return (object.body ??= this.#memory.bodyOf(object.slot, bytesOf(object)));
   }
 
-  #hold({ slot, stamp }: SharedObject): boolean {
+  /** Frees the body of an object that is now on disk too, and keeps a reference to it. A body that is being read stays. */
+  moveToDisk(object: StoredObject, reference: Buffer): void {
+    if (!(object instanceof SharedObject)) return;
+    const text = new EncodedDescription(object.key, object.response, 'disk');
+    this.#index.change((index) => {
+      if (this.#isCurrent(object)) index.shrink(object.slot, reference, text);
+    });
+  }
+
+  #hold(object: SharedObject): boolean {
+    if (object.placement !== 'either') return this.#tryHold(object);
+    // The stamp differs while the body moves, which happens under the lock.
+    const isHeld = this.#tryHold(object) || this.#index.change(() => this.#tryHold(object));
+    if (isHeld) this.#followMove(object);
+    return isHeld;
+  }
+
+  /** The object must be current, and leased or under the lock. */
+  #followMove(object: SharedObject): SharedObject {
+    const { placement, slot, response } = object;
+    if (placement === 'either' && this.#memory.bodyUnits.get(slot) * UNIT < response.length) {
+      object.placement = 'disk';
+      object.body = undefined;
+    }
+    return object;
+  }
+
+  #tryHold({ slot, stamp }: SharedObject): boolean {
     const readers = this.#readers[slot] ?? 0;
     if (readers === 0) this.#index.leases.take(slot);
     // Checked after the lease is visible: freeing a slot changes its stamp first, and then checks for leases.
@@ -166,12 +193,17 @@ export class SharedStore implements CacheStore {
   }
 
   replace(old: StoredObject, next: StoredResponse, since: number): StoredObject | undefined {
-    if (!(old instanceof SharedObject)) return undefined;
-    return this.#publish(old.key, { response: next, placement: old.placement }, (index) => {
-      if (!this.#isCurrent(old) || this.#purges.hasPurged(next.uri, since)) return 0;
-      index.withdraw(old.slot);
-      return old.slot;
-    });
+    // The lease keeps the placement from changing.
+    if (!(old instanceof SharedObject) || !this.#hold(old)) return undefined;
+    try {
+      return this.#publish(old.key, { response: next, placement: old.placement }, (index) => {
+        if (!this.#isCurrent(old) || this.#purges.hasPurged(next.uri, since)) return 0;
+        index.withdraw(old.slot);
+        return old.slot;
+      });
+    } finally {
+      this.release(old);
+    }
   }
 
   remove(object: StoredObject): void {
@@ -282,9 +314,9 @@ export class SharedStore implements CacheStore {
   /** Returns undefined if the slot belongs to another key with the same hash. */
   #objectAt(slot: number, key: CacheKey, known: readonly SharedObject[]): SharedObject | undefined {
     const stamp = this.#memory.stamp.get(slot);
-    for (const object of known) if (object.slot === slot && object.stamp === stamp) return object;
+    for (const object of known) if (object.slot === slot && object.stamp === stamp) return this.#followMove(object);
     const last = this.#published;
-    if (last?.slot === slot && last.stamp === stamp && last.key.text === key.text) return last;
+    if (last?.slot === slot && last.stamp === stamp && last.key.text === key.text) return this.#followMove(last);
     const reader = new DescriptionReader(this.#memory, slot);
     const response = reader.response(key.text);
     return response && new SharedObject(key, { response, placement: reader.placement }, slot, stamp);

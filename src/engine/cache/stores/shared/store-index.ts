@@ -196,6 +196,37 @@ export class StoreIndex {
     this.#recordChange(slot);
   }
 
+  /**
+   * Replaces the body of a live object by a much shorter one, unless a thread reads it. The object keeps its stamp, so it stays
+   * the same object for all threads. The description moves too, or it would split the free space.
+   */
+  shrink(slot: number, body: Buffer, text: EncodedDescription): void {
+    const { stamp, bodyAt, bodyUnits, textAt, textUnits, textLength, slab } = this.#memory;
+    const [liveStamp, had] = [stamp.get(slot), { at: bodyAt.get(slot), units: bodyUnits.get(slot) }];
+    const [forBody, forText] = [unitsFor(body.length), unitsFor(text.bytes)];
+    const units = forBody + forText;
+    // With this margin, the allocator is sure to find the run that is freed below.
+    if (2 * units > had.units) return;
+    // A reader takes its lease and then checks the stamp, so one of the two sees the other.
+    this.setState(slot, GONE);
+    if (!this.#leases.isLeased(slot)) {
+      this.tags.remove(slot);
+      this.#forgetText(slot);
+      this.space.give(had.at, had.units);
+      const at = this.space.take(units, slot);
+      this.space.cut({ at, units, slot }, forBody, forText);
+      this.#setBody(slot, at, forBody);
+      textAt.set(slot, at + forBody);
+      textUnits.set(slot, forText);
+      textLength.set(slot, text.bytes);
+      copyBytes(body, slab, at * UNIT);
+      text.writeTo(this.#memory, slot);
+      this.tags.add(slot);
+      this.#recordChange(slot);
+    }
+    stamp.store(slot, liveStamp);
+  }
+
   /** Frees objects that still had readers when they were removed. Returns whether there were any. */
   reap(): boolean {
     let isAny = false;

@@ -1,3 +1,5 @@
+import { endianness } from 'node:os';
+
 /** Where a body lies on disk. */
 export interface BodyLocation {
   /** Identifies the file. No number is used twice, also across processes. */
@@ -17,7 +19,10 @@ export const HEARTBEAT_MS = 1_000;
 /** After this long without a heartbeat, the producer's thread is dead or its disk hangs. */
 const MAX_SILENCE_MS = 10_000;
 
+const IS_LITTLE_ENDIAN = endianness() === 'LE';
+
 export const REFERENCE_BYTES = 40;
+const FLOAT_BYTES = Float64Array.BYTES_PER_ELEMENT;
 /** Positions of 64-bit floats. */
 const FILE = 0;
 const OFFSET = 1;
@@ -33,13 +38,14 @@ const CHANGES = 9;
  */
 export class BodyReference implements BodyLocation {
   readonly bytes: Buffer;
-  readonly #floats: Float64Array;
+  /** Creating the views is slow. A complete body needs none, because its reference no longer changes. */
+  #doubles: Float64Array | undefined;
   #integers: Int32Array | undefined;
+  #wasComplete = false;
 
   /** `bytes` must be aligned to 8 bytes, as all bodies in shared memory are. */
   constructor(bytes: Buffer = Buffer.from(new SharedArrayBuffer(REFERENCE_BYTES))) {
     this.bytes = bytes;
-    this.#floats = new Float64Array(bytes.buffer, bytes.byteOffset, HEARTBEAT + 1);
   }
 
   static of(location: BodyLocation, available: number, state: BodyState): BodyReference {
@@ -50,19 +56,20 @@ export class BodyReference implements BodyLocation {
   }
 
   get file(): number {
-    return this.#floats[FILE] ?? 0;
+    return this.#read(FILE);
   }
 
   get offset(): number {
-    return this.#floats[OFFSET] ?? 0;
+    return this.#read(OFFSET);
   }
 
   /** The number of bytes that may be read. It is final if `state` was not `GROWING` before it is read. */
   get available(): number {
-    return this.#floats[AVAILABLE] ?? 0;
+    return this.#read(AVAILABLE);
   }
 
   get state(): BodyState {
+    if (this.#isComplete()) return COMPLETE;
     const state = Atomics.load(this.#cells, STATE);
     if (state === COMPLETE) return COMPLETE;
     const isAlive = Date.now() - (this.#floats[HEARTBEAT] ?? 0) < MAX_SILENCE_MS;
@@ -76,6 +83,7 @@ export class BodyReference implements BodyLocation {
 
   /** Also counts as a heartbeat. */
   update(available: number, state: BodyState): void {
+    this.#wasComplete = false;
     this.#floats[AVAILABLE] = available;
     this.#floats[HEARTBEAT] = Date.now();
     Atomics.store(this.#cells, STATE, state);
@@ -88,6 +96,18 @@ export class BodyReference implements BodyLocation {
     const changes = Atomics.load(this.#cells, CHANGES);
     if (this.state !== GROWING || this.available > offset) return;
     await Atomics.waitAsync(this.#cells, CHANGES, changes, HEARTBEAT_MS).value;
+  }
+
+  #isComplete(): boolean {
+    return (this.#wasComplete ||= IS_LITTLE_ENDIAN && Atomics.load(this.bytes, STATE * 4) === COMPLETE);
+  }
+
+  #read(position: number): number {
+    return this.#isComplete() ? this.bytes.readDoubleLE(position * FLOAT_BYTES) : (this.#floats[position] ?? 0);
+  }
+
+  get #floats(): Float64Array {
+    return (this.#doubles ??= new Float64Array(this.bytes.buffer, this.bytes.byteOffset, HEARTBEAT + 1));
   }
 
   get #cells(): Int32Array {

@@ -133,10 +133,12 @@ export class DiskStore {
   }
 
   /** Stores the body by itself, so that workers can send it from the file. */
-  writeBody(address: TierAddress, record: StoredRecord): void {
+  writeBody(address: TierAddress, record: StoredRecord): BodyLocation | undefined {
     const head = encodeHead(address.key, record.response, crc32(record.body));
     this.#append({ key: address.key, uriHash: fnv1a(address.uri) }, record.body, head);
     this.#changed(address);
+    // Making room may have evicted it again.
+    return this.index.find(address.key);
   }
 
   /** Stores a description for a body that is on disk. If that body is unfinished or gone, the key is removed instead. */

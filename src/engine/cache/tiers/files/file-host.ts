@@ -139,14 +139,16 @@ export class FileHost {
     return object !== undefined;
   }
 
-  /** Whether workers should send this object from its file once it has left memory. */
+  /** Whether workers should send this object from its file. */
   servesFromFile({ placement, response }: StoredObject): boolean {
     return placement === 'either' && response.length >= MIN_FILE_BODY_BYTES;
   }
 
-  writeBody(address: TierAddress, record: StoredRecord): Promise<void> {
+  /** The page cache has the body afterwards, so memory keeps only a reference to it. */
+  writeBody(address: TierAddress, object: StoredObject, record: StoredRecord): Promise<void> {
     return this.#tier.change(address, (store) => {
-      store.writeBody(address, record);
+      const location = store.writeBody(address, record);
+      if (location) this.#memory.moveToDisk(object, BodyReference.of(location, record.body.length, COMPLETE).bytes);
     });
   }
 
