@@ -199,8 +199,8 @@ export interface Connection {
    */
   writeCopy?(buffer: Buffer, start: number, end: number): boolean;
   /**
-   * Sends as much of the span as the kernel accepts now, with `sendfile`. After `PENDING`, offer the rest again on `onDrain`.
-   * The descriptor is not kept, but the kernel may read the sent pages later, so they must never be overwritten. Returns
+   * Sends as much of the span as the kernel accepts now, with `sendfile`. After `PENDING`, offer any rest again on `onDrain`.
+   * The file must stay open until the current task ends, and the kernel may read the sent pages later, so they must never be overwritten. Returns
    * undefined, and does nothing, on a connection with TLS. A file that ends early fails the connection.
    */
   sendFile?(span: FileSpan): WriteOutcome | undefined;

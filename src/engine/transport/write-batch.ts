@@ -1,9 +1,12 @@
 import { atTurnEnd, isTurnEnding, type TurnEndTask } from './turn-end.js';
 import { copyBytes } from './copy-bytes.js';
 import { expireBytes } from './pool.js';
+import type { FileSpan } from './transport.js';
 
 /** Longer writes are not worth a copy. */
 const MAX_BYTES = 4096;
+/** What the kernel does not accept of a batched file is copied. */
+const MAX_FILE_BYTES = 128 * 1024;
 /** The number of bytes that are copied before the batch is flushed. */
 const ARENA_BYTES = 64 * 1024;
 /** With fewer writes in an iteration, batching costs more than it saves. */
@@ -18,6 +21,8 @@ export interface BatchedWriter {
    * afterwards.
    */
   writeBatched(buffer: Buffer, start: number, end: number): boolean;
+  /** Called in the same order for the bytes `[start, end)` of a file. */
+  writeBatchedFile?(fd: number, start: number, end: number): void;
 }
 
 /**
@@ -43,8 +48,8 @@ export class WriteBatch implements TurnEndTask {
   #singles = 0;
   /** Only the first `#waiting` entries are valid. The array is not emptied, because that would free its memory. */
   readonly #writers: (BatchedWriter | undefined)[] = [];
-  /** Undefined stands for the arena. */
-  readonly #buffers: (Buffer | undefined)[] = [];
+  /** Undefined stands for the arena, and a number for a file. */
+  readonly #buffers: (Buffer | number | undefined)[] = [];
   /** The start and end offset of each write. */
   readonly #ranges: number[] = [];
   #waiting = 0;
@@ -71,6 +76,13 @@ export class WriteBatch implements TurnEndTask {
     return true;
   }
 
+  /** Like `add`, for bytes of a file. Only a corked batch takes them, because it is flushed before the file can be closed. */
+  addFile(writer: BatchedWriter, { fd, offset, length }: FileSpan): boolean {
+    if (!this.#isCorked || length === 0 || length > MAX_FILE_BYTES) return false;
+    this.#push(writer, fd, offset, offset + length);
+    return true;
+  }
+
   /**
    * For callers that know when their work ends. Writes wait for `uncork`, which needs no callback and so is
    * always worthwhile.
@@ -93,7 +105,7 @@ export class WriteBatch implements TurnEndTask {
     return length > 0 && !isTurnEnding();
   }
 
-  #push(writer: BatchedWriter, buffer: Buffer | undefined, start: number, end: number): void {
+  #push(writer: BatchedWriter, buffer: Buffer | number | undefined, start: number, end: number): void {
     const position = this.#waiting++;
     this.#writers[position] = writer;
     this.#buffers[position] = buffer;
@@ -120,12 +132,10 @@ export class WriteBatch implements TurnEndTask {
       const writer = this.#writers[i];
       const buffer = this.#buffers[i];
       this.#writers[i] = this.#buffers[i] = undefined;
-      const isTaken = writer?.writeBatched(
-        buffer ?? this.#arena,
-        this.#ranges[2 * i] ?? 0,
-        this.#ranges[2 * i + 1] ?? 0,
-      );
-      if (isTaken === false && buffer === undefined) isFree = false;
+      const start = this.#ranges[2 * i] ?? 0;
+      const end = this.#ranges[2 * i + 1] ?? 0;
+      if (typeof buffer === 'number') writer?.writeBatchedFile?.(buffer, start, end);
+      else if (writer?.writeBatched(buffer ?? this.#arena, start, end) === false && !buffer) isFree = false;
     }
     this.#waiting = 0;
     this.joint?.flush();

@@ -18,6 +18,7 @@ export const MEMORY_USES = [
   'request-body',
   'subrequest',
   'http3',
+  'sendfile',
 ] as const;
 export type MemoryUse = (typeof MEMORY_USES)[number];
 

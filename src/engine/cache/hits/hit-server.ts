@@ -6,6 +6,7 @@ import { takeConditions } from '../cache-request.js';
 import { type BodyPart, conditionalResponse } from './conditional-response.js';
 import type { Hit } from './hit.js';
 import { HitHeads } from './hit-heads.js';
+import { SendableCopies } from './sendable-copies.js';
 import { type Lease, StoredBodySource } from './stored-body-source.js';
 
 export type PlainHit = Pick<Hit, 'store' | 'stored' | 'policy' | 'nowMs'>;
@@ -18,6 +19,7 @@ interface HitServices extends FileHitServices {
 /** Responds from the store: 200 and similar, 304, 206 and 416. */
 export class HitServer {
   readonly #heads = new HitHeads();
+  readonly #copies = new SendableCopies();
   readonly #services: HitServices;
 
   constructor(services: HitServices) {
@@ -32,6 +34,7 @@ export class HitServer {
     exchange.cacheResult = 'hit';
     if (lease.object.placement === 'disk') return this.#serveFile(exchange, hit, lease, { head });
     const source = new StoredBodySource(exchange, hit, lease, this.#services.encoded);
+    if (this.#copies.admits(lease.object, lease.body.length) && isPlainHttp1(exchange)) source.prefer(this.#copies);
     source.proceed(exchange.respondShared(head, source.firstChunk(), source));
     return true;
   }
@@ -104,6 +107,11 @@ function restoreConditions(request: Fields, conditions: Fields): void {
   takeConditions(request);
   const flat = conditions.toList().toFlat();
   for (let i = 0; i + 1 < flat.length; i += 2) request.add(flat[i] ?? '', flat[i + 1] ?? '');
+}
+
+/** Other connections have to encrypt or frame the bytes. */
+function isPlainHttp1({ request, context }: Exchange): boolean {
+  return request.protocol === '1.1' && !context.secure;
 }
 
 function leaseOf({ store, stored }: PlainHit): Lease | undefined {

@@ -1,11 +1,12 @@
 import type { ContentCoding } from '../../../shared/ir/http.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { Exchange, ResponseSource, StoredBody } from '../../exchange/exchange.js';
-import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
+import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { EncodedVariants } from '../encodings/encoded-variants.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { MAX_VIEW_BYTES } from '../stores/limits.js';
 import type { BodyPart } from './conditional-response.js';
+import type { SendableCopies } from './sendable-copies.js';
 
 /** A body that is leased from its store. */
 export interface Lease {
@@ -21,6 +22,7 @@ interface HitOrigin {
 
 /** Passed down within one call, never kept. */
 const chunk = new BodyChunk();
+const span: FileSpan = { fd: -1, offset: 0, length: 0 };
 const EMPTY = Buffer.alloc(0);
 const NO_PARTS: readonly BodyPart[] = [];
 
@@ -39,6 +41,9 @@ export class StoredBodySource implements ResponseSource, StoredBody {
   #end: number;
   /** The parts after the current one. */
   #parts = NO_PARTS;
+  /** Set while the body is sent with `sendfile`. */
+  #copies: SendableCopies | undefined;
+  #hasEnded = false;
 
   constructor(exchange: Exchange, origin: HitOrigin, lease: Lease, variants: EncodedVariants) {
     this.#exchange = exchange;
@@ -60,9 +65,14 @@ export class StoredBodySource implements ResponseSource, StoredBody {
     this.#parts = parts;
   }
 
+  /** Sends the whole body from its copy, if the connection turns out to support that. */
+  prefer(copies: SendableCopies): void {
+    this.#copies = copies;
+  }
+
   firstChunk(): BodyChunk {
     this.#at = 0;
-    return this.#nextChunk();
+    return this.#copies ? chunk.clear(false) : this.#nextChunk();
   }
 
   useEncoded(coding: ContentCoding): number | undefined {
@@ -72,6 +82,7 @@ export class StoredBodySource implements ResponseSource, StoredBody {
     if (!body) return undefined;
     this.cancel();
     this.#lease = { object, body };
+    this.#copies = undefined;
     this.#buffer = body;
     this.#end = body.length;
     return body.length;
@@ -85,17 +96,17 @@ export class StoredBodySource implements ResponseSource, StoredBody {
   proceed(first: WriteOutcome): void {
     let outcome = first;
     while (outcome !== PENDING) {
-      if (outcome === FAILED || this.#isComplete()) {
+      if (outcome === FAILED || this.#hasEnded) {
         this.cancel();
         return;
       }
-      outcome = this.#exchange.respondData(this.#nextChunk());
+      outcome = this.#sendNext();
     }
   }
 
   resume(): void {
-    if (!this.#lease || this.#isComplete()) this.cancel();
-    else this.proceed(this.#exchange.respondData(this.#nextChunk()));
+    if (!this.#lease || this.#hasEnded) this.cancel();
+    else this.proceed(this.#sendNext());
   }
 
   cancel(): void {
@@ -104,15 +115,39 @@ export class StoredBodySource implements ResponseSource, StoredBody {
     if (lease) this.#origin.store.release(lease.object, lease.body);
   }
 
-  #isComplete(): boolean {
-    return this.#at === this.#end && this.#parts.length === 0;
+  #sendNext(): WriteOutcome {
+    const outcome = this.#copies && this.#at < this.#end ? this.#sendCopy(this.#copies) : undefined;
+    if (outcome !== undefined) return outcome;
+    this.#copies = undefined;
+    return this.#exchange.respondData(this.#nextChunk());
+  }
+
+  #sendCopy(copies: SendableCopies): WriteOutcome | undefined {
+    if (!this.#lease) return undefined;
+    const { object, body } = this.#lease;
+    let fd = copies.find(object);
+    if (fd === undefined) {
+      // An empty span shows whether a copy would be of any use.
+      span.length = 0;
+      const outcome = this.#exchange.respondFile(span);
+      if (outcome !== WRITTEN) return outcome;
+      fd = copies.create(object, body);
+      if (fd === undefined) return undefined;
+    }
+    span.fd = fd;
+    span.offset = this.#at;
+    span.length = this.#end - this.#at;
+    const outcome = this.#exchange.respondFile(span);
+    this.#at = span.offset;
+    return outcome;
   }
 
   #nextChunk(): BodyChunk {
     if (this.#at === this.#end && this.#parts.length > 0) this.#takePart();
     const start = this.#at;
     this.#at = Math.min(this.#end, start + MAX_VIEW_BYTES);
-    return chunk.set(this.#buffer, start, this.#at, this.#isComplete());
+    this.#hasEnded = this.#at === this.#end && this.#parts.length === 0;
+    return chunk.set(this.#buffer, start, this.#at, this.#hasEnded);
   }
 
   #takePart(): void {

@@ -12,7 +12,7 @@ import {
 import type { BatchedWriter } from '../write-batch.js';
 import { EPOLLERR, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLPRI, EPOLLRDHUP, STREAM_EVENTS } from './reactor.js';
 import type { Reactor, Watcher } from './reactor.js';
-import { sendQueue, sendSpan } from './send-queue.js';
+import { readSpan, sendQueue, sendSpan } from './send-queue.js';
 import { WOULD_BLOCK } from './system-calls.js';
 import { JOINT_BYTES, type JointSender } from './joint-sends.js';
 import { AHEAD_BYTES, type PreliminaryReader, type ReadAhead } from './read-ahead.js';
@@ -122,8 +122,13 @@ export abstract class EpollStream
     if (events === 0) this.#isDeferred = false;
     this.#readable |= events & (EPOLLIN | INTERRUPTED);
     if (this.#state !== OPEN) this.#changeState(events);
-    else if (this.#queue !== undefined && (events & (EPOLLOUT | BROKEN)) !== 0) this.#drain();
+    else if (this.#queue === undefined ? this.#isFileSent() : (events & (EPOLLOUT | BROKEN)) !== 0) this.#drain();
     if (!this.#isDeferred) this.#read();
+  }
+
+  /** Only a batched file leaves a drain to be reported without a queue. */
+  #isFileSent(): boolean {
+    return this.#owesDrain && this.#batched === 0;
   }
 
   onUnwatchable(status: number): void {
@@ -270,6 +275,26 @@ export abstract class EpollStream
   }
 
   sendFile(span: FileSpan): WriteOutcome | undefined {
+    if (!this.#isFree() || !this.reactor.batch.addFile(this, span)) return this.#sendFileNow(span);
+    this.#batched += span.length;
+    span.offset += span.length;
+    span.length = 0;
+    this.#owesDrain = true;
+    return PENDING;
+  }
+
+  writeBatchedFile(fd: number, start: number, end: number): void {
+    this.#batched -= end - start;
+    if (this.isClosed) return;
+    const span = { fd, offset: start, length: end - start };
+    const status = this.#queue ? 0 : sendSpan(this.reactor.system, this.fd, span);
+    const rest = status === 0 && span.length > 0 ? readSpan(span) : status;
+    if (typeof rest !== 'number') this.#awaitRoom(this.#queue ?? []).push(rest);
+    else if (rest === 0) this.#defer();
+    else this.fail(rest);
+  }
+
+  #sendFileNow(span: FileSpan): WriteOutcome {
     this.#isFileNext = true;
     if (this.#batched > 0) this.reactor.batch.flush();
     this.#isFileNext = false;

@@ -1,3 +1,4 @@
+import { readSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { FileSpan } from '../transport.js';
 import { MAX_VECTORS, WOULD_BLOCK, type SystemCalls } from './system-calls.js';
@@ -37,4 +38,14 @@ export function sendSpan(system: SystemCalls, fd: number, span: FileSpan): numbe
     span.length -= sent;
   }
   return 0;
+}
+
+/** Copies a span whose pages are cached. Returns a negative errno if the file ends early or cannot be read. */
+export function readSpan({ fd, offset, length }: FileSpan): Buffer | number {
+  const bytes = Buffer.allocUnsafeSlow(length);
+  try {
+    return readSync(fd, bytes, 0, length, offset) === length ? bytes : -constants.errno.EIO;
+  } catch {
+    return -constants.errno.EIO;
+  }
 }

@@ -39,6 +39,10 @@ export interface SharedStoreOptions {
 const FIRST_BYTES = 16 * 1024;
 /** If more objects than this have a tag, scanning all objects is as fast as using the tag index. */
 const MAX_BY_TAG = 16_384;
+/** The number of keys in each generation of recent lookups. */
+const MEMORY_VIEWS = 8192;
+/** Objects on disk are many and rarely hot. Decoding one again is cheaper than keeping it until it reaches the old generation. */
+const DISK_VIEWS = 64;
 const NOTHING: readonly SharedObject[] = [];
 
 /** Stores responses in memory that all threads of the process share. Each thread has its own instance. */
@@ -48,7 +52,8 @@ export class SharedStore implements CacheStore {
   readonly #memory: StoreMemory;
   readonly #index: GuardedIndex;
   readonly #purges: PurgeLog;
-  readonly #views = new RecentViews();
+  readonly #views = new RecentViews(MEMORY_VIEWS);
+  readonly #diskViews = new RecentViews(DISK_VIEWS);
   /** The number of leases that this thread currently holds on each slot. */
   readonly #readers: Uint32Array;
   /**
@@ -97,7 +102,7 @@ export class SharedStore implements CacheStore {
     const { keyHeads, buckets, versions } = this.#memory;
     const bucket = key.hash & (buckets - 1);
     if (keyHeads.get(bucket) === 0) return NOTHING;
-    const view = this.#views.get(key.text);
+    const view = this.#views.get(key.text) ?? this.#diskViews.get(key.text);
     if (view && versions.load(bucket) === view.version) return view.objects;
     return this.#look(key, bucket, view?.objects ?? NOTHING);
   }
@@ -306,8 +311,9 @@ export class SharedStore implements CacheStore {
       }
       return versions.get(bucket);
     });
-    if (objects.length > 0) this.#views.set(key.text, { version, objects });
-    else if (known.length > 0) this.#views.delete(key.text);
+    if (known.length > 0) for (const views of [this.#views, this.#diskViews]) views.delete(key.text);
+    const [first] = objects;
+    if (first) (first.placement === 'disk' ? this.#diskViews : this.#views).set(key.text, { version, objects });
     return objects;
   }
 
@@ -367,13 +373,15 @@ interface KeyView {
   readonly objects: readonly SharedObject[];
 }
 
-/** The number of keys in each of the cache's two generations. */
-const HALF = 8192;
-
 /** Caches a thread's recent lookups in a shared store, so that they need not be decoded again. */
 class RecentViews {
+  readonly #generationSize: number;
   #recent = new Map<string, KeyView>();
   #before = new Map<string, KeyView>();
+
+  constructor(generationSize: number) {
+    this.#generationSize = generationSize;
+  }
 
   get(key: string): KeyView | undefined {
     const view = this.#recent.get(key);
@@ -384,7 +392,7 @@ class RecentViews {
   }
 
   set(key: string, view: KeyView): void {
-    if (this.#recent.size >= HALF) {
+    if (this.#recent.size >= this.#generationSize) {
       this.#before = this.#recent;
       this.#recent = new Map();
     }
