@@ -14,6 +14,7 @@ import {
   StoreMemory,
   USED_UNITS,
 } from '../../../../src/engine/cache/stores/shared/store-memory.js';
+import { REFERENCE_BYTES } from '../../../../src/engine/cache/tiers/files/body-reference.js';
 import {
   bodyOf,
   describeCacheStore,
@@ -65,7 +66,7 @@ class Threads {
   }
 
   begin(thread: number, key: string, length: number | undefined): void {
-    const writer = this.stores[thread]!.begin(cacheKeyOf(key), expected(length));
+    const writer = this.stores[thread]!.begin(cacheKeyOf(key), { ...expected(length), placement: 'either' });
     this.#fill = (this.#fill + 1) % 256;
     if (writer) this.writing.push({ thread, key, writer, fill: this.#fill, length: 0 });
   }
@@ -105,6 +106,13 @@ class Threads {
         { ...object.response, arrivedAtMs: 1, fields: ['x', 'y'.repeat(this.#fill)] },
         target.moment,
       );
+  }
+
+  /** The reference consists of the same byte as the body. */
+  move(thread: number, key: string): void {
+    const target = this.stores[thread]!;
+    for (const object of target.lookup(cacheKeyOf(key)))
+      target.moveToDisk(object, Buffer.alloc(REFERENCE_BYTES, object.response.status));
   }
 
   purge(thread: number, key: string, isSoft: boolean): void {
@@ -164,7 +172,8 @@ class Threads {
   }
 }
 
-function expectBody({ response }: StoredObject, body: Buffer): void {
+function expectBody({ response, placement }: StoredObject, body: Buffer): void {
+  expect(body.length).to.equal(placement === 'disk' ? REFERENCE_BYTES : response.length);
   const wrong = body.subarray(0, response.length).findIndex((byte) => byte !== response.status);
   expect(wrong, 'first wrong byte').to.equal(-1);
 }
@@ -211,6 +220,12 @@ describe('SharedStore', () => {
       weight: 6,
       arbitrary: at.map((i) => (all: Threads) => {
         all.release(i);
+      }),
+    },
+    {
+      weight: 3,
+      arbitrary: fc.tuple(thread, key).map(([t, k]) => (all: Threads) => {
+        all.move(t, k);
       }),
     },
     {
@@ -278,5 +293,52 @@ describe('SharedStore', () => {
     for (let i = 0; i < 100; i++) writer?.write(Buffer.alloc(LARGE / 100, 'x'));
     expect(writer?.commit(storedOf('large', LARGE))?.response.length).to.equal(LARGE);
     expect((target.statistics.evictions - before) * 8_000).to.be.lessThan(1.5 * LARGE);
+  });
+});
+
+describe('a body that moves to disk', () => {
+  const KEY = cacheKeyOf('k');
+  const REFERENCE = Buffer.alloc(REFERENCE_BYTES, 'r');
+  let worker: SharedStore;
+  let tier: SharedStore;
+  let object: StoredObject;
+
+  const move = (): void => {
+    tier.moveToDisk(tier.lookup(KEY)[0]!, REFERENCE);
+  };
+
+  beforeEach(() => {
+    const memory = memoryOf(300_000, 2);
+    worker = new SharedStore({ memory, thread: 0, maxObjectBytes: MAX_OBJECT });
+    tier = new SharedStore({ memory, thread: 1, maxObjectBytes: MAX_OBJECT });
+    const writer = worker.begin(KEY, { ...expected(MAX_OBJECT), placement: 'either' })!;
+    writer.write(Buffer.alloc(MAX_OBJECT, 'b'));
+    object = writer.commit(storedOf('k', MAX_OBJECT, { tags: ['t'] }))!;
+  });
+
+  it('frees its memory, and stays the same object for a thread that found it before', () => {
+    expect(bodyOf(worker, object)).to.have.length(MAX_OBJECT);
+    move();
+    expect(worker.statistics.bytes).to.be.below(1_000);
+    expect([bodyOf(worker, object), object.placement]).to.deep.equal([REFERENCE.toString(), 'disk']);
+    expect(worker.lookup(KEY)[0]).to.equal(object);
+  });
+
+  it('can be revalidated by a thread that has not seen the move', () => {
+    move();
+    const renewed = worker.replace(object, { ...object.response, arrivedAtMs: 1 }, 0);
+    expect([renewed?.placement, bodyOf(tier, tier.lookup(KEY)[0])]).to.deep.equal(['disk', REFERENCE.toString()]);
+  });
+
+  it('is still found by a purge of its tag', async () => {
+    move();
+    expect(await worker.purge({ by: 'tag', value: 't', isSoft: false, atMs: 1 })).to.equal(1);
+  });
+
+  it('stays in memory while a thread reads it', () => {
+    const body = worker.lease(object)!;
+    move();
+    expect([body.length, worker.lookup(KEY)[0]?.placement]).to.deep.equal([MAX_OBJECT, 'either']);
+    expect(bodyOf(tier, tier.lookup(KEY)[0])).to.equal('b'.repeat(MAX_OBJECT));
   });
 });
