@@ -32,10 +32,19 @@ function copies(): number {
 
   /** `/SIZE/NAME` has SIZE bytes that differ by name and version. */
   const bodyOf = (path: string): Buffer =>
-    Buffer.alloc(Number(path.split('/')[1]), createHash('sha256').update(`${path} ${version}`).digest('base64'));
+    Buffer.alloc(
+      Number(path.split('/')[1]),
+      createHash('sha256').update(`${path} ${version}`).digest('base64'),
+    );
 
   async function open(path: string, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
-    const request = get({ host: '127.0.0.1', port: pool.port, path, headers: { host: 'a.test', ...headers }, agent: false });
+    const request = get({
+      host: '127.0.0.1',
+      port: pool.port,
+      path,
+      headers: { host: 'a.test', ...headers },
+      agent: false,
+    });
     const [response] = (await once(request, 'response')) as [IncomingMessage];
     return response;
   }
@@ -55,7 +64,10 @@ function copies(): number {
       maxSizeBytes: 4 * 1024 * 1024,
       compression: { codings: ['gzip'], contentTypes: ['text/plain'], minBytes: 100 },
       origin: ({ url = '' }, response) => {
-        response.setHeader('cache-control', 'max-age=600').setHeader('content-type', 'text/plain').end(bodyOf(url));
+        response
+          .setHeader('cache-control', 'max-age=600')
+          .setHeader('content-type', 'text/plain')
+          .end(bodyOf(url));
       },
     });
     await pool.start();
@@ -78,8 +90,12 @@ function copies(): number {
   it('still compresses, and serves ranges', async () => {
     const path = '/100000/a';
     await makePopular(path);
-    expect(gunzipSync(await buffer(await open(path, { 'accept-encoding': 'gzip' }))).equals(bodyOf(path))).to.equal(true);
-    expect(await buffer(await open(path, { range: 'bytes=5-9' }))).to.deep.equal(bodyOf(path).subarray(5, 10));
+    expect(
+      gunzipSync(await buffer(await open(path, { 'accept-encoding': 'gzip' }))).equals(bodyOf(path)),
+    ).to.equal(true);
+    expect(await buffer(await open(path, { range: 'bytes=5-9' }))).to.deep.equal(
+      bodyOf(path).subarray(5, 10),
+    );
   });
 
   it('keeps pipelined responses whole and in order when the socket fills up', async () => {
@@ -87,7 +103,9 @@ function copies(): number {
     await makePopular('/100000/a');
     const socket = connect(pool.port, '127.0.0.1');
     const close = (index: number): string => (index === paths.length - 1 ? 'connection: close\r\n' : '');
-    socket.write(paths.map((path, index) => `GET ${path} HTTP/1.1\r\nhost: a.test\r\n${close(index)}\r\n`).join(''));
+    socket.write(
+      paths.map((path, index) => `GET ${path} HTTP/1.1\r\nhost: a.test\r\n${close(index)}\r\n`).join(''),
+    );
     await Promise.all(Array.from({ length: 50 }, () => download('/100000/a')));
     let rest = await buffer(socket);
     for (const path of paths) {

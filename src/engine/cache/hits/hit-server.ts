@@ -34,7 +34,8 @@ export class HitServer {
     exchange.cacheResult = 'hit';
     if (lease.object.placement === 'disk') return this.#serveFile(exchange, hit, lease, { head });
     const source = new StoredBodySource(exchange, hit, lease, this.#services.encoded);
-    if (this.#copies.admits(lease.object, lease.body.length) && isPlainHttp1(exchange)) source.prefer(this.#copies);
+    if (this.#copies.admits(lease.object, lease.body.length) && isPlainHttp1(exchange))
+      source.prefer(this.#copies);
     source.proceed(exchange.respondShared(head, source.firstChunk(), source));
     return true;
   }

@@ -122,7 +122,8 @@ export abstract class EpollStream
     if (events === 0) this.#isDeferred = false;
     this.#readable |= events & (EPOLLIN | INTERRUPTED);
     if (this.#state !== OPEN) this.#changeState(events);
-    else if (this.#queue === undefined ? this.#isFileSent() : (events & (EPOLLOUT | BROKEN)) !== 0) this.#drain();
+    else if (this.#queue === undefined ? this.#isFileSent() : (events & (EPOLLOUT | BROKEN)) !== 0)
+      this.#drain();
     if (!this.#isDeferred) this.#read();
   }
 

@@ -327,7 +327,10 @@ describe('a body that moves to disk', () => {
   it('can be revalidated by a thread that has not seen the move', () => {
     move();
     const renewed = worker.replace(object, { ...object.response, arrivedAtMs: 1 }, 0);
-    expect([renewed?.placement, bodyOf(tier, tier.lookup(KEY)[0])]).to.deep.equal(['disk', REFERENCE.toString()]);
+    expect([renewed?.placement, bodyOf(tier, tier.lookup(KEY)[0])]).to.deep.equal([
+      'disk',
+      REFERENCE.toString(),
+    ]);
   });
 
   it('is still found by a purge of its tag', async () => {

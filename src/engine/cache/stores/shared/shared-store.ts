@@ -313,16 +313,19 @@ export class SharedStore implements CacheStore {
     });
     if (known.length > 0) for (const views of [this.#views, this.#diskViews]) views.delete(key.text);
     const [first] = objects;
-    if (first) (first.placement === 'disk' ? this.#diskViews : this.#views).set(key.text, { version, objects });
+    if (first)
+      (first.placement === 'disk' ? this.#diskViews : this.#views).set(key.text, { version, objects });
     return objects;
   }
 
   /** Returns undefined if the slot belongs to another key with the same hash. */
   #objectAt(slot: number, key: CacheKey, known: readonly SharedObject[]): SharedObject | undefined {
     const stamp = this.#memory.stamp.get(slot);
-    for (const object of known) if (object.slot === slot && object.stamp === stamp) return this.#followMove(object);
+    for (const object of known)
+      if (object.slot === slot && object.stamp === stamp) return this.#followMove(object);
     const last = this.#published;
-    if (last?.slot === slot && last.stamp === stamp && last.key.text === key.text) return this.#followMove(last);
+    if (last?.slot === slot && last.stamp === stamp && last.key.text === key.text)
+      return this.#followMove(last);
     const reader = new DescriptionReader(this.#memory, slot);
     const response = reader.response(key.text);
     return response && new SharedObject(key, { response, placement: reader.placement }, slot, stamp);

@@ -103,7 +103,9 @@ export class BodyReference implements BodyLocation {
   }
 
   #read(position: number): number {
-    return this.#isComplete() ? this.bytes.readDoubleLE(position * FLOAT_BYTES) : (this.#floats[position] ?? 0);
+    return this.#isComplete()
+      ? this.bytes.readDoubleLE(position * FLOAT_BYTES)
+      : (this.#floats[position] ?? 0);
   }
 
   get #floats(): Float64Array {

@@ -148,7 +148,8 @@ export class FileHost {
   writeBody(address: TierAddress, object: StoredObject, record: StoredRecord): Promise<void> {
     return this.#tier.change(address, (store) => {
       const location = store.writeBody(address, record);
-      if (location) this.#memory.moveToDisk(object, BodyReference.of(location, record.body.length, COMPLETE).bytes);
+      if (location)
+        this.#memory.moveToDisk(object, BodyReference.of(location, record.body.length, COMPLETE).bytes);
     });
   }
 
