@@ -29,6 +29,8 @@ export interface ControlDescription<C = AccessControl> {
   readonly title: string;
   /** Whether removing it lets requests through that it denies now. */
   protects(control: C): boolean;
+  /** It is no step of a rule, but holds what several other controls refer to by its key. */
+  readonly isData?: boolean;
   /** Whether `after` allows a request that `before` denies. Undefined or absent if that cannot be decided. */
   weakens?(before: C, after: C): boolean | undefined;
   /** The services that it calls. Those outside the cluster get their upstreams from this list. */
@@ -101,7 +103,11 @@ export interface References {
   /** `field` is the path of the object that has the `backendRef`. */
   backend(ref: BackendObjectReference, field: string): ServiceTarget;
   service(spec: ServiceSpec, field: string): ServiceSettings;
+  /** A backend for client requests, given as `scheme://host[:port]`. The rules are those of a `backendRef`. */
+  origin(url: string): ServiceSettings;
   regexProblem(pattern: string): string | undefined;
+  /** Sets `ResolvedRefs` to false for a reference without which the rest of the policy still applies. */
+  reportUnresolved(message: string): void;
   /** Reports a problem that does not stop the policy, in its `ResolvedRefs` condition. */
   warn(message: string): void;
 }

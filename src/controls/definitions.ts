@@ -9,7 +9,7 @@ import { errorPages } from './error-pages/definition.js';
 import { headerAcl } from './header-acl/definition.js';
 import { ipAcl } from './ip-acl/definition.js';
 import { mirror } from './mirror/definition.js';
-import { nginxSnippets, snippetProxyHeaders, underscoreHeaders } from './nginx/definition.js';
+import { nginxSnippets, snippetAuth, snippetBackend, snippetProxyHeaders, underscoreHeaders } from './nginx/definition.js';
 import { rateLimit } from './rate-limit/definition.js';
 import { requestRewriter } from './request-rewriter/definition.js';
 import { requestRule } from './request-rule/definition.js';
@@ -28,12 +28,14 @@ export const CONTROLS = [
   bodyLimit,
   responseRate,
   authentication,
+  snippetAuth,
   mirror,
   directResponse,
   requestRewriter,
   requestRule,
   responseRewriter,
   snippetProxyHeaders,
+  snippetBackend,
 ] as const;
 
 export type KnownControl = (typeof CONTROLS)[number];

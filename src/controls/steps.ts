@@ -9,7 +9,7 @@ import { errorPagesStep } from './error-pages/step.js';
 import { headerAclStep } from './header-acl/step.js';
 import { ipAclStep } from './ip-acl/step.js';
 import { mirrorStep } from './mirror/step.js';
-import { snippetProxyHeadersStep, snippetsStep, underscoreHeadersStep } from './nginx/step.js';
+import { serverSnippetStep, snippetAuthStep, snippetBackendStep, snippetProxyHeadersStep, snippetsStep, underscoreHeadersStep } from './nginx/step.js';
 import { rateLimitStep } from './rate-limit/step.js';
 import { requestRewriterStep } from './request-rewriter/step.js';
 import { requestRuleStep } from './request-rule/step.js';
@@ -31,6 +31,9 @@ export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessC
   'response-rate': responseRateStep,
   'response-rewriter': responseRewriterStep,
   rewriter: requestRewriterStep,
+  'server-snippet': serverSnippetStep,
+  'snippet-auth': snippetAuthStep,
+  'snippet-backend': snippetBackendStep,
   'snippet-proxy-headers': snippetProxyHeadersStep,
   snippets: snippetsStep,
   'underscore-headers': underscoreHeadersStep,

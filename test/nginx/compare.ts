@@ -13,6 +13,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { freePorts } from '../support/free-ports.js';
 import {
   observeSnippets,
+  otherBackend,
   snippetBackend,
   startSnippetFixture,
   type Observations,
@@ -42,7 +43,7 @@ function withOwnZone(name: string, server: string): string {
   return `proxy_cache_path ${name} keys_zone=${name}:1m; ${server.replaceAll('proxy_cache pages', `proxy_cache ${name}`)}`;
 }
 
-function configurationOf(directory: string, port: number, backendPort: number): string {
+function configurationOf(directory: string, port: number, backendPort: number, otherPort: number): string {
   const cases = Object.entries(SNIPPET_CASES);
   const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (kind) => `${kind}_temp_path ${directory};`,
@@ -53,16 +54,18 @@ function configurationOf(directory: string, port: number, backendPort: number): 
       include /etc/nginx/mime.types; default_type text/html; root ${directory}; access_log off; port_in_redirect off;
       server_names_hash_bucket_size 128; proxy_http_version 1.1; ${temporary.join(' ')}
       upstream upstream_balancer { server 127.0.0.1:${backendPort}; }
+      upstream other.shop.svc.cluster.local { server 127.0.0.1:${otherPort}; }
       ${cases.map(([name, one]) => `${one.http ?? ''}\n${withOwnZone(name, serverOf(name, one, port))}`).join('\n')}
     }`;
 }
 
 async function observeNginx(): Promise<Observations> {
-  const [port = 0, backendPort = 0] = await freePorts(2);
+  const [port = 0, backendPort = 0, otherPort = 0] = await freePorts(3);
+  const other = createServer(otherBackend).listen(otherPort, '127.0.0.1');
   const backend = createServer(snippetBackend).listen(backendPort, '127.0.0.1');
   const directory = mkdtempSync(join(tmpdir(), 'nginx-snippets-'));
   const file = join(directory, 'nginx.conf');
-  writeFileSync(file, configurationOf(directory, port, backendPort));
+  writeFileSync(file, configurationOf(directory, port, backendPort, otherPort));
   const nginx = spawn('nginx', ['-p', directory, '-c', file], { stdio: 'inherit' });
   try {
     await once(nginx, 'spawn');
@@ -79,6 +82,7 @@ async function observeNginx(): Promise<Observations> {
   } finally {
     nginx.kill();
     backend.close().closeAllConnections();
+    other.close().closeAllConnections();
     rmSync(directory, { recursive: true });
   }
 }

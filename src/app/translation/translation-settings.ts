@@ -33,6 +33,7 @@ export function translationSettings$(
   const known = (options: Options): unknown => [
     options.classDefaults,
     options.listeners,
+    options.accessLog.enabled,
     options.healthcheck,
     options.healthchecks,
     configuredNames(options),
@@ -90,11 +91,14 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
 }
 
 /** How Ingresses are served, here and by `migrate`. */
-export function ingressSettings({ kubernetes, listeners }: Options): TranslationSettings['ingress'] {
+export function ingressSettings({ kubernetes, listeners, classDefaults, accessLog }: Options): TranslationSettings['ingress'] {
+  const isBinding = classDefaults.optionalTelemetry !== true;
   const { controllerName, ingressClass, ingress } = kubernetes;
   return {
     ...ingress,
     isBehindProxy: settingsByPort(listeners)(ingress.httpPort).trustedProxies.length > 0,
+    logsEveryRequest: isBinding && accessLog.enabled,
+    tracesEveryRequest: isBinding && classDefaults.tracingName !== undefined,
     controllers: new Set([controllerName, ...ingress.controllers]),
     ...(ingressClass !== undefined && { className: ingressClass }),
   };

@@ -34,6 +34,7 @@ import { hostUses } from './ingress-routes.js';
 import { withMissingCertificates } from './missing-certificates.js';
 import { NamespaceExpander, type ExpandedNamespace } from './namespace-expander.js';
 import { withOtherNames } from './other-names.js';
+import { withOverrides } from './overridden-annotations.js';
 import { serviceGrants } from './service-grants.js';
 import type { IngressSettings } from './settings.js';
 import { HostSnippets } from './snippets/host-snippets.js';
@@ -119,8 +120,9 @@ export class IngressExpander {
     const certified =
       this.#options.ignoresState === true ? claimed : withMissingCertificates(claimed, secrets);
     const guarded = withClientCertificates(withAuthServices(certified, services));
+    const ofBackendTls = { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services };
     const ingresses = this.#snippets.applyTo(
-      withOtherNames(withCanaries(withErrorServices(guarded, services), idle)),
+      withOverrides(withOtherNames(withCanaries(withErrorServices(guarded, services), idle)), ofBackendTls),
     );
     const streamClass = classForStreams(cluster.IngressClass, settings);
     const streams = streamServices(settings, { configMaps, services, className: streamClass?.className });
@@ -132,7 +134,7 @@ export class IngressExpander {
       ...streams.objects,
       ...copiedSecrets(ingresses, secrets),
       ...ingresses.flatMap(serviceGrants),
-      ...impliedBackendTls(ingresses, { BackendTLSPolicy: cluster.BackendTLSPolicy, Service: services }),
+      ...impliedBackendTls(ingresses, ofBackendTls),
       ...ingresses
         .flatMap((one) => impliedPassthrough(one, settings.httpsPort, services))
         .flatMap(({ listenerSet, route }) => [listenerSet, route]),

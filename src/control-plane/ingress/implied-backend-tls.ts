@@ -16,36 +16,49 @@ interface TlsUser {
 
 type Target = BackendTlsPolicy['spec']['targetRefs'][number];
 
-/**
- * A BackendTLSPolicy for each Service port that an Ingress reaches over TLS. A user's policy wins, then the first
- * Ingress.
- */
-export function* impliedBackendTls(
-  requesters: Iterable<TlsUser>,
-  cluster: Pick<ClusterSnapshot, 'BackendTLSPolicy'> & { readonly Service: Services },
-): Iterable<BackendTlsPolicy> {
-  const taken = new Set(
+export type BackendTlsInputs = Pick<ClusterSnapshot, 'BackendTLSPolicy'> & { readonly Service: Services };
+
+/** A Service port that an Ingress reaches over TLS. A user's policy wins, then the first Ingress. */
+interface Claim<T> {
+  readonly user: T;
+  readonly target: Target;
+  /** The name of the BackendTLSPolicy that wins. */
+  readonly policy: string | undefined;
+  /** The Ingress that wins, which can be the same one for an earlier path. */
+  readonly earlier: T | undefined;
+}
+
+export function* backendTlsClaims<T extends TlsUser>(users: Iterable<T>, cluster: BackendTlsInputs): Iterable<Claim<T>> {
+  const policies = new Map<string, string>(
     [...cluster.BackendTLSPolicy.values()].flatMap(({ metadata, spec }) =>
-      spec.targetRefs.map(({ name }) => `${metadata.namespace}/${name}`),
-    ),
+      spec.targetRefs.map(({ name }) => [`${metadata.namespace}/${name}`, metadata.name] as const),
+    ).sort(([, a], [, b]) => b.localeCompare(a, 'en')),
   );
-  for (const { ingress, features } of requesters) {
-    if (!features.backendTls) continue;
-    const { namespace } = ingress.metadata;
-    let index = 0;
-    for (const backend of backendsOf(ingress)) {
+  const taken = new Map<string, T>();
+  for (const user of users) {
+    const { namespace } = user.ingress.metadata;
+    for (const backend of user.features.backendTls ? backendsOf(user.ingress) : []) {
       const target = toTarget(backend, namespace, cluster.Service);
       if (!target) continue;
       const service = `${namespace}/${target.name}`;
       const key = `${service}/${target.sectionName ?? ''}`;
-      if (taken.has(key) || taken.has(service)) continue;
-      taken.add(key);
-      yield toPolicy(ingress, {
-        target,
-        index: index++,
-        tls: withExternalName(features.backendTls, cluster.Service.get(service)),
-      });
+      const earlier = taken.get(key);
+      if (!earlier) taken.set(key, user);
+      yield { user, target, policy: policies.get(service), earlier };
     }
+  }
+}
+
+/** A BackendTLSPolicy for each claim that wins. */
+export function* impliedBackendTls(users: Iterable<TlsUser>, cluster: BackendTlsInputs): Iterable<BackendTlsPolicy> {
+  const counts = new Map<TlsUser, number>();
+  for (const { user, target, policy, earlier } of backendTlsClaims(users, cluster)) {
+    const { ingress, features } = user;
+    if (!features.backendTls || policy !== undefined || earlier) continue;
+    const index = counts.get(user) ?? 0;
+    counts.set(user, index + 1);
+    const service = cluster.Service.get(`${ingress.metadata.namespace}/${target.name}`);
+    yield toPolicy(ingress, { target, index, tls: withExternalName(features.backendTls, service) });
   }
 }
 

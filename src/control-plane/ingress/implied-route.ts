@@ -79,7 +79,25 @@ export function impliedRoutes(parts: RouteParts): readonly HttpRoute[] {
   ];
 }
 
-/** Only `force-ssl-redirect` redirects such a host. HTTPS is served if there is a default certificate. */
+/** `force-ssl-redirect` redirects a host without a certificate. So does `spec.tls` if the backend has the certificate. */
+function plainRules(
+  { features, host, ingress, isBehindProxy }: RouteParts,
+  rules: readonly HttpRouteRule[],
+  redirect: HttpsRedirect,
+): readonly HttpRouteRule[] {
+  const isPassedThrough =
+    features.passesTls === true &&
+    host.host !== '' &&
+    (ingress.spec.tls ?? []).some(({ hosts = [] }) => hosts.length === 0 || hosts.some((name) => covers(name, host.host)));
+  if (redirect.always || (isPassedThrough && isBehindProxy)) return onlyFromHttps(rules, redirect);
+  return isPassedThrough ? rules.map((rule) => toRedirect(rule, redirect)) : rules;
+}
+
+function covers(name: string, host: string): boolean {
+  return name === host || name === host.replace(/^[^.]+/, '*');
+}
+
+/** HTTPS is served if there is a default certificate. */
 function routesWithoutCertificate(
   parts: RouteParts,
   {
@@ -90,7 +108,7 @@ function routesWithoutCertificate(
 ): readonly HttpRoute[] {
   const { features, hasDefault, host } = parts;
   const { httpsRedirect, strictTransport } = features;
-  const served = httpsRedirect?.always === true ? onlyFromHttps(rules, httpsRedirect) : rules;
+  const served = httpsRedirect ? plainRules(parts, rules, httpsRedirect) : rules;
   if (!hasDefault) return [toRoute(parts, { parentRefs: [plain], rules: served })];
   const overTls = rules.map((rule) => withStrictTransport(rule, strictTransport));
   return [

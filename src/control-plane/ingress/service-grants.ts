@@ -5,7 +5,7 @@ import type { ServedIngress } from './served-ingress.js';
 
 /** ReferenceGrants for the Services of other namespaces that the operator, or a grant for Ingresses, lets an Ingress call. */
 export function serviceGrants({ ingress: { metadata }, features }: ServedIngress): readonly ReferenceGrant[] {
-  return [features.errorService?.key, features.grantedAuthService].flatMap(
+  return [features.errorService?.key, features.grantedAuthService, ...(features.grantedServices ?? [])].flatMap(
     (key): readonly ReferenceGrant[] => {
       const [namespace = metadata.namespace, name = ''] = key?.split('/') ?? [];
       if (namespace === metadata.namespace) return [];

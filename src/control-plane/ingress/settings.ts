@@ -26,6 +26,9 @@ export interface IngressSettings {
   readonly nginxBodyBytes?: number;
   /** The lowest `max_request_body_size_bytes` of the two ports, which no annotation can raise. */
   readonly maxBodyBytes?: number;
+  /** The operator records every request in this way, and no annotation can turn that off. */
+  readonly logsEveryRequest?: boolean;
+  readonly tracesEveryRequest?: boolean;
   readonly httpPort: number;
   readonly httpsPort: number;
 }

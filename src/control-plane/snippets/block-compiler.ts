@@ -2,11 +2,21 @@ import {
   type Block,
   type BlockSettings,
   type IfStatement,
+  inheritSettings,
   isReadOnly,
   type Location,
+  type LocationMatch,
+  type ServerBlock,
   type Statement,
 } from '../../shared/ir/snippet.js';
-import { addSettings, inheritSettings, pairOf, SETTINGS, compileMethodLimit } from './compile-settings.js';
+import {
+  compileAuthRequest,
+  compileDenialPage,
+  compileProxyPass,
+  passesToOwnBackend,
+  type SubrequestTargets,
+} from './compile-backends.js';
+import { joinSettings, pairOf, SETTINGS, compileMethodLimit } from './compile-settings.js';
 import { compileCondition, compileLocationMatch, STATEMENTS } from './compile-statements.js';
 import { hasNoEffect, overwrittenHeaders, restrictsAccess } from './directive-kinds.js';
 import type { Directive } from './parse-directives.js';
@@ -32,10 +42,20 @@ interface BlockScope {
   readonly kind: BlockKind;
   /** The head of the enclosing `location` or `if`; `''` at the top of a snippet. */
   readonly label: string;
+  /** The directives of the block, and of the location around an `if`. */
+  readonly directives?: readonly Directive[];
+  readonly match?: LocationMatch | undefined;
+  /** Set inside the route's own location, for which ingress-nginx writes directives too. */
+  readonly isInRoute?: boolean;
 }
 
-/** The upstream through which ingress-nginx reaches the Services of an Ingress. */
-const OWN_BACKEND = /^(https?|grpcs?):\/\/upstream_balancer$/;
+/** What a compiler knows about all snippets of a request. */
+export interface CompilerContext {
+  readonly vocabulary: Vocabulary;
+  readonly targets: readonly SubrequestTargets[];
+  /** Whether any block has `proxy_cache`. */
+  readonly hasCache: boolean;
+}
 
 /** Directives that produce the response of a location from somewhere else. */
 const CONTENT_HANDLER = /^(\w+_pass|content_by_\w+|root|alias|try_files|stub_status)$/;
@@ -43,27 +63,50 @@ const CONTENT_HANDLER = /^(\w+_pass|content_by_\w+|root|alias|try_files|stub_sta
 /** Compiles blocks of directives. Unsupported directives fail closed as narrowly as possible. */
 export class BlockCompiler {
   readonly problems: SnippetProblem[] = [];
+  /** The backends of `proxy_pass`. */
+  readonly origins = new Set<string>();
   readonly #vocabulary: Vocabulary;
+  readonly #context: CompilerContext;
 
-  constructor(vocabulary: Vocabulary) {
-    this.#vocabulary = vocabulary;
+  constructor(context: CompilerContext) {
+    this.#vocabulary = context.vocabulary;
+    this.#context = context;
   }
 
-  compile(directives: readonly Directive[], outer: BlockSettings, kind: BlockKind, label = ''): Block {
-    const scope = { kind, label };
+  compileServer(directives: readonly Directive[]): ServerBlock {
+    const scope = { kind: 'server', label: '' } as const;
+    const own = this.#settings(directives, scope);
+    const { statements, failed } = this.#statements(directives, {}, scope);
+    const locations = directives.flatMap((directive) => this.#location(directive, {}, scope));
+    // Only `error_page` and `try_files` lead to a named location. Without `auth_request`, those are reported.
+    const named = (this.#vocabulary.authenticates ? directives : []).flatMap((directive) => {
+      const { name, words: [first = ''], block = [] } = directive;
+      if (name !== 'location' || !first.startsWith('@')) return [];
+      return [[first, this.compile(block, {}, { kind: 'location', label: headOf(directive) })] as const];
+    });
+    return {
+      inherited: joinSettings([own, failed]),
+      body: { statements, settings: {}, locations, isProxied: false },
+      named,
+    };
+  }
+
+  compile(directives: readonly Directive[], outer: BlockSettings, where: BlockScope): Block {
+    const { kind } = where;
+    const scope = { ...where, directives };
     const given = this.#settings(directives, scope);
-    const own =
-      (given.cacheZone ?? outer.cacheZone) && isUnbuffered(directives, kind)
-        ? { ...given, noCache: [['1']] }
-        : given;
-    // Every location of ingress-nginx has `proxy_set_header` directives, so it inherits none.
-    const inherited = inheritSettings(kind === 'route' ? { ...outer, proxyHeaders: [] } : outer, own);
+    const own = this.#context.hasCache && isUnbuffered(directives, kind) ? { ...given, noCache: [['1']] } : given;
+    const inherited = inheritSettings(outer, own);
     const { statements, failed } = this.#statements(directives, inherited, scope);
-    const settings = addSettings(inherited, failed);
+    const settings = joinSettings([inherited, failed]);
+    const { proxyPass, ...inheritable } = settings;
+    const cache = proxyPass && directives.find(({ name, words }) => name === 'proxy_cache' && words[0] !== 'off');
+    if (cache)
+      this.problems.push({ directive: cache, reason: 'only the backend of the path is cached', removedHeaders: [] });
     return {
       statements: failed.inputHeaders ? statements.map((one) => withRemovals(one, failed)) : statements,
       settings,
-      locations: directives.flatMap((directive) => this.#location(directive, settings, scope)),
+      locations: directives.flatMap((directive) => this.#location(directive, inheritable, scope)),
       isProxied: kind === 'route' || directives.some(passesToOwnBackend),
     };
   }
@@ -100,24 +143,26 @@ export class BlockCompiler {
   }
 
   #settings(directives: readonly Directive[], scope: BlockScope): BlockSettings {
-    return directives
-      .filter((one) => !isStatement(one) && one.name !== 'location' && !hasNoEffect(one))
-      .map((one) =>
-        this.attempt(
-          one,
-          scope,
-          () => this.#setting(one, scope),
-          (failed) => failed,
+    return joinSettings(
+      directives
+        .filter((one) => isSetting(one, scope, this.#vocabulary.authenticates))
+        .map((one) =>
+          this.attempt(
+            one,
+            scope,
+            () => this.#setting(one, scope),
+            (failed) => failed,
+          ),
         ),
-      )
-      .reduce(addSettings, {});
+    );
   }
 
-  #setting(directive: Directive, { kind, label }: BlockScope): BlockSettings {
+  #setting(directive: Directive, scope: BlockScope): BlockSettings {
+    const { kind, label } = scope;
     const { name, words, block } = directive;
-    const ofAuth = kind === 'auth' ? this.#authSetting(directive) : undefined;
-    if (ofAuth) return ofAuth;
     if (passesToOwnBackend(directive)) return {};
+    const special = kind === 'auth' ? this.#authSetting(directive) : this.#backendSetting(directive, scope);
+    if (special) return special;
     if (name === 'limit_except' && kind !== 'auth') return compileMethodLimit(directive);
     if (isCacheDirective(directive)) {
       if (label.startsWith('if ')) throw new Unsupported('nginx does not allow it inside "if"');
@@ -126,6 +171,22 @@ export class BlockCompiler {
     const compile = block ? undefined : SETTINGS.get(name);
     if (!compile) throw new Unsupported('the directive is not supported');
     return compile(words, this.#vocabulary);
+  }
+
+  #backendSetting(directive: Directive, scope: BlockScope): BlockSettings | undefined {
+    const { name, words } = directive;
+    const { vocabulary, targets } = this.#context;
+    if (name === 'error_page') return { denialPages: [compileDenialPage(words, targets, vocabulary)] };
+    if (name === 'auth_request_set' && vocabulary.authenticates) return this.#authSetting(directive);
+    if (name === 'auth_request') {
+      if (scope.label.startsWith('if ')) throw new Unsupported('nginx does not allow it inside "if"');
+      return compileAuthRequest(words, targets);
+    }
+    const { kind, label, directives = [], match, isInRoute } = scope;
+    if (name !== 'proxy_pass' || kind === 'server' || label === '') return undefined;
+    const proxyPass = compileProxyPass(words, { directives, match, setsHost: isInRoute !== true }, vocabulary);
+    this.origins.add(proxyPass.origin);
+    return { proxyPass };
   }
 
   #authSetting(directive: Directive): BlockSettings | undefined {
@@ -142,19 +203,19 @@ export class BlockCompiler {
   }
 
   #statements(directives: readonly Directive[], settings: BlockSettings, scope: BlockScope) {
-    let failed: BlockSettings = {};
+    const failures: BlockSettings[] = [];
     const statements = directives.filter(isStatement).flatMap((directive) =>
       this.attempt<readonly Statement[]>(
         directive,
         scope,
         () => [this.#statement(directive, settings, scope)],
         ({ isClosed, ...removals }) => {
-          failed = addSettings(failed, removals);
+          failures.push(removals);
           return isClosed === true ? [{ type: 'close' }] : [];
         },
       ),
     );
-    return { statements, failed };
+    return { statements, failed: joinSettings(failures) };
   }
 
   #statement(directive: Directive, settings: BlockSettings, scope: BlockScope): Statement {
@@ -162,13 +223,17 @@ export class BlockCompiler {
     return compile ? compile(directive.words, this.#vocabulary) : this.#if(directive, settings, scope);
   }
 
-  #if(directive: Directive, outer: BlockSettings, { kind }: BlockScope): IfStatement {
+  #if(directive: Directive, outer: BlockSettings, around: BlockScope): IfStatement {
     const { words, block = [] } = directive;
     const condition = compileCondition(words, this.#vocabulary);
     if (block.some(({ name }) => name === 'if' || name === 'location'))
       throw new Unsupported('nginx allows no "if" or "location" inside "if"');
-    const scope = { kind, label: headOf(directive) };
+    // The `if` itself is left out, so that its own `set` counts as unconditional.
+    const directives = [...(around.directives ?? []).filter((one) => one !== directive), ...block];
+    const scope = { ...around, label: headOf(directive), directives, match: undefined };
     const { isClosed, ...own } = this.#settings(block, scope);
+    if (outer.proxyPass && block.some(passesToOwnBackend))
+      throw new Unsupported('upstream_balancer cannot replace the proxy_pass of the location');
     const { statements } = this.#statements(block, outer, scope);
     return {
       type: 'if',
@@ -180,17 +245,15 @@ export class BlockCompiler {
 
   #location(directive: Directive, outer: BlockSettings, scope: BlockScope): readonly Location[] {
     const { name, words, block = [] } = directive;
-    // Only `error_page` and `try_files` lead to a named location, and those are reported.
     if (name !== 'location' || words[0]?.startsWith('@') === true) return [];
     return this.attempt<readonly Location[]>(
       directive,
       scope,
-      () => [
-        {
-          match: compileLocationMatch(words, this.#vocabulary),
-          block: this.compile(block, outer, 'location', headOf(directive)),
-        },
-      ],
+      () => {
+        const match = compileLocationMatch(words, this.#vocabulary);
+        const inner = { ...scope, kind: 'location', label: headOf(directive), match } as const;
+        return [{ match, block: this.compile(block, outer, inner) }];
+      },
       // The paths that it protects are unknown, so it claims all of them.
       ({ isClosed }) => (isClosed === true ? [CLOSED_EVERYWHERE] : []),
     );
@@ -243,12 +306,16 @@ function isStatement({ name }: Directive): boolean {
   return name === 'if' || STATEMENTS.has(name);
 }
 
-function passesToOwnBackend({ name, words }: Directive): boolean {
-  return (name === 'proxy_pass' || name === 'grpc_pass') && OWN_BACKEND.test(words[0] ?? '');
+function isSetting(directive: Directive, { directives = [] }: BlockScope, authenticates: boolean): boolean {
+  const { name } = directive;
+  if (name === 'auth_request' && authenticates) return true;
+  // A subrequest never has a body.
+  if (name === 'proxy_pass_request_body' && authenticates && directives.length > 0) return false;
+  return !isStatement(directive) && name !== 'location' && !hasNoEffect(directive);
 }
 
 /** Headers that an unsupported `if` would have set are also removed when another `if` supplies the settings. */
 function withRemovals(statement: Statement, removals: BlockSettings): Statement {
   if (statement.type !== 'if' || !statement.settings) return statement;
-  return { ...statement, settings: addSettings(statement.settings, removals) };
+  return { ...statement, settings: joinSettings([statement.settings, removals]) };
 }

@@ -1,6 +1,7 @@
 import { parseIpRange } from '../../shared/formats/network/ip-range.js';
-import type { BlockSettings, HeaderEdit } from '../../shared/ir/snippet.js';
-import { isManagedHeader } from './directive-kinds.js';
+import type { BlockSettings, HeaderEdit, Replacement } from '../../shared/ir/snippet.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { isManagedHeader, splitHeader } from './directive-kinds.js';
 import { parseNginxTime, toBytes } from './nginx-values.js';
 import type { Directive } from './parse-directives.js';
 import { Unsupported, type Vocabulary } from './vocabulary.js';
@@ -50,15 +51,17 @@ export const SETTINGS: ReadonlyMap<string, Compile> = new Map(
         : { name: cookie.toLowerCase() };
       return { cookieFlags: [{ cookie: match, flags }] };
     },
-    proxy_cookie_path: (words, vocabulary) => {
-      if (words[0] === 'off') return { cookiePaths: [] };
-      const [from, to] = pairOf(words);
-      if (/^~|\$/.test(from)) throw new Unsupported('the path to replace must be plain text');
-      return { cookiePaths: [{ from: toBytes(from), to: vocabulary.template(to) }] };
-    },
+    proxy_cookie_domain: (words, vocabulary) => ({
+      cookieDomains: replacements(
+        words.map((word) => word.replace(/^~(?!\*)/, '~*')),
+        vocabulary,
+      ),
+    }),
+    proxy_cookie_path: (words, vocabulary) => ({ cookiePaths: replacements(words, vocabulary) }),
     proxy_hide_header: hideHeader,
     // The gateway passes every end-to-end response header.
     proxy_pass_header: () => ({}),
+    proxy_redirect: (words, vocabulary) => ({ redirects: replacements(words, vocabulary) }),
     proxy_set_header: setProxyHeader,
     sub_filter: (words, vocabulary) => {
       const [search, replacement] = pairOf(words);
@@ -85,23 +88,24 @@ export function compileMethodLimit({ words, block = [] }: Directive): BlockSetti
     : { methodLimit: { methods: methods.includes('GET') ? [...methods, 'HEAD'] : methods, addresses } };
 }
 
-/** Combines two directives of one block: lists grow, and a single value is replaced. */
-export function addSettings(settings: BlockSettings, more: BlockSettings): BlockSettings {
-  const before = new Map<string, unknown>(Object.entries(settings));
-  const joined = Object.entries(more).map(([key, value]: [string, unknown]): [string, unknown] => {
-    const earlier = before.get(key);
-    return [key, Array.isArray(earlier) ? earlier.concat(value) : value];
+/** Combines the directives of one block: lists grow, and a single value is replaced. */
+export function joinSettings(parts: readonly BlockSettings[]): BlockSettings {
+  const entries = parts.flatMap((part): [string, unknown][] => Object.entries(part));
+  const joined = [...groupBy(entries, ([key]) => key)].map(([key, own]): [string, unknown] => {
+    const values = own.map(([, value]) => value);
+    return [key, Array.isArray(values[0]) ? values.flat() : values.at(-1)];
   });
-  return { ...settings, ...Object.fromEntries(joined) };
+  return Object.fromEntries(joined);
 }
 
-/** nginx inherits a directive only if the inner block has none of that name. The `more_…` directives add up instead. */
-export function inheritSettings(outer: BlockSettings, own: BlockSettings): BlockSettings {
-  const { inputHeaders, outputHeaders, ...replacing } = own;
-  return addSettings(
-    { ...outer, ...replacing },
-    { ...(inputHeaders && { inputHeaders }), ...(outputHeaders && { outputHeaders }) },
-  );
+/** The arguments of `proxy_cookie_domain`, `proxy_cookie_path` and `proxy_redirect`. */
+function replacements(words: readonly string[], vocabulary: Vocabulary): readonly Replacement[] {
+  if (words.length === 1 && (words[0] === 'off' || words[0] === 'default')) return [];
+  const [from, text] = pairOf(words);
+  const to = vocabulary.template(text);
+  if (from.startsWith('~'))
+    return [{ pattern: vocabulary.pattern(from.replace(/^~\*?/, ''), from.startsWith('~*')), to }];
+  return [{ from: from.includes('$') ? vocabulary.template(from) : toBytes(from), to }];
 }
 
 export function pairOf(words: readonly string[]): readonly [string, string] {
@@ -150,12 +154,8 @@ function headerEdits(words: readonly string[], vocabulary: Vocabulary): readonly
     .filter((word, index) => !/^-[str]$/.test(word) && !/^-[st]$/.test(words[index - 1] ?? ''))
     .map((word) => {
       if (word.startsWith('-')) throw new Unsupported(`the option ${word.slice(0, 2)} is not available`);
-      const [name = '', ...value] = word.split(':');
-      return {
-        name: headerName(name.trim()),
-        value: vocabulary.template(value.join(':').trim()),
-        ...restrictions,
-      };
+      const [name, value] = splitHeader(word);
+      return { name: headerName(name), value: vocabulary.template(value), ...restrictions };
     });
 }
 

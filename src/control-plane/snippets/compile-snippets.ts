@@ -4,24 +4,28 @@
  * In: parsed directives. Out: a program that the engine runs, and the directives that are not supported. It is pure and
  * knows nothing of Kubernetes.
  */
+import { parseIpRange } from '../../shared/formats/network/ip-range.js';
 import type {
   Block,
   BlockSettings,
+  Location,
   SnippetProgram,
   SnippetServer,
   Template,
   VariableMap,
 } from '../../shared/ir/snippet.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
 import { BlockCompiler, type SnippetProblem } from './block-compiler.js';
+import { CACHE_OFF, enablesCache } from './compile-cache-settings.js';
 import { pairOf } from './compile-settings.js';
 import { compileLocationMatch } from './compile-statements.js';
 import { toBytes } from './nginx-values.js';
 import type { Directive } from './parse-directives.js';
-import { assignedBy, Unsupported, Vocabulary, type RegexCheck } from './vocabulary.js';
-import { CACHE_OFF, enablesCache } from './compile-cache-settings.js';
+import { type CompiledServer, distinctProblems, type ServerSource, untilStable } from './server-source.js';
+import { assignedBy, definitionsOf, Unsupported, Vocabulary, type RegexCheck } from './vocabulary.js';
 
 export interface Snippets {
-  /** `map` blocks. */
+  /** `map` and `geo` blocks. */
   readonly maps: readonly Directive[];
   readonly servers: readonly ServerSnippet[];
   /** For the route's own paths. */
@@ -32,7 +36,7 @@ export interface Snippets {
 
 export interface ServerSnippet {
   readonly hostnames: readonly string[];
-  readonly directives: readonly Directive[];
+  readonly source: ServerSource;
   /** The paths that routes serve on these hosts, written like the arguments of `location`. */
   readonly routedPaths: readonly string[];
 }
@@ -40,67 +44,75 @@ export interface ServerSnippet {
 export interface CompiledSnippets {
   readonly program: SnippetProgram;
   readonly auth: Block;
+  /** The server snippets that the program refers to. Each has its own problems, backends and patterns. */
+  readonly servers: readonly CompiledServer[];
   /** At most one for each directive. */
   readonly problems: readonly SnippetProblem[];
+  readonly origins: readonly string[];
+  readonly patterns: readonly string[];
+  readonly hasAuthRequest: boolean;
 }
 
-const ANY_HOST: ServerSnippet = { hostnames: [], directives: [], routedPaths: [] };
-
-/** Each pass follows one more step of `set $b $a` from a variable without a value. */
-const MAX_PASSES = 16;
+const ANY_HOST: SnippetServer = { hostnames: [], routed: [] };
 
 export function compileSnippets(snippets: Snippets, regexProblem: RegexCheck): CompiledSnippets {
-  const { maps, servers, location, auth } = snippets;
-  const all = [...maps, ...servers.flatMap(({ directives }) => directives), ...location, ...auth];
-  const vocabulary = new Vocabulary(all, regexProblem);
-  // Once one block turns the cache on, the rule has a cache policy, and the other blocks must opt out of it.
-  const base = enablesCache(all) ? CACHE_OFF : {};
-  // A variable turns out to be unusable only when its assignment fails, which can be after a directive has read it.
-  for (let pass = 1; ; pass++) {
-    const before = vocabulary.undefinableCount;
-    const compiled = compileOnce(snippets, vocabulary, base);
-    if (vocabulary.undefinableCount === before)
-      return compiled.problems.some(({ disablesCache }) => disablesCache)
-        ? compileOnce(snippets, vocabulary, { isCacheDisabled: true })
-        : compiled;
-    if (pass === MAX_PASSES) for (const directive of all) vocabulary.discard(directive);
-  }
+  const { maps, location, auth } = snippets;
+  const own = [...maps, ...location, ...auth];
+  const vocabulary = new Vocabulary(definitionsOf(own), regexProblem);
+  const sources = [...new Set(snippets.servers.map(({ source }) => source))];
+  const hasCache = enablesCache(own) || sources.some((source) => source.enablesCache);
+  const context = { vocabulary, hasCache, targets: sources.map(({ targets }) => targets) };
+  return untilStable(vocabulary, own, () => {
+    // Only one server runs for a request, so the others can define a variable for it but not spoil one.
+    const servers = sources.map((source) => {
+      const others = sources.filter((one) => one !== source).map(({ definitions }) => definitions);
+      return source.compile([vocabulary, ...others], regexProblem);
+    });
+    vocabulary.others = servers;
+    const compiler = new BlockCompiler(context);
+    const entries = snippets.servers.map(({ hostnames, source, routedPaths }): SnippetServer => {
+      const shared = servers[sources.indexOf(source)]?.key;
+      const routed = routedPaths.flatMap((path) => routedLocation(path, vocabulary));
+      return { hostnames, routed, ...(shared !== undefined && { shared }) };
+    });
+    const program = {
+      maps: maps.flatMap((map) =>
+        compiler.attempt<readonly VariableMap[]>(
+          map,
+          { kind: 'server', label: '' },
+          () => [compileMap(map, vocabulary)],
+          () => [],
+        ),
+      ),
+      servers: entries.at(-1)?.hostnames.length === 0 ? entries : [...entries, ANY_HOST],
+      // Every location of ingress-nginx has `proxy_set_header` directives, so it inherits none.
+      route: compiler.compile(location, { proxyHeaders: [] }, { kind: 'route', label: '', isInRoute: true }),
+    };
+    const authBlock = compiler.compile(auth, {}, { kind: 'auth', label: '' });
+    const base = baseOf(hasCache, [...servers, ...compiler.problems]);
+    return {
+      program: { ...program, ...(base && { base }) },
+      auth: authBlock,
+      servers,
+      problems: distinctProblems(compiler.problems),
+      origins: [...compiler.origins],
+      patterns: vocabulary.patterns,
+      hasAuthRequest: vocabulary.authenticates,
+    };
+  });
 }
 
-function compileOnce(
-  { maps, servers, location, auth }: Snippets,
-  vocabulary: Vocabulary,
-  base: BlockSettings,
-): CompiledSnippets {
-  const compiler = new BlockCompiler(vocabulary);
-  const compileServer = ({ hostnames, directives, routedPaths }: ServerSnippet): SnippetServer => {
-    const server = compiler.compile(directives, base, 'server');
-    return {
-      ...server,
-      hostnames,
-      locations: [...server.locations, ...routedPaths.flatMap((path) => routedLocation(path, vocabulary))],
-      route: compiler.compile(location, server.settings, 'route'),
-    };
-  };
-  const hasAnyHost = servers.at(-1)?.hostnames.length === 0;
-  const program = {
-    maps: maps.flatMap((map) =>
-      compiler.attempt<readonly VariableMap[]>(
-        map,
-        { kind: 'server', label: '' },
-        () => [compileMap(map, vocabulary)],
-        () => [],
-      ),
-    ),
-    servers: (hasAnyHost ? servers : [...servers, ANY_HOST]).map(compileServer),
-  };
-  const authBlock = compiler.compile(auth, {}, 'auth');
-  const problems = new Map(compiler.problems.map((problem) => [problem.directive, problem]));
-  return { program, auth: authBlock, problems: [...problems.values()] };
+/** Once one block turns the cache on, the rule has a cache policy, and the other blocks must opt out of it. */
+function baseOf(
+  hasCache: boolean,
+  parts: readonly { readonly disablesCache?: boolean }[],
+): BlockSettings | undefined {
+  if (parts.some(({ disablesCache }) => disablesCache)) return { isCacheDisabled: true };
+  return hasCache ? CACHE_OFF : undefined;
 }
 
 /** A path with an invalid regular expression is reported by its route. */
-function routedLocation(path: string, vocabulary: Vocabulary): SnippetServer['locations'] {
+function routedLocation(path: string, vocabulary: Vocabulary): readonly Location[] {
   try {
     return [{ match: compileLocationMatch([path.replace(/^(=|~\*?) /, '$1')], vocabulary) }];
   } catch (error) {
@@ -110,6 +122,7 @@ function routedLocation(path: string, vocabulary: Vocabulary): SnippetServer['lo
 }
 
 function compileMap(directive: Directive, vocabulary: Vocabulary): VariableMap {
+  if (directive.name === 'geo') return compileGeo(directive, vocabulary);
   if (directive.name !== 'map') throw new Unsupported('the directive is not supported');
   const exact: [string, Template][] = [];
   const patterns: [string, Template][] = [];
@@ -125,4 +138,30 @@ function compileMap(directive: Directive, vocabulary: Vocabulary): VariableMap {
   }
   const source = vocabulary.template(pairOf(directive.words)[0]);
   return { variable: assignedBy(directive) ?? '', source, exact, patterns, fallback };
+}
+
+function compileGeo(directive: Directive, vocabulary: Vocabulary): VariableMap {
+  const { words, block = [] } = directive;
+  const entries = block.map(({ name: network, words: [value, ...more] }, index) => {
+    if (value === undefined || more.length > 0 || (network !== 'default' && !parseIpRange(network)))
+      throw new Unsupported(`entry ${index + 1} must be a network or "default", a value and ";"`);
+    return { network, value: toBytes(value), length: Number(network.split('/')[1] ?? 128) };
+  });
+  // Of two entries for one network, the later one applies.
+  const listed = [...new Map(entries.map((entry) => [entry.network, entry])).values()];
+  const groups = groupBy(
+    listed.filter(({ network }) => network !== 'default').sort((a, b) => b.length - a.length),
+    ({ length, value }) => `${length} ${value}`,
+  );
+  return {
+    variable: assignedBy(directive) ?? '',
+    source: vocabulary.template(words.length > 1 ? pairOf(words)[0] : '$remote_addr'),
+    exact: [],
+    patterns: [],
+    networks: [...groups.values()].map((group) => [
+      [...group.map(({ network }) => ({ allows: true, network })), { allows: false, network: 'all' }],
+      group.slice(0, 1).map(({ value }) => value),
+    ]),
+    fallback: listed.flatMap(({ network, value }) => (network === 'default' ? [value] : [])),
+  };
 }

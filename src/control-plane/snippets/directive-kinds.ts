@@ -28,6 +28,12 @@ export function isManagedHeader(name: string): boolean {
   return MANAGED_HEADERS.test(name);
 }
 
+/** An argument of the headers-more module. The name ends at a colon or at white space. */
+export function splitHeader(word: string): readonly [name: string, value: string] {
+  const [head = '', name = ''] = /^\s*([^\s:]*)[\s:]*/.exec(word) ?? [];
+  return [name, word.slice(head.length).trimEnd()];
+}
+
 /** Whether a directive, or anything in its block, can refuse a request or send it away. */
 export function restrictsAccess(directive: Directive): boolean {
   return allDirectives([directive]).some((inner) => {
@@ -55,7 +61,7 @@ export function overwrittenHeaders(directive: Directive): readonly string[] {
   return allDirectives([directive])
     .flatMap(({ name, words }) => {
       if (!REQUEST_HEADER_SETTERS.test(name)) return [];
-      if (name.startsWith('more_')) return words.map((word) => word.split(':', 1)[0]?.trim() ?? '');
+      if (name.startsWith('more_')) return words.map((word) => splitHeader(word)[0]);
       const [header = '', value] = words;
       return value === `$http_${header.toLowerCase().replaceAll('-', '_')}` ? [] : [header];
     })

@@ -14,34 +14,55 @@ export type RegexCheck = (pattern: string) => string | undefined;
 const BUILT_IN: ReadonlySet<string> = new Set(VARIABLE_NAMES);
 const VARIABLE = /\$(?:\{(\w+)\}|(\d|\w+))/;
 
-/** Compiles templates and regular expressions, and knows which variables have a value. */
-export class Vocabulary {
-  readonly #defined = new Set<string>();
+/** What some directives define for the others. */
+export interface Definitions {
+  readonly defined: ReadonlySet<string>;
   /** Variables that an unsupported directive assigns. Reading one would give a wrong value. */
-  readonly #undefinable = new Set<string>();
+  readonly undefinable: ReadonlySet<string>;
+  readonly hasAuthRequest: boolean;
+}
+
+/** As in nginx, a variable is known everywhere once any directive defines it. */
+export function definitionsOf(directives: readonly Directive[]): Definitions {
+  const all = allDirectives(directives);
+  const defined = all.flatMap((directive) => [
+    ...[assignedBy(directive)].filter((name) => name !== undefined),
+    ...[...directive.words.join(' ').matchAll(/\(\?P?<(\w+)>/g)].map(([, name = '']) => name.toLowerCase()),
+  ]);
+  return {
+    defined: new Set(defined),
+    undefinable: new Set(),
+    hasAuthRequest: all.some(({ name, words }) => name === 'auth_request' && words[0] !== 'off'),
+  };
+}
+
+/** Compiles templates and regular expressions, and knows which variables have a value. */
+export class Vocabulary implements Definitions {
+  readonly defined: ReadonlySet<string>;
+  readonly undefinable = new Set<string>();
+  readonly hasAuthRequest: boolean;
+  /** The definitions of the other snippets that run for the same request. */
+  others: readonly Definitions[] = [];
+  /** The regular expressions that were compiled. */
+  patterns: string[] = [];
   readonly #regexProblem: RegexCheck;
 
-  /** As in nginx, a variable is known everywhere once any directive defines it. */
-  constructor(directives: readonly Directive[], regexProblem: RegexCheck) {
+  constructor({ defined, hasAuthRequest }: Definitions, regexProblem: RegexCheck) {
+    this.defined = defined;
+    this.hasAuthRequest = hasAuthRequest;
     this.#regexProblem = regexProblem;
-    for (const directive of allDirectives(directives)) {
-      const assigned = assignedBy(directive);
-      if (assigned !== undefined) this.#defined.add(assigned);
-      for (const [, name = ''] of directive.words.join(' ').matchAll(/\(\?P?<(\w+)>/g))
-        this.#defined.add(name.toLowerCase());
-    }
   }
 
-  /** How many variables have no usable value. */
-  get undefinableCount(): number {
-    return this.#undefinable.size;
+  /** Whether this or another snippet has an `auth_request`. */
+  get authenticates(): boolean {
+    return this.hasAuthRequest || this.others.some(({ hasAuthRequest }) => hasAuthRequest);
   }
 
   /** Marks the variables that an unsupported directive, or anything in its block, assigns. */
   discard(directive: Directive): void {
     for (const inner of allDirectives([directive])) {
       const assigned = assignedBy(inner);
-      if (assigned !== undefined && !isReadOnly(assigned)) this.#undefinable.add(assigned);
+      if (assigned !== undefined && !isReadOnly(assigned)) this.undefinable.add(assigned);
     }
   }
 
@@ -56,6 +77,8 @@ export class Vocabulary {
 
   /** The name in a word such as `$host`. */
   variable(word: string): string {
+    // nginx takes the whole word as the name here, whereas a hyphen ends a name in a template.
+    if (/^\$(arg|cookie|http)_[\w.[\]-]+$/i.test(word)) return this.#known(word.slice(1).toLowerCase());
     const [only, ...others] = this.template(word);
     if (typeof only !== 'object' || others.length > 0) throw new Unsupported('a variable is expected');
     return only.variable;
@@ -66,15 +89,17 @@ export class Vocabulary {
     const problem = this.#regexProblem(pattern);
     if (problem !== undefined)
       throw new Unsupported(`the regular expression cannot be used: ${withoutQuotation(problem)}`);
+    this.patterns.push(pattern);
     return pattern;
   }
 
   #known(name: string): string {
-    if (this.#undefinable.has(name)) throw new Unsupported(`$${name} is set by an unsupported directive`);
+    const all = [this, ...this.others];
+    if (all.some(({ undefinable }) => undefinable.has(name))) throw new Unsupported(`$${name} is set by an unsupported directive`);
     const isKnown =
       /^\d$/.test(name) ||
       BUILT_IN.has(name) ||
-      this.#defined.has(name) ||
+      all.some(({ defined }) => defined.has(name)) ||
       VARIABLE_FAMILIES.some((family) => name.startsWith(family));
     if (!isKnown) throw new Unsupported(`the variable $${name} is not available`);
     return name;

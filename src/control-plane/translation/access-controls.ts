@@ -1,6 +1,6 @@
 import { withoutAuthentication, withoutCredentials } from '../../controls/authentication/definition.js';
 import type { ControlDefinition, PolicyContext, ServiceSettings } from '../../controls/control-definition.js';
-import { controlFieldsOf, CONTROLS } from '../../controls/definitions.js';
+import { controlFieldsOf, CONTROLS, descriptionOf } from '../../controls/definitions.js';
 import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
@@ -73,7 +73,7 @@ export function guardRules(
       const isOpen = isRedirect || isChallenge || isExempt(rule, policy);
       const skipped = isOpen ? all.filter(({ type }) => type === 'authentication') : [];
       const running = isRedirect ? all.filter((one) => !skipped.includes(one)) : withExemptions(all, policy);
-      if (level !== 'route') owned.push(...[...running, ...skipped].map((one) => [one, level] as const));
+      if (level !== 'route') owned.push(...[...running, ...skipped].filter(isStep).map((one) => [one, level] as const));
       return running;
     };
     const classKeys =
@@ -82,7 +82,7 @@ export function guardRules(
       const ordered = stage === 'access' ? withSnippetsLast(policies) : policies;
       const own = [...new Set(ordered.flatMap((policy) => controlsOf(policy, stage)))];
       controls.push(...own);
-      return [...keysInStage(classKeys, stage), ...own.map(({ key }) => key)];
+      return [...keysInStage(classKeys, stage), ...own.flatMap((one) => (isStep(one) ? [one.key] : []))];
     });
     const set = withRuleSettings(rule, policies, optionalTelemetry);
     const trustLevels = toTrustLevels(
@@ -109,6 +109,10 @@ function withoutOverriddenBodyLimit(
   return policies.filter(
     (policy) => policy.ref.namespace !== GATEWAY_NAMESPACE || !limiting.includes(policy),
   );
+}
+
+function isStep(control: AccessControl): boolean {
+  return descriptionOf(control).isData !== true;
 }
 
 type OwnedControl = readonly [control: AccessControl, level: TrustLevel];

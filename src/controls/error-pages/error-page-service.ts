@@ -8,7 +8,7 @@ import type { PageCause, PageService } from '../../engine/exchange/responses/err
 import type { GatewayResponse } from '../../engine/exchange/responses/gateway-response.js';
 import { isAboutContent, isForwardable } from '../../engine/filters/external-auth/forwardable-fields.js';
 import type { TimerWheel } from '../../engine/time/timer-wheel.js';
-import { callService } from '../authentication/call-service.js';
+import { callService } from '../../engine/exchange/attempts/call-service.js';
 import type { ErrorPageSource } from './config.js';
 
 /** The services needed to fetch error pages. */

@@ -4,10 +4,14 @@ import { atomicList, type Described } from '../../control-plane/apis/schema.js';
 import { type CompiledSnippets, compileSnippets } from '../../control-plane/snippets/compile-snippets.js';
 import { describeSnippetProblem } from '../../control-plane/snippets/describe-problem.js';
 import { type Directive, parseDirectives } from '../../control-plane/snippets/parse-directives.js';
+import { ServerSource, sourceIn } from '../../control-plane/snippets/server-source.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import { defineControl, resolvedField, settingsOf, Unresolved } from '../control-definition.js';
+import { defineControl, type PolicyContext, type References, resolvedField, type ServiceSettings, settingsOf, Unresolved } from '../control-definition.js';
+import type { NginxCalls } from './config.js';
 
 const MAX_LENGTH = 262_144;
+/** Every Ingress of a host resolves the backends of all its server snippets. */
+const MAX_BACKENDS = 64;
 
 const snippet = (description: string) => Type.Optional(Type.String({ maxLength: MAX_LENGTH, description }));
 
@@ -32,7 +36,7 @@ const serverSnippet = Type.Object({
 const policySchema = Type.Optional(
   Type.Object(
     {
-      httpSnippet: snippet('nginx map blocks that define variables for the other snippets.'),
+      httpSnippet: snippet('nginx map and geo blocks that define variables for the other snippets.'),
       serverSnippets: Type.Optional(
         atomicList(serverSnippet, {
           maxItems: 64,
@@ -64,7 +68,10 @@ const policySchema = Type.Optional(
 /** Runs nginx snippets before the other access controls of their policy, like nginx's rewrite phase. */
 export const nginxSnippets = defineControl({
   stage: 'access',
-  types: { snippets: { title: 'nginx snippet', protects: () => true } },
+  types: {
+    snippets: { title: 'nginx snippet', protects: () => true },
+    'server-snippet': { title: 'nginx server snippet', protects: () => true, isData: true },
+  },
   policy: resolvedField({
     field: 'nginx',
     schema: policySchema,
@@ -72,13 +79,64 @@ export const nginxSnippets = defineControl({
       const settings = readNginxSettings(spec, (pattern) => references.regexProblem(pattern));
       if (typeof settings === 'string') throw new Unresolved(settings);
       if (settings.warning !== undefined) references.warn(settings.warning);
-      return settings;
+      return { ...settings, backends: resolveBackends(settings.origins, references) };
     },
-    build: ({ program }, { id, keepsPath }) =>
+    build: ({ program, servers }, { id, keepsPath }): readonly AccessControl[] =>
       program
-        ? [{ key: `snippets/${id}${keepsPath ? '/redirect' : ''}`, type: 'snippets', program, keepsPath }]
+        ? [
+            { key: `snippets/${id}${keepsPath ? '/redirect' : ''}`, type: 'snippets', program, keepsPath },
+            ...servers.map(({ key, block }) => ({ key, type: 'server-snippet', snippet: block }) as const),
+          ]
         : [],
   }),
+});
+
+/** A backend that cannot be used closes only its own locations. */
+function resolveBackends(
+  origins: readonly string[],
+  references: References,
+): readonly (readonly [origin: string, service: ServiceSettings])[] {
+  return origins.flatMap((origin, index) => {
+    try {
+      if (index >= MAX_BACKENDS) throw new Unresolved(`the snippets have more than ${MAX_BACKENDS} backends`);
+      return [[origin, references.origin(origin)] as const];
+    } catch (error) {
+      if (!(error instanceof Unresolved)) throw error;
+      references.reportUnresolved(`proxy_pass ${origin}: ${error.message}. Its requests get 503 until this is fixed`);
+      return [];
+    }
+  });
+}
+
+function callsOf<T extends string>(type: T, context: PolicyContext): NginxCalls<T> {
+  const { id } = context;
+  const backends = (settingsOf(context, nginxSnippets.policy)?.backends ?? []).map(([origin, service]) => ({
+    origin,
+    service: context.addressOf(service, `${type}/${id}/${origin}`),
+  }));
+  return { key: `${type}/${id}`, type, snippets: `snippets/${id}`, backends };
+}
+
+const servicesOf = ({ backends }: NginxCalls<string>) => backends.map(({ service }) => service);
+
+/** Runs `auth_request` after the other access controls of its policy, so that address lists and limits come first. */
+export const snippetAuth = defineControl({
+  stage: 'access',
+  types: { 'snippet-auth': { title: 'auth_request of a snippet', protects: () => true, services: servicesOf } },
+  derive: (context) =>
+    settingsOf(context, nginxSnippets.policy)?.hasAuthRequest === true && !context.keepsPath
+      ? [callsOf('snippet-auth', context)]
+      : [],
+});
+
+/** Selects the backend of `proxy_pass`, once every access control has allowed the request. */
+export const snippetBackend = defineControl({
+  stage: 'forward',
+  types: { 'snippet-backend': { title: 'proxy_pass of a snippet', protects: () => false, services: servicesOf } },
+  derive: (context) =>
+    (settingsOf(context, nginxSnippets.policy)?.origins.length ?? 0) > 0 && !context.keepsPath
+      ? [callsOf('snippet-backend', context)]
+      : [],
 });
 
 /** Removes request headers with an underscore in their name. One control serves every policy. */
@@ -102,10 +160,12 @@ const PROXY_HEADERS: AccessControl = { key: 'snippet-proxy-headers', type: 'snip
 type NginxSpec = Described<typeof policySchema>;
 
 /** `spec.nginx` with its snippets compiled. */
-export interface NginxSettings extends Pick<NginxSpec, 'cors' | 'dropUnderscoreHeaders'> {
+export interface NginxSettings extends Pick<NginxSpec, 'cors' | 'dropUnderscoreHeaders'>, Pick<CompiledSnippets, 'servers' | 'patterns' | 'hasAuthRequest'> {
   /** Absent if there is no snippet for the requests themselves. */
   readonly program?: CompiledSnippets['program'];
   readonly auth?: CompiledSnippets['auth'];
+  /** The backends of `proxy_pass`. The list ends after the first that exceeds the limit. */
+  readonly origins: readonly string[];
   /** Names the first directive that is not applied. */
   readonly warning?: string;
 }
@@ -125,19 +185,26 @@ export function readNginxSettings(
   };
   const snippets = {
     maps: parse('httpSnippet', httpSnippet),
-    servers: (serverSnippets ?? []).map(({ hostnames = [], snippet, routedPaths = [] }, index) => ({
-      hostnames,
-      routedPaths,
-      directives: parse(`serverSnippets[${index}].snippet`, snippet),
+    servers: (serverSnippets ?? []).map((entry, index) => ({
+      hostnames: entry.hostnames ?? [],
+      routedPaths: entry.routedPaths ?? [],
+      source: sourceIn(entry) ?? new ServerSource(parse(`serverSnippets[${index}].snippet`, entry.snippet)),
     })),
     location: parse('locationSnippet', locationSnippet),
     auth: parse('authSnippet', authSnippet),
   };
   if (errors.length > 0) return errors.join('; ');
-  const { program, auth, problems } = compileSnippets(snippets, regexProblem);
-  const [problem] = problems;
+  const compiled = compileSnippets(snippets, regexProblem);
+  const { program, auth, servers, patterns, hasAuthRequest } = compiled;
+  const parts = [...servers, compiled];
+  const problem = parts.find(({ problems }) => problems.length > 0)?.problems[0];
+  const origins = new Set(parts.flatMap((part) => part.origins.slice(0, MAX_BACKENDS + 1)));
   return {
     ...flags,
+    servers,
+    patterns,
+    hasAuthRequest,
+    origins: [...origins].slice(0, MAX_BACKENDS + 1),
     ...((httpSnippet ?? serverSnippets ?? locationSnippet) !== undefined && { program }),
     ...(authSnippet !== undefined && { auth }),
     ...(problem && { warning: `spec.nginx ${describeSnippetProblem(problem)}` }),

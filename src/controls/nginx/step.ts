@@ -1,7 +1,9 @@
 import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
 import { CONTINUE } from '../../engine/exchange/contracts/step-outcome.js';
-import { ProxyHeaderControl, SnippetControl } from '../../engine/snippets/snippet-control.js';
-import type { NginxSnippets, NginxStep } from './config.js';
+import { AuthRequestControl } from '../../engine/snippets/auth-request.js';
+import { ProxyPassControl } from '../../engine/snippets/proxy-pass.js';
+import { ProxyHeaderControl, SharedServer, SnippetControl } from '../../engine/snippets/snippet-control.js';
+import type { NginxCalls, NginxServerSnippet, NginxSnippets, NginxStep } from './config.js';
 
 const UNDERSCORE_FILTER: CompiledControl = {
   admit: ({ request }) => {
@@ -14,7 +16,22 @@ export const snippetsStep: ControlStep<NginxSnippets> = {
   restricts: true,
   responds: 'always',
   reroutes: true,
-  compile: (control) => new SnippetControl(control),
+  compile: (control, services) => new SnippetControl(control, services.control),
+};
+
+export const serverSnippetStep: ControlStep<NginxServerSnippet> = {
+  restricts: true,
+  compile: ({ snippet }) => new SharedServer(snippet),
+};
+
+export const snippetAuthStep: ControlStep<NginxCalls<'snippet-auth'>> = {
+  restricts: true,
+  compile: (control, services) => new AuthRequestControl(control, services),
+};
+
+export const snippetBackendStep: ControlStep<NginxCalls<'snippet-backend'>> = {
+  restricts: false,
+  compile: (control, services) => new ProxyPassControl(control, services),
 };
 
 export const snippetProxyHeadersStep: ControlStep<NginxStep> = {

@@ -34,8 +34,8 @@ export class AccessControls {
   readonly #services: ControlServices;
   #controls: Controls = new Map();
 
-  constructor(services: ControlServices) {
-    this.#services = services;
+  constructor(services: Omit<ControlServices, 'control'>) {
+    this.#services = { ...services, control: (key) => this.#slots.get(key)?.control };
   }
 
   /** From now on these hold. What is the same object as before stays as it is, with all that it has counted. */
@@ -43,7 +43,7 @@ export class AccessControls {
     if (controls === this.#controls) return;
     for (const [key, control] of controls)
       if (this.#controls.get(key) !== control) this.#slotOf(key).fill(this.#compile(control));
-    for (const key of this.#controls.keys()) if (!controls.has(key)) this.#slotOf(key).fill(undefined);
+    for (const key of this.#controls.keys()) if (!controls.has(key)) this.#remove(key);
     this.#controls = controls;
   }
 
@@ -99,6 +99,12 @@ export class AccessControls {
 
   close(): void {
     for (const slot of this.#slots.values()) slot.fill(undefined);
+  }
+
+  #remove(key: string): void {
+    this.#slotOf(key).fill(undefined);
+    // No rule refers to a server snippet, and its key changes with its content.
+    if (this.#controls.get(key)?.type === 'server-snippet') this.#slots.delete(key);
   }
 
   #slotOf(key: string): ControlSlot {

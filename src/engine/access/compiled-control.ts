@@ -40,6 +40,8 @@ export type PlainControl<C extends AccessControl = AccessControl> = Revealed<C>;
 /** What controls need from the engine. */
 export interface ControlServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
+  /** Another control of the current revision. */
+  readonly control: (key: string) => CompiledControl | undefined;
   readonly wheel: TimerWheel;
   /** Signs with the keys that replicas share. */
   readonly signer: Signer;

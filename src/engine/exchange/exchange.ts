@@ -54,6 +54,8 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   readonly cdnLoop: string;
   /** Set by snippets that have cache directives. */
   cacheDirectives?: CacheDirectives | undefined;
+  /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
+  otherBackend?: BackendEntry | undefined;
   /** Set by the cache. */
   cacheResult: string;
   trace: TraceContext | undefined;

@@ -1,6 +1,6 @@
 import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
-import type { RequestBodyTap, RequestStep, RouteEntry } from './exchange.js';
+import type { BackendEntry, RequestBodyTap, RequestStep, RouteEntry } from './exchange.js';
 import { FieldList } from './message/fields.js';
 import { PlainResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
@@ -19,6 +19,7 @@ const ADMITTED = 2;
 export abstract class StagedExchange extends RespondingExchange {
   /** The endpoint that session persistence or a retry prefers. */
   protected preferred: string | undefined = undefined;
+  otherBackend: BackendEntry | undefined = undefined;
   #stage = RULE_STEPS;
   #step = 0;
   /** A step is running, so the methods that it calls must not advance the exchange re-entrantly. */
@@ -196,9 +197,10 @@ export abstract class StagedExchange extends RespondingExchange {
   #chooseBackend(): boolean {
     const { rule } = this;
     if (!rule) return false;
-    const kept = rule.affinity?.find(this);
+    const { otherBackend } = this;
+    const kept = otherBackend ? undefined : rule.affinity?.find(this);
     this.preferred = kept?.endpoint;
-    const backend = kept ? kept.backend : rule.backends.next(this);
+    const backend = otherBackend ?? kept?.backend ?? rule.backends.next(this);
     this.backend = backend;
     if (!backend) this.refuse(500, 'the rule has no backend');
     else if (backend.refusal) {

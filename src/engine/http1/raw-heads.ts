@@ -4,7 +4,7 @@ import { TargetTexts } from './target-texts.js';
 import { copyBytes } from '../transport/copy-bytes.js';
 import { Lease, poison, Pool, type Pooled } from '../transport/pool.js';
 
-/** The maximum size of a head, in bytes. */
+/** The maximum size of a request head, in bytes. */
 export const MAX_HEAD_BYTES = 64 * 1024;
 /** The maximum number of fields in a request. */
 export const MAX_FIELDS = 100;

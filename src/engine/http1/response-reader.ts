@@ -1,12 +1,12 @@
 import type { FieldList } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { UpstreamHandler } from '../exchange/contracts/upstream.js';
-import { HEADROOM, type PooledBuffer } from '../transport/buffer-pool.js';
+import { HEADROOM, type PooledBuffer, WIDE_READ_BYTES } from '../transport/buffer-pool.js';
 import type { Connection } from '../transport/transport.js';
 import { ChunkedDecoder } from './chunked-decoder.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { parseResponseHead } from './parse-head.js';
-import { MAX_HEAD_BYTES, type RawResponseHead } from './raw-heads.js';
+import type { RawResponseHead } from './raw-heads.js';
 import { copyBytes } from '../transport/copy-bytes.js';
 
 /** No input is expected: no request was sent, or its response is complete or was abandoned. */
@@ -30,6 +30,8 @@ export type Progress = typeof NOTHING | typeof HEAD | typeof BODY | typeof MALFO
 
 /** The maximum number of interim responses to one request. */
 const MAX_INTERIM = 32;
+/** A head must fit into the read buffer. */
+const MAX_HEAD_BYTES = WIDE_READ_BYTES;
 const HEAD_TOO_LARGE = 'the response headers are too large';
 
 type InterimHandler = Pick<UpstreamHandler, 'onUpstreamInformational'>;

@@ -1,4 +1,4 @@
-import type { BlockSettings } from '../../shared/ir/snippet.js';
+import type { BlockSettings, Replacement, Template } from '../../shared/ir/snippet.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { SnippetState } from './snippet-state.js';
 import { toHeaderText } from './uri-text.js';
@@ -12,9 +12,9 @@ const ATTRIBUTES: ReadonlyMap<string, string> = new Map([
   ['samesite=none', 'SameSite=None'],
 ]);
 
-/** Applies `proxy_cookie_path` and `proxy_cookie_flags`. */
+/** Applies `proxy_cookie_domain`, `proxy_cookie_path` and `proxy_cookie_flags`. */
 export function editCookies(fields: Fields, settings: BlockSettings, state: SnippetState): void {
-  const { cookieFlags = [], cookiePaths = [] } = settings;
+  const { cookieFlags = [] } = settings;
   const cookies = fields.getAll('set-cookie');
   fields.remove('set-cookie');
   for (const line of cookies) {
@@ -24,26 +24,52 @@ export function editCookies(fields: Fields, settings: BlockSettings, state: Snip
     const rule = cookieFlags.find(({ cookie }) =>
       'name' in cookie ? cookie.name === name.toLowerCase() : state.run.search(cookie, cookie.pattern, name),
     );
-    const attributes = given.filter((one) => one !== '').map((one) => withPath(one, cookiePaths, state));
+    const attributes = given.filter((one) => one !== '').map((one) => rewritten(one, settings, state));
     fields.add('set-cookie', [pair, ...withFlags(attributes, rule?.flags ?? [])].join('; '));
   }
 }
 
-function withPath(
-  attribute: string,
-  paths: NonNullable<BlockSettings['cookiePaths']>,
-  state: SnippetState,
-): string {
-  if (nameOf(attribute) !== 'path') return attribute;
-  state.charge();
-  const path = attribute.slice('path='.length);
-  const change = paths.find(({ from }) => path.startsWith(from));
-  if (!change) return attribute;
-  return (
-    attribute.slice(0, 'path='.length) +
-    toHeaderText(state.expand(change.to)) +
-    path.slice(change.from.length)
-  );
+function rewritten(attribute: string, settings: BlockSettings, state: SnippetState): string {
+  const name = nameOf(attribute);
+  if (name !== 'path' && name !== 'domain') return attribute;
+  const value = attribute.slice(name.length + 1);
+  const changed =
+    name === 'path'
+      ? replacePrefix(value, settings.cookiePaths ?? [], state)
+      : replaceDomain(value, settings.cookieDomains ?? [], state);
+  // A variable must not add attributes.
+  return changed === undefined ? attribute : attribute.slice(0, name.length + 1) + changed.replaceAll(';', '%3B');
+}
+
+/** `proxy_cookie_path` and `proxy_redirect`. Undefined if no entry matches. */
+export function replacePrefix(text: string, entries: readonly Replacement[], state: SnippetState): string | undefined {
+  for (const entry of entries) {
+    state.charge();
+    if ('pattern' in entry) {
+      if (state.matches(entry, entry.pattern, text)) return toHeaderText(state.expand(entry.to));
+      continue;
+    }
+    const from = textOf(entry.from, state);
+    if (text.startsWith(from)) return toHeaderText(state.expand(entry.to)) + text.slice(from.length);
+  }
+  return undefined;
+}
+
+/** A leading dot is ignored in the comparison and stays, unless a regular expression replaces the whole value. */
+function replaceDomain(text: string, entries: readonly Replacement[], state: SnippetState): string | undefined {
+  const bare = (domain: string): string => domain.replace(/^\./, '');
+  for (const entry of entries) {
+    state.charge();
+    if ('pattern' in entry) {
+      if (state.matches(entry, entry.pattern, text)) return toHeaderText(state.expand(entry.to));
+    } else if (bare(textOf(entry.from, state)).toLowerCase() === bare(text).toLowerCase())
+      return (text.startsWith('.') ? '.' : '') + bare(toHeaderText(state.expand(entry.to)));
+  }
+  return undefined;
+}
+
+function textOf(from: string | Template, state: SnippetState): string {
+  return typeof from === 'string' ? from : state.expand(from);
 }
 
 function withFlags(attributes: readonly string[], flags: readonly string[]): readonly string[] {

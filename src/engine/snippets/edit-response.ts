@@ -1,8 +1,9 @@
 import type { BlockSettings } from '../../shared/ir/snippet.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import { editCookies } from './edit-cookies.js';
+import { editCookies, replacePrefix } from './edit-cookies.js';
 import { editHeaders, isEditable, mediaTypeOf } from './header-edits.js';
+import { absoluteUrl } from './send-reply.js';
 import type { SnippetState } from './snippet-state.js';
 import { SubstitutedStream } from './substituted-stream.js';
 import { Substitution } from './substitution.js';
@@ -20,11 +21,24 @@ export function editResponse(head: ResponseHead, settings: BlockSettings, state:
     state.charge();
     fields.remove(name);
   }
-  if (settings.cookieFlags ?? settings.cookiePaths) editCookies(fields, settings, state);
+  if (settings.cookieFlags ?? settings.cookiePaths ?? settings.cookieDomains) editCookies(fields, settings, state);
+  if (state.exchange.backend && (settings.redirects ?? settings.proxyPass)) editRedirect(fields, settings, state);
   editHeaders(fields, outputHeaders, state, status);
   if (expires !== 'off' && SUCCESSFUL.has(status)) setExpiry(fields, expires);
   addHeaders(head, settings, state);
   if (settings.substitutions && isSubstitutable(head, settings)) substitute(settings, state);
+}
+
+/** `proxy_redirect`. By default, the URL of `proxy_pass` becomes the path of its location. */
+function editRedirect(fields: Fields, { redirects, proxyPass: pass }: BlockSettings, state: SnippetState): void {
+  const location = fields.get('location');
+  if (location === undefined) return;
+  const usual =
+    pass?.rewritesRedirects === true
+      ? [{ from: pass.origin + (pass.prefix?.to ?? '/'), to: [pass.prefix?.from ?? '/'] }]
+      : [];
+  const changed = replacePrefix(location, [...(redirects ?? []), ...usual], state);
+  if (changed !== undefined) fields.set('location', absoluteUrl(changed, state));
 }
 
 function addHeaders(

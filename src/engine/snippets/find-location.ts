@@ -1,5 +1,5 @@
-import type { Block, Location, SnippetServer } from '../../shared/ir/snippet.js';
-import type { SnippetState } from './snippet-state.js';
+import type { Block, Location } from '../../shared/ir/snippet.js';
+import type { SelectedServer, SnippetState } from './snippet-state.js';
 
 interface Found {
   readonly block: Block;
@@ -8,11 +8,8 @@ interface Found {
 }
 
 /** Selects a location in nginx's order: exact, then the first regex unless the longest prefix has `^~`, then that prefix. */
-export function findLocation(server: SnippetServer, state: SnippetState): Block {
-  const { route } = server;
-  return (
-    (findAmong(server.locations, route, state) ?? findAmong(route.locations, route, state))?.block ?? route
-  );
+export function findLocation({ locations, route }: SelectedServer, state: SnippetState): Block {
+  return (findAmong(locations, route, state) ?? findAmong(route.locations, route, state))?.block ?? route;
 }
 
 function findAmong(locations: readonly Location[], route: Block, state: SnippetState): Found | undefined {

@@ -27,28 +27,40 @@ const TYPES: ReadonlyMap<string, string> = new Map([
 
 /** Sends the response of `return` or of a redirecting `rewrite`. */
 export function sendReply({ status, text }: Reply, settings: BlockSettings, state: SnippetState): void {
-  const { exchange, uri } = state;
+  const { exchange } = state;
   if (text === undefined && status >= 400) {
     if (status === NO_RESPONSE) exchange.drop('a snippet closes the connection');
     else exchange.refuse(status, 'a snippet refuses the request');
     return;
   }
-  const isRedirect = REDIRECTS.has(status);
-  const body = Buffer.from(isRedirect || status === 204 ? '' : (text ?? ''), 'latin1');
+  const { fields, body } = toResponse({ status, text }, settings, state);
+  exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body);
+}
+
+export function isRedirect(status: number): boolean {
+  return REDIRECTS.has(status);
+}
+
+export function toResponse(
+  { status, text }: Reply,
+  settings: BlockSettings,
+  state: SnippetState,
+): { readonly fields: FieldList; readonly body: Buffer } {
+  const body = Buffer.from(isRedirect(status) || status === 204 ? '' : (text ?? ''), 'latin1');
   const fields = new FieldList();
-  if (isRedirect) fields.add('location', absoluteUrl(toHeaderText(text ?? ''), state));
+  if (isRedirect(status)) fields.add('location', absoluteUrl(toHeaderText(text ?? ''), state));
   // RFC 9110 section 8.6: a 204 has no length.
   if (status !== 204) {
-    fields.add('content-type', isRedirect ? 'text/html' : contentTypeOf(uri, settings));
+    fields.add('content-type', isRedirect(status) ? 'text/html' : contentTypeOf(state.uri, settings));
     fields.add('content-length', String(body.length));
   }
-  exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body);
+  return { fields, body };
 }
 
 function contentTypeOf(uri: string, { defaultType = 'text/html' }: BlockSettings): string {
   return TYPES.get(uri.slice(uri.lastIndexOf('.') + 1).toLowerCase()) ?? toHeaderText(defaultType);
 }
 
-function absoluteUrl(target: string, state: SnippetState): string {
+export function absoluteUrl(target: string, state: SnippetState): string {
   return target.startsWith('/') ? `${state.get('scheme')}://${state.get('host')}${target}` : target;
 }

@@ -4,9 +4,12 @@
  * In: a compiled program. Out: the steps of a rule. {@link SnippetControl} runs before the access controls of its policy,
  * like nginx's rewrite phase. {@link ProxyHeaderControl} runs after them and prepares the request for the backend.
  */
+import { hash } from 'node:crypto';
+
 import type { NginxSnippets } from '../../controls/nginx/config.js';
-import type { Block, BlockSettings, SnippetServer } from '../../shared/ir/snippet.js';
+import { type Block, EMPTY_SERVER, type BlockSettings, inheritSettings, type ServerBlock } from '../../shared/ir/snippet.js';
 import { messageOf } from '../../shared/util/errors.js';
+import type { CompiledControl, ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { hostnameOf, type ResponseHead } from '../exchange/message/heads.js';
@@ -15,7 +18,7 @@ import { editResponse } from './edit-response.js';
 import { findLocation } from './find-location.js';
 import { editHeaders, setAuthority, setProxyHeaders } from './header-edits.js';
 import { sendReply } from './send-reply.js';
-import { SnippetFailure, SnippetRun, type SnippetState } from './snippet-state.js';
+import { type SelectedServer, SnippetFailure, SnippetRun, type SnippetState } from './snippet-state.js';
 import { StatementRunner } from './statement-runner.js';
 import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
 import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
@@ -25,14 +28,31 @@ import { SnippetCaching } from './snippet-caching.js';
 const MAX_REROUTES = 10;
 const ANY_NAMESPACE = '*';
 
+/** The server block that the programs of a host share. */
+export class SharedServer implements CompiledControl {
+  readonly block: ServerBlock;
+  /** The routes of a host have the same statements, which must run only once for a request. */
+  readonly identity: string;
+
+  constructor(block: ServerBlock) {
+    this.block = block;
+    this.identity = hash('sha256', JSON.stringify(block.body.statements), 'base64');
+  }
+
+  admit(): StepOutcome {
+    return CONTINUE;
+  }
+}
+
+const NO_SERVER = new SharedServer(EMPTY_SERVER);
+
 export class SnippetControl {
   readonly #control: NginxSnippets;
-  /** The routes of a host carry equal copies of its server snippet, which must run only once for a request. */
-  readonly #identities: ReadonlyMap<SnippetServer, string>;
+  readonly #controlOf: ControlServices['control'];
 
-  constructor(control: NginxSnippets) {
+  constructor(control: NginxSnippets, controlOf: ControlServices['control']) {
     this.#control = control;
-    this.#identities = new Map(control.program.servers.map((one) => [one, JSON.stringify(one.statements)]));
+    this.#controlOf = controlOf;
   }
 
   admit(exchange: Exchange): StepOutcome {
@@ -48,7 +68,7 @@ export class SnippetControl {
     const run = SnippetRun.of(exchange);
     const { key, program } = this.#control;
     // Nothing is selected if an earlier control has refused the request.
-    const { state = run.stateOf(key), settings = this.#serverOf(state).route.settings } =
+    const { state = run.stateOf(key), settings = this.#serverOf(state).complete(program.route.settings) } =
       run.selected.get(key) ?? {};
     state.maps = program.maps;
     try {
@@ -59,7 +79,7 @@ export class SnippetControl {
     }
   }
 
-  #serverOf({ authority }: SnippetState): SnippetServer {
+  #serverOf({ authority }: SnippetState): SelectedServer {
     const host = hostnameOf(authority);
     const server = this.#control.program.servers.find(
       ({ hostnames }) =>
@@ -67,35 +87,52 @@ export class SnippetControl {
         hostnames.some((name) => (name.startsWith('*') ? host.endsWith(name.slice(1)) : name === host)),
     );
     if (!server) throw new Error('the snippet program has no server for every host');
-    return server;
+    const shared = server.shared === undefined ? NO_SERVER : this.#controlOf(server.shared);
+    if (!(shared instanceof SharedServer)) throw new Error('the server snippet is missing');
+    const { route, base } = this.#control.program;
+    const { inherited, body, named } = shared.block;
+    const outer = base ? inheritSettings(base, inherited) : inherited;
+    return {
+      identity: shared.identity,
+      body,
+      named,
+      route,
+      locations: server.routed.length === 0 ? body.locations : [...body.locations, ...server.routed],
+      complete: (settings) => (outer === EMPTY_SERVER.inherited ? settings : inheritSettings(outer, settings)),
+    };
   }
 
   /** Returns undefined if the request goes on to the locations of this rule. */
-  #runServer(server: SnippetServer, state: SnippetState): StepOutcome | undefined {
-    const identity = this.#identities.get(server) ?? '';
+  #runServer(server: SelectedServer, state: SnippetState): StepOutcome | undefined {
+    const { identity } = server;
     if (state.finishedServers.has(identity)) return undefined;
     state.finishedServers.add(identity);
     const { uri } = state;
-    if (this.#run(server, state).reply) return RESPONDED;
+    if (this.#run(server.body, server, state).reply) return RESPONDED;
     return state.uri === uri ? undefined : this.#reroute(state);
   }
 
-  #runLocations(server: SnippetServer, state: SnippetState): StepOutcome {
+  #runLocations(server: SelectedServer, state: SnippetState): StepOutcome {
     for (;;) {
       const block = findLocation(server, state);
-      if (block.settings.isInternal === true && !isRewrittenFor(state))
+      if (server.complete(block.settings).isInternal === true && !isRewrittenFor(state))
         return refuse(state, 404, 'the location is internal');
-      const { reply, needsRouting, settings } = this.#run(block, state);
+      const { reply, needsRouting, settings } = this.#run(block, server, state);
       if (reply) return RESPONDED;
       const outcome = needsRouting ? this.#reroute(state) : this.#checkAccess(block, settings, state);
       if (outcome !== undefined) return outcome;
     }
   }
 
-  #run(block: Block, state: SnippetState): StatementRunner {
+  #run(block: Block, server: SelectedServer, state: SnippetState): StatementRunner {
     const { uri, args, exchange } = state;
     const runner = new StatementRunner(block, state).run();
-    state.run.selected.set(this.#control.key, { settings: runner.settings, state });
+    runner.settings = server.complete(runner.settings);
+    const select = (): void => {
+      const target = { uri: state.uri, args: state.args, text: state.target, isRewritten: state.uri !== uri };
+      state.run.selected.set(this.#control.key, { settings: runner.settings, state, server, target });
+    };
+    select();
     if (!runner.reply && state.uri !== uri && (!state.uri.startsWith('/') || hasDotSegment(state.uri)))
       runner.reply = { status: 400 };
     if (runner.reply) sendReply(runner.reply, runner.settings, state);
@@ -104,6 +141,7 @@ export class SnippetControl {
       const path = state.uri === uri ? request.path.slice(0, request.queryStart) : encodePath(state.uri);
       request.path = state.args === '' ? path : `${path}?${toTargetText(state.args)}`;
       state.target = request.path;
+      select();
     }
     return runner;
   }
@@ -125,7 +163,7 @@ export class SnippetControl {
     if (settings.isClosed === true)
       return refuse(state, 503, 'a snippet has an unsupported access restriction');
     if (!isAllowed(settings, exchange)) return refuse(state, 403, 'a snippet denies the client address');
-    if (!isProxied) return refuse(state, 404, 'the location of a snippet has no backend');
+    if (!isProxied && !settings.proxyPass) return refuse(state, 404, 'the location of a snippet has no backend');
     const { fields } = exchange.request;
     state.requestFields = fields;
     if (settings.inputHeaders) editHeaders(fields, settings.inputHeaders, state);
@@ -172,7 +210,7 @@ function refuse({ exchange }: SnippetState, status: number, detail: string): Ste
   return RESPONDED;
 }
 
-function failingClosed(exchange: Exchange, run: () => StepOutcome): StepOutcome {
+export function failingClosed(exchange: Exchange, run: () => StepOutcome): StepOutcome {
   try {
     return run();
   } catch (error) {

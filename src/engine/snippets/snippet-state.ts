@@ -1,9 +1,10 @@
 import { compileSearch, type PatternMatch, type Search } from '../../shared/formats/regex/metered-regex.js';
 import type { TrustLevel } from '../../shared/ir/request-order.js';
-import { type BlockSettings, isReadOnly, type Template, type VariableMap } from '../../shared/ir/snippet.js';
+import { type AddressRule, type Block, type BlockSettings, isReadOnly, type Location, type ServerBlock, type Template, type VariableMap } from '../../shared/ir/snippet.js';
 import { cpuMeter } from '../../shared/util/cpu-meter.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
+import { allowsAddress } from './address-rules.js';
 import { decodeUri } from './uri-text.js';
 import { readVariable, type VariableSources } from './variables.js';
 
@@ -16,6 +17,34 @@ const COMPILE = { msEach: 1, maxPatterns: 500 };
 
 /** A snippet cannot finish for this request. The request gets 500. */
 export class SnippetFailure extends Error {}
+
+/** The server of a program that matches the host of a request. */
+export interface SelectedServer extends Pick<ServerBlock, 'body' | 'named'> {
+  /** Equal for servers with the same statements. */
+  readonly identity: string;
+  /** Those of the server block, then the paths of the route. */
+  readonly locations: readonly Location[];
+  readonly route: Block;
+  /** Adds the settings of the server to those of one of its blocks. */
+  readonly complete: (settings: BlockSettings) => BlockSettings;
+}
+
+/** The block that a program has selected for a request. */
+export interface Selection {
+  readonly settings: BlockSettings;
+  readonly state: SnippetState;
+  readonly server: SelectedServer;
+  /** The path and query after the statements, and whether one of them has changed the path. */
+  readonly target: RequestTarget;
+}
+
+export interface RequestTarget {
+  readonly uri: string;
+  readonly args: string;
+  /** As they would be sent. */
+  readonly text: string;
+  readonly isRewritten: boolean;
+}
 
 const runs = new WeakMap<Exchange, SnippetRun>();
 /** A compiled pattern lives as long as the part of the program that has it. */
@@ -30,7 +59,7 @@ export class SnippetRun {
   /** The namespace whose `internal` locations the last of these may reach. */
   rewriter: string | undefined = undefined;
   /** The settings that each snippet control has selected, by its key. */
-  readonly selected = new Map<string, { readonly settings: BlockSettings; readonly state: SnippetState }>();
+  readonly selected = new Map<string, Selection>();
   readonly states: SnippetState[] = [];
   #compiled = 0;
 
@@ -154,6 +183,11 @@ export class SnippetState implements VariableSources {
     return true;
   }
 
+  #isAmong(rules: readonly AddressRule[], address: string): boolean {
+    this.charge();
+    return allowsAddress(rules, address);
+  }
+
   /** As in nginx, a map is evaluated once for each request. */
   #mapped(name: string): string | undefined {
     const map = this.maps.find(({ variable }) => variable === name);
@@ -164,6 +198,7 @@ export class SnippetState implements VariableSources {
     const folded = source.toLowerCase();
     const entry =
       map.exact.find(([key]) => key === folded) ??
+      map.networks?.find(([rules]) => this.#isAmong(rules, source)) ??
       map.patterns.find((candidate) => source !== '' && this.matches(candidate, candidate[0], source));
     const value = this.expand(entry?.[1] ?? map.fallback);
     this.variables.set(name, value);

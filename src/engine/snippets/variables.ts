@@ -121,6 +121,8 @@ const FAMILIES: Readonly<
   cookie_: (name, { requestFields }) => cookieIn(requestFields.getAll('cookie'), name),
   http_: (name, { exchange, authority, requestFields }) => {
     if (name === 'host') return authority;
+    // nginx compares the name with hyphens replaced, so one that has a hyphen matches no header.
+    if (name.includes('-')) return undefined;
     return name === 'upgrade' ? exchange.request.upgrade : headerIn(requestFields, name);
   },
   sent_http_: (name, { response }) => response && headerIn(response.sent, name),

@@ -1,15 +1,24 @@
 import type { CachePolicy } from './cache-policy.js';
+import { withServerBlocks } from './printed-snippets.js';
 import type { ProxyConfiguration } from './proxy-configuration.js';
 import type { Upstream } from './upstream.js';
 
 /**
  * The configuration as `translate` and `/trickster/config` print it. Scripts read this output, so it keeps the fields
  * that the engine has replaced: `loadBalancing` (now `balancing.method`) and `keyParams` (now `keyQuery`).
- * A listener without a body limit has `maxRequestBodyBytes: -1`.
+ * A listener without a body limit has `maxRequestBodyBytes: -1`. Each snippet program has its server blocks, unless the
+ * caller hides the programs anyway.
  */
-export function printedConfiguration(configuration: ProxyConfiguration): ProxyConfiguration {
+export function printedConfiguration(
+  configuration: ProxyConfiguration,
+  { hidesPrograms = false }: { readonly hidesPrograms?: boolean } = {},
+): ProxyConfiguration {
+  const controls = new Map([...configuration.accessControls].map((control) => [control.key, control]));
   return {
     ...configuration,
+    accessControls: [...controls.values()]
+      .filter(({ type }) => type !== 'server-snippet')
+      .map((control) => (hidesPrograms ? control : withServerBlocks(control, (key) => controls.get(key)))),
     listeners: configuration.listeners.map((listener) => ({
       ...listener,
       settings: { maxRequestBodyBytes: -1, ...listener.settings },

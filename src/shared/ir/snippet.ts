@@ -1,6 +1,7 @@
 /**
- * Compiled nginx snippets. Inheritance between server, location and `if` is already resolved, so each block carries all
- * of its settings. All text is bytes in latin-1, like header fields.
+ * Compiled nginx snippets. Each block carries the settings of the blocks around it, except those of the server: all
+ * Ingresses of a host share the server, so a request adds them with {@link inheritSettings}. All text is bytes in
+ * latin-1, like header fields.
  */
 
 /** Literal text and variables. A variable named by a digit is a group of the last regular expression that matched. */
@@ -163,6 +164,36 @@ export interface CookieFlags {
   readonly flags: readonly string[];
 }
 
+/** An entry of `proxy_cookie_domain`, `proxy_cookie_path` or `proxy_redirect`. The first that matches applies. */
+export type Replacement = { readonly to: Template } & (
+  | { readonly from: string | Template }
+  /** A match replaces the whole value. */
+  | { readonly pattern: string }
+);
+
+/** `proxy_pass` to a backend other than that of the rule. */
+export interface ProxyPass {
+  /** `scheme://host[:port]`. */
+  readonly origin: string;
+  /** Set where `Host` defaults to the host of `origin`. The locations of ingress-nginx keep the client's. */
+  readonly setsHost: boolean;
+  /** Takes the place of the part of the path that the location has matched. */
+  readonly prefix?: { readonly from: string; readonly to: string };
+  /** The whole path and query, if the directive has variables. */
+  readonly target?: Template;
+  /** Whether `proxy_redirect default` applies. */
+  readonly rewritesRedirects: boolean;
+}
+
+/** `error_page`, for the requests that `auth_request` denies. */
+export interface DenialPage {
+  readonly statuses: readonly number[];
+  /** The status to send instead. `page` is that of the page itself. */
+  readonly status?: number | 'page';
+  /** A URL, a path or `@name`. */
+  readonly target: Template;
+}
+
 /** The directives of a block that are not statements. Each is named after its directive. */
 export interface BlockSettings {
   /** `allow` and `deny`: the first match decides. */
@@ -180,7 +211,14 @@ export interface BlockSettings {
   readonly expires?: number | 'off' | 'epoch' | 'max';
   readonly defaultType?: string;
   readonly cookieFlags?: readonly CookieFlags[];
-  readonly cookiePaths?: readonly { readonly from: string; readonly to: Template }[];
+  readonly cookiePaths?: readonly Replacement[];
+  readonly cookieDomains?: readonly Replacement[];
+  /** `proxy_redirect`. */
+  readonly redirects?: readonly Replacement[];
+  readonly proxyPass?: ProxyPass | undefined;
+  /** The path in `auth_request`; `''` for `off`. */
+  readonly authRequest?: string;
+  readonly denialPages?: readonly DenialPage[];
   readonly substitutions?: readonly { readonly search: Template; readonly replacement: Template }[];
   readonly substitutesOnce?: boolean;
   readonly substitutionTypes?: readonly string[];
@@ -208,6 +246,17 @@ export interface BlockSettings {
   readonly isClosed?: boolean;
 }
 
+/** nginx inherits a directive only if the inner block has none of that name. The `more_…` directives add up instead. */
+export function inheritSettings(outer: BlockSettings, own: BlockSettings): BlockSettings {
+  const { inputHeaders, outputHeaders } = outer;
+  return {
+    ...outer,
+    ...own,
+    ...(inputHeaders && own.inputHeaders && { inputHeaders: [...inputHeaders, ...own.inputHeaders] }),
+    ...(outputHeaders && own.outputHeaders && { outputHeaders: [...outputHeaders, ...own.outputHeaders] }),
+  };
+}
+
 export interface LocationMatch {
   /** `priority-prefix` is nginx's `^~`. Prefixes compare text, not path segments. */
   readonly type: 'exact' | 'prefix' | 'priority-prefix' | 'regex';
@@ -218,35 +267,59 @@ export interface Block {
   readonly statements: readonly Statement[];
   readonly settings: BlockSettings;
   readonly locations: readonly Location[];
-  /** Whether requests go to the backend of the rule. Otherwise they get 404, as nginx has no file to serve. */
+  /** Whether requests go to the backend of the rule. Without that or `proxyPass`, they get 404, as nginx has no file to serve. */
   readonly isProxied: boolean;
 }
 
 export interface Location {
   readonly match: LocationMatch;
-  /** Absent for a path of the route itself, which has {@link SnippetServer.route}. */
+  /** Absent for a path of the route itself, which has {@link SnippetProgram.route}. */
   readonly block?: Block;
 }
 
-export interface SnippetServer extends Block {
-  /** Exact names or `*.suffix`. Empty matches every host. */
-  readonly hostnames: readonly string[];
-  /** Applies to requests that no location of the server claims. */
-  readonly route: Block;
+/** The directives of an nginx server block. */
+export interface ServerBlock {
+  /** The settings that every block inherits, also those of the route. */
+  readonly inherited: BlockSettings;
+  /** The statements and locations. */
+  readonly body: Block;
+  /** `location @name`. */
+  readonly named: readonly (readonly [name: string, block: Block])[];
 }
 
-/** nginx's `map`: a variable whose value depends on another value. */
+export const EMPTY_SERVER: ServerBlock = {
+  inherited: {},
+  body: { statements: [], settings: {}, locations: [], isProxied: false },
+  named: [],
+};
+
+export interface SnippetServer {
+  /** Exact names or `*.suffix`. Empty matches every host. */
+  readonly hostnames: readonly string[];
+  /** The key of the control that holds the {@link ServerBlock}, if there is one. */
+  readonly shared?: string;
+  /** The paths of the route, which compete with the locations of the server block. */
+  readonly routed: readonly Location[];
+}
+
+/** nginx's `map` and `geo`: a variable whose value depends on another value. */
 export interface VariableMap {
   readonly variable: string;
   readonly source: Template;
   /** Keys are in lower case. */
   readonly exact: readonly (readonly [key: string, value: Template])[];
   readonly patterns: readonly (readonly [pattern: string, value: Template])[];
+  /** For `geo`: groups of networks, the smallest networks first. */
+  readonly networks?: readonly (readonly [networks: readonly AddressRule[], value: Template])[];
   readonly fallback: Template;
 }
 
 export interface SnippetProgram {
   /** The first server that matches the host applies. The last one matches every host. */
   readonly servers: readonly SnippetServer[];
+  /** Applies to requests that no location of the server claims. */
+  readonly route: Block;
+  /** The settings that the server inherits. */
+  readonly base?: BlockSettings;
   readonly maps: readonly VariableMap[];
 }

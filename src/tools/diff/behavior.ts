@@ -9,6 +9,7 @@ import { descriptionOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { HttpRule, WeightedBackend } from '../../shared/ir/http.js';
+import { withServerBlocks } from '../../shared/ir/printed-snippets.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { digestOf, memoized, type Resolver, type Settings, settingsOf } from './settings.js';
 
@@ -110,7 +111,7 @@ export class Behaviors {
       const control = controlOf.get(key);
       if (!control) return { ...guardOf('a missing access control', NONE), protects: true };
       const description = descriptionOf(control);
-      const settings = this.#settings({ ...control, name: undefined, setting: undefined });
+      const settings = this.#settings({ ...withServerBlocks(control, (one) => controlOf.get(one)), snippets: undefined, name: undefined, setting: undefined });
       return { ...guardOf(description.title, settings), control, protects: description.protects(control) };
     });
     this.#policy = (key) => {

@@ -34,7 +34,7 @@ export function managementHandlers(view: ManagementView): Record<string, Handler
       const configuration = view.configuration();
       // Private keys print themselves as "redacted".
       return configuration
-        ? json(redactConfiguration(printedConfiguration(configuration)))
+        ? json(redactConfiguration(printedConfiguration(configuration, { hidesPrograms: true })))
         : { status: 503, body: 'not programmed\n' };
     },
     '/trickster/certificates': () => {

@@ -58,6 +58,7 @@ const REQUEST_RULE = {
 };
 
 const COPY_PASSWORD = 'proxy_set_header X-Copy $http_authorization;';
+const PASS = 'proxy_pass http://app.shop.svc;';
 const snippet = (locationSnippet: string): Way => ({ policy: { nginx: { locationSnippet } } });
 
 /** A row for each type of control, so this does not compile if a new one has none. */
@@ -82,6 +83,18 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
   'response-rate': { policy: { responseRate: { maxPerSecond: '1Mi' } } },
   'response-rewriter': { policy: { responseRewriter: [{ part: 'location', from: '/a', to: '/b' }] } },
   rewriter: { policy: { requestRewriter: [['header', 'set', 'X-Team', 'shop']] } },
+  'server-snippet': { policy: { nginx: { serverSnippets: [{ snippet: 'more_set_input_headers "X-Copy: by-server $http_authorization";' }] } }, evidence: 'by-server' },
+  'snippet-auth': {
+    policy: {
+      nginx: {
+        serverSnippets: [{ snippet: `location = /check { ${PASS} ${COPY_PASSWORD} }` }],
+        locationSnippet: 'auth_request /check;',
+      },
+    },
+    requests: 2,
+    evidence: 'app.shop.svc',
+  },
+  'snippet-backend': { ...snippet(`location /in { ${PASS} ${COPY_PASSWORD} }`), path: '/in', evidence: 'app.shop.svc' },
   'snippet-proxy-headers': snippet(COPY_PASSWORD),
   snippets: snippet('more_set_input_headers "X-Copy: $http_authorization";'),
   'underscore-headers': { policy: { nginx: { dropUnderscoreHeaders: true } } },

@@ -29,7 +29,7 @@ proxy-cookie-path: /app/ /
   );
   const kept = fixture.ingress(
     'kept',
-    '{proxy-redirect-from: default, proxy-cookie-path: "off", proxy-cookie-domain: "~x $1"}',
+    '{proxy-redirect-from: default, proxy-cookie-path: "off", proxy-cookie-domain: only.test}',
     { service: responding('kept') },
   );
 

@@ -18,6 +18,10 @@ describe('TLS that ends at backends of ingress-nginx', function () {
   const through = fixture.ingress('through', '{ssl-passthrough: true, force-ssl-redirect: true}', {
     service: fixture.service('through', notify),
   });
+  const spec = (name: string): string => `tls: [{hosts: [${name}.test], secretName: absent}]`;
+  const listed = fixture.ingress('listed', 'ssl-passthrough: true', { spec: spec('listed') });
+  const unlisted = fixture.ingress('unlisted', 'ssl-passthrough: true');
+  const plain = fixture.ingress('plain', '{ssl-passthrough: true, ssl-redirect: false}', { spec: spec('plain') });
 
   before(() => fixture.start());
   after(() => fixture.stop());
@@ -26,5 +30,12 @@ describe('TLS that ends at backends of ingress-nginx', function () {
     expect((await through.sendRequest('/', { isSecure: true })).body).to.equal('TLS for through.test');
     expect((await through.sendRequest()).status).to.equal(308);
     expect(through.problems()).to.deep.equal([]);
+  });
+
+  it('redirects plain HTTP for the hosts in spec.tls, unless ssl-redirect is off', async () => {
+    const { status, headers } = await listed.sendRequest('/a');
+    expect([status, headers.location]).to.deep.equal([308, 'https://listed.test/a']);
+    expect((await unlisted.sendRequest()).status).to.equal(200);
+    expect((await plain.sendRequest()).status).to.equal(200);
   });
 });

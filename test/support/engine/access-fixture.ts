@@ -27,6 +27,7 @@ export function ipAclOf(rest: Partial<IpAcl> = {}): IpAcl {
 export function controlServices(rest: Partial<ControlServices> = {}): ControlServices {
   return {
     upstream: () => undefined,
+    control: () => undefined,
     wheel: new TimerWheel(),
     signer: new Signer(),
     refreshes: new SharedRefreshes(new BusNode()),

@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../../apis/meta.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import type { GraphContext } from '../context.js';
 import { reuseMap } from '../memory/reuse-map.js';
-import { patternsOfPolicy, patternsOfRoute } from '../nodes/patterns-of.js';
+import { type Patterns, patternsOfPolicy, patternsOfRoute } from '../nodes/patterns-of.js';
 import { compareAge, createdAtOf } from './precedence.js';
 import type { Aged } from './aged.js';
 
@@ -15,6 +15,8 @@ type Kind = 'HTTPRoute' | 'GRPCRoute' | 'TricksterTrafficPolicy';
 /** `id` is the key of {@link patternKeyOf}. */
 interface Usage extends Aged {
   readonly size: number;
+  /** Each of these counts once, for the oldest object that has it. */
+  readonly shared: readonly { readonly size: number }[];
 }
 
 /** The key in the table `patternOverflows`. */
@@ -27,6 +29,7 @@ export class NamespacePatterns {
   readonly #context: GraphContext;
   readonly #usages = new Map<string, Map<string, Usage>>();
   readonly #overflowsByNamespace = new Map<string, readonly (readonly [string, string])[]>();
+  readonly #sharedSizes = new WeakMap<readonly string[], { readonly size: number }>();
   #overflows: ReadonlyMap<string, string> = new Map();
   #last: Pick<ClusterSnapshot, Kind> | undefined;
 
@@ -38,8 +41,8 @@ export class NamespacePatterns {
   overflows({ HTTPRoute, GRPCRoute, TricksterTrafficPolicy }: ClusterSnapshot): ReadonlyMap<string, string> {
     const last = this.#last;
     const touched = new Set([
-      ...this.#follow('HTTPRoute', last?.HTTPRoute, HTTPRoute, patternsOfRoute),
-      ...this.#follow('GRPCRoute', last?.GRPCRoute, GRPCRoute, patternsOfRoute),
+      ...this.#follow('HTTPRoute', last?.HTTPRoute, HTTPRoute, (route) => ({ own: patternsOfRoute(route) })),
+      ...this.#follow('GRPCRoute', last?.GRPCRoute, GRPCRoute, (route) => ({ own: patternsOfRoute(route) })),
       ...this.#follow(
         'TricksterTrafficPolicy',
         last?.TricksterTrafficPolicy,
@@ -59,15 +62,21 @@ export class NamespacePatterns {
     kind: Kind,
     before: ReadonlyMap<string, T> | undefined,
     after: ReadonlyMap<string, T>,
-    patternsOf: (object: T) => readonly string[],
+    patternsOf: (object: T) => Patterns,
   ): Generator<string> {
     for (const key of before ? changedKeys(before, after) : after.keys()) {
       const current = after.get(key);
       const object = current ?? before?.get(key);
       if (!object) continue;
       const { namespace = '' } = object.metadata;
-      const size = current ? this.#sizeOf(patternsOf(current)) : 0;
-      if (this.#record(namespace, { id: patternKeyOf(kind, object), createdAt: createdAtOf(object), size }))
+      const { own, shared = [] }: Patterns = current ? patternsOf(current) : { own: [] };
+      const usage = {
+        id: patternKeyOf(kind, object),
+        createdAt: createdAtOf(object),
+        size: this.#sizeOf(own),
+        shared: shared.filter(({ length }) => length > 0).map((patterns) => this.#sharedSizeOf(patterns)),
+      };
+      if (this.#record(namespace, usage))
         yield namespace;
     }
   }
@@ -76,10 +85,16 @@ export class NamespacePatterns {
     return patterns.reduce((sum, pattern) => sum + this.#context.libraries.regexSize(pattern), 0);
   }
 
+  #sharedSizeOf(patterns: readonly string[]): { readonly size: number } {
+    const known = this.#sharedSizes.get(patterns) ?? { size: this.#sizeOf(patterns) };
+    this.#sharedSizes.set(patterns, known);
+    return known;
+  }
+
   /** Returns false if the object has no patterns and had none. */
   #record(namespace: string, usage: Usage): boolean {
     const usages = this.#usages.get(namespace);
-    if (usage.size === 0) return usages?.delete(usage.id) ?? false;
+    if (usage.size + usage.shared.length === 0) return usages?.delete(usage.id) ?? false;
     this.#usages.set(namespace, (usages ?? new Map<string, Usage>()).set(usage.id, usage));
     return true;
   }
@@ -89,15 +104,24 @@ export class NamespacePatterns {
     const { maxNamespacePatternSize: limit = DEFAULT_NAMESPACE_PATTERN_SIZE } = this.#context.settings;
     if (usages.length === 0) this.#usages.delete(namespace);
     this.#overflowsByNamespace.delete(namespace);
-    if (usages.reduce((sum, { size }) => sum + size, 0) <= limit) return;
+    if (totalOf([...usages, ...new Set(usages.flatMap(({ shared }) => shared))]) <= limit) return;
+    const counted = new Set<object>();
     let free = limit;
     const overflows: (readonly [string, string])[] = [];
-    for (const { id, size } of usages.sort(compareAge)) {
-      if (size <= free) free -= size;
-      else overflows.push([id, describeOverflow(size, namespace, limit)]);
+    for (const usage of usages.sort(compareAge)) {
+      const size = totalOf([usage, ...usage.shared.filter((one) => !counted.has(one))]);
+      if (size > free) overflows.push([usage.id, describeOverflow(size, namespace, limit)]);
+      else {
+        free -= size;
+        for (const one of usage.shared) counted.add(one);
+      }
     }
     this.#overflowsByNamespace.set(namespace, overflows);
   }
+}
+
+function totalOf(parts: readonly { readonly size: number }[]): number {
+  return parts.reduce((sum, { size }) => sum + size, 0);
 }
 
 function describeOverflow(size: number, namespace: string, limit: number): string {

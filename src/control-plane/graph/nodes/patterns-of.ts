@@ -39,12 +39,15 @@ export function patternsOfRule({ matches = [] }: MatchingRule): readonly string[
   });
 }
 
-export function patternsOfPolicy({ spec }: TricksterTrafficPolicy, libraries: Libraries): readonly string[] {
-  const patterns = patternsOfControls(spec).map(([, pattern]) => pattern);
-  const regexProblem = (pattern: string): string | undefined => {
-    patterns.push(pattern);
-    return libraries.regexProblem(pattern);
-  };
-  if (spec.nginx) readNginxSettings(spec.nginx, regexProblem);
-  return patterns;
+/** The patterns of one object. Several objects can have the same list in `shared`, which workers compile only once. */
+export interface Patterns {
+  readonly own: readonly string[];
+  readonly shared?: readonly (readonly string[])[];
+}
+
+export function patternsOfPolicy({ spec }: TricksterTrafficPolicy, libraries: Libraries): Patterns {
+  const own = patternsOfControls(spec).map(([, pattern]) => pattern);
+  const nginx = spec.nginx && readNginxSettings(spec.nginx, (pattern) => libraries.regexProblem(pattern));
+  if (typeof nginx !== 'object') return { own };
+  return { own: [...own, ...nginx.patterns], shared: nginx.servers.map(({ patterns }) => patterns) };
 }

@@ -110,6 +110,8 @@ export interface IngressFeatures {
   readonly authPath?: string;
   /** The `namespace/name` of the Service in `auth-url`, if it is in another namespace and the Ingress may call it. */
   readonly grantedAuthService?: string;
+  /** The same for the Services in `proxy_pass` of snippets. */
+  readonly grantedServices?: readonly string[];
   readonly snippets?: readonly SnippetPart[];
   readonly errorService?: ErrorService;
   /** TLS connections are passed through to the backend. */
@@ -159,6 +161,7 @@ function mergeGroups(all: Traffic = {}, part: Traffic = {}): Traffic {
     ...part,
     ...((all.backends ?? part.backends) && { backends }),
     ...((all.nginx ?? part.nginx) && { nginx }),
+    ...(all.rateLimits && { rateLimits: both(all.rateLimits, part.rateLimits) }),
   };
 }
 

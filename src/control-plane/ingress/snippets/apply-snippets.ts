@@ -1,4 +1,5 @@
 import { parseIpRange } from '../../../shared/formats/network/ip-range.js';
+import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { SnippetProblem } from '../../snippets/block-compiler.js';
 import {
   type CompiledSnippets,
@@ -13,7 +14,8 @@ import {
   printDirectives,
   toDirective,
 } from '../../snippets/parse-directives.js';
-import { assignedBy, type RegexCheck } from '../../snippets/vocabulary.js';
+import { type CompiledServer, oncePer, type ServerSource, SOURCE } from '../../snippets/server-source.js';
+import { assignedBy, definitionsOf, type RegexCheck } from '../../snippets/vocabulary.js';
 import type { AnnotationProblem } from '../annotations/annotation-reader.js';
 import type { IngressFeatures, SnippetPart } from '../annotations/ingress-features.js';
 import { joinFilters } from '../annotations/join-filters.js';
@@ -41,11 +43,13 @@ export function applySnippets(
     withoutIdleCacheDirectives(toSnippets(member, servers)),
   );
   const compiled = compileSnippets(snippets, regexProblem);
-  const { cache, problem } = toCachePolicy(snippets, compiled.program);
+  const { cache, problem } = toCachePolicy(snippets, compiled);
   const filters = staticFiltersOf(snippets, compiled);
   const nginx = { ...features.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
   // The default header is set after the program has run, so it would undo the snippet.
-  const setsHsts = /strict-transport-security/i.test(JSON.stringify(nginx));
+  const setsHsts = 
+    HSTS.test(JSON.stringify({ ...nginx, serverSnippets: undefined })) ||
+    snippets.servers.some(({ source }) => factsOf(source).setsHsts);
   return {
     ...features,
     ...(cache && { cache: { ...cache, ...features.cache } }),
@@ -54,15 +58,27 @@ export function applySnippets(
     filters: joinFilters([...(filters ?? []), ...(features.filters ?? [])]),
     problems: [
       ...(features.problems ?? []),
-      ...[...(problem ? [problem] : []), ...compiled.problems].flatMap((one) => describeProblem(one, parts)),
+      ...[...(problem ? [problem] : []), ...compiled.problems].flatMap((one) =>
+        describeProblem(one, parts.find(({ directives }) => allDirectives(directives).includes(one.directive))),
+      ),
+      ...serverProblems(snippets, compiled, parts),
     ],
   };
 }
 
 function staticFiltersOf({ servers }: Snippets, { program }: CompiledSnippets): IngressFeatures['filters'] {
-  const route = program.servers[0]?.route;
-  return route && servers.length === 0 ? toStaticFilters(route) : undefined;
+  return servers.length === 0 && !program.base ? toStaticFilters(program.route) : undefined;
 }
+
+const HSTS = /strict-transport-security/i;
+
+const factsOf = oncePer(({ text, directives }: ServerSource) => ({
+  setsHsts: HSTS.test(text),
+  readsIngressName: text.includes('ingress_name'),
+  addressRules: directives.filter(isAddressDirective),
+  /** The top-level directive that each directive is part of. */
+  outermost: new Map(directives.flatMap((top) => allDirectives([top]).map((one) => [one, top] as const))),
+}));
 
 export function directivesOf(
   parts: readonly SnippetPart[],
@@ -78,21 +94,28 @@ function toSnippets(
   const isExport = ({ name }: Directive): boolean => name === 'auth_request_set';
   const location = directivesOf(parts, 'location').filter((one) => !isPolicyDirective(one));
   const auth = [...directivesOf(parts, 'auth'), ...location.filter(isExport)];
-  const text = printDirectives([...location, ...auth, ...servers.flatMap(({ directives }) => directives)]);
-  const name = text.includes('ingress_name')
+  const text = printDirectives([...location, ...auth]);
+  const sources = servers.map(({ source }) => source);
+  const mentioned = new Set(variablesIn(text.toLowerCase()));
+  const isUsed = (variable: string): boolean =>
+    mentioned.has(variable) || sources.some(({ variables }) => variables.has(variable));
+  const authenticates = [definitionsOf(location), ...sources.map(({ definitions }) => definitions)].some(
+    ({ hasAuthRequest }) => hasAuthRequest,
+  );
+  const name = text.includes('ingress_name') || sources.some((source) => factsOf(source).readsIngressName)
     ? [toDirective('set', '$ingress_name', ingress.metadata.name)]
     : [];
   return {
-    maps: usedMaps(directivesOf(parts, 'http'), text),
+    maps: usedMaps(directivesOf(parts, 'http'), isUsed),
     servers,
-    location: [...name, ...location.filter((one) => !isExport(one))],
+    location: [...name, ...location.filter((one) => authenticates || !isExport(one))],
     auth,
   };
 }
 
-/** The definitions of the variables that a text uses, directly or through another definition. */
-function usedMaps(maps: readonly Directive[], text: string): readonly Directive[] {
-  const used = new Set(variablesIn(text.toLowerCase()));
+/** The definitions of the variables that the snippets use, directly or through another definition. */
+function usedMaps(maps: readonly Directive[], isUsed: (variable: string) => boolean): readonly Directive[] {
+  const used = new Set(maps.flatMap((map) => assignedBy(map) ?? []).filter(isUsed));
   // A set also visits the entries that are added during the loop.
   for (const variable of used)
     for (const map of maps.filter((one) => assignedBy(one) === variable))
@@ -110,9 +133,9 @@ function withAddressRules(
   const own = location.filter(isAddressDirective);
   const inherited =
     authentication?.satisfy === 'any' && servers.length === 1
-      ? servers.flatMap(({ directives }) => directives)
+      ? servers.flatMap(({ source }) => factsOf(source).addressRules)
       : [];
-  const ipACL = annotated ? undefined : toIpAcl(own.length > 0 ? own : inherited.filter(isAddressDirective));
+  const ipACL = annotated ? undefined : toIpAcl(own.length > 0 ? own : inherited);
   const rest = ipACL ? location.filter((one) => !isAddressDirective(one)) : location;
   // In nginx, a location with rules of its own inherits none from the server.
   const overrides = (annotated ?? ipACL) && servers.length > 0 ? [toDirective('allow', 'all')] : [];
@@ -123,9 +146,10 @@ function withAddressRules(
 }
 
 function toSpec({ maps, servers, location, auth }: Snippets): NginxSpec {
-  const serverSnippets = servers.map(({ hostnames, directives, routedPaths }) => ({
+  const serverSnippets = servers.map(({ hostnames, source, routedPaths }) => ({
     ...(hostnames.length > 0 && { hostnames }),
-    snippet: printDirectives(directives),
+    snippet: source.text,
+    [SOURCE]: source,
     ...(routedPaths.length > 0 && { routedPaths }),
   }));
   return {
@@ -136,14 +160,52 @@ function toSpec({ maps, servers, location, auth }: Snippets): NginxSpec {
   };
 }
 
-/** A directive of another Ingress is reported here only if it closes the whole host or turns caching off. */
-function describeProblem(
-  problem: SnippetProblem,
+/** Each Ingress reports only so many directives of the others, however many Ingresses the host has. */
+const MAX_FOREIGN_PROBLEMS = 3;
+
+interface ProblemIndex {
+  /** By the text of a top-level directive. Several Ingresses can have the same one. */
+  readonly byText: ReadonlyMap<string, readonly SnippetProblem[]>;
+  readonly ofHost: readonly (readonly [text: string, problem: SnippetProblem])[];
+}
+
+const problemIndexOf = oncePer((source: ServerSource) =>
+  oncePer(({ problems }: CompiledServer): ProblemIndex => {
+    const groups = groupBy(problems, ({ directive }) => factsOf(source).outermost.get(directive) ?? directive);
+    const byText = new Map([...groups].map(([top, own]) => [top.source, own]));
+    const all = [...byText].flatMap(([text, own]) => own.map((problem) => [text, problem] as const));
+    return { byText, ofHost: all.filter(([, problem]) => affectsHost(problem)).slice(0, MAX_FOREIGN_PROBLEMS) };
+  }),
+);
+
+function serverProblems(
+  snippets: Snippets,
+  { program, servers }: CompiledSnippets,
   parts: readonly SnippetPart[],
 ): readonly AnnotationProblem[] {
-  const { directive, closes, disablesCache } = problem;
-  const part = parts.find(({ directives }) => allDirectives(directives).includes(directive));
-  if (!part && closes !== '' && disablesCache !== true) return [];
+  const own = new Map(
+    parts.flatMap((part) => (part.context === 'server' ? part.directives.map((one) => [one.source, part] as const) : [])),
+  );
+  const all = snippets.servers.flatMap(({ source }, index) => {
+    const server = servers.find(({ key }) => key === program.servers[index]?.shared);
+    if (!server) return [];
+    const { byText, ofHost } = problemIndexOf(source)(server);
+    return [
+      ...[...own].flatMap(([text, part]) => (byText.get(text) ?? []).flatMap((one) => describeProblem(one, part))),
+      ...ofHost.flatMap(([text, problem]) => (own.has(text) ? [] : describeProblem(problem, undefined))),
+    ];
+  });
+  return [...new Map(all.map((problem) => [JSON.stringify(problem), problem])).values()];
+}
+
+function affectsHost({ closes, disablesCache }: SnippetProblem): boolean {
+  return closes === '' || disablesCache === true;
+}
+
+/** A directive of another Ingress is reported here only if it closes the whole host or turns caching off. */
+function describeProblem(problem: SnippetProblem, part: SnippetPart | undefined): readonly AnnotationProblem[] {
+  const { closes } = problem;
+  if (!part && !affectsHost(problem)) return [];
   const message = describeSnippetProblem(problem);
   return [
     {

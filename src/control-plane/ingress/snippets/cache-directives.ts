@@ -2,11 +2,12 @@
  * Derives the cache policy that `proxy_cache` needs. The snippet program decides for each request on the key, on bypassing
  * and on lifetimes. The policy has only the settings that apply to stored responses.
  */
-import type { Block, BlockSettings, SnippetProgram } from '../../../shared/ir/snippet.js';
+import type { Block, BlockSettings } from '../../../shared/ir/snippet.js';
 import type { SnippetProblem } from '../../snippets/block-compiler.js';
 import { isCacheDirective } from '../../snippets/compile-cache-settings.js';
-import type { Snippets } from '../../snippets/compile-snippets.js';
+import type { CompiledSnippets, Snippets } from '../../snippets/compile-snippets.js';
 import { allDirectives, type Directive } from '../../snippets/parse-directives.js';
+import { type CompiledServer, oncePer, ServerSource } from '../../snippets/server-source.js';
 import type { IngressFeatures } from '../annotations/ingress-features.js';
 
 type Cache = NonNullable<IngressFeatures['cache']>;
@@ -14,54 +15,80 @@ type Cache = NonNullable<IngressFeatures['cache']>;
 /** nginx keeps an unused entry for 10 minutes by default, so it can serve one stale for that long. */
 const STALE_FOR = '10m';
 
+/** The cache directives that decide whether there is a policy, and the last one that can conflict with another. */
+function cacheUseOf(directives: readonly Directive[]) {
+  const all = allDirectives(directives).filter(isCacheDirective);
+  return {
+    hasAny: all.length > 0,
+    hasEffect: all.some(({ name }) => /^proxy_(cache|cache_bypass|no_cache)$/.test(name)),
+    conflicting: all.findLast(({ name }) => /^proxy_(cache_use_stale|ignore_headers)$/.test(name)),
+  };
+}
+
+const cacheUseOfServer = oncePer(({ directives }: ServerSource) => cacheUseOf(directives));
+
+function cacheUsesOf({ servers, location }: Snippets): readonly ReturnType<typeof cacheUseOf>[] {
+  return [...servers.map(({ source }) => cacheUseOfServer(source)), cacheUseOf(location)];
+}
+
+const withoutCache = (directives: readonly Directive[]) => directives.filter((one) => !isCacheDirective(one));
+const sourceWithoutCache = oncePer(({ directives }: ServerSource) => new ServerSource(withoutCache(directives)));
+
 /** Drops cache directives that have no effect, such as defaults from the ConfigMap, so that they cost no snippet program. */
 export function withoutIdleCacheDirectives(snippets: Snippets): Snippets {
-  const all = directivesIn(snippets);
-  if (
-    !all.some(isCacheDirective) ||
-    all.some(({ name }) => /^proxy_(cache|cache_bypass|no_cache)$/.test(name))
-  )
-    return snippets;
-  const others = (directives: readonly Directive[]) => directives.filter((one) => !isCacheDirective(one));
-  const servers = snippets.servers.map((server) => ({ ...server, directives: others(server.directives) }));
+  const uses = cacheUsesOf(snippets);
+  if (!uses.some(({ hasAny }) => hasAny) || uses.some(({ hasEffect }) => hasEffect)) return snippets;
+  const servers = snippets.servers.map((server) => ({ ...server, source: sourceWithoutCache(server.source) }));
   return {
     ...snippets,
-    location: others(snippets.location),
-    servers: servers.some(({ directives }) => directives.length > 0) ? servers : [],
+    location: withoutCache(snippets.location),
+    servers: servers.some(({ source }) => source.directives.length > 0) ? servers : [],
   };
 }
 
 /** Returns no policy if no block caches, or if the blocks need different policies. */
 export function toCachePolicy(
   snippets: Snippets,
-  { servers }: SnippetProgram,
+  { program, servers }: CompiledSnippets,
 ): { readonly cache?: Cache; readonly problem?: SnippetProblem } {
-  const policies = servers
-    .flatMap((server) => [server.route, ...nestedBlocks(server)])
-    .filter(isCaching)
-    .map(({ settings }) => policyOf(settings));
+  if (program.base?.isCacheDisabled === true) return {};
+  const policies = program.servers.flatMap(({ shared }) => {
+    const server = servers.find(({ key }) => key === shared);
+    return [...policiesOf([program.route], server?.block.inherited), ...(server ? policiesOfServer(server) : [])];
+  });
   const [cache] = policies;
   if (!cache) return {};
-  const directive = directivesIn(snippets).findLast(({ name }) =>
-    /^proxy_(cache_use_stale|ignore_headers)$/.test(name),
-  );
-  if (!directive || new Set(policies.map((policy) => JSON.stringify(policy))).size === 1) return { cache };
+  const directive = cacheUsesOf(snippets).findLast(({ conflicting }) => conflicting)?.conflicting;
+  if (!directive || distinct(policies).length === 1) return { cache };
   const reason =
     'all cached locations need the same proxy_cache_use_stale, and must all honor or all ignore Vary';
   return { problem: { directive, reason, removedHeaders: [], disablesCache: true } };
 }
 
-function directivesIn({ servers, location }: Snippets): readonly Directive[] {
-  return allDirectives([...servers.flatMap(({ directives }) => directives), ...location]);
+const policiesOfServer = oncePer(({ block }: CompiledServer) =>
+  policiesOf(nestedBlocks(block.body), block.inherited),
+);
+
+function policiesOf(blocks: readonly Block[], inherited: BlockSettings = {}): readonly Cache[] {
+  return distinct(
+    blocks
+      .map((block) => ({ ...block, settings: { ...inherited, ...block.settings } }))
+      .filter(isCaching)
+      .map(({ settings }) => policyOf(settings)),
+  );
+}
+
+function distinct(policies: readonly Cache[]): readonly Cache[] {
+  return [...new Map(policies.map((policy) => [JSON.stringify(policy), policy])).values()];
 }
 
 function nestedBlocks({ locations }: Block): readonly Block[] {
   return locations.flatMap(({ block }) => (block ? [block, ...nestedBlocks(block)] : []));
 }
 
-function isCaching({ isProxied, settings: { cacheZone, isCacheDisabled } }: Block): boolean {
+function isCaching({ isProxied, settings: { cacheZone } }: Block): boolean {
   const isOff = !cacheZone || (cacheZone.name.length === 1 && cacheZone.name[0] === 'off');
-  return isProxied && !isOff && isCacheDisabled !== true;
+  return isProxied && !isOff;
 }
 
 function policyOf({ cacheUseStale: conditions = [], ignoredHeaders = [] }: BlockSettings): Cache {

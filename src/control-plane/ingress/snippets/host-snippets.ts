@@ -1,9 +1,13 @@
+import { hash } from 'node:crypto';
+
 import type { IngressPath } from '../../apis/ingress/ingress.js';
 import { keyOf } from '../../apis/meta.js';
 import { compareAge, createdAtOf } from '../../graph/conflicts/precedence.js';
+import { GenerationCache } from '../../graph/memory/memo.js';
 import type { Aged } from '../../graph/conflicts/aged.js';
 import type { ServerSnippet } from '../../snippets/compile-snippets.js';
 import { type Directive, printDirectives, toDirective } from '../../snippets/parse-directives.js';
+import { ServerSource } from '../../snippets/server-source.js';
 import type { RegexCheck } from '../../snippets/vocabulary.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { IngressHost } from '../ingress-hosts.js';
@@ -15,34 +19,50 @@ import { isOverriddenByLocations, isPolicyDirective } from './policy-directives.
 /** What the Ingresses of one host have in common. */
 interface SharedHost {
   /** The server snippets of the Ingresses in the namespace that owns the host, oldest first. */
-  readonly directives: readonly Directive[];
+  readonly source: ServerSource;
   /** The paths that compete with the snippet's locations: those of the owner's namespace, if there are locations. */
   readonly competing: { readonly namespace: string; readonly isRegex: boolean } | undefined;
   /** Set if no path serves `/`. This Ingress gets a rule for it, so that the server snippet sees every request. */
   readonly rootOwner: ServedIngress | undefined;
 }
 
+/** Returns the same source for the same text. */
+type SourceOf = (directives: readonly Directive[]) => ServerSource;
+
 /** Applies snippets. A `server-snippet` covers its whole host, or a path of another Ingress would be a way around it. */
 export class HostSnippets<T extends ServedIngress> {
   readonly #regexProblem: RegexCheck;
   readonly #applied = new WeakMap<T, { readonly signature: string; readonly member: T }>();
+  readonly #sources = new GenerationCache<ServerSource>();
 
   constructor(regexProblem: RegexCheck) {
     this.#regexProblem = regexProblem;
   }
 
   applyTo(members: readonly T[]): readonly T[] {
-    const shared = sharedHosts(members);
+    const applied = this.#applyTo(members, (directives) => {
+      const text = printDirectives(directives);
+      const key = hash('sha256', text, 'base64');
+      const source = this.#sources.find(key) ?? new ServerSource(directives);
+      this.#sources.set(key, source);
+      return source;
+    });
+    this.#sources.endGeneration();
+    return applied;
+  }
+
+  #applyTo(members: readonly T[], sourceOf: SourceOf): readonly T[] {
+    const shared = sharedHosts(members, sourceOf);
     return members.map((member) => {
       const { snippets = [], problems = [], canary } = member.features;
       if (canary || problems.some(({ isGuard }) => isGuard) || snippets.length + shared.size === 0)
         return member;
-      const servers = serversOf(member, shared);
+      const servers = serversOf(member, shared, sourceOf);
       if (servers.length + snippets.length === 0) return member;
       const roots = member.hosts.map((host) => shared.get(hostKey(member, host))?.rootOwner === member);
       const signature = JSON.stringify([
         roots,
-        servers.map((one) => ({ ...one, directives: printDirectives(one.directives) })),
+        servers.map((one) => ({ ...one, source: one.source.id })),
       ]);
       const known = this.#applied.get(member);
       if (known?.signature === signature) return known.member;
@@ -74,7 +94,7 @@ function serverDirectives(
 }
 
 /** The hosts that have a server snippet. */
-function sharedHosts(members: readonly ServedIngress[]): ReadonlyMap<string, SharedHost> {
+function sharedHosts(members: readonly ServedIngress[], sourceOf: SourceOf): ReadonlyMap<string, SharedHost> {
   if (!members.some(({ features }) => features.snippets?.some(({ context }) => context === 'server')))
     return new Map();
   const locations = members.flatMap((member) => member.hosts.map((host) => ({ member, host })));
@@ -82,14 +102,15 @@ function sharedHosts(members: readonly ServedIngress[]): ReadonlyMap<string, Sha
     [...groupBy(locations, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
       const ordered = all.toSorted((a, b) => compareAge(agedOf(a.member), agedOf(b.member)));
       const owner = ordered[0]?.member.ingress.metadata.namespace;
-      const host = shareHost(ordered.filter(({ member }) => member.ingress.metadata.namespace === owner));
-      return host.directives.length > 0 ? [[key, host] as const] : [];
+      const host = shareHost(ordered.filter(({ member }) => member.ingress.metadata.namespace === owner), sourceOf);
+      return host.source.directives.length > 0 ? [[key, host] as const] : [];
     }),
   );
 }
 
 function shareHost(
   locations: readonly { readonly member: ServedIngress; readonly host: IngressHost }[],
+  sourceOf: SourceOf,
 ): SharedHost {
   const [oldest] = locations;
   const snippets = [
@@ -113,7 +134,7 @@ function shareHost(
   );
   const namespace = oldest?.member.ingress.metadata.namespace ?? '';
   return {
-    directives: needsRoot ? [...directives, NOT_FOUND] : directives,
+    source: sourceOf(needsRoot ? [...directives, NOT_FOUND] : directives),
     competing: hasLocations ? { namespace, isRegex } : undefined,
     rootOwner: needsRoot ? oldest?.member : undefined,
   };
@@ -150,25 +171,25 @@ function toLocations({ path, pathType }: IngressPath, isRegex: boolean): readonl
 }
 
 /** One entry for each group of hosts with the same snippet and paths, the most specific hosts first. */
-function serversOf(member: ServedIngress, shared: ReadonlyMap<string, SharedHost>): readonly ServerSnippet[] {
-  const global = { directives: serverDirectives(member, true), routedPaths: [] };
+function serversOf(member: ServedIngress, shared: ReadonlyMap<string, SharedHost>, sourceOf: SourceOf): readonly ServerSnippet[] {
+  const global = serverDirectives(member, true);
   const hosts = member.hosts.map((host) => {
     const own = shared.get(hostKey(member, host));
     return {
       hostnames: host.host === '' ? [] : [host.host],
-      directives: (own ?? global).directives,
+      source: own?.source ?? sourceOf(global),
       routedPaths: routedPathsOf(member, host, own),
     };
   });
   if (member.ingress.spec.defaultBackend) {
-    const directives = [...global.directives, ...(hosts.length === 0 ? serverDirectives(member, false) : [])];
-    hosts.push({ ...global, directives, hostnames: [] });
+    const directives = [...global, ...(hosts.length === 0 ? serverDirectives(member, false) : [])];
+    hosts.push({ source: sourceOf(directives), routedPaths: [], hostnames: [] });
   }
-  if (hosts.every(({ directives }) => directives.length === 0)) return [];
+  if (hosts.every(({ source }) => source.directives.length === 0)) return [];
   const rank = ({ hostnames: [name] }: ServerSnippet): number =>
     name === undefined ? 2 : Number(name.startsWith('*'));
   const contentOf = (one: ServerSnippet): string =>
-    JSON.stringify([printDirectives(one.directives), one.routedPaths]);
+    JSON.stringify([one.source.id, one.routedPaths]);
   const [first] = hosts;
   if (first && hosts.every((one) => contentOf(one) === contentOf(first)))
     return [{ ...first, hostnames: [] }];

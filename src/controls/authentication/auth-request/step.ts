@@ -18,7 +18,7 @@ import { AuthSnippetRun } from '../../../engine/snippets/auth-snippet.js';
 import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
 import { ANONYMOUS, type Authenticator, denial, type MethodStep, type Verdict } from '../authenticator.js';
-import { callService } from '../call-service.js';
+import { callService } from '../../../engine/exchange/attempts/call-service.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import type { AuthRequest } from './config.js';

@@ -6,7 +6,7 @@ import { FieldList } from '../../../engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../engine/exchange/message/heads.js';
 import { PSEUDONYM } from '../../../engine/exchange/message/own-fields.js';
 import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
-import { callService } from '../call-service.js';
+import { callService } from '../../../engine/exchange/attempts/call-service.js';
 import { ProviderFailure } from './provider-failure.js';
 
 export interface ProviderServices {

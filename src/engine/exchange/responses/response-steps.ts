@@ -24,7 +24,7 @@ export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead)
   if (!rule) return true;
   const isComplete =
     (!backend || run(backend.responseSteps, exchange, head)) && run(rule.responseSteps, exchange, head);
-  rule.affinity?.remember(exchange, head);
+  if (!exchange.otherBackend) rule.affinity?.remember(exchange, head);
   if (exchange.sessionCookies) writeSessionCookies(exchange.sessionCookies, head.fields);
   return isComplete;
 }

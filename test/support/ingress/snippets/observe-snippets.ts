@@ -9,7 +9,7 @@ export type Observations = Readonly<Record<string, Readonly<Record<string, unkno
 
 /** Headers that the gateway or ingress-nginx add by themselves. */
 const OWN = /^x-(forwarded-|real-ip|request-id|scheme|status)/;
-const COMPARED = /^(x-(?!accel-|trickster-).*|location|set-cookie|cache-control|content-type|expires|etag)$/;
+const COMPARED = /^(x-(?!accel-|trickster-).*|location|www-authenticate|set-cookie|cache-control|content-type|expires|etag)$/;
 const PAGE = ['<html><head></HE', 'AD><body>word, Wo', 'rd and w', 'ord</head>wor'];
 
 /** Responds with the target and the `X-` headers of the request. `X-Reply: name=value` adds a response header. */
@@ -32,6 +32,20 @@ export function snippetBackend({ url = '', headers }: IncomingMessage, response:
   }
   const received = Object.entries(headers).filter(([name]) => /^x[-_]/.test(name) && !OWN.test(name));
   response.end([url, ...received.map((header) => header.join(': ')).sort()].join(' | '));
+}
+
+/** The Service `other`, for `proxy_pass` and `auth_request`. `X-Decision` is the status of `/check`. */
+export function otherBackend({ url = '', method = '', headers }: IncomingMessage, response: ServerResponse): void {
+  const isCheck = url.startsWith('/check');
+  const seen = `other ${method} ${headers.host ?? ''} ${url} ${String(headers['x-original-uri'] ?? '')}`.trim();
+  const location = headers['x-redirect'];
+  response.writeHead(isCheck ? Number(headers['x-decision'] ?? 401) : location ? 302 : 200, {
+    'content-type': 'text/plain',
+    'x-other': 'second',
+    ...(isCheck && { 'x-user': seen, 'www-authenticate': 'Bearer' }),
+    ...(location && { location: String(location) }),
+  });
+  response.end(seen);
 }
 
 /** Sends the requests of all cases to a port. */
@@ -72,6 +86,7 @@ function relativeDate(text: string): string {
 export async function startSnippetFixture(): Promise<IngressFixture> {
   const fixture = new IngressFixture();
   const service = fixture.service('backend', snippetBackend);
+  fixture.service('other', otherBackend);
   const cases = Object.entries(SNIPPET_CASES);
   const data = { 'http-snippet': cases.map(([, { http = '' }]) => http).join('') };
   fixture.add(

@@ -1,3 +1,4 @@
+import { BACKEND_CASES } from './snippet-backend-cases.js';
 import { CACHE_CASES } from './snippet-cache-cases.js';
 
 /** Directives, and requests to send both to nginx and to the gateway. */
@@ -13,6 +14,41 @@ export interface SnippetCase {
 
 export const SNIPPET_CASES: Readonly<Record<string, SnippetCase>> = {
   ...CACHE_CASES,
+  ...BACKEND_CASES,
+  'headers-without-colon': {
+    location: `more_set_headers 'X-A: 1' 'X-B 2' 'X-C :  3' 'X-D http://a.test:1' 'X-Backend';
+      more_set_input_headers 'X-In value';`,
+    requests: ['/'],
+  },
+  'hyphens-in-variables': {
+    location: `if ($http_x-mode) { return 200 header; }
+      if ($cookie_a-b = 1) { return 200 cookie; }
+      if ($arg_a-b = "") { return 302 /web; }
+      add_header X-Text $arg_a-b;`,
+    requests: ['/', '/?a=1', '/?a-b=1', '/?A-B=1&a=2', '/?a-b=1 | X-Mode: 1', '/ | Cookie: a-b=1'],
+  },
+  'cookie-patterns': {
+    location: String.raw`proxy_cookie_domain plain.test .new.test;
+      proxy_cookie_domain ~^(?<name>\w+)\.inner$ $name.outer;
+      proxy_cookie_domain ~^ .$host;
+      proxy_cookie_path ~*^/user/([^/]+) /u/$1;
+      proxy_cookie_path /$arg_p/ /;`,
+    requests: ['Domain=plain.test', 'domain=.PLAIN.test', 'Domain=App.Inner', 'Domain=x.test', 'Path=/User/ann/x', 'Path=/a/b', 'Path=/b'].map(
+      (attribute) => `/?p=a | X-Reply: set-cookie=${encodeURIComponent(`id=1; ${attribute}`)}`,
+    ),
+  },
+  'redirect-patterns': {
+    location: `proxy_redirect http://inner.test/ /app/; proxy_redirect ~^http://[^/]+:8080(/.*)$ https://$host$1;`,
+    requests: ['inner.test/a', 'x.test:8080/b?c', 'x.test/d'].map(
+      (target) => `/ | X-Status: 302 | X-Reply: location=http://${target}`,
+    ),
+  },
+  geo: {
+    http: `geo $zone { default far; 127.0.0.0/8 near; 127.0.0.2 other; }
+      geo $arg_ip $given { 10.0.0.0/8 wide; 10.1.0.0/16 narrow; 2001:db8::/32 six; }`,
+    location: 'add_header X-Zone "$zone $given";',
+    requests: ['/', '/?ip=10.2.0.1', '/?ip=10.1.0.1', '/?ip=2001:db8::1', '/?ip=x'],
+  },
   'location-order': {
     server: String.raw`
       location = /a { return 200 exact; }

@@ -21,7 +21,7 @@ describe('the messages about a snippet', () => {
     'map $http_x_key $known { hunter2 1 }',
     'proxy_set_header Authorization Bearer hunter2;',
     'proxy_set_header "X-Key hunter2";',
-    'more_set_input_headers "X Key: hunter2";',
+    'more_set_input_headers "X@Key: hunter2";',
     'set $key $unknown-hunter2;',
     'set hunter2 1;',
     'if ($unknown = hunter2) { return 403; }',

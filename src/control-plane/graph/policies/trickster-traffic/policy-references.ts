@@ -13,6 +13,7 @@ import { describeAbsent } from '../../references/absence.js';
 import { resolveBackend } from '../../references/backend-ref.js';
 import { readCaBundle } from '../../references/ca-bundle.js';
 import { decodeBase64 } from '../../references/certificate-secret.js';
+import { serviceNamedBy } from '../../references/destination.js';
 import type { BackendTarget } from '../../references/resolved-backend.js';
 import { resolveUrl } from './url-destination.js';
 
@@ -21,6 +22,8 @@ export class PolicyReferences implements References {
   readonly namespace: string;
   /** The last problem that does not stop the policy. */
   warning: string | undefined = undefined;
+  /** The first reference that cannot be resolved and does not stop the policy. */
+  missing: string | undefined = undefined;
   readonly #scope: Scope;
   readonly #watchedSecrets: readonly string[];
 
@@ -70,11 +73,15 @@ export class PolicyReferences implements References {
   }
 
   backend(ref: BackendObjectReference, field: string): BackendTarget {
+    return this.#backend(ref, `${field}.backendRef`, this.namespace);
+  }
+
+  #backend(ref: BackendObjectReference, field: string, namespace: string): BackendTarget {
     const granted = { group: TRICKSTER_GROUP, kind: 'TricksterTrafficPolicy' };
     const from = {
       kind: 'HTTPRoute',
-      namespace: this.namespace,
-      field: `${field}.backendRef`,
+      namespace,
+      field,
       granted,
     } as const;
     const resolved = resolveBackend(ref, from, this.#scope);
@@ -96,6 +103,29 @@ export class PolicyReferences implements References {
     return caFrom
       ? { url, ...destination, caBundle: this.caBundle('ConfigMap', caFrom.name, `${field}.caFrom`) }
       : { url, ...destination, isUnverified: insecureSkipVerify };
+  }
+
+  origin(url: string): ServiceSettings {
+    const { protocol, hostname, port } = new URL(url);
+    const { lookup, settings } = this.#scope;
+    const service = serviceNamedBy(hostname, lookup);
+    if (!service && settings.allowsExternalNames !== true)
+      throw new Unresolved(
+        'the host is not a Service: use NAME.NAMESPACE.svc, or set kubernetes.external_names for a host outside the cluster',
+      );
+    const destination = resolveUrl(new URL(url), this.namespace, this.#scope);
+    // Only plain HTTP to the Service itself, not to one of its pods, can use its endpoints.
+    if (!service || protocol !== 'http:' || !hostname.startsWith(`${service.name}.${service.namespace}`)) {
+      if ('problem' in destination) throw new Unresolved(destination.problem);
+      return { url, ...destination };
+    }
+    const isShared = settings.sharedServices?.includes(`${service.namespace}/${service.name}`) === true;
+    const ref = { group: '', kind: 'Service', ...service, port: Number(port) || 80 };
+    return { target: this.#backend(ref, 'its backend', isShared ? service.namespace : this.namespace) };
+  }
+
+  reportUnresolved(message: string): void {
+    this.missing ??= message;
   }
 
   regexProblem(pattern: string): string | undefined {

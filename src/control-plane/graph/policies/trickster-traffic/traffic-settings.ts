@@ -25,6 +25,8 @@ interface TrafficReading {
   readonly settings: TrafficSettings;
   /** Why a reference cannot be resolved. The settings are then empty. */
   readonly unresolved?: string;
+  /** A reference that cannot be resolved, although the settings apply. */
+  readonly missing?: string | undefined;
   readonly warning?: string | undefined;
 }
 
@@ -40,7 +42,7 @@ export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope
       ...Object.fromEntries([...written, ...resolved]),
       ...(spec.backends && { backends: settingsOfBackends(spec.backends) }),
     };
-    return { settings, warning: references.warning };
+    return { settings, warning: references.warning, missing: references.missing };
   } catch (error) {
     if (error instanceof Unresolved) return { settings: {}, unresolved: error.message };
     throw error;

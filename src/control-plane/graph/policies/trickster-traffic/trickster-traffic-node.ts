@@ -44,7 +44,7 @@ export function resolveTricksterTraffic(
   const { metadata } = policy;
   const check = policy.check ?? checkTricksterTrafficPolicy(policy, scope.libraries);
   const { targets, restricts } = check;
-  const { settings, unresolved, warning } = readTrafficSettings(policy, scope);
+  const { settings, unresolved, warning, missing = unresolved } = readTrafficSettings(policy, scope);
   const fault =
     unresolved ??
     check.fault ??
@@ -58,9 +58,9 @@ export function resolveTricksterTraffic(
     settings,
     ...(fault !== undefined && { refused: tricksterTrafficConditions.invalid(fault) }),
     resolvedRefs:
-      unresolved === undefined
+      missing === undefined
         ? tricksterTrafficConditions.resolvedRefs(warning)
-        : tricksterTrafficConditions.refNotFound(unresolved),
+        : tricksterTrafficConditions.refNotFound(missing),
     restricts,
     bodyCaps: findBodyCaps(policy, scope.settings),
     warnings: authenticationWarnings(policy.spec),

@@ -37,7 +37,7 @@ function limitTo(bytes: number): IngressFeatures {
   return { traffic: { requestBody: { maxSize: String(bytes) } } };
 }
 
-function parseNginxSize(text: string): number | undefined {
+export function parseNginxSize(text: string): number | undefined {
   const [, amount, unit = ''] = /^(\d+)([kmg]?)$/.exec(text.toLowerCase()) ?? [];
   return amount === undefined ? undefined : Number(amount) * 1024 ** POWERS[unit as keyof typeof POWERS];
 }

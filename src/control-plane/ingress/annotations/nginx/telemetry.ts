@@ -1,8 +1,10 @@
-import type { AnnotationReader } from '../annotation-reader.js';
+import type { Ingress } from '../../../apis/ingress/ingress.js';
+import { type AnnotationReader, readFlag } from '../annotation-reader.js';
+import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
 /** `enable-access-log`, `enable-opentelemetry` and `opentelemetry-trust-incoming-span`. */
-export function readTelemetry(annotations: AnnotationReader): IngressFeatures {
+export function readTelemetry(annotations: AnnotationReader, _ingress: Ingress, { settings }: ReadingContext): IngressFeatures {
   const isOff = (...names: readonly string[]): boolean =>
     names.map((name) => annotations.flag(name)).find((flag) => flag !== undefined) === false;
   const telemetry = {
@@ -12,5 +14,11 @@ export function readTelemetry(annotations: AnnotationReader): IngressFeatures {
       trustIncomingSpan: false,
     }),
   };
+  const overridden = [
+    ...(settings.logsEveryRequest === true ? ['enable-access-log'] : []),
+    ...(settings.tracesEveryRequest === true ? ['enable-opentelemetry', 'enable-opentracing'] : []),
+  ];
+  for (const name of overridden.filter((one) => readFlag(annotations.own(one) ?? '') === false))
+    annotations.unsupported(name, 'is overridden by the configuration file: set kubernetes.defaults.optional_telemetry to allow it');
   return Object.keys(telemetry).length > 0 ? { traffic: { telemetry } } : {};
 }

@@ -1,12 +1,12 @@
-import type { RequestHead } from '../../engine/exchange/message/heads.js';
-import { BodyChunk } from '../../engine/exchange/body/body-chunk.js';
+import type { RequestHead } from '../message/heads.js';
+import { BodyChunk } from '../body/body-chunk.js';
 import {
   BufferedCall,
   type BufferedCallOptions,
   type ServiceResponse,
   type ServiceFault,
-} from '../../engine/exchange/attempts/service-call.js';
-import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../engine/exchange/contracts/upstream.js';
+} from './service-call.js';
+import { CERTAIN, isUnavailable, type UpstreamTarget } from '../contracts/upstream.js';
 
 /** Sends one request to an endpoint of a service. Never rejects. */
 export function callService(

@@ -1,0 +1,110 @@
+/** `limit_req` and `limit_conn` at the top of a snippet, as rate limits of the policy. */
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import type { Directive } from '../../../snippets/parse-directives.js';
+import { assignedBy } from '../../../snippets/vocabulary.js';
+import { parseIpRange } from '../../../../shared/formats/network/ip-range.js';
+import type { AnnotationReader } from '../annotation-reader.js';
+import type { SnippetPart } from '../ingress-features.js';
+import { printDuration } from './print-duration.js';
+import { refusalStatusOf } from './refusal-status.js';
+import { requestKeyOf, variablesIn } from './request-variables.js';
+
+type RateLimit = NonNullable<TricksterTrafficPolicy['spec']['rateLimits']>[number];
+type Counter = Pick<RateLimit, 'keys' | 'exceptAddresses'>;
+
+const UNAVAILABLE = 503;
+const SECOND_MS = 1000;
+/** The annotations for which ingress-nginx writes the same directive into every location. */
+const ANNOTATIONS = { limit_req: ['limit-rps', 'limit-rpm'], limit_conn: ['limit-connections'] } as const;
+
+export interface SnippetLimits {
+  readonly rateLimits: readonly RateLimit[];
+  /** The snippets without the directives that these limits stand for. */
+  readonly parts: readonly SnippetPart[];
+}
+
+/**
+ * `http` has the zones. A `server-snippet` annotation covers other Ingresses too, so its limits stay in the snippet. A
+ * limit of the ConfigMap that cannot be applied is reported and skipped, because it would close every host.
+ */
+export function readSnippetLimits(
+  parts: readonly SnippetPart[],
+  http: readonly Directive[],
+  annotations: AnnotationReader,
+): SnippetLimits {
+  const taken = new Set<Directive>();
+  const all = parts.flatMap(({ directives }) => directives);
+  const rateLimits = (['limit_req', 'limit_conn'] as const).flatMap((name) => {
+    const given = all.findLast((one) => one.name === `${name}_status`)?.words[0] ?? '';
+    const status = /^[45]\d\d$/.test(given)
+      ? Number(given)
+      : refusalStatusOf(annotations, `${name.replace('_', '-')}-status-code`, UNAVAILABLE);
+    const limits = parts.flatMap(({ context, origin, isGlobal = false, directives }) =>
+      (context === 'location' || isGlobal ? directives : []).flatMap((directive) => {
+        if (directive.name !== name) return [];
+        const limit = toLimit(directive, http);
+        if (limit ?? isGlobal) taken.add(directive);
+        if (!limit && isGlobal)
+          annotations.report({ ...origin, type: 'unsupported', message: skipped(name), isGuard: false });
+        return limit ? [{ isInner: context === 'location', limit: { ...limit, status } }] : [];
+      }),
+    );
+    // A location with a limit of its own inherits none.
+    const hasOwn =
+      limits.some(({ isInner }) => isInner) || ANNOTATIONS[name].some((one) => Number(annotations.text(one)) > 0);
+    return limits.filter(({ isInner }) => isInner === hasOwn).map(({ limit }) => limit);
+  });
+  const others = (part: SnippetPart) => ({ ...part, directives: part.directives.filter((one) => !taken.has(one)) });
+  return { rateLimits, parts: taken.size === 0 ? parts : parts.map(others) };
+}
+
+function skipped(name: string): string {
+  return `has "${name} …", which is not applied: http-snippet needs its zone, with a key of $binary_remote_addr, $host, $http_NAME, $cookie_NAME or $arg_NAME. Requests are served without this limit`;
+}
+
+function optionOf({ words }: Directive, name: string): string | undefined {
+  return words.find((word) => word.startsWith(`${name}=`))?.slice(name.length + 1);
+}
+
+function toLimit(directive: Directive, http: readonly Directive[]): RateLimit | undefined {
+  const isOfRequests = directive.name === 'limit_req';
+  const wanted = isOfRequests ? optionOf(directive, 'zone') : directive.words[0];
+  const zone = http.find(
+    (one) => one.name === `${directive.name}_zone` && optionOf(one, 'zone')?.split(':', 1)[0] === wanted,
+  );
+  const counter = zone && toCounter(zone.words[0] ?? '', http);
+  if (!counter) return undefined;
+  if (!isOfRequests) {
+    const [, connections = ''] = directive.words;
+    return /^[1-9]\d{0,8}$/.test(connections) ? { connections: Number(connections), ...counter } : undefined;
+  }
+  const [, amount, unit] = /^([1-9]\d{0,7})r\/([sm])$/.exec(optionOf(zone, 'rate') ?? '') ?? [];
+  const burst = optionOf(directive, 'burst') ?? '0';
+  if (amount === undefined || !/^\d{1,8}$/.test(burst)) return undefined;
+  const intervalMs = (unit === 's' ? SECOND_MS : 60 * SECOND_MS) / Number(amount);
+  // The window holds the burst and the current request, and is at least a second long.
+  const limit = Math.max(Number(burst) + 1, Math.ceil(SECOND_MS / intervalMs));
+  return { limit, window: printDuration(Math.round(limit * intervalMs)), ...counter };
+}
+
+function toCounter(key: string, http: readonly Directive[]): Counter | undefined {
+  const variables = variablesIn(key.toLowerCase());
+  const keys = variables.flatMap((one) => requestKeyOf(one === 'server_name' ? 'host' : one) ?? []);
+  if (keys.length === variables.length) return { keys: [...new Set(keys)] };
+  const definitionOf = (word: string, name: string) =>
+    http.find((one) => one.name === name && `$${assignedBy(one) ?? ''}` === word.toLowerCase());
+  const map = definitionOf(key, 'map');
+  const geo = map && definitionOf(map.words[0] ?? '', 'geo');
+  return map && geo?.words.length === 1 ? withExemptions(geo.block ?? [], map.block ?? []) : undefined;
+}
+
+/** The usual way to exempt networks: `geo` marks them, and `map` gives them an empty key, which nginx does not count. */
+function withExemptions(geo: readonly Directive[], map: readonly Directive[]): Counter | undefined {
+  const valueOf = (entries: readonly Directive[], name: string) => entries.find((one) => one.name === name)?.words[0];
+  const keyOf = (mark = ''): string => valueOf(map, mark) ?? valueOf(map, 'default') ?? '';
+  const networks = geo.filter(({ name }) => name !== 'default');
+  const usual = keyOf(valueOf(geo, 'default'));
+  const counter = usual === '' ? undefined : toCounter(usual, []);
+  if (!counter || networks.some(({ name, words }) => !parseIpRange(name) || keyOf(words[0]) !== '')) return undefined;
+  return { ...counter, ...(networks.length > 0 && { exceptAddresses: networks.map(({ name }) => name) }) };
+}

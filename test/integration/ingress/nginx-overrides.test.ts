@@ -1,0 +1,115 @@
+import { once } from 'node:events';
+import { get, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import { connect } from 'node:http2';
+import { text } from 'node:stream/consumers';
+
+import { expect } from 'chai';
+import { stringify } from 'yaml';
+
+import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
+
+function configMapOf(snippet: string): string {
+  const metadata = { name: 'nginx', namespace: 'shop' };
+  return stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { 'http-snippet': snippet } });
+}
+
+describe('annotations that another setting overrides', function () {
+  this.timeout(60_000);
+  const fixture = new IngressFixture();
+  const service = fixture.service('secure');
+  fixture.ingress('a-first', '{backend-protocol: HTTPS, proxy-ssl-name: a.test, ssl-ciphers: ECDHE-RSA-AES128-GCM-SHA256}', { service, host: 'one.test' });
+  const rows = [
+    ['{backend-protocol: HTTPS, proxy-ssl-name: b.test}', 'the TLS settings of Ingress a-first', { service }],
+    ['ssl-ciphers: ECDHE-RSA-AES256-GCM-SHA384', 'Ingress a-first for host one.test', { host: 'one.test', paths: { '/b': 'Prefix' } }],
+    ['{ssl-passthrough: true, whitelist-source-range: 10.0.0.0/8}', 'because ssl-passthrough', {}],
+    ['{temporal-redirect: "https://a.test", permanent-redirect: "https://b.test"}', 'by temporal-redirect', {}],
+    ['enable-access-log: false', 'optional_telemetry', {}],
+    ['proxy-buffer-size: 256k', 'above 128 KiB get 502', {}],
+  ] as const;
+  const ingresses = rows.map(([annotations, , parts], index) => fixture.ingress(`row-${index}`, annotations, parts));
+
+  before(() => fixture.start({ isMigrated: false, access_log: { enabled: true } }));
+  after(() => fixture.stop());
+
+  it('are reported on the Ingress that loses', () => {
+    for (const [index, [, message]] of rows.entries()) expect(ingresses[index]?.problems().join()).to.contain(message);
+    expect(fixture.problemsOf('a-first')).to.deep.equal([]);
+  });
+});
+
+describe('limits in http-snippet', function () {
+  this.timeout(60_000);
+  const fixture = new IngressFixture();
+  fixture.add(
+    configMapOf(`limit_req_zone $binary_remote_addr zone=all:10m rate=1r/m; limit_req zone=all burst=1 nodelay;
+      limit_req_status 429; limit_conn_zone $ssl_session_id zone=odd:1m; limit_conn odd 1;
+      geo $listed { default 1; 127.0.0.0/8 0; } map $listed $key { 0 ""; 1 $binary_remote_addr; }
+      limit_req_zone $key zone=strangers:1m rate=1r/m;`),
+  );
+  const plain = fixture.ingress('plain', '');
+  const exempt = fixture.ingress('exempt', stringify({ 'configuration-snippet': 'limit_req zone=strangers;' }));
+  const statusesOf = async ({ sendRequest }: typeof plain): Promise<number[]> => [
+    (await sendRequest()).status,
+    (await sendRequest()).status,
+    (await sendRequest()).status,
+  ];
+
+  before(() => fixture.start({ ingress: { nginx_configmap: 'shop/nginx' } }));
+  after(() => fixture.stop());
+
+  it('become rate limits, and one that cannot is reported and closes nothing', async () => {
+    expect(await statusesOf(plain)).to.deep.equal([200, 200, 429]);
+    expect(plain.problems().join()).to.match(/limit_conn.*served without this limit/);
+  });
+
+  it('give way to the limit of a location, with its exempt networks', async () => {
+    expect(await statusesOf(exempt)).to.deep.equal([200, 200, 200]);
+  });
+});
+
+describe('large response headers', function () {
+  this.timeout(60_000);
+  const fixture = new IngressFixture();
+  const service = fixture.service('large', ({ url = '' }, response) => {
+    for (let index = 0; index < Number(url.slice(1)); index++) response.setHeader(`x-${index}`, 'a'.repeat(4000));
+    response.setHeader('cache-control', 'max-age=60').end('body');
+  });
+  const hosts = {
+    plain: 'proxy-buffer-size: 128k',
+    cached: stringify({ 'proxy-buffer-size': '128k', 'configuration-snippet': 'proxy_cache pages;' }),
+  };
+  for (const [name, annotations] of Object.entries(hosts)) fixture.ingress(name, annotations, { service });
+  const load = async (host: string, path: string): Promise<string> => {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const options = { host: '127.0.0.1', port: fixture.ports.http, path, maxHeaderSize: 1 << 20, agent: false };
+      get({ ...options, headers: { host } }, resolve).on('error', reject);
+    });
+    return `${String(response.statusCode)} ${String(response.headers['x-31']?.length)} ${await text(response)}`;
+  };
+
+  before(() => fixture.start({ isMigrated: false }));
+  after(() => fixture.stop());
+
+  it('pass up to 128 KiB, also through the cache', async () => {
+    for (const name of ['plain', 'cached', 'cached']) expect(await load(`${name}.test`, '/32')).to.equal('200 4000 body');
+    expect(await load('plain.test', '/33')).to.match(/^502 /);
+    expect(fixture.problemsOf('plain')).to.deep.equal([]);
+  });
+
+  it('pass over HTTP/2', async () => {
+    const session = connect(`https://127.0.0.1:${fixture.ports.https}`, {
+      servername: 'plain.test',
+      rejectUnauthorized: false,
+      settings: { maxHeaderListSize: 1 << 20 },
+    });
+    try {
+      await once(session, 'localSettings');
+      const stream = session.request({ ':authority': 'plain.test', ':path': '/30' });
+      const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders];
+      expect(headers['x-29']).to.have.length(4000);
+      expect(await text(stream)).to.equal('body');
+    } finally {
+      session.destroy();
+    }
+  });
+});

@@ -1,0 +1,83 @@
+import { expect } from 'chai';
+
+import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
+import { createTranslator } from '../../../../src/control-plane/translation/translate.js';
+import { configurationDelta } from '../../../../src/engine/data-plane/configuration-delta.js';
+import { printedConfiguration } from '../../../../src/shared/ir/printed-configuration.js';
+import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
+import { fakeLibraries } from '../../../support/translation/fake-libraries.js';
+import { testInput, testSettings } from '../../../support/translation/settings.js';
+
+const BASICS = [
+  objectFrom({ kind: 'IngressClass', metadata: { name: 'nginx' }, spec: { controller: NGINX_CONTROLLER } }),
+  objectFrom({ kind: 'Service', metadata: { name: 'web', namespace: 'shop' }, spec: { ports: [{ port: 80 }] } }),
+];
+
+/** Each has statements, a location, a pattern, a variable and inherited headers of its own. */
+function ingressOf(id: number, extra = '') {
+  const backend = { service: { name: 'web', port: { number: 80 } } };
+  const annotations = {
+    'nginx.ingress.kubernetes.io/server-snippet': `set $v${id} 1; more_set_headers "X-${id}: $v${id}"; ${extra}
+      location ~ ^/app-${id}/metrics { more_set_headers "X-Inner: 1"; deny all; }`,
+    'nginx.ingress.kubernetes.io/configuration-snippet': `more_set_headers "X-Own: $v${id}";`,
+  };
+  return objectFrom({
+    kind: 'Ingress',
+    metadata: { name: `app-${id}`, namespace: 'shop', annotations },
+    spec: {
+      ingressClassName: 'nginx',
+      rules: [{ host: 'shop.test', http: { paths: [{ path: `/app-${id}`, pathType: 'Prefix', backend }] } }],
+    },
+  });
+}
+
+function costOf(count: number, extra = '') {
+  const real = fakeLibraries();
+  let patterns = 0;
+  const regexProblem = (pattern: string): string | undefined => {
+    patterns++;
+    return real.regexProblem(pattern);
+  };
+  const translate = createTranslator(testSettings(), { ...real, regexProblem });
+  const ingresses = Array.from({ length: count }, (_, id) => ingressOf(id, extra));
+  const first = translate(testInput(clusterFrom([...BASICS, ...ingresses])));
+  const second = translate(testInput(clusterFrom([...BASICS, ...ingresses, ingressOf(count, extra)])));
+  return {
+    first,
+    patterns,
+    events: first.events.length,
+    // JSON repeats what is shared by reference, so this is an upper bound for what a worker holds.
+    bytes: JSON.stringify(configurationDelta(EMPTY_CONFIGURATION, first.configuration)).length,
+    updateBytes: JSON.stringify(configurationDelta(first.configuration, second.configuration)).length,
+  };
+}
+
+describe('a host whose Ingresses have different server snippets', () => {
+  it('costs twice as much for twice as many Ingresses', () => {
+    const [small, large] = [costOf(30), costOf(60)];
+    for (const cost of ['patterns', 'bytes', 'updateBytes'] as const)
+      expect(large[cost] / small[cost], cost).to.be.within(1.5, 2.1);
+  });
+
+  it('gets twice as many Events if each of them closes the host', () => {
+    const events = (count: number): number => costOf(count, 'include a;').events;
+    expect(events(40) / events(20)).to.be.within(1.5, 2.1);
+  });
+
+  it('applies the limits on blocks and patterns to each snippet once', () => {
+    const { events, configuration } = costOf(520).first;
+    expect(events.filter(({ reason }) => reason !== 'NoEndpoints')).to.deep.equal([]);
+    expect([...configuration.accessControls].filter(({ type }) => type === 'server-snippet')).to.have.length(1);
+  });
+
+  it('is printed with the server block in every program', () => {
+    const controls = [...printedConfiguration(costOf(2).first.configuration).accessControls];
+    expect(controls.map(({ type }) => type)).not.to.include('server-snippet');
+    const printed = controls.find(({ type }) => type === 'snippets');
+    const names = 'program.servers[0].route.settings.outputHeaders';
+    for (const [index, name] of ['x-0', 'x-1', 'x-own'].entries())
+      expect(printed).to.have.nested.property(`${names}[${index}].name`, name);
+    expect(printed).to.have.nested.property('program.servers[0].locations[1].match.value', '^/app-1/metrics');
+  });
+});
