@@ -9,7 +9,13 @@ import { errorPages } from './error-pages/definition.js';
 import { headerAcl } from './header-acl/definition.js';
 import { ipAcl } from './ip-acl/definition.js';
 import { mirror } from './mirror/definition.js';
-import { nginxSnippets, snippetAuth, snippetBackend, snippetProxyHeaders, underscoreHeaders } from './nginx/definition.js';
+import {
+  nginxSnippets,
+  snippetAuth,
+  snippetBackend,
+  snippetProxyHeaders,
+  underscoreHeaders,
+} from './nginx/definition.js';
 import { rateLimit } from './rate-limit/definition.js';
 import { requestRewriter } from './request-rewriter/definition.js';
 import { requestRule } from './request-rule/definition.js';

@@ -9,7 +9,14 @@ import { errorPagesStep } from './error-pages/step.js';
 import { headerAclStep } from './header-acl/step.js';
 import { ipAclStep } from './ip-acl/step.js';
 import { mirrorStep } from './mirror/step.js';
-import { serverSnippetStep, snippetAuthStep, snippetBackendStep, snippetProxyHeadersStep, snippetsStep, underscoreHeadersStep } from './nginx/step.js';
+import {
+  serverSnippetStep,
+  snippetAuthStep,
+  snippetBackendStep,
+  snippetProxyHeadersStep,
+  snippetsStep,
+  underscoreHeadersStep,
+} from './nginx/step.js';
 import { rateLimitStep } from './rate-limit/step.js';
 import { requestRewriterStep } from './request-rewriter/step.js';
 import { requestRuleStep } from './request-rule/step.js';

@@ -176,7 +176,7 @@ spec:
                   type: object
                   properties:
                     httpSnippet:
-                      description: nginx map blocks that define variables for the other snippets.
+                      description: nginx map and geo blocks that define variables for the other snippets.
                       maxLength: 262144
                       type: string
                     serverSnippets:

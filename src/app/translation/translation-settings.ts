@@ -91,7 +91,12 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
 }
 
 /** How Ingresses are served, here and by `migrate`. */
-export function ingressSettings({ kubernetes, listeners, classDefaults, accessLog }: Options): TranslationSettings['ingress'] {
+export function ingressSettings({
+  kubernetes,
+  listeners,
+  classDefaults,
+  accessLog,
+}: Options): TranslationSettings['ingress'] {
   const isBinding = classDefaults.optionalTelemetry !== true;
   const { controllerName, ingressClass, ingress } = kubernetes;
   return {

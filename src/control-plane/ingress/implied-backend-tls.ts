@@ -28,11 +28,16 @@ interface Claim<T> {
   readonly earlier: T | undefined;
 }
 
-export function* backendTlsClaims<T extends TlsUser>(users: Iterable<T>, cluster: BackendTlsInputs): Iterable<Claim<T>> {
+export function* backendTlsClaims<T extends TlsUser>(
+  users: Iterable<T>,
+  cluster: BackendTlsInputs,
+): Iterable<Claim<T>> {
   const policies = new Map<string, string>(
-    [...cluster.BackendTLSPolicy.values()].flatMap(({ metadata, spec }) =>
-      spec.targetRefs.map(({ name }) => [`${metadata.namespace}/${name}`, metadata.name] as const),
-    ).sort(([, a], [, b]) => b.localeCompare(a, 'en')),
+    [...cluster.BackendTLSPolicy.values()]
+      .flatMap(({ metadata, spec }) =>
+        spec.targetRefs.map(({ name }) => [`${metadata.namespace}/${name}`, metadata.name] as const),
+      )
+      .sort(([, a], [, b]) => b.localeCompare(a, 'en')),
   );
   const taken = new Map<string, T>();
   for (const user of users) {
@@ -50,7 +55,10 @@ export function* backendTlsClaims<T extends TlsUser>(users: Iterable<T>, cluster
 }
 
 /** A BackendTLSPolicy for each claim that wins. */
-export function* impliedBackendTls(users: Iterable<TlsUser>, cluster: BackendTlsInputs): Iterable<BackendTlsPolicy> {
+export function* impliedBackendTls(
+  users: Iterable<TlsUser>,
+  cluster: BackendTlsInputs,
+): Iterable<BackendTlsPolicy> {
   const counts = new Map<TlsUser, number>();
   for (const { user, target, policy, earlier } of backendTlsClaims(users, cluster)) {
     const { ingress, features } = user;

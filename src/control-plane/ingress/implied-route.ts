@@ -88,7 +88,9 @@ function plainRules(
   const isPassedThrough =
     features.passesTls === true &&
     host.host !== '' &&
-    (ingress.spec.tls ?? []).some(({ hosts = [] }) => hosts.length === 0 || hosts.some((name) => covers(name, host.host)));
+    (ingress.spec.tls ?? []).some(
+      ({ hosts = [] }) => hosts.length === 0 || hosts.some((name) => covers(name, host.host)),
+    );
   if (redirect.always || (isPassedThrough && isBehindProxy)) return onlyFromHttps(rules, redirect);
   return isPassedThrough ? rules.map((rule) => toRedirect(rule, redirect)) : rules;
 }

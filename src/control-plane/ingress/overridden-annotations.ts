@@ -15,7 +15,10 @@ interface Override {
   readonly by: string;
 }
 
-export function withOverrides<T extends ServedIngress>(members: readonly T[], cluster: BackendTlsInputs): readonly T[] {
+export function withOverrides<T extends ServedIngress>(
+  members: readonly T[],
+  cluster: BackendTlsInputs,
+): readonly T[] {
   const found = new Map<ServedIngress, Override[]>();
   for (const override of [...ofBackendTls(members, cluster), ...ofListeners(members)])
     found.set(override.member, [...(found.get(override.member) ?? []), override]);
@@ -34,7 +37,12 @@ function toProblems({ member, names, by }: Override): readonly AnnotationProblem
     .filter((annotation) => annotation.startsWith(prefix) && names.test(annotation.slice(prefix.length)))
     .sort()
     .slice(0, 1)
-    .map((annotation) => ({ annotation, type: 'unsupported', message: `is overridden by ${by}`, isGuard: false }));
+    .map((annotation) => ({
+      annotation,
+      type: 'unsupported',
+      message: `is overridden by ${by}`,
+      isGuard: false,
+    }));
 }
 
 /** A Service port has one set of TLS settings, whichever route leads to it. */
@@ -42,7 +50,8 @@ function* ofBackendTls(members: readonly ServedIngress[], cluster: BackendTlsInp
   for (const { user: member, target, policy, earlier } of backendTlsClaims(members, cluster)) {
     const names = /^(proxy-ssl-|backend-protocol$)/;
     const service = `for Service ${target.name}`;
-    if (policy !== undefined) yield { member, names: /^proxy-ssl-/, by: `BackendTLSPolicy ${policy} ${service}` };
+    if (policy !== undefined)
+      yield { member, names: /^proxy-ssl-/, by: `BackendTLSPolicy ${policy} ${service}` };
     else if (earlier && !isDeepStrictEqual(earlier.features.backendTls, member.features.backendTls))
       yield { member, names, by: `the TLS settings of Ingress ${earlier.ingress.metadata.name} ${service}` };
   }
@@ -62,7 +71,11 @@ function* ofListeners(members: readonly ServedIngress[]): Iterable<Override> {
         const first = decided.get(key) ?? { value, name };
         decided.set(key, first);
         if (first.value !== value)
-          yield { member, names: /^ssl-(ciphers|prefer-server-ciphers)$/, by: `Ingress ${first.name} for host ${host}` };
+          yield {
+            member,
+            names: /^ssl-(ciphers|prefer-server-ciphers)$/,
+            by: `Ingress ${first.name} for host ${host}`,
+          };
       }
   }
 }

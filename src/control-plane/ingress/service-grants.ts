@@ -5,23 +5,25 @@ import type { ServedIngress } from './served-ingress.js';
 
 /** ReferenceGrants for the Services of other namespaces that the operator, or a grant for Ingresses, lets an Ingress call. */
 export function serviceGrants({ ingress: { metadata }, features }: ServedIngress): readonly ReferenceGrant[] {
-  return [features.errorService?.key, features.grantedAuthService, ...(features.grantedServices ?? [])].flatMap(
-    (key): readonly ReferenceGrant[] => {
-      const [namespace = metadata.namespace, name = ''] = key?.split('/') ?? [];
-      if (namespace === metadata.namespace) return [];
-      return [
-        {
-          apiVersion: `${GATEWAY_GROUP}/v1`,
-          kind: 'ReferenceGrant',
-          metadata: { namespace, name: impliedName(`${metadata.namespace}:service:${name}`) },
-          spec: {
-            from: [
-              { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: metadata.namespace },
-            ],
-            to: [{ group: '', kind: 'Service', name }],
-          },
+  return [
+    features.errorService?.key,
+    features.grantedAuthService,
+    ...(features.grantedServices ?? []),
+  ].flatMap((key): readonly ReferenceGrant[] => {
+    const [namespace = metadata.namespace, name = ''] = key?.split('/') ?? [];
+    if (namespace === metadata.namespace) return [];
+    return [
+      {
+        apiVersion: `${GATEWAY_GROUP}/v1`,
+        kind: 'ReferenceGrant',
+        metadata: { namespace, name: impliedName(`${metadata.namespace}:service:${name}`) },
+        spec: {
+          from: [
+            { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', namespace: metadata.namespace },
+          ],
+          to: [{ group: '', kind: 'Service', name }],
         },
-      ];
-    },
-  );
+      },
+    ];
+  });
 }

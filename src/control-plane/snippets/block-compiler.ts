@@ -80,7 +80,11 @@ export class BlockCompiler {
     const locations = directives.flatMap((directive) => this.#location(directive, {}, scope));
     // Only `error_page` and `try_files` lead to a named location. Without `auth_request`, those are reported.
     const named = (this.#vocabulary.authenticates ? directives : []).flatMap((directive) => {
-      const { name, words: [first = ''], block = [] } = directive;
+      const {
+        name,
+        words: [first = ''],
+        block = [],
+      } = directive;
       if (name !== 'location' || !first.startsWith('@')) return [];
       return [[first, this.compile(block, {}, { kind: 'location', label: headOf(directive) })] as const];
     });
@@ -95,14 +99,20 @@ export class BlockCompiler {
     const { kind } = where;
     const scope = { ...where, directives };
     const given = this.#settings(directives, scope);
-    const own = this.#context.hasCache && isUnbuffered(directives, kind) ? { ...given, noCache: [['1']] } : given;
+    const own =
+      this.#context.hasCache && isUnbuffered(directives, kind) ? { ...given, noCache: [['1']] } : given;
     const inherited = inheritSettings(outer, own);
     const { statements, failed } = this.#statements(directives, inherited, scope);
     const settings = joinSettings([inherited, failed]);
     const { proxyPass, ...inheritable } = settings;
-    const cache = proxyPass && directives.find(({ name, words }) => name === 'proxy_cache' && words[0] !== 'off');
+    const cache =
+      proxyPass && directives.find(({ name, words }) => name === 'proxy_cache' && words[0] !== 'off');
     if (cache)
-      this.problems.push({ directive: cache, reason: 'only the backend of the path is cached', removedHeaders: [] });
+      this.problems.push({
+        directive: cache,
+        reason: 'only the backend of the path is cached',
+        removedHeaders: [],
+      });
     return {
       statements: failed.inputHeaders ? statements.map((one) => withRemovals(one, failed)) : statements,
       settings,
@@ -184,7 +194,11 @@ export class BlockCompiler {
     }
     const { kind, label, directives = [], match, isInRoute } = scope;
     if (name !== 'proxy_pass' || kind === 'server' || label === '') return undefined;
-    const proxyPass = compileProxyPass(words, { directives, match, setsHost: isInRoute !== true }, vocabulary);
+    const proxyPass = compileProxyPass(
+      words,
+      { directives, match, setsHost: isInRoute !== true },
+      vocabulary,
+    );
     this.origins.add(proxyPass.origin);
     return { proxyPass };
   }
@@ -306,8 +320,15 @@ function isStatement({ name }: Directive): boolean {
   return name === 'if' || STATEMENTS.has(name);
 }
 
-function isSetting(directive: Directive, { directives = [] }: BlockScope, authenticates: boolean): boolean {
-  const { name } = directive;
+function isSetting(
+  directive: Directive,
+  { kind, directives = [] }: BlockScope,
+  authenticates: boolean,
+): boolean {
+  const { name, words } = directive;
+  // There are no files, and a location without a backend responds with 404 anyway.
+  if (name === 'try_files' && words.at(-1) === '=404' && kind === 'location')
+    return directives.some((one) => one.name.endsWith('_pass'));
   if (name === 'auth_request' && authenticates) return true;
   // A subrequest never has a body.
   if (name === 'proxy_pass_request_body' && authenticates && directives.length > 0) return false;

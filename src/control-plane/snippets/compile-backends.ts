@@ -106,7 +106,11 @@ export function compileDenialPage(
   const target = words.at(-1) ?? '';
   const override = /^=(|[2-5]\d\d)$/.exec(words.at(-2) ?? '')?.[1];
   const statuses = words.slice(0, override === undefined ? -1 : -2).map(Number);
-  if (!vocabulary.authenticates || statuses.length === 0 || statuses.some((one) => one !== 401 && one !== 403))
+  if (
+    !vocabulary.authenticates ||
+    statuses.length === 0 ||
+    statuses.some((one) => one !== 401 && one !== 403)
+  )
     throw new Unsupported('it is supported only for the statuses 401 and 403 of auth_request');
   const isLocal = /^[@/]/.test(target);
   if (isLocal && !targets.some((one) => one.has(target.split('?', 1)[0] ?? '')))

@@ -15,7 +15,11 @@ import { type Definitions, definitionsOf, type RegexCheck, Vocabulary } from './
 const MAX_PASSES = 16;
 
 /** A variable turns out to be unusable only when its assignment fails, which can be after a directive has read it. */
-export function untilStable<T>(vocabulary: Vocabulary, directives: readonly Directive[], compile: () => T): T {
+export function untilStable<T>(
+  vocabulary: Vocabulary,
+  directives: readonly Directive[],
+  compile: () => T,
+): T {
   for (let pass = 1; ; pass++) {
     const before = vocabulary.undefinable.size;
     vocabulary.patterns = [];
@@ -66,7 +70,9 @@ export class ServerSource {
     this.directives = directives;
     this.text = printDirectives(directives);
     this.id = hash('sha256', this.text, 'base64url');
-    this.variables = new Set([...this.text.toLowerCase().matchAll(/\$\{?(\w+)/g)].map(([, name = '']) => name));
+    this.variables = new Set(
+      [...this.text.toLowerCase().matchAll(/\$\{?(\w+)/g)].map(([, name = '']) => name),
+    );
     this.definitions = definitionsOf(directives);
     this.targets = new SubrequestTargets(directives);
     this.enablesCache = enablesCache(directives);

@@ -95,7 +95,8 @@ export class Vocabulary implements Definitions {
 
   #known(name: string): string {
     const all = [this, ...this.others];
-    if (all.some(({ undefinable }) => undefinable.has(name))) throw new Unsupported(`$${name} is set by an unsupported directive`);
+    if (all.some(({ undefinable }) => undefinable.has(name)))
+      throw new Unsupported(`$${name} is set by an unsupported directive`);
     const isKnown =
       /^\d$/.test(name) ||
       BUILT_IN.has(name) ||

@@ -73,7 +73,8 @@ export function guardRules(
       const isOpen = isRedirect || isChallenge || isExempt(rule, policy);
       const skipped = isOpen ? all.filter(({ type }) => type === 'authentication') : [];
       const running = isRedirect ? all.filter((one) => !skipped.includes(one)) : withExemptions(all, policy);
-      if (level !== 'route') owned.push(...[...running, ...skipped].filter(isStep).map((one) => [one, level] as const));
+      if (level !== 'route')
+        owned.push(...[...running, ...skipped].filter(isStep).map((one) => [one, level] as const));
       return running;
     };
     const classKeys =

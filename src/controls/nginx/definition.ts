@@ -6,7 +6,15 @@ import { describeSnippetProblem } from '../../control-plane/snippets/describe-pr
 import { type Directive, parseDirectives } from '../../control-plane/snippets/parse-directives.js';
 import { ServerSource, sourceIn } from '../../control-plane/snippets/server-source.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import { defineControl, type PolicyContext, type References, resolvedField, type ServiceSettings, settingsOf, Unresolved } from '../control-definition.js';
+import {
+  defineControl,
+  type PolicyContext,
+  type References,
+  resolvedField,
+  type ServiceSettings,
+  settingsOf,
+  Unresolved,
+} from '../control-definition.js';
 import type { NginxCalls } from './config.js';
 
 const MAX_LENGTH = 262_144;
@@ -102,7 +110,9 @@ function resolveBackends(
       return [[origin, references.origin(origin)] as const];
     } catch (error) {
       if (!(error instanceof Unresolved)) throw error;
-      references.reportUnresolved(`proxy_pass ${origin}: ${error.message}. Its requests get 503 until this is fixed`);
+      references.reportUnresolved(
+        `proxy_pass ${origin}: ${error.message}. Its requests get 503 until this is fixed`,
+      );
       return [];
     }
   });
@@ -122,7 +132,9 @@ const servicesOf = ({ backends }: NginxCalls<string>) => backends.map(({ service
 /** Runs `auth_request` after the other access controls of its policy, so that address lists and limits come first. */
 export const snippetAuth = defineControl({
   stage: 'access',
-  types: { 'snippet-auth': { title: 'auth_request of a snippet', protects: () => true, services: servicesOf } },
+  types: {
+    'snippet-auth': { title: 'auth_request of a snippet', protects: () => true, services: servicesOf },
+  },
   derive: (context) =>
     settingsOf(context, nginxSnippets.policy)?.hasAuthRequest === true && !context.keepsPath
       ? [callsOf('snippet-auth', context)]
@@ -132,7 +144,9 @@ export const snippetAuth = defineControl({
 /** Selects the backend of `proxy_pass`, once every access control has allowed the request. */
 export const snippetBackend = defineControl({
   stage: 'forward',
-  types: { 'snippet-backend': { title: 'proxy_pass of a snippet', protects: () => false, services: servicesOf } },
+  types: {
+    'snippet-backend': { title: 'proxy_pass of a snippet', protects: () => false, services: servicesOf },
+  },
   derive: (context) =>
     (settingsOf(context, nginxSnippets.policy)?.origins.length ?? 0) > 0 && !context.keepsPath
       ? [callsOf('snippet-backend', context)]
@@ -160,7 +174,10 @@ const PROXY_HEADERS: AccessControl = { key: 'snippet-proxy-headers', type: 'snip
 type NginxSpec = Described<typeof policySchema>;
 
 /** `spec.nginx` with its snippets compiled. */
-export interface NginxSettings extends Pick<NginxSpec, 'cors' | 'dropUnderscoreHeaders'>, Pick<CompiledSnippets, 'servers' | 'patterns' | 'hasAuthRequest'> {
+export interface NginxSettings
+  extends
+    Pick<NginxSpec, 'cors' | 'dropUnderscoreHeaders'>,
+    Pick<CompiledSnippets, 'servers' | 'patterns' | 'hasAuthRequest'> {
   /** Absent if there is no snippet for the requests themselves. */
   readonly program?: CompiledSnippets['program'];
   readonly auth?: CompiledSnippets['auth'];

@@ -43,7 +43,10 @@ export class AuthRequestControl {
     if (!selection || path === '') return CONTINUE;
     this.#authorize(path, selection).catch((fault: unknown) => {
       if (!exchange.closed)
-        exchange.refuse(fault instanceof CpuLimitExceeded ? 503 : 500, `auth_request failed: ${messageOf(fault)}`);
+        exchange.refuse(
+          fault instanceof CpuLimitExceeded ? 503 : 500,
+          `auth_request failed: ${messageOf(fault)}`,
+        );
     });
     return SUSPENDED;
   }
@@ -54,7 +57,10 @@ export class AuthRequestControl {
     if (exchange.closed) return;
     const { status } = outcome;
     if (!('fields' in outcome) || status >= 500) {
-      exchange.refuse(503, `auth_request failed: ${'detail' in outcome ? outcome.detail : `status ${status}`}`);
+      exchange.refuse(
+        503,
+        `auth_request failed: ${'detail' in outcome ? outcome.detail : `status ${status}`}`,
+      );
       return;
     }
     exportVariables(outcome, selection);
@@ -88,7 +94,11 @@ export class AuthRequestControl {
   }
 
   /** Undefined if the page cannot be loaded. The client then gets the plain denial. */
-  async #pageOf(page: DenialPage, denied: number, selection: Selection): Promise<ServiceResponse | undefined> {
+  async #pageOf(
+    page: DenialPage,
+    denied: number,
+    selection: Selection,
+  ): Promise<ServiceResponse | undefined> {
     const { state, settings } = selection;
     const target = cpuMeter.run(state.exchange, () => state.expand(page.target));
     const given = typeof page.status === 'number' ? page.status : undefined;
@@ -101,7 +111,8 @@ export class AuthRequestControl {
     const outcome = await this.#subrequest(target, selection, true);
     if (!('fields' in outcome) || outcome.isCut) return undefined;
     // As in nginx, a redirect keeps its status.
-    const keepsStatus = page.status === 'page' || (outcome.fields.has('location') && outcome.body.length === 0);
+    const keepsStatus =
+      page.status === 'page' || (outcome.fields.has('location') && outcome.body.length === 0);
     return keepsStatus ? outcome : { ...outcome, status: given ?? denied };
   }
 
@@ -110,7 +121,9 @@ export class AuthRequestControl {
     const { state } = selection;
     const { uri, args } = state;
     try {
-      return cpuMeter.run(state.exchange, () => Promise.resolve(this.#runLocation(location, selection, isPage)));
+      return cpuMeter.run(state.exchange, () =>
+        Promise.resolve(this.#runLocation(location, selection, isPage)),
+      );
     } finally {
       Object.assign(state, { uri, args });
     }
@@ -121,7 +134,9 @@ export class AuthRequestControl {
     const isNamed = location.startsWith('@');
     const [path = '', ...query] = location.split('?');
     if (!isNamed) Object.assign(state, { uri: path, args: query.join('?') });
-    const block = isNamed ? server.named.find(([name]) => name === location)?.[1] : findLocation(server, state);
+    const block = isNamed
+      ? server.named.find(([name]) => name === location)?.[1]
+      : findLocation(server, state);
     if (!block) return { status: 503, detail: 'the named location does not exist' };
     const { uri } = state;
     const runner = new StatementRunner(block, state).run();
@@ -139,10 +154,15 @@ export class AuthRequestControl {
   }
 
   #call(selection: Selection, isPage: boolean): Outcome | Promise<Outcome> {
-    const { settings: { proxyPass: pass }, state, target } = selection;
+    const {
+      settings: { proxyPass: pass },
+      state,
+      target,
+    } = selection;
     const upstream = pass && upstreamOf(pass, this.#control, this.#services);
     const path = pass && passedTarget(pass, target, state);
-    if (!upstream || path === undefined) return { status: 503, detail: 'its location has no usable proxy_pass' };
+    if (!upstream || path === undefined)
+      return { status: 503, detail: 'its location has no usable proxy_pass' };
     const request = toSubrequest(path, selection);
     setAuthority(request, passedAuthority(pass, selection) ?? '');
     return callService(upstream, request, {

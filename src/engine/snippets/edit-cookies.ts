@@ -38,11 +38,17 @@ function rewritten(attribute: string, settings: BlockSettings, state: SnippetSta
       ? replacePrefix(value, settings.cookiePaths ?? [], state)
       : replaceDomain(value, settings.cookieDomains ?? [], state);
   // A variable must not add attributes.
-  return changed === undefined ? attribute : attribute.slice(0, name.length + 1) + changed.replaceAll(';', '%3B');
+  return changed === undefined
+    ? attribute
+    : attribute.slice(0, name.length + 1) + changed.replaceAll(';', '%3B');
 }
 
 /** `proxy_cookie_path` and `proxy_redirect`. Undefined if no entry matches. */
-export function replacePrefix(text: string, entries: readonly Replacement[], state: SnippetState): string | undefined {
+export function replacePrefix(
+  text: string,
+  entries: readonly Replacement[],
+  state: SnippetState,
+): string | undefined {
   for (const entry of entries) {
     state.charge();
     if ('pattern' in entry) {
@@ -56,7 +62,11 @@ export function replacePrefix(text: string, entries: readonly Replacement[], sta
 }
 
 /** A leading dot is ignored in the comparison and stays, unless a regular expression replaces the whole value. */
-function replaceDomain(text: string, entries: readonly Replacement[], state: SnippetState): string | undefined {
+function replaceDomain(
+  text: string,
+  entries: readonly Replacement[],
+  state: SnippetState,
+): string | undefined {
   const bare = (domain: string): string => domain.replace(/^\./, '');
   for (const entry of entries) {
     state.charge();

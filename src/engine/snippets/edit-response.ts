@@ -21,8 +21,10 @@ export function editResponse(head: ResponseHead, settings: BlockSettings, state:
     state.charge();
     fields.remove(name);
   }
-  if (settings.cookieFlags ?? settings.cookiePaths ?? settings.cookieDomains) editCookies(fields, settings, state);
-  if (state.exchange.backend && (settings.redirects ?? settings.proxyPass)) editRedirect(fields, settings, state);
+  if (settings.cookieFlags ?? settings.cookiePaths ?? settings.cookieDomains)
+    editCookies(fields, settings, state);
+  if (state.exchange.backend && (settings.redirects ?? settings.proxyPass))
+    editRedirect(fields, settings, state);
   editHeaders(fields, outputHeaders, state, status);
   if (expires !== 'off' && SUCCESSFUL.has(status)) setExpiry(fields, expires);
   addHeaders(head, settings, state);
@@ -30,7 +32,11 @@ export function editResponse(head: ResponseHead, settings: BlockSettings, state:
 }
 
 /** `proxy_redirect`. By default, the URL of `proxy_pass` becomes the path of its location. */
-function editRedirect(fields: Fields, { redirects, proxyPass: pass }: BlockSettings, state: SnippetState): void {
+function editRedirect(
+  fields: Fields,
+  { redirects, proxyPass: pass }: BlockSettings,
+  state: SnippetState,
+): void {
   const location = fields.get('location');
   if (location === undefined) return;
   const usual =

@@ -7,7 +7,13 @@
 import { hash } from 'node:crypto';
 
 import type { NginxSnippets } from '../../controls/nginx/config.js';
-import { type Block, EMPTY_SERVER, type BlockSettings, inheritSettings, type ServerBlock } from '../../shared/ir/snippet.js';
+import {
+  type Block,
+  EMPTY_SERVER,
+  type BlockSettings,
+  inheritSettings,
+  type ServerBlock,
+} from '../../shared/ir/snippet.js';
 import { messageOf } from '../../shared/util/errors.js';
 import type { CompiledControl, ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
@@ -98,7 +104,8 @@ export class SnippetControl {
       named,
       route,
       locations: server.routed.length === 0 ? body.locations : [...body.locations, ...server.routed],
-      complete: (settings) => (outer === EMPTY_SERVER.inherited ? settings : inheritSettings(outer, settings)),
+      complete: (settings) =>
+        outer === EMPTY_SERVER.inherited ? settings : inheritSettings(outer, settings),
     };
   }
 
@@ -163,7 +170,8 @@ export class SnippetControl {
     if (settings.isClosed === true)
       return refuse(state, 503, 'a snippet has an unsupported access restriction');
     if (!isAllowed(settings, exchange)) return refuse(state, 403, 'a snippet denies the client address');
-    if (!isProxied && !settings.proxyPass) return refuse(state, 404, 'the location of a snippet has no backend');
+    if (!isProxied && !settings.proxyPass)
+      return refuse(state, 404, 'the location of a snippet has no backend');
     const { fields } = exchange.request;
     state.requestFields = fields;
     if (settings.inputHeaders) editHeaders(fields, settings.inputHeaders, state);

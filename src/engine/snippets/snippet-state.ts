@@ -1,6 +1,15 @@
 import { compileSearch, type PatternMatch, type Search } from '../../shared/formats/regex/metered-regex.js';
 import type { TrustLevel } from '../../shared/ir/request-order.js';
-import { type AddressRule, type Block, type BlockSettings, isReadOnly, type Location, type ServerBlock, type Template, type VariableMap } from '../../shared/ir/snippet.js';
+import {
+  type AddressRule,
+  type Block,
+  type BlockSettings,
+  isReadOnly,
+  type Location,
+  type ServerBlock,
+  type Template,
+  type VariableMap,
+} from '../../shared/ir/snippet.js';
 import { cpuMeter } from '../../shared/util/cpu-meter.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';

@@ -111,7 +111,12 @@ export class Behaviors {
       const control = controlOf.get(key);
       if (!control) return { ...guardOf('a missing access control', NONE), protects: true };
       const description = descriptionOf(control);
-      const settings = this.#settings({ ...withServerBlocks(control, (one) => controlOf.get(one)), snippets: undefined, name: undefined, setting: undefined });
+      const settings = this.#settings({
+        ...withServerBlocks(control, (one) => controlOf.get(one)),
+        snippets: undefined,
+        name: undefined,
+        setting: undefined,
+      });
       return { ...guardOf(description.title, settings), control, protects: description.protects(control) };
     });
     this.#policy = (key) => {

@@ -83,7 +83,14 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
   'response-rate': { policy: { responseRate: { maxPerSecond: '1Mi' } } },
   'response-rewriter': { policy: { responseRewriter: [{ part: 'location', from: '/a', to: '/b' }] } },
   rewriter: { policy: { requestRewriter: [['header', 'set', 'X-Team', 'shop']] } },
-  'server-snippet': { policy: { nginx: { serverSnippets: [{ snippet: 'more_set_input_headers "X-Copy: by-server $http_authorization";' }] } }, evidence: 'by-server' },
+  'server-snippet': {
+    policy: {
+      nginx: {
+        serverSnippets: [{ snippet: 'more_set_input_headers "X-Copy: by-server $http_authorization";' }],
+      },
+    },
+    evidence: 'by-server',
+  },
   'snippet-auth': {
     policy: {
       nginx: {
@@ -94,7 +101,11 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
     requests: 2,
     evidence: 'app.shop.svc',
   },
-  'snippet-backend': { ...snippet(`location /in { ${PASS} ${COPY_PASSWORD} }`), path: '/in', evidence: 'app.shop.svc' },
+  'snippet-backend': {
+    policy: { nginx: { serverSnippets: [{ snippet: `location /in { ${PASS} ${COPY_PASSWORD} }` }] } },
+    path: '/in',
+    evidence: 'app.shop.svc',
+  },
   'snippet-proxy-headers': snippet(COPY_PASSWORD),
   snippets: snippet('more_set_input_headers "X-Copy: $http_authorization";'),
   'underscore-headers': { policy: { nginx: { dropUnderscoreHeaders: true } } },

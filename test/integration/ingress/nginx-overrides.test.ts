@@ -17,22 +17,37 @@ describe('annotations that another setting overrides', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const service = fixture.service('secure');
-  fixture.ingress('a-first', '{backend-protocol: HTTPS, proxy-ssl-name: a.test, ssl-ciphers: ECDHE-RSA-AES128-GCM-SHA256}', { service, host: 'one.test' });
+  fixture.ingress(
+    'a-first',
+    '{backend-protocol: HTTPS, proxy-ssl-name: a.test, ssl-ciphers: ECDHE-RSA-AES128-GCM-SHA256}',
+    { service, host: 'one.test' },
+  );
   const rows = [
     ['{backend-protocol: HTTPS, proxy-ssl-name: b.test}', 'the TLS settings of Ingress a-first', { service }],
-    ['ssl-ciphers: ECDHE-RSA-AES256-GCM-SHA384', 'Ingress a-first for host one.test', { host: 'one.test', paths: { '/b': 'Prefix' } }],
+    [
+      'ssl-ciphers: ECDHE-RSA-AES256-GCM-SHA384',
+      'Ingress a-first for host one.test',
+      { host: 'one.test', paths: { '/b': 'Prefix' } },
+    ],
     ['{ssl-passthrough: true, whitelist-source-range: 10.0.0.0/8}', 'because ssl-passthrough', {}],
-    ['{temporal-redirect: "https://a.test", permanent-redirect: "https://b.test"}', 'by temporal-redirect', {}],
+    [
+      '{temporal-redirect: "https://a.test", permanent-redirect: "https://b.test"}',
+      'by temporal-redirect',
+      {},
+    ],
     ['enable-access-log: false', 'optional_telemetry', {}],
     ['proxy-buffer-size: 256k', 'above 128 KiB get 502', {}],
   ] as const;
-  const ingresses = rows.map(([annotations, , parts], index) => fixture.ingress(`row-${index}`, annotations, parts));
+  const ingresses = rows.map(([annotations, , parts], index) =>
+    fixture.ingress(`row-${index}`, annotations, parts),
+  );
 
   before(() => fixture.start({ isMigrated: false, access_log: { enabled: true } }));
   after(() => fixture.stop());
 
   it('are reported on the Ingress that loses', () => {
-    for (const [index, [, message]] of rows.entries()) expect(ingresses[index]?.problems().join()).to.contain(message);
+    for (const [index, [, message]] of rows.entries())
+      expect(ingresses[index]?.problems().join()).to.contain(message);
     expect(fixture.problemsOf('a-first')).to.deep.equal([]);
   });
 });
@@ -47,7 +62,10 @@ describe('limits in http-snippet', function () {
       limit_req_zone $key zone=strangers:1m rate=1r/m;`),
   );
   const plain = fixture.ingress('plain', '');
-  const exempt = fixture.ingress('exempt', stringify({ 'configuration-snippet': 'limit_req zone=strangers;' }));
+  const exempt = fixture.ingress(
+    'exempt',
+    stringify({ 'configuration-snippet': 'limit_req zone=strangers;' }),
+  );
   const statusesOf = async ({ sendRequest }: typeof plain): Promise<number[]> => [
     (await sendRequest()).status,
     (await sendRequest()).status,
@@ -71,7 +89,8 @@ describe('large response headers', function () {
   this.timeout(60_000);
   const fixture = new IngressFixture();
   const service = fixture.service('large', ({ url = '' }, response) => {
-    for (let index = 0; index < Number(url.slice(1)); index++) response.setHeader(`x-${index}`, 'a'.repeat(4000));
+    for (let index = 0; index < Number(url.slice(1)); index++)
+      response.setHeader(`x-${index}`, 'a'.repeat(4000));
     response.setHeader('cache-control', 'max-age=60').end('body');
   });
   const hosts = {
@@ -81,7 +100,13 @@ describe('large response headers', function () {
   for (const [name, annotations] of Object.entries(hosts)) fixture.ingress(name, annotations, { service });
   const load = async (host: string, path: string): Promise<string> => {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const options = { host: '127.0.0.1', port: fixture.ports.http, path, maxHeaderSize: 1 << 20, agent: false };
+      const options = {
+        host: '127.0.0.1',
+        port: fixture.ports.http,
+        path,
+        maxHeaderSize: 1 << 20,
+        agent: false,
+      };
       get({ ...options, headers: { host } }, resolve).on('error', reject);
     });
     return `${String(response.statusCode)} ${String(response.headers['x-31']?.length)} ${await text(response)}`;
@@ -91,7 +116,8 @@ describe('large response headers', function () {
   after(() => fixture.stop());
 
   it('pass up to 128 KiB, also through the cache', async () => {
-    for (const name of ['plain', 'cached', 'cached']) expect(await load(`${name}.test`, '/32')).to.equal('200 4000 body');
+    for (const name of ['plain', 'cached', 'cached'])
+      expect(await load(`${name}.test`, '/32')).to.equal('200 4000 body');
     expect(await load('plain.test', '/33')).to.match(/^502 /);
     expect(fixture.problemsOf('plain')).to.deep.equal([]);
   });

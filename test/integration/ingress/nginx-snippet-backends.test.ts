@@ -31,7 +31,10 @@ spec:
   const toOutside = fixture.ingress('to-outside', passing('http://127.0.0.1:9'));
   const toVariable = fixture.ingress('to-variable', passing('http://$arg_host'));
   const stripped = fixture.ingress('stripped', passing('http://files.shop.svc/public/'));
-  const listed = fixture.ingress('listed', passing('http://files.shop.svc', { 'whitelist-source-range': '10.0.0.0/8' }));
+  const listed = fixture.ingress(
+    'listed',
+    passing('http://files.shop.svc', { 'whitelist-source-range': '10.0.0.0/8' }),
+  );
   const rewritten = fixture.ingress(
     'rewritten',
     passing('http://files.shop.svc', { 'rewrite-target': '/new', affinity: 'cookie' }),
@@ -89,7 +92,9 @@ spec:
   it('guard every Ingress of the host from a server snippet, in every spelling of a path', async () => {
     for (const path of ['/other', '//other', '/x%2F..%2Fother'])
       expect((await neighbor.sendRequest(path)).status).to.equal(401);
-    expect((await neighbor.sendRequest('/other', { headers: { 'x-decision': '200' } })).body).to.equal('neighbor');
+    expect((await neighbor.sendRequest('/other', { headers: { 'x-decision': '200' } })).body).to.equal(
+      'neighbor',
+    );
   });
 
   it('make a response private if the service has set a cookie', async () => {

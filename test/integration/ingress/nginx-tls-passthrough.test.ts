@@ -21,7 +21,9 @@ describe('TLS that ends at backends of ingress-nginx', function () {
   const spec = (name: string): string => `tls: [{hosts: [${name}.test], secretName: absent}]`;
   const listed = fixture.ingress('listed', 'ssl-passthrough: true', { spec: spec('listed') });
   const unlisted = fixture.ingress('unlisted', 'ssl-passthrough: true');
-  const plain = fixture.ingress('plain', '{ssl-passthrough: true, ssl-redirect: false}', { spec: spec('plain') });
+  const plain = fixture.ingress('plain', '{ssl-passthrough: true, ssl-redirect: false}', {
+    spec: spec('plain'),
+  });
 
   before(() => fixture.start());
   after(() => fixture.stop());

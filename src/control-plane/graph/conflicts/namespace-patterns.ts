@@ -76,8 +76,7 @@ export class NamespacePatterns {
         size: this.#sizeOf(own),
         shared: shared.filter(({ length }) => length > 0).map((patterns) => this.#sharedSizeOf(patterns)),
       };
-      if (this.#record(namespace, usage))
-        yield namespace;
+      if (this.#record(namespace, usage)) yield namespace;
     }
   }
 

@@ -3,6 +3,7 @@ import type { Ingress, IngressBackend } from '../../apis/ingress/index.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 
 import { NO_EXTERNAL_NAME } from '../../graph/references/external-name.js';
+import { parseDirectives } from '../../snippets/parse-directives.js';
 import { secretCopiesOf } from '../copied-secrets.js';
 import { NO_DEFAULT } from '../default-certificate.js';
 import type { ServedIngress } from '../served-ingress.js';
@@ -26,6 +27,7 @@ export function assessIngress(
     })),
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
     ...assessCors(features),
+    ...assessServerSnippets(served),
     ...secretCopiesOf(served).map(({ name, original }): Finding => ({
       what: `Secret ${original}`,
       message: `is in another namespace, and a policy can use only its own: copy it to ${ingress.metadata.namespace}/${plain(name)}`,
@@ -36,6 +38,16 @@ export function assessIngress(
       assessBackend({ field, backend }, ingress, services, allowsExternalNames),
     ),
   ];
+}
+
+/** A policy has the server snippets of a host as one text, to which the limits of one snippet apply. */
+function assessServerSnippets({ features }: ServedIngress): readonly Finding[] {
+  return (features.traffic?.nginx?.serverSnippets ?? []).flatMap(({ snippet }): readonly Finding[] => {
+    const parsed = parseDirectives(snippet);
+    if (!('error' in parsed)) return [];
+    const message = `is too large for a policy together with those of the other Ingresses of its host (${parsed.error}): shorten them`;
+    return [{ what: 'server-snippet', message, effect: 'closed', isOfMigration: true }];
+  });
 }
 
 interface LocatedBackend {

@@ -47,7 +47,7 @@ export function applySnippets(
   const filters = staticFiltersOf(snippets, compiled);
   const nginx = { ...features.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };
   // The default header is set after the program has run, so it would undo the snippet.
-  const setsHsts = 
+  const setsHsts =
     HSTS.test(JSON.stringify({ ...nginx, serverSnippets: undefined })) ||
     snippets.servers.some(({ source }) => factsOf(source).setsHsts);
   return {
@@ -59,7 +59,10 @@ export function applySnippets(
     problems: [
       ...(features.problems ?? []),
       ...[...(problem ? [problem] : []), ...compiled.problems].flatMap((one) =>
-        describeProblem(one, parts.find(({ directives }) => allDirectives(directives).includes(one.directive))),
+        describeProblem(
+          one,
+          parts.find(({ directives }) => allDirectives(directives).includes(one.directive)),
+        ),
       ),
       ...serverProblems(snippets, compiled, parts),
     ],
@@ -102,9 +105,10 @@ function toSnippets(
   const authenticates = [definitionsOf(location), ...sources.map(({ definitions }) => definitions)].some(
     ({ hasAuthRequest }) => hasAuthRequest,
   );
-  const name = text.includes('ingress_name') || sources.some((source) => factsOf(source).readsIngressName)
-    ? [toDirective('set', '$ingress_name', ingress.metadata.name)]
-    : [];
+  const name =
+    text.includes('ingress_name') || sources.some((source) => factsOf(source).readsIngressName)
+      ? [toDirective('set', '$ingress_name', ingress.metadata.name)]
+      : [];
   return {
     maps: usedMaps(directivesOf(parts, 'http'), isUsed),
     servers,
@@ -171,10 +175,16 @@ interface ProblemIndex {
 
 const problemIndexOf = oncePer((source: ServerSource) =>
   oncePer(({ problems }: CompiledServer): ProblemIndex => {
-    const groups = groupBy(problems, ({ directive }) => factsOf(source).outermost.get(directive) ?? directive);
+    const groups = groupBy(
+      problems,
+      ({ directive }) => factsOf(source).outermost.get(directive) ?? directive,
+    );
     const byText = new Map([...groups].map(([top, own]) => [top.source, own]));
     const all = [...byText].flatMap(([text, own]) => own.map((problem) => [text, problem] as const));
-    return { byText, ofHost: all.filter(([, problem]) => affectsHost(problem)).slice(0, MAX_FOREIGN_PROBLEMS) };
+    return {
+      byText,
+      ofHost: all.filter(([, problem]) => affectsHost(problem)).slice(0, MAX_FOREIGN_PROBLEMS),
+    };
   }),
 );
 
@@ -184,14 +194,18 @@ function serverProblems(
   parts: readonly SnippetPart[],
 ): readonly AnnotationProblem[] {
   const own = new Map(
-    parts.flatMap((part) => (part.context === 'server' ? part.directives.map((one) => [one.source, part] as const) : [])),
+    parts.flatMap((part) =>
+      part.context === 'server' ? part.directives.map((one) => [one.source, part] as const) : [],
+    ),
   );
   const all = snippets.servers.flatMap(({ source }, index) => {
     const server = servers.find(({ key }) => key === program.servers[index]?.shared);
     if (!server) return [];
     const { byText, ofHost } = problemIndexOf(source)(server);
     return [
-      ...[...own].flatMap(([text, part]) => (byText.get(text) ?? []).flatMap((one) => describeProblem(one, part))),
+      ...[...own].flatMap(([text, part]) =>
+        (byText.get(text) ?? []).flatMap((one) => describeProblem(one, part)),
+      ),
       ...ofHost.flatMap(([text, problem]) => (own.has(text) ? [] : describeProblem(problem, undefined))),
     ];
   });
@@ -203,7 +217,10 @@ function affectsHost({ closes, disablesCache }: SnippetProblem): boolean {
 }
 
 /** A directive of another Ingress is reported here only if it closes the whole host or turns caching off. */
-function describeProblem(problem: SnippetProblem, part: SnippetPart | undefined): readonly AnnotationProblem[] {
+function describeProblem(
+  problem: SnippetProblem,
+  part: SnippetPart | undefined,
+): readonly AnnotationProblem[] {
   const { closes } = problem;
   if (!part && !affectsHost(problem)) return [];
   const message = describeSnippetProblem(problem);

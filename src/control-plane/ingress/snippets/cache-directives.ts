@@ -32,13 +32,18 @@ function cacheUsesOf({ servers, location }: Snippets): readonly ReturnType<typeo
 }
 
 const withoutCache = (directives: readonly Directive[]) => directives.filter((one) => !isCacheDirective(one));
-const sourceWithoutCache = oncePer(({ directives }: ServerSource) => new ServerSource(withoutCache(directives)));
+const sourceWithoutCache = oncePer(
+  ({ directives }: ServerSource) => new ServerSource(withoutCache(directives)),
+);
 
 /** Drops cache directives that have no effect, such as defaults from the ConfigMap, so that they cost no snippet program. */
 export function withoutIdleCacheDirectives(snippets: Snippets): Snippets {
   const uses = cacheUsesOf(snippets);
   if (!uses.some(({ hasAny }) => hasAny) || uses.some(({ hasEffect }) => hasEffect)) return snippets;
-  const servers = snippets.servers.map((server) => ({ ...server, source: sourceWithoutCache(server.source) }));
+  const servers = snippets.servers.map((server) => ({
+    ...server,
+    source: sourceWithoutCache(server.source),
+  }));
   return {
     ...snippets,
     location: withoutCache(snippets.location),
@@ -54,7 +59,10 @@ export function toCachePolicy(
   if (program.base?.isCacheDisabled === true) return {};
   const policies = program.servers.flatMap(({ shared }) => {
     const server = servers.find(({ key }) => key === shared);
-    return [...policiesOf([program.route], server?.block.inherited), ...(server ? policiesOfServer(server) : [])];
+    return [
+      ...policiesOf([program.route], server?.block.inherited),
+      ...(server ? policiesOfServer(server) : []),
+    ];
   });
   const [cache] = policies;
   if (!cache) return {};

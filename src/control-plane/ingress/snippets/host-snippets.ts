@@ -60,10 +60,7 @@ export class HostSnippets<T extends ServedIngress> {
       const servers = serversOf(member, shared, sourceOf);
       if (servers.length + snippets.length === 0) return member;
       const roots = member.hosts.map((host) => shared.get(hostKey(member, host))?.rootOwner === member);
-      const signature = JSON.stringify([
-        roots,
-        servers.map((one) => ({ ...one, source: one.source.id })),
-      ]);
+      const signature = JSON.stringify([roots, servers.map((one) => ({ ...one, source: one.source.id }))]);
       const known = this.#applied.get(member);
       if (known?.signature === signature) return known.member;
       const hosts = member.hosts.map((host, index) =>
@@ -102,7 +99,10 @@ function sharedHosts(members: readonly ServedIngress[], sourceOf: SourceOf): Rea
     [...groupBy(locations, ({ member, host }) => hostKey(member, host))].flatMap(([key, all]) => {
       const ordered = all.toSorted((a, b) => compareAge(agedOf(a.member), agedOf(b.member)));
       const owner = ordered[0]?.member.ingress.metadata.namespace;
-      const host = shareHost(ordered.filter(({ member }) => member.ingress.metadata.namespace === owner), sourceOf);
+      const host = shareHost(
+        ordered.filter(({ member }) => member.ingress.metadata.namespace === owner),
+        sourceOf,
+      );
       return host.source.directives.length > 0 ? [[key, host] as const] : [];
     }),
   );
@@ -171,7 +171,11 @@ function toLocations({ path, pathType }: IngressPath, isRegex: boolean): readonl
 }
 
 /** One entry for each group of hosts with the same snippet and paths, the most specific hosts first. */
-function serversOf(member: ServedIngress, shared: ReadonlyMap<string, SharedHost>, sourceOf: SourceOf): readonly ServerSnippet[] {
+function serversOf(
+  member: ServedIngress,
+  shared: ReadonlyMap<string, SharedHost>,
+  sourceOf: SourceOf,
+): readonly ServerSnippet[] {
   const global = serverDirectives(member, true);
   const hosts = member.hosts.map((host) => {
     const own = shared.get(hostKey(member, host));
@@ -188,8 +192,7 @@ function serversOf(member: ServedIngress, shared: ReadonlyMap<string, SharedHost
   if (hosts.every(({ source }) => source.directives.length === 0)) return [];
   const rank = ({ hostnames: [name] }: ServerSnippet): number =>
     name === undefined ? 2 : Number(name.startsWith('*'));
-  const contentOf = (one: ServerSnippet): string =>
-    JSON.stringify([one.source.id, one.routedPaths]);
+  const contentOf = (one: ServerSnippet): string => JSON.stringify([one.source.id, one.routedPaths]);
   const [first] = hosts;
   if (first && hosts.every((one) => contentOf(one) === contentOf(first)))
     return [{ ...first, hostnames: [] }];

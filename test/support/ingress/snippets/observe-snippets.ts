@@ -9,7 +9,8 @@ export type Observations = Readonly<Record<string, Readonly<Record<string, unkno
 
 /** Headers that the gateway or ingress-nginx add by themselves. */
 const OWN = /^x-(forwarded-|real-ip|request-id|scheme|status)/;
-const COMPARED = /^(x-(?!accel-|trickster-).*|location|www-authenticate|set-cookie|cache-control|content-type|expires|etag)$/;
+const COMPARED =
+  /^(x-(?!accel-|trickster-).*|location|www-authenticate|set-cookie|cache-control|content-type|expires|etag)$/;
 const PAGE = ['<html><head></HE', 'AD><body>word, Wo', 'rd and w', 'ord</head>wor'];
 
 /** Responds with the target and the `X-` headers of the request. `X-Reply: name=value` adds a response header. */
@@ -35,9 +36,13 @@ export function snippetBackend({ url = '', headers }: IncomingMessage, response:
 }
 
 /** The Service `other`, for `proxy_pass` and `auth_request`. `X-Decision` is the status of `/check`. */
-export function otherBackend({ url = '', method = '', headers }: IncomingMessage, response: ServerResponse): void {
+export function otherBackend(
+  { url = '', method = '', headers }: IncomingMessage,
+  response: ServerResponse,
+): void {
   const isCheck = url.startsWith('/check');
-  const seen = `other ${method} ${headers.host ?? ''} ${url} ${String(headers['x-original-uri'] ?? '')}`.trim();
+  const seen =
+    `other ${method} ${headers.host ?? ''} ${url} ${String(headers['x-original-uri'] ?? '')}`.trim();
   const location = headers['x-redirect'];
   response.writeHead(isCheck ? Number(headers['x-decision'] ?? 401) : location ? 302 : 200, {
     'content-type': 'text/plain',

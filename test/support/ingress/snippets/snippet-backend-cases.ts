@@ -43,7 +43,13 @@ export const BACKEND_CASES = {
   'auth-request': {
     server: `${CHECK} location /open { proxy_pass ${OTHER}; }`,
     location: `auth_request /check; auth_request_set $user $upstream_http_x_user; proxy_set_header X-User $user;`,
-    requests: [...DECISIONS, 'POST /a | X-Decision: 204 | X-User: forged', '/a | X-Decision: 302', '/check', '/open'],
+    requests: [
+      ...DECISIONS,
+      'POST /a | X-Decision: 204 | X-User: forged',
+      '/a | X-Decision: 302',
+      '/check',
+      '/open',
+    ],
   },
   'auth-request-of-server': {
     server: `auth_request /check; ${CHECK}

@@ -33,9 +33,15 @@ export const SNIPPET_CASES: Readonly<Record<string, SnippetCase>> = {
       proxy_cookie_domain ~^ .$host;
       proxy_cookie_path ~*^/user/([^/]+) /u/$1;
       proxy_cookie_path /$arg_p/ /;`,
-    requests: ['Domain=plain.test', 'domain=.PLAIN.test', 'Domain=App.Inner', 'Domain=x.test', 'Path=/User/ann/x', 'Path=/a/b', 'Path=/b'].map(
-      (attribute) => `/?p=a | X-Reply: set-cookie=${encodeURIComponent(`id=1; ${attribute}`)}`,
-    ),
+    requests: [
+      'Domain=plain.test',
+      'domain=.PLAIN.test',
+      'Domain=App.Inner',
+      'Domain=x.test',
+      'Path=/User/ann/x',
+      'Path=/a/b',
+      'Path=/b',
+    ].map((attribute) => `/?p=a | X-Reply: set-cookie=${encodeURIComponent(`id=1; ${attribute}`)}`),
   },
   'redirect-patterns': {
     location: `proxy_redirect http://inner.test/ /app/; proxy_redirect ~^http://[^/]+:8080(/.*)$ https://$host$1;`,
@@ -80,6 +86,7 @@ export const SNIPPET_CASES: Readonly<Record<string, SnippetCase>> = {
       location = /nothing { allow all; }
       location /local { deny 127.0.0.2; allow 127.0.0.0/8; deny all; proxy_pass http://upstream_balancer; }
       location /remote { allow 10.0.0.0/8; deny 127.0.0.1; allow all; proxy_pass http://upstream_balancer; }
+      location /tried { try_files $uri $uri/ =404; }
       location @fallback { deny all; }`,
     requests: [
       '/',
@@ -93,6 +100,7 @@ export const SNIPPET_CASES: Readonly<Record<string, SnippetCase>> = {
       '/robots.txt',
       '/inner',
       '/nothing',
+      '/tried/a',
       '/local',
       '/remote',
     ],

@@ -11,7 +11,11 @@ import { testInput, testSettings } from '../../../support/translation/settings.j
 
 const BASICS = [
   objectFrom({ kind: 'IngressClass', metadata: { name: 'nginx' }, spec: { controller: NGINX_CONTROLLER } }),
-  objectFrom({ kind: 'Service', metadata: { name: 'web', namespace: 'shop' }, spec: { ports: [{ port: 80 }] } }),
+  objectFrom({
+    kind: 'Service',
+    metadata: { name: 'web', namespace: 'shop' },
+    spec: { ports: [{ port: 80 }] },
+  }),
 ];
 
 /** Each has statements, a location, a pattern, a variable and inherited headers of its own. */
@@ -68,7 +72,9 @@ describe('a host whose Ingresses have different server snippets', () => {
   it('applies the limits on blocks and patterns to each snippet once', () => {
     const { events, configuration } = costOf(520).first;
     expect(events.filter(({ reason }) => reason !== 'NoEndpoints')).to.deep.equal([]);
-    expect([...configuration.accessControls].filter(({ type }) => type === 'server-snippet')).to.have.length(1);
+    expect([...configuration.accessControls].filter(({ type }) => type === 'server-snippet')).to.have.length(
+      1,
+    );
   });
 
   it('is printed with the server block in every program', () => {

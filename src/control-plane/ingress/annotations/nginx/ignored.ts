@@ -32,7 +32,10 @@ function checkBufferSize(annotations: AnnotationReader): void {
   const text = annotations.text('proxy-buffer-size') ?? '';
   const limit = maxHeadKibOf(annotations);
   if ((parseNginxSize(text) ?? 0) > limit * 1024)
-    annotations.unsupported('proxy-buffer-size', `is "${text}", but response headers above ${limit} KiB get 502`);
+    annotations.unsupported(
+      'proxy-buffer-size',
+      `is "${text}", but response headers above ${limit} KiB get 502`,
+    );
 }
 
 export function readIgnored(annotations: AnnotationReader): IngressFeatures {

@@ -43,7 +43,11 @@ function wordsOf(text: string): readonly string[] {
   return only && more.length === 0 ? only.words : [];
 }
 
-function cookieChange(annotations: AnnotationReader, annotation: string, part: Change['part']): readonly Rewrite[] {
+function cookieChange(
+  annotations: AnnotationReader,
+  annotation: string,
+  part: Change['part'],
+): readonly Rewrite[] {
   const text = annotations.text(annotation);
   if (text === undefined || text === 'off') return [];
   const [from = '', to, ...more] = wordsOf(text);
@@ -60,6 +64,9 @@ function redirectChange(annotations: AnnotationReader): readonly Rewrite[] {
   if (given === undefined || given === 'off' || given === 'default' || replacement === 'off') return [];
   const [from = '', to, ...more] = wordsOf(`${given} ${replacement ?? ''}`);
   if (to !== undefined && more.length === 0) return [{ annotation, part: 'location', from, to }];
-  annotations.refuse(annotation, `and proxy-redirect-to must be one word each, not "${given}" and "${replacement ?? ''}"`);
+  annotations.refuse(
+    annotation,
+    `and proxy-redirect-to must be one word each, not "${given}" and "${replacement ?? ''}"`,
+  );
   return [];
 }

@@ -11,7 +11,8 @@ export function readRedirects(annotations: AnnotationReader): IngressFeatures {
   const temporal = redirectOf(annotations, 'temporal-redirect', 302);
   const permanent = redirectOf(annotations, 'permanent-redirect', 301);
 
-  if (temporal && permanent) annotations.unsupported('permanent-redirect', 'is overridden by temporal-redirect');
+  if (temporal && permanent)
+    annotations.unsupported('permanent-redirect', 'is overridden by temporal-redirect');
   const appRoot = annotations.text('app-root');
   const isPath = appRoot?.startsWith('/') ?? false;
   if (appRoot !== undefined && !isPath) annotations.refuse('app-root', `must be a path, not "${appRoot}"`);

@@ -51,10 +51,14 @@ export function readSnippetLimits(
     );
     // A location with a limit of its own inherits none.
     const hasOwn =
-      limits.some(({ isInner }) => isInner) || ANNOTATIONS[name].some((one) => Number(annotations.text(one)) > 0);
+      limits.some(({ isInner }) => isInner) ||
+      ANNOTATIONS[name].some((one) => Number(annotations.text(one)) > 0);
     return limits.filter(({ isInner }) => isInner === hasOwn).map(({ limit }) => limit);
   });
-  const others = (part: SnippetPart) => ({ ...part, directives: part.directives.filter((one) => !taken.has(one)) });
+  const others = (part: SnippetPart) => ({
+    ...part,
+    directives: part.directives.filter((one) => !taken.has(one)),
+  });
   return { rateLimits, parts: taken.size === 0 ? parts : parts.map(others) };
 }
 
@@ -100,11 +104,13 @@ function toCounter(key: string, http: readonly Directive[]): Counter | undefined
 
 /** The usual way to exempt networks: `geo` marks them, and `map` gives them an empty key, which nginx does not count. */
 function withExemptions(geo: readonly Directive[], map: readonly Directive[]): Counter | undefined {
-  const valueOf = (entries: readonly Directive[], name: string) => entries.find((one) => one.name === name)?.words[0];
+  const valueOf = (entries: readonly Directive[], name: string) =>
+    entries.find((one) => one.name === name)?.words[0];
   const keyOf = (mark = ''): string => valueOf(map, mark) ?? valueOf(map, 'default') ?? '';
   const networks = geo.filter(({ name }) => name !== 'default');
   const usual = keyOf(valueOf(geo, 'default'));
   const counter = usual === '' ? undefined : toCounter(usual, []);
-  if (!counter || networks.some(({ name, words }) => !parseIpRange(name) || keyOf(words[0]) !== '')) return undefined;
+  if (!counter || networks.some(({ name, words }) => !parseIpRange(name) || keyOf(words[0]) !== ''))
+    return undefined;
   return { ...counter, ...(networks.length > 0 && { exceptAddresses: networks.map(({ name }) => name) }) };
 }

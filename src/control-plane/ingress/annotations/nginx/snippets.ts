@@ -1,6 +1,11 @@
 import type { Ingress } from '../../../apis/ingress/ingress.js';
 import { protectsSomething } from '../../../snippets/directive-kinds.js';
-import { allDirectives, parseDirectives, toDirective, type Directive } from '../../../snippets/parse-directives.js';
+import {
+  allDirectives,
+  parseDirectives,
+  toDirective,
+  type Directive,
+} from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
@@ -13,7 +18,11 @@ const REPLACED = /^rewrite_by_lua/;
 const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
 
 /** The snippet annotations, after the snippets of the ConfigMap. They are compiled once all Ingresses of a host are known. */
-export function readSnippets(annotations: AnnotationReader, _ingress: Ingress, reading: ReadingContext): IngressFeatures {
+export function readSnippets(
+  annotations: AnnotationReader,
+  _ingress: Ingress,
+  reading: ReadingContext,
+): IngressFeatures {
   const [http] = readSnippet(annotations, 'http-snippet', 'server', annotations.setting('http-snippet'));
   const global = (name: string, context: SnippetPart['context']) =>
     readSnippet(annotations, name, context, annotations.setting(name)).map((part) => ({
@@ -44,14 +53,21 @@ export function readSnippets(annotations: AnnotationReader, _ingress: Ingress, r
 const SERVICE_HOST = /^(?:https?:\/\/)?([a-z\d-]{1,63})\.([a-z\d-]{1,63})(?:\.svc\b|[:/$]|$)/;
 
 /** The Services of other namespaces that `proxy_pass` may use. A snippet of the ConfigMap is the operator's own choice. */
-function grantedServicesOf({ directives, isGlobal }: SnippetPart, context: ReadingContext): readonly string[] {
+function grantedServicesOf(
+  { directives, isGlobal }: SnippetPart,
+  context: ReadingContext,
+): readonly string[] {
   const all = allDirectives(directives);
-  const usesVariables = all.some(({ name, words }) => name === 'proxy_pass' && /^(\w+:\/\/)?\$/.test(words[0] ?? ''));
+  const usesVariables = all.some(
+    ({ name, words }) => name === 'proxy_pass' && /^(\w+:\/\/)?\$/.test(words[0] ?? ''),
+  );
   return all.flatMap(({ name: directive, words }) => {
     const text = directive === 'proxy_pass' ? words[0] : directive === 'set' && usesVariables ? words[1] : '';
     const [, name, namespace = context.namespace] = SERVICE_HOST.exec(text ?? '') ?? [];
     if (name === undefined || namespace === context.namespace) return [];
-    return isGlobal === true || context.mayReference({ kind: 'Service', namespace, name }) ? [`${namespace}/${name}`] : [];
+    return isGlobal === true || context.mayReference({ kind: 'Service', namespace, name })
+      ? [`${namespace}/${name}`]
+      : [];
   });
 }
 
@@ -82,7 +98,10 @@ function splitHttpSnippet(part: SnippetPart, annotations: AnnotationReader): rea
       'has a server block, which is not served: write an Ingress for it',
     );
   const isVariable = ({ name }: Directive): boolean => VARIABLE_DEFINITIONS.test(name);
-  const inherited = having((one) => one.name !== 'server' && !isVariable(one) && !DEFINITIONS.test(one.name) && !REPLACED.test(one.name));
+  const inherited = having(
+    (one) =>
+      one.name !== 'server' && !isVariable(one) && !DEFINITIONS.test(one.name) && !REPLACED.test(one.name),
+  );
   return [
     { ...part, isGlobal: true, context: 'http', directives: having(isVariable) },
     { ...part, isGlobal: true, directives: inherited },

@@ -4,7 +4,11 @@ import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
 /** `enable-access-log`, `enable-opentelemetry` and `opentelemetry-trust-incoming-span`. */
-export function readTelemetry(annotations: AnnotationReader, _ingress: Ingress, { settings }: ReadingContext): IngressFeatures {
+export function readTelemetry(
+  annotations: AnnotationReader,
+  _ingress: Ingress,
+  { settings }: ReadingContext,
+): IngressFeatures {
   const isOff = (...names: readonly string[]): boolean =>
     names.map((name) => annotations.flag(name)).find((flag) => flag !== undefined) === false;
   const telemetry = {
@@ -19,6 +23,9 @@ export function readTelemetry(annotations: AnnotationReader, _ingress: Ingress, 
     ...(settings.tracesEveryRequest === true ? ['enable-opentelemetry', 'enable-opentracing'] : []),
   ];
   for (const name of overridden.filter((one) => readFlag(annotations.own(one) ?? '') === false))
-    annotations.unsupported(name, 'is overridden by the configuration file: set kubernetes.defaults.optional_telemetry to allow it');
+    annotations.unsupported(
+      name,
+      'is overridden by the configuration file: set kubernetes.defaults.optional_telemetry to allow it',
+    );
   return Object.keys(telemetry).length > 0 ? { traffic: { telemetry } } : {};
 }

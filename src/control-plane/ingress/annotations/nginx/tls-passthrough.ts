@@ -21,6 +21,9 @@ const GUARDS = [
 export function readTlsPassthrough(annotations: AnnotationReader): IngressFeatures {
   if (annotations.flag('ssl-passthrough') !== true) return {};
   for (const name of GUARDS.filter((one) => annotations.own(one) !== undefined))
-    annotations.unsupported(name, 'applies only to plain HTTP, because ssl-passthrough hands TLS connections to the backend');
+    annotations.unsupported(
+      name,
+      'applies only to plain HTTP, because ssl-passthrough hands TLS connections to the backend',
+    );
   return { passesTls: true };
 }
