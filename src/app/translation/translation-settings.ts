@@ -97,7 +97,7 @@ export function ingressSettings({
   classDefaults,
   accessLog,
 }: Options): TranslationSettings['ingress'] {
-  const isBinding = classDefaults.optionalTelemetry !== true;
+  const isBinding = !classDefaults.optionalTelemetry;
   const { controllerName, ingressClass, ingress } = kubernetes;
   return {
     ...ingress,

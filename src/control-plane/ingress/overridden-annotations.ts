@@ -65,17 +65,15 @@ function* ofListeners(members: readonly ServedIngress[]): Iterable<Override> {
   for (const member of setting.sort((a, b) => compareAge(agedOf(a), agedOf(b)))) {
     const { ingress, className, hosts, features } = member;
     const { namespace, name } = ingress.metadata;
-    for (const { host } of hosts)
-      for (const [option, value] of Object.entries(features.tlsOptions ?? {})) {
-        const key = `${className} ${namespace} ${host} ${option}`;
-        const first = decided.get(key) ?? { value, name };
-        decided.set(key, first);
-        if (first.value !== value)
-          yield {
-            member,
-            names: /^ssl-(ciphers|prefer-server-ciphers)$/,
-            by: `Ingress ${first.name} for host ${host}`,
-          };
-      }
+    const options = Object.entries(features.tlsOptions ?? {});
+    for (const [host, option, value] of hosts.flatMap((one) =>
+      options.map((entry) => [one.host, ...entry] as const),
+    )) {
+      const key = `${className} ${namespace} ${host} ${option}`;
+      const first = decided.get(key) ?? { value, name };
+      decided.set(key, first);
+      const by = `Ingress ${first.name} for host ${host}`;
+      if (first.value !== value) yield { member, names: /^ssl-(ciphers|prefer-server-ciphers)$/, by };
+    }
   }
 }

@@ -6,7 +6,7 @@ import { assignedBy, Unsupported, type Vocabulary } from './vocabulary.js';
 
 /** The upstream through which ingress-nginx reaches the Services of an Ingress. */
 const OWN_BACKEND = /^(https?|grpcs?):\/\/upstream_balancer$/;
-const URL_PARTS = /^(https?:\/\/(?:[\w.-]+|\[[\da-f:]+\])(?::\d{1,5})?)([/$].*)?$/i;
+const URL_PARTS = /^(https?:\/\/(?:[\w.-]+|\[[\da-f:]+\])(?::\d{1,5})?)([/$]\S*)?$/i;
 /** What can follow the host without changing it. */
 const STARTS_PATH = /^(\/|\$\{?(request_uri|uri|document_uri)\b|$)/;
 
@@ -28,9 +28,7 @@ export function compileProxyPass(
   { directives, match, setsHost }: PassContext,
   vocabulary: Vocabulary,
 ): ProxyPass {
-  const [, url, rest = ''] = URL_PARTS.exec(withConstants(text, directives)) ?? [];
-  if (url === undefined || others.length > 0 || !URL.canParse(url) || !STARTS_PATH.test(rest))
-    throw new Unsupported('it needs an http or https URL with a fixed host and port');
+  const { url, rest } = splitUrl(withConstants([text, ...others].join(' '), directives));
   const common = { origin: url.toLowerCase(), setsHost };
   if (text.includes('$'))
     return { ...common, rewritesRedirects: false, ...(rest !== '' && { target: vocabulary.template(rest) }) };
@@ -40,6 +38,13 @@ export function compileProxyPass(
   if (!match || match.type === 'regex')
     throw new Unsupported('nginx allows no path in its URL inside "if", or in a regex or named location');
   return { ...common, rewritesRedirects, prefix: { from: match.value, to: toBytes(rest) } };
+}
+
+function splitUrl(text: string): { readonly url: string; readonly rest: string } {
+  const [, url, rest = ''] = URL_PARTS.exec(text) ?? [];
+  if (url === undefined || !URL.canParse(url) || !STARTS_PATH.test(rest))
+    throw new Unsupported('it needs an http or https URL with a fixed host and port');
+  return { url, rest };
 }
 
 /**

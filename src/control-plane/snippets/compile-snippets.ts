@@ -80,7 +80,7 @@ export function compileSnippets(snippets: Snippets, regexProblem: RegexCheck): C
         compiler.attempt<readonly VariableMap[]>(
           map,
           { kind: 'server', label: '' },
-          () => [compileMap(map, vocabulary)],
+          () => [(map.name === 'geo' ? compileGeo : compileMap)(map, vocabulary)],
           () => [],
         ),
       ),
@@ -122,7 +122,6 @@ function routedLocation(path: string, vocabulary: Vocabulary): readonly Location
 }
 
 function compileMap(directive: Directive, vocabulary: Vocabulary): VariableMap {
-  if (directive.name === 'geo') return compileGeo(directive, vocabulary);
   if (directive.name !== 'map') throw new Unsupported('the directive is not supported');
   const exact: [string, Template][] = [];
   const patterns: [string, Template][] = [];

@@ -136,7 +136,6 @@ export class ResponseReader {
       const behind = parseResponseHead(own.full, at, end, head);
       if (behind < 0) return this.#malformed(head.problem);
       if (behind === 0) return this.#awaitMore(own, at, end);
-      if (behind - at > MAX_HEAD_BYTES) return this.#malformed(HEAD_TOO_LARGE);
       at = behind;
       if (head.status >= 200 || head.status === 101) break;
       if (++this.#interim > MAX_INTERIM) return this.#malformed('too many interim responses');

@@ -2,7 +2,7 @@
 import { callService } from '../exchange/attempts/call-service.js';
 import type { NginxCalls } from '../../controls/nginx/config.js';
 import { hidesParentSegment } from '../../shared/formats/http/path-readings.js';
-import type { BlockSettings, DenialPage } from '../../shared/ir/snippet.js';
+import type { Block, BlockSettings, DenialPage } from '../../shared/ir/snippet.js';
 import { CpuLimitExceeded, cpuMeter } from '../../shared/util/cpu-meter.js';
 import { messageOf } from '../../shared/util/errors.js';
 import type { ControlServices } from '../access/compiled-control.js';
@@ -131,21 +131,14 @@ export class AuthRequestControl {
 
   #runLocation(location: string, selection: Selection, isPage: boolean): Outcome | Promise<Outcome> {
     const { state, server } = selection;
-    const isNamed = location.startsWith('@');
-    const [path = '', ...query] = location.split('?');
-    if (!isNamed) Object.assign(state, { uri: path, args: query.join('?') });
-    const block = isNamed
-      ? server.named.find(([name]) => name === location)?.[1]
-      : findLocation(server, state);
+    const block = locate(location, selection);
     if (!block) return { status: 503, detail: 'the named location does not exist' };
     const { uri } = state;
     const runner = new StatementRunner(block, state).run();
     const settings = server.complete(runner.settings);
     const { reply } = runner;
-    // `/public%2F..%2Fadmin` looks exempt, but a decoding backend serves `/admin`. The service decides about such a path.
-    const isSuspect = !isPage && hidesParentSegment(state.exchange.originalPath.split('?', 1)[0] ?? '');
-    const isExempt = reply !== undefined && reply.status < 300;
-    if (reply && !(isExempt && isSuspect && settings.proxyPass)) return replied(reply, settings, selection);
+    if (reply && (isPage || decides(reply, settings, state.exchange)))
+      return replied(reply, settings, selection);
     if (settings.isClosed === true || runner.needsRouting)
       return { status: 503, detail: 'its location has a directive that is not supported there' };
     const text = `${encodePath(state.uri)}${state.args === '' ? '' : `?${toTargetText(state.args)}`}`;
@@ -173,6 +166,19 @@ export class AuthRequestControl {
       needsBody: () => isPage,
     });
   }
+}
+
+/** A named location keeps the path of the request. */
+function locate(location: string, { state, server }: Selection): Block | undefined {
+  if (location.startsWith('@')) return server.named.find(([name]) => name === location)?.[1];
+  const [path = '', ...query] = location.split('?');
+  Object.assign(state, { uri: path, args: query.join('?') });
+  return findLocation(server, state);
+}
+
+/** `/public%2F..%2Fadmin` looks exempt, but a decoding backend serves `/admin`. The service decides about such a path. */
+function decides({ status }: Reply, { proxyPass }: BlockSettings, { originalPath }: Exchange): boolean {
+  return status >= 300 || !proxyPass || !hidesParentSegment(originalPath.split('?', 1)[0] ?? '');
 }
 
 /** A GET with the headers of the client's request, and without its body. */

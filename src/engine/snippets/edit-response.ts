@@ -21,14 +21,18 @@ export function editResponse(head: ResponseHead, settings: BlockSettings, state:
     state.charge();
     fields.remove(name);
   }
-  if (settings.cookieFlags ?? settings.cookiePaths ?? settings.cookieDomains)
-    editCookies(fields, settings, state);
-  if (state.exchange.backend && (settings.redirects ?? settings.proxyPass))
-    editRedirect(fields, settings, state);
+  editBackendHeaders(fields, settings, state);
   editHeaders(fields, outputHeaders, state, status);
   if (expires !== 'off' && SUCCESSFUL.has(status)) setExpiry(fields, expires);
   addHeaders(head, settings, state);
   if (settings.substitutions && isSubstitutable(head, settings)) substitute(settings, state);
+}
+
+function editBackendHeaders(fields: Fields, settings: BlockSettings, state: SnippetState): void {
+  if (settings.cookieFlags ?? settings.cookiePaths ?? settings.cookieDomains)
+    editCookies(fields, settings, state);
+  if (state.exchange.backend && (settings.redirects ?? settings.proxyPass))
+    editRedirect(fields, settings, state);
 }
 
 /** `proxy_redirect`. By default, the URL of `proxy_pass` becomes the path of its location. */

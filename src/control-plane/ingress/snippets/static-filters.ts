@@ -25,11 +25,10 @@ export function toStaticFilters({
     hiddenHeaders = [],
     outputHeaders = [],
     addedHeaders = [],
-    authRequest = '',
     ...others
   } = settings;
   const isStatic =
-    statements.length + locations.length + Object.keys(others).length + authRequest.length === 0 &&
+    statements.length + locations.length + Object.keys(others).length === 0 &&
     addedHeaders.every(({ always, name }) => always && !/^(content-type|etag|last-modified)$/.test(name)) &&
     [...proxyHeaders, ...outputHeaders, ...addedHeaders].every(isLiteral);
   // The API allows 16 entries in a list of a filter, and each name once.

@@ -57,9 +57,13 @@ function setUp({ method = 'GET', upgrade = '' } = {}) {
 const OK = 'HTTP/1.1 200 OK\r\n';
 
 describe('ResponseReader', () => {
-  it('refuses a head beyond 64 KiB that comes in one read', () => {
+  it('refuses a head beyond 128 KiB', () => {
     const { reader, read } = setUp();
-    read(`${OK}x: ${'a'.repeat(70_000)}\r\ncontent-length: 0\r\n\r\n`);
+    const head = (bytes: number): string =>
+      `${`${OK}content-length: 0\r\nx: `.padEnd(bytes - 4, 'a')}\r\n\r\n`;
+    expect(read(head(128 * 1024))[0]).to.equal(HEAD);
+    reader.expect(new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' }));
+    read(head(128 * 1024 + 1).slice(0, -1));
     expect(reader.problem).to.equal('the response headers are too large');
   });
 

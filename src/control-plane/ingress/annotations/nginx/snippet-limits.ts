@@ -78,17 +78,22 @@ function toLimit(directive: Directive, http: readonly Directive[]): RateLimit | 
   );
   const counter = zone && toCounter(zone.words[0] ?? '', http);
   if (!counter) return undefined;
-  if (!isOfRequests) {
-    const [, connections = ''] = directive.words;
-    return /^[1-9]\d{0,8}$/.test(connections) ? { connections: Number(connections), ...counter } : undefined;
-  }
+  const limit = isOfRequests ? toRequestLimit(directive, zone) : toConnectionLimit(directive);
+  return limit && { ...limit, ...counter };
+}
+
+function toConnectionLimit({ words: [, connections = ''] }: Directive): RateLimit | undefined {
+  return /^[1-9]\d{0,8}$/.test(connections) ? { connections: Number(connections) } : undefined;
+}
+
+function toRequestLimit(directive: Directive, zone: Directive): RateLimit | undefined {
   const [, amount, unit] = /^([1-9]\d{0,7})r\/([sm])$/.exec(optionOf(zone, 'rate') ?? '') ?? [];
   const burst = optionOf(directive, 'burst') ?? '0';
   if (amount === undefined || !/^\d{1,8}$/.test(burst)) return undefined;
   const intervalMs = (unit === 's' ? SECOND_MS : 60 * SECOND_MS) / Number(amount);
   // The window holds the burst and the current request, and is at least a second long.
   const limit = Math.max(Number(burst) + 1, Math.ceil(SECOND_MS / intervalMs));
-  return { limit, window: printDuration(Math.round(limit * intervalMs)), ...counter };
+  return { limit, window: printDuration(Math.round(limit * intervalMs)) };
 }
 
 function toCounter(key: string, http: readonly Directive[]): Counter | undefined {

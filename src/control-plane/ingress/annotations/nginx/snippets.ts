@@ -14,7 +14,7 @@ import { readSnippetLimits } from './snippet-limits.js';
 /** In `http-snippet`, these only define something that other directives can refer to. */
 const DEFINITIONS = /^(geoip2?|upstream|types|(lua|init)_\w+)$/;
 /** Every location of ingress-nginx has its own, so that of `http-snippet` never runs. */
-const REPLACED = /^rewrite_by_lua/;
+const REPLACED = /^rewrite_by_lua(_block|_file)?$/;
 const VARIABLE_DEFINITIONS = /^(map|geo|split_clients)$/;
 
 /** The snippet annotations, after the snippets of the ConfigMap. They are compiled once all Ingresses of a host are known. */
