@@ -49,3 +49,7 @@ include $(wildcard mk/*.mk)
 .PHONY: test-nginx
 test-nginx: install ## compare snippets with nginx (Debian: nginx, libnginx-mod-http-headers-more-filter)
 	@$(NODE) --import ./hack/register-typescript.mjs test/nginx/compare.ts
+
+.PHONY: test-waf
+test-waf: install ## compare the firewall with nginx (Debian: nginx, libnginx-mod-http-modsecurity, modsecurity-crs)
+	@$(NODE) --import ./hack/register-typescript.mjs test/nginx/compare-waf.ts

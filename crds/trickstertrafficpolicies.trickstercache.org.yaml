@@ -57,12 +57,12 @@ spec:
                   message: targetRefs or targetSelectors is required
                 - rule: "!has(self.targetRefs) || self.targetRefs.all(t, t.kind != 'Service') || !(has(self.nginx) ||
                     has(self.ipACL) || has(self.denyHeaders) || has(self.rateLimits) || has(self.requestBody)
-                    || has(self.responseRate) || has(self.authentication) || has(self.errorPages) ||
-                    has(self.mirror) || has(self.answer) || has(self.requestRewriter) ||
-                    has(self.responseRewriter) || has(self.compression) || has(self.redirects) ||
+                    || has(self.responseRate) || has(self.authentication) || has(self.waf) ||
+                    has(self.errorPages) || has(self.mirror) || has(self.answer) || has(self.requestRewriter)
+                    || has(self.responseRewriter) || has(self.compression) || has(self.redirects) ||
                     has(self.telemetry))"
                   message: a Service must not be the target of nginx, ipACL, denyHeaders, rateLimits, requestBody, responseRate,
-                    authentication, errorPages, mirror, answer, requestRewriter, responseRewriter,
+                    authentication, waf, errorPages, mirror, answer, requestRewriter, responseRewriter,
                     compression, redirects, telemetry
               type: object
               properties:
@@ -1322,6 +1322,183 @@ spec:
                         failOpen:
                           description: Whether requests are allowed while the service is unreachable. Defaults to false.
                           type: boolean
+                waf:
+                  description: Inspects requests with ModSecurity. An empty object blocks attacks with the OWASP Core Rule Set.
+                  type: object
+                  properties:
+                    mode:
+                      description: Whether requests that the rules reject are refused (block) or only reported (detect). Defaults to
+                        block.
+                      type: string
+                      enum:
+                        - block
+                        - detect
+                    coreRuleSet:
+                      description: Whether the OWASP Core Rule Set is loaded. Defaults to true.
+                      type: boolean
+                    paranoiaLevel:
+                      description: Higher levels add rules, and false positives. Defaults to 1.
+                      minimum: 1
+                      maximum: 4
+                      type: integer
+                    threshold:
+                      description: The anomaly score at which a request is rejected. A critical match scores 5. Defaults to 5.
+                      minimum: 1
+                      maximum: 100000
+                      type: integer
+                    allowedMethods:
+                      description: The methods that the Core Rule Set accepts. Defaults to GET, HEAD, POST and OPTIONS.
+                      minItems: 1
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        maxLength: 1024
+                        pattern: ^[A-Z-]{1,32}$
+                        type: string
+                    allowedContentTypes:
+                      description: The request content types that the Core Rule Set accepts. Replaces the rule set's list.
+                      minItems: 1
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        maxLength: 1024
+                        pattern: ^[a-z0-9.+-]{1,64}\/[a-z0-9.+-]{1,128}$
+                        type: string
+                    applications:
+                      description: Turns on the Core Rule Set's exclusions for these applications.
+                      maxItems: 6
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        type: string
+                        enum:
+                          - cpanel
+                          - dokuwiki
+                          - drupal
+                          - nextcloud
+                          - wordpress
+                          - xenforo
+                    exclusions:
+                      description: Turns off rules, or hides fields from them. An entry with only a host or a path turns off
+                        inspection there.
+                      maxItems: 256
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          host:
+                            description: Limits the exclusion to this host.
+                            maxLength: 1024
+                            pattern: ^[a-z0-9.-]{1,253}$
+                            type: string
+                          path:
+                            description: Limits the exclusion to this path and those below it.
+                            maxLength: 1024
+                            pattern: ^\/[A-Za-z0-9._~!$&()*+,;=:@%/-]{0,1000}$
+                            type: string
+                          rules:
+                            description: Rule IDs. Without rules and tags, the exclusion applies to the whole Core Rule Set.
+                            minItems: 1
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            type: array
+                            items:
+                              minimum: 1
+                              maximum: 1999999999
+                              type: integer
+                          tags:
+                            description: Rule tags.
+                            minItems: 1
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            type: array
+                            items:
+                              maxLength: 1024
+                              pattern: ^[A-Za-z0-9_./-]{1,128}$
+                              type: string
+                          arguments:
+                            description: Query, form or JSON arguments to hide from the rules. A JSON member is named json.NAME.
+                            minItems: 1
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            type: array
+                            items:
+                              maxLength: 1024
+                              pattern: ^[A-Za-z0-9_.$/:*[\]-]{1,128}$
+                              type: string
+                          cookies:
+                            description: Cookies to hide from the rules.
+                            minItems: 1
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            type: array
+                            items:
+                              maxLength: 1024
+                              pattern: ^[A-Za-z0-9_.$/:*[\]-]{1,128}$
+                              type: string
+                          headers:
+                            description: Headers to hide from the rules.
+                            minItems: 1
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            type: array
+                            items:
+                              maxLength: 1024
+                              pattern: ^[A-Za-z0-9_.$/:*[\]-]{1,128}$
+                              type: string
+                    rules:
+                      description: Additional ModSecurity rules. They run before the Core Rule Set.
+                      minLength: 1
+                      maxLength: 262144
+                      type: string
+                    rulesFrom:
+                      description: Reads additional rules from a ConfigMap in the same namespace.
+                      type: object
+                      properties:
+                        name:
+                          minLength: 1
+                          maxLength: 253
+                          type: string
+                        key:
+                          default: rules.conf
+                          minLength: 1
+                          maxLength: 253
+                          type: string
+                      required:
+                        - name
+                    maxBodySize:
+                      description: The limit for form, JSON and XML bodies, and for the fields of a multipart body. Defaults to
+                        128Ki.
+                      maxLength: 32
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
+                      type: string
+                    maxUploadSize:
+                      description: The limit for all other bodies, such as multipart uploads. At most 32Mi. Defaults to 12.5Mi.
+                      maxLength: 32
+                      pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
+                      type: string
+                    partialInspection:
+                      description: "Which bodies above their limit are forwarded after their beginning was inspected: none, uploads
+                        or all. The others get 413. Defaults to none, and to all in detect mode."
+                      type: string
+                      enum:
+                        - none
+                        - uploads
+                        - all
+                    failOpen:
+                      description: Whether a request that cannot be inspected is forwarded. Defaults to false, and to true in detect
+                        mode.
+                      type: boolean
+                    inspectCacheHits:
+                      description: Whether requests that the cache responds to are inspected too. Defaults to false.
+                      type: boolean
+                    beforeRewrite:
+                      description: Whether the rules see the client's host and path instead of the rewritten ones. Defaults to
+                        false.
+                      type: boolean
                 errorPages:
                   description: Custom error pages. For each status, the most specific policy wins.
                   minItems: 1

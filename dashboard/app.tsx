@@ -12,6 +12,7 @@ import { AdviceView } from './views/advice.js';
 import { CacheView } from './views/cache.js';
 import { CertificatesView } from './views/certificates.js';
 import { ExplainView } from './views/explain.js';
+import { FirewallView } from './views/firewall.js';
 import { ObjectsView } from './views/objects.js';
 import { OverviewView } from './views/overview.js';
 import { RouteView } from './views/route.js';
@@ -26,6 +27,7 @@ const VIEWS = new Map([
   ['policies', 'Policies'],
   ['cache', 'Cache'],
   ['advice', 'Advice'],
+  ['firewall', 'Firewall'],
   ['certificates', 'Certificates'],
   ['explain', 'Explain'],
   ['tail', 'Live tail'],
@@ -90,6 +92,8 @@ function View({
   observation: Observation;
 }): VNode {
   const { view, id, query } = location;
+  if (isObjectKind(view))
+    return <ObjectsView kind={view} location={location} overview={overview} traffic={traffic} />;
   switch (view) {
     case '':
       return <OverviewView overview={overview} theme={theme} query={query} />;
@@ -99,14 +103,12 @@ function View({
       ) : (
         <RoutesView overview={overview} traffic={traffic} query={query} />
       );
-    case 'gateways':
-    case 'backends':
-    case 'policies':
-      return <ObjectsView kind={view} location={location} overview={overview} traffic={traffic} />;
     case 'cache':
       return <CacheView />;
     case 'advice':
       return <AdviceView observation={observation} />;
+    case 'firewall':
+      return <FirewallView query={query} />;
     case 'certificates':
       return <CertificatesView />;
     case 'explain':
@@ -116,6 +118,10 @@ function View({
     default:
       return <h1>Page not found</h1>;
   }
+}
+
+function isObjectKind(view: string): view is 'gateways' | 'backends' | 'policies' {
+  return view === 'gateways' || view === 'backends' || view === 'policies';
 }
 
 /** Says which replicas the numbers on the page include. */

@@ -5,6 +5,7 @@ import { countText, latencyText, partsOf } from '../../src/tools/management/api/
 import { type Column, Failure, Table, TokenForm } from '../components/parts.js';
 import { submitToQuery } from '../data/location.js';
 import { type TailRow, useTail } from '../data/use-tail.js';
+import { Finding } from './firewall.js';
 
 const CLOCK = new Intl.DateTimeFormat('en-GB', {
   hour: '2-digit',
@@ -29,13 +30,14 @@ const COLUMNS: readonly Column<TailRow>[] = [
   {
     title: 'Request',
     style: 'wide',
-    cell: ({ method, host, path, error }) => (
+    cell: ({ method, host, path, error, waf }) => (
       <>
         <span class="mono">
           {method} <span class="muted">{host}</span>
           {path}
         </span>
         {error && <span class="problem">{error}</span>}
+        {waf && <Finding finding={waf} />}
       </>
     ),
   },

@@ -36,6 +36,7 @@ export async function checkEmptyViews({ page, gateway, check, open, screenshot }
     routes: 'No routes yet',
     policies: 'No policies yet',
     cache: 'The memory tier is empty',
+    firewall: 'No rule has matched',
     certificates: 'No listener terminates TLS',
     explain: 'No request is sent',
     tail: 'Waiting for requests',

@@ -9,6 +9,7 @@ import { Diagnostics } from '../tools/diagnostics/diagnostics.js';
 import { TailHub } from '../tools/diagnostics/tail-hub.js';
 import { TrafficHistory } from '../tools/diagnostics/traffic-history.js';
 import { trafficReport, trafficTotals } from '../tools/diagnostics/traffic-report.js';
+import { WafHistory } from '../tools/diagnostics/waf-history.js';
 import { TokenGate, type TokenReviewer } from '../tools/management/action-gate.js';
 import { labelOf } from '../tools/management/api/format.js';
 import type { Problem } from '../tools/management/api/overview.js';
@@ -50,7 +51,8 @@ export async function openManagementPort(
   state: ProcessState,
 ): Promise<Pick<ManagementServer, 'port' | 'close'>> {
   const [engine, clock] = [container.get(TOKENS.Engine), container.get(TOKENS.Clock)];
-  const diagnostics = createDiagnostics(container, state);
+  const firewall = new WafHistory(engine.bus, container.get(TOKENS.Metrics));
+  const diagnostics = createDiagnostics(container, state, firewall);
   const history = new TrafficHistory(() => trafficTotals(engine), clock);
   const name = process.env['POD_NAME'] ?? hostname();
   const [version, startedAtMs] = [productVersion(), clock.now()];
@@ -85,6 +87,7 @@ export async function openManagementPort(
           cacheReport(await engine.survey(request), await engine.misses(), engine.caches()),
       }),
       '/trickster/tail': tailHandler(new TailHub(engine.bus), name),
+      '/trickster/waf': firewall.handler,
       ...adviceHandlers(createAdvisor(container, name)),
       ...dashboardFiles(),
     },
@@ -145,7 +148,7 @@ function createAdvisor(container: Container, replica: string): Advisor {
   });
 }
 
-function createDiagnostics(container: Container, state: ProcessState): Diagnostics {
+function createDiagnostics(container: Container, state: ProcessState, firewall: WafHistory): Diagnostics {
   const [engine, clock] = [container.get(TOKENS.Engine), container.get(TOKENS.Clock)];
   const failures = new BackendFailures(engine.bus, container.get(TOKENS.Logger));
   const source = state.isStandalone
@@ -159,6 +162,7 @@ function createDiagnostics(container: Container, state: ProcessState): Diagnosti
     served: state.outcome,
     inputProblems: () => [
       ...state.configurationProblems(),
+      ...firewall.problems(),
       ...state.sourceProblems().map((cause): Problem => ({ severity: 'error', cause, ...source })),
     ],
     failures: () => failures.current(),

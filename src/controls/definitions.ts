@@ -21,6 +21,7 @@ import { requestRewriter } from './request-rewriter/definition.js';
 import { requestRule } from './request-rule/definition.js';
 import { responseRate } from './response-rate/definition.js';
 import { responseRewriter } from './response-rewriter/definition.js';
+import { waf } from './waf/definition.js';
 
 /** Every control. Those of one stage run in this order. */
 export const CONTROLS = [
@@ -35,6 +36,8 @@ export const CONTROLS = [
   responseRate,
   authentication,
   snippetAuth,
+  // It inspects the request as the backend gets it, after every other step.
+  waf,
   mirror,
   directResponse,
   requestRewriter,

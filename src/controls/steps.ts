@@ -22,6 +22,7 @@ import { requestRewriterStep } from './request-rewriter/step.js';
 import { requestRuleStep } from './request-rule/step.js';
 import { responseRateStep } from './response-rate/step.js';
 import { responseRewriterStep } from './response-rewriter/step.js';
+import { wafStep } from './waf/step.js';
 
 /** This does not compile if a configuration type has no step. */
 export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessControlTypes[T]> } = {
@@ -44,6 +45,7 @@ export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessC
   'snippet-proxy-headers': snippetProxyHeadersStep,
   snippets: snippetsStep,
   'underscore-headers': underscoreHeadersStep,
+  waf: wafStep,
 };
 
 export function stepOfControl({ type }: Pick<AccessControl, 'type'>): ControlStep {

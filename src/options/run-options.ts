@@ -36,6 +36,7 @@ export function dataPlaneOptions(options: Options): DataPlaneOptions {
     reusePort: workersOf(options) > 1,
     caches: options.caches,
     tagFields: options.purge.tagFields,
+    waf: options.engine.waf,
   };
 }
 

@@ -1,6 +1,7 @@
 import type { CompiledControl, ControlServices, ControlStep } from '../../engine/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
 import type { Exchange } from '../../engine/exchange/exchange.js';
+import { mirrorChecked } from '../../engine/filters/mirror.js';
 import type { RequestMirrors } from './config.js';
 
 /** Mirrors the request as the client sent it, before any changes. */
@@ -20,8 +21,8 @@ export class RequestMirrorStep implements CompiledControl {
     const { service, host: authority, hasBody } = this.#control;
     const upstream = this.#services.upstream(service.upstream);
     const path = this.#base + exchange.originalPath;
-    if (upstream) this.#services.mirror.send(exchange, upstream, { authority, path, hasBody });
-    return CONTINUE;
+    if (!upstream) return CONTINUE;
+    return mirrorChecked(exchange, this.#services.mirror, upstream, { authority, path, hasBody });
   }
 }
 

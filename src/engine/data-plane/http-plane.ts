@@ -1,5 +1,6 @@
 import { PasswordThread } from '../../controls/authentication/basic/passwords/password-verifier.js';
 import { SharedRefreshes } from '../../controls/authentication/oidc/shared-refreshes.js';
+import { Inspectors } from '../../controls/waf/inspector/inspectors.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import type { Certificate } from '../../shared/ir/tls.js';
@@ -38,6 +39,7 @@ import { ProtocolServer } from './protocol-server.js';
 import { RuleCompiler, type RuleServices } from './rule-compiler.js';
 import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
+import { WafReporter } from './waf-reporter.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -58,6 +60,7 @@ export class HttpPlane {
   readonly #services: HttpPlaneServices;
   readonly #router: TableRouter;
   readonly #passwords = new PasswordThread();
+  readonly #inspectors: Inspectors;
   readonly #tokens = new SessionTokens();
   #exchangeServices: ExchangeServices | undefined;
   readonly #mirror: MirrorClient;
@@ -77,6 +80,7 @@ export class HttpPlane {
       signer: this.#tokens,
       descriptors: services.descriptors,
     });
+    this.#inspectors = new Inspectors(init.options.waf);
     this.#controls = this.#createControls(init);
     this.#upstreams = new UpstreamRegistry(
       contexts,
@@ -123,10 +127,11 @@ export class HttpPlane {
     this.#upstreams.close();
     this.#services.tracing.flush();
     this.#controls.close();
+    this.#inspectors.close();
     await this.#passwords.close();
   }
 
-  #createControls({ bus, logger }: DataPlaneInit): AccessControls {
+  #createControls({ bus, logger, share }: DataPlaneInit): AccessControls {
     return new AccessControls({
       upstream: (key) => this.#upstreams.get(key),
       wheel: this.#services.wheel,
@@ -134,6 +139,8 @@ export class HttpPlane {
       passwords: this.#passwords,
       refreshes: new SharedRefreshes(bus),
       oidcPolicies: new Map(),
+      inspectors: this.#inspectors,
+      wafReporter: new WafReporter(bus, logger, share?.thread ?? 0),
       mirror: this.#mirror,
       onFault: (control, problem) => {
         logger.error({ control, problem }, 'access control is invalid, failing closed');

@@ -81,5 +81,6 @@ function entryOf(record: ExchangeRecord, status: number): TailEntry {
     ...(endpoint && { endpoint: `${endpoint.address}:${endpoint.port}` }),
     ...(cacheResult !== '' && { cache: cacheResult }),
     ...(detail !== '' && { error: cutText(detail, MAX_TEXT_BYTES) }),
+    ...(record.checks?.finding && { waf: record.checks.finding }),
   };
 }

@@ -1,4 +1,5 @@
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import type { BackendChecks } from './backend-checks.js';
 import type { Caller } from './client/caller.js';
 import type { Client } from './client/client.js';
 import type { DownstreamContext } from './contracts/downstream.js';
@@ -42,6 +43,8 @@ export interface ExchangeRecord {
   readonly cacheResult: string;
   /** Set if the request is traced. */
   readonly trace: TraceContext | undefined;
+  /** Undefined unless a step has added a check. */
+  readonly checks?: BackendChecks | undefined;
   readonly termination: Termination;
   /** One sentence for the log about what went wrong; `''` when nothing did. */
   readonly detail: string;

@@ -6,10 +6,11 @@
  * ExchangeRecord}. It must not depend on a codec.
  *
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
- * attempts → tap → response steps (backend's, then rule's) → client.
+ * backend checks → attempts → tap → response steps (backend's, then rule's) → client.
  */
 import type { ContentCoding, Compression, RetryPolicy } from '../../shared/ir/http.js';
 import type { FileSpan, WriteOutcome } from '../transport/transport.js';
+import type { BackendCheck } from './backend-checks.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
@@ -85,6 +86,13 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   reroute(): boolean;
   /** True only the first time for each key, so that a step counts a request once although a rewrite runs it again. */
   isFirstPass(key: string): boolean;
+  /** No backend receives the request, a copy of it or a fetch on its behalf before the check has passed. */
+  addCheck(check: BackendCheck): void;
+  /**
+   * Returns false if no check is pending. Otherwise it runs the checks, and later either calls `resume` or refuses the
+   * request.
+   */
+  awaitChecks(resume: () => void): boolean;
   /** Calls back once, when the exchange is over, however it ends. */
   atEnd(callback: () => void): void;
   /** Continues after a step returned `SUSPENDED`. */

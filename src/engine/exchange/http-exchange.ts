@@ -75,14 +75,24 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.tap = tap;
     this.recorded = true;
     this.skipStages();
-    this.forward();
+    this.checks = like.checks;
+    // The head of an exchange that has ended may belong to another request, so the fetch itself is checked then.
+    const client = like instanceof HttpExchange && !like.closed ? like : this;
+    if (this.checks && this.#forwardAfterChecks(client)) this.body.detach();
+    else this.forward();
+  }
+
+  #forwardAfterChecks(client: HttpExchange): boolean {
+    return this.awaitChecksOf(client, () => {
+      this.forward();
+    });
   }
 
   // — attempts —
 
   forward(): void {
     if (this.closed || this.responded || this.#upstream) return;
-    this.#attempt(undefined);
+    if (!this.checks || !this.#forwardAfterChecks(this)) this.#attempt(undefined);
   }
 
   #attempt(avoided: UpstreamEndpoint | undefined): void {

@@ -3,6 +3,7 @@ import type { Compression, ContentCoding } from '../../shared/ir/http.js';
 import * as counter from '../../shared/telemetry/engine-counters.js';
 import { MemoryLease } from '../../shared/util/memory-budget.js';
 import { FAILED, PENDING, WRITTEN, type FileSpan, type WriteOutcome } from '../transport/transport.js';
+import type { BackendCheck } from './backend-checks.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import { CompressedStream } from './body/compressed-stream.js';
 import { alignNotModified, CompressibleHead } from './compression/compressible-head.js';
@@ -74,6 +75,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   abstract reroute(): boolean;
   abstract isFirstPass(key: string): boolean;
   abstract forward(): void;
+  abstract addCheck(check: BackendCheck): void;
+  abstract awaitChecks(resume: () => void): boolean;
   abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
   abstract tapBody(tap: RequestBodyTap): void;
   /** Called when the client disconnects. */
@@ -117,7 +120,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     const cause = { status, isUnavailable: this.isUnavailable };
     const page: ErrorResponse = isGrpc(this.request)
       ? { head: grpcResponse(status, detail), body: EMPTY }
-      : (this.errorPages?.pageFor(cause) ?? gatewayResponse(status, detail));
+      : (this.errorPages?.pageFor(cause) ?? gatewayResponse(status, this.#publicCause(status, detail)));
     const send = ({ head, body }: ErrorResponse): void => {
       for (let i = 0; i + 1 < fields.length; i += 2) head.fields.add(fields[i] ?? '', fields[i + 1] ?? '');
       if (status >= 400 && !fields.includes(PROXY_STATUS))
@@ -127,6 +130,11 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     };
     if (page.service) this.#awaitPage(page, cause, send);
     else send(page);
+  }
+
+  /** A 413 names the setting to change, and a check writes its refusal for the client. Other causes are only logged. */
+  #publicCause(status: number, detail: string): string {
+    return status === 413 || this.checks?.refusal?.detail === detail ? detail : '';
   }
 
   #refusalCause(): RefusalCause {

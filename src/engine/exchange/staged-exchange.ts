@@ -1,8 +1,14 @@
+import {
+  type BackendCheck,
+  BackendChecks,
+  type CheckedRequest,
+  type CheckRefusal,
+} from './backend-checks.js';
 import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
 import type { BackendEntry, RequestBodyTap, RequestStep, RouteEntry } from './exchange.js';
 import { FieldList } from './message/fields.js';
-import { PlainResponseHead } from './message/heads.js';
+import { PlainRequestHead, PlainResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { RespondingExchange } from './responding-exchange.js';
@@ -165,9 +171,71 @@ export abstract class StagedExchange extends RespondingExchange {
       if (this.backend && !this.#runSteps(this.backend.requestSteps)) return;
       this.#stage = ADMITTED;
       writeCdnLoop(this.request.fields, this.cdnLoop);
-      if (!this.#admit()) return;
+      if (!this.#admitChecked()) return;
     }
     this.forward();
+  }
+
+  addCheck(check: BackendCheck): void {
+    if (this.checks) this.checks.add(check);
+    else this.checks = new BackendChecks(check);
+  }
+
+  awaitChecks(resume: () => void): boolean {
+    return this.awaitChecksOf(this, resume);
+  }
+
+  /** `client` is the exchange whose request is checked. It differs from this one for a fetch of the cache. */
+  protected awaitChecksOf(client: StagedExchange, resume: () => void): boolean {
+    const { checks } = this;
+    if (!checks || checks.isPassed) return false;
+    checks.outcome ??= client.#readForChecks(checks, () => !this.closed).then((read) => checks.run(read));
+    void checks.outcome.then(() => {
+      const { refusal } = checks;
+      if (refusal) for (const exchange of new Set([client, this])) exchange.#refuseChecked(refusal);
+      else if (!this.closed) resume();
+    });
+    return true;
+  }
+
+  #refuseChecked({ status, detail, fields }: CheckRefusal): void {
+    if (this.closed) return;
+    if (!this.responded) this.refuse(status, detail, fields);
+    // A stale response that is being sent is whole without the refused fetch, but one made of slices is not.
+    else if (!this.source?.stored && !this.isSent) this.breakOff(detail, 'gateway', status);
+  }
+
+  #readForChecks(checks: BackendChecks, isWaiting: () => boolean): Promise<CheckedRequest> {
+    const { originalAuthority, originalPath, client, rule, backend, body } = this;
+    const request = PlainRequestHead.of(this.request);
+    const subject = { request, originalAuthority, originalPath, client, rule, backend, isWaiting };
+    const limit = checks.bodyLimit(subject);
+    return new Promise((resolve) => {
+      const read = (): void => {
+        const chunk = new BodyChunk();
+        body.fill(chunk);
+        resolve({ ...subject, body: chunk.view(), isWholeBody: body.done });
+      };
+      body.detach();
+      if (limit > 0 && !body.done) this.collectBody(limit, read);
+      else {
+        this.hold();
+        read();
+      }
+    });
+  }
+
+  #admitChecked(): boolean {
+    return !(this.checks && this.#checksBeforeCache(this.checks)) && this.#admit();
+  }
+
+  /** The queries of many clients share the fetches of a time series, so one that is refused must not start any. */
+  #checksBeforeCache(checks: BackendChecks): boolean {
+    checks.finalize(this.request);
+    if (!checks.precedesCache && this.backend?.policy?.provider === undefined) return false;
+    return this.awaitChecks(() => {
+      if (!this.responded && this.#admit()) this.forward();
+    });
   }
 
   /** Returns false if a step sent a response or suspended the request. */

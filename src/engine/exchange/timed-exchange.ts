@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks';
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import type { Carrier, IdleWatch } from '../time/idle-watch.js';
 import { isDue, type DeadlineOwner, type Deadlines } from '../time/deadlines.js';
+import type { BackendChecks } from './backend-checks.js';
 import type { Caller } from './client/caller.js';
 import type { Client } from './client/client.js';
 import { resolveClient } from './client/resolve-client.js';
@@ -49,6 +50,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   caller: Caller | undefined = undefined;
   credentials: Credentials | undefined = undefined;
   sessionCookies: Map<object, readonly string[]> | undefined = undefined;
+  checks: BackendChecks | undefined = undefined;
   cpuMs = 0;
   termination: Termination = 'complete';
   detail = '';

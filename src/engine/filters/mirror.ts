@@ -1,6 +1,6 @@
 import type { RequestMirror } from '../../shared/ir/http-filter.js';
 import type { Exchange, RequestStep } from '../exchange/exchange.js';
-import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { CONTINUE, SUSPENDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { countsOf } from '../exchange/shared-counts.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 
@@ -15,6 +15,22 @@ export interface MirrorChange {
   readonly authority: string | undefined;
   readonly path: string;
   readonly hasBody: boolean;
+}
+
+/** The step that mirrors a request. A mirror is a backend too, so it waits for the checks of the exchange. */
+export function mirrorChecked(
+  exchange: Exchange,
+  sender: MirrorSender,
+  upstream: UpstreamTarget,
+  change?: MirrorChange,
+): StepOutcome {
+  const isWaiting = exchange.awaitChecks(() => {
+    sender.send(exchange, upstream, change);
+    exchange.proceed();
+  });
+  if (isWaiting) return SUSPENDED;
+  sender.send(exchange, upstream, change);
+  return CONTINUE;
 }
 
 /**
@@ -38,8 +54,7 @@ export class Mirror implements RequestStep {
   }
 
   run(exchange: Exchange): StepOutcome {
-    if (this.#isChosen()) this.#sender.send(exchange, this.#upstream);
-    return CONTINUE;
+    return this.#isChosen() ? mirrorChecked(exchange, this.#sender, this.#upstream) : CONTINUE;
   }
 
   #isChosen(): boolean {

@@ -62,6 +62,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
     this.#rebuild(state);
   }
 
+  get isHttp2(): boolean {
+    return this.#state.upstream.protocol === 'h2c';
+  }
+
   get sendTimeoutMs(): number | undefined {
     return this.#state.upstream.sendTimeoutMs;
   }

@@ -3,7 +3,13 @@ import { Type } from '@sinclair/typebox';
 import { processLimits } from '../../shared/util/process/process-limits.js';
 import { defaultBudgetBytes } from '../default-sizes.js';
 import { section, value } from '../../shared/formats/options/fields.js';
-import { integerWithin, oneOf, sizeFrom } from '../../shared/formats/options/readers.js';
+import {
+  integerWithin,
+  oneOf,
+  readName,
+  readTimeLimit,
+  sizeFrom,
+} from '../../shared/formats/options/readers.js';
 
 /** The threads that serve traffic. */
 export interface EngineOptions {
@@ -11,10 +17,33 @@ export interface EngineOptions {
   readonly workers: number;
   readonly transport: 'auto' | 'epoll' | 'handle' | 'net';
   readonly memoryBudgetBytes: number;
+  readonly waf: { readonly library: string; readonly ruleSet?: string; readonly timeoutMs: number };
 }
 
 export const MAX_WORKERS = 256;
 export const readTransport = oneOf(['auto', 'epoll', 'handle', 'net']);
+
+const wafSection = section(
+  {
+    library: value(readName, {
+      default: 'libmodsecurity.so.3',
+      meaning: 'The ModSecurity 3 library for the web application firewall: a name or a path.',
+    }),
+    rule_set: Type.Optional(
+      value(readName, {
+        otherwise: "Debian's package `modsecurity-crs`",
+        meaning:
+          'A directory with another Core Rule Set: `crs-setup.conf`, `rules` and optionally `plugins`.',
+      }),
+    ),
+    timeout: value(readTimeLimit, { default: '5s', meaning: 'The deadline for inspecting one request.' }),
+  },
+  ({ library, rule_set: ruleSet, timeout }): EngineOptions['waf'] => ({
+    library,
+    ...(ruleSet !== undefined && { ruleSet }),
+    timeoutMs: timeout,
+  }),
+);
 
 export const engineSection = section(
   {
@@ -39,6 +68,7 @@ export const engineSection = section(
       default: 'auto',
       meaning: 'The former name of `transport`. Applies while `transport` is `auto`.',
     }),
+    waf: wafSection,
   },
   ({ transport, wire, memory_budget_bytes, ...same }): EngineOptions => ({
     ...same,

@@ -1,3 +1,5 @@
+import type { WafFinding } from './waf-finding.js';
+
 /** Selects requests for the live tail. Every field that is set must match. */
 export interface TailFilter {
   /** Lower case, without a port. */
@@ -25,6 +27,7 @@ export interface TailEntry {
   /** The status word of `X-Trickster-Result`. */
   readonly cache?: string;
   readonly error?: string;
+  readonly waf?: WafFinding;
 }
 
 /** For each stream and replica. */

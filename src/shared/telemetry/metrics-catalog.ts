@@ -369,6 +369,18 @@ export const METRICS = {
     [],
     '1 while the Gateway API CRDs are installed',
   ),
+  wafRequests: metric(
+    'counter',
+    'waf_requests_total',
+    ['policy', 'result'],
+    'Requests that reached a firewall, by result: allowed, detected, blocked, oversized, failed or skipped',
+  ),
+  wafRuleMatches: metric(
+    'counter',
+    'waf_rule_matches_total',
+    ['policy', 'rule', 'field'],
+    'Matches of firewall rules, by rule ID and kind of field, such as ARGS',
+  ),
   tracingSpans: metric(
     'counter',
     'tracing_spans_total',

@@ -1,4 +1,5 @@
 import { TAIL_ENTRIES_PER_SECOND, type TailEntry } from '../../shared/ir/tail.js';
+import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { countText, latencyText } from '../management/api/format.js';
 import { tailLines } from '../management/api/tail.js';
 import { messageOf, OperatorError } from '../../shared/util/errors.js';
@@ -62,6 +63,7 @@ function describeEntry(entry: TailEntry & { readonly replica: string }): string 
     client,
     replica,
     error,
+    waf,
   } = entry;
   const fields = Object.entries({
     route,
@@ -70,6 +72,7 @@ function describeEntry(entry: TailEntry & { readonly replica: string }): string 
     client,
     replica,
     error: error && JSON.stringify(error),
+    ...(waf && describeFinding(waf)),
   });
   return printable(
     [
@@ -81,6 +84,23 @@ function describeEntry(entry: TailEntry & { readonly replica: string }): string 
       ...fields.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`)),
     ].join(' '),
   );
+}
+
+function describeFinding({
+  result,
+  id,
+  matches,
+  exclusion,
+  problem,
+}: WafFinding): Record<string, string | undefined> {
+  const causes = matches.flatMap(({ rule, field }) => (field === undefined ? [] : `${rule}@${field}`));
+  return {
+    waf: result,
+    waf_id: id,
+    waf_rules: causes.join(',') || undefined,
+    waf_exclusion: exclusion && JSON.stringify(exclusion),
+    waf_problem: problem && JSON.stringify(problem),
+  };
 }
 
 function withNamespace(route: string): string {

@@ -20,6 +20,7 @@ const PUBLIC_FIELDS: readonly RegExp[] = [
   /^bypass\.(requestCacheControl|allowFrom|cookies|exceptCookies|setCookie)$/,
   /^(cors\.mode|invalidation\.tagHeaders|invalidation\.purgeRequests\.allowFrom)$/,
   /^(ipACL|rateLimits|requestBody|responseRate|compression|redirects|telemetry|retryConstraint)\./,
+  /^waf\.(?!rules$)/,
   /^(denyHeaders\.name|errorPages\.(statuses|replaceBackends)|answer\.status|responseRewriter\.part)$/,
   /^(mirror|errorPages|authentication\.\w+)\.backendRef\.(kind|name|namespace|port)$/,
   /^authentication\.(satisfy|exceptPaths)$/,

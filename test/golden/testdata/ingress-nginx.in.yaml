@@ -36,7 +36,7 @@ metadata:
     nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.0/33
     nginx.ingress.kubernetes.io/no-such-thing: 'true'
     nginx.ingress.kubernetes.io/enable-modsecurity: 'true'
-    nginx.ingress.kubernetes.io/modsecurity-snippet: SecRuleEngine On
+    nginx.ingress.kubernetes.io/modsecurity-snippet: Include /etc/own.conf
 spec:
   ingressClassName: nginx
   rules: [{host: closed.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]

@@ -109,6 +109,8 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
   'snippet-proxy-headers': snippet(COPY_PASSWORD),
   snippets: snippet('more_set_input_headers "X-Copy: $http_authorization";'),
   'underscore-headers': { policy: { nginx: { dropUnderscoreHeaders: true } } },
+  // Without ModSecurity the request takes the same way, and is forwarded when its inspection has failed.
+  waf: { policy: { waf: { failOpen: true } } },
 };
 
 const WAYS: Readonly<Record<string, Way>> = {

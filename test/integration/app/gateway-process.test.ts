@@ -274,6 +274,8 @@ spec:
 
   it('publishes every metric of the catalog but those of things that have not happened', async () => {
     const NOT_HERE: readonly (keyof typeof METRICS)[] = [
+      'wafRequests',
+      'wafRuleMatches',
       // There is no API server,
       ...(['watchEvents', 'relists', 'watchErrors', 'statusWrites', 'statusWriteFailures'] as const),
       ...(['statusWriteConflicts', 'gatewayApiAvailable'] as const),

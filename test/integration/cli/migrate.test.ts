@@ -137,7 +137,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
       ingress(
         'closed',
         'nginx',
-        '{nginx.ingress.kubernetes.io/enable-modsecurity: "true", nginx.ingress.kubernetes.io/modsecurity-snippet: SecRuleEngine On}',
+        '{nginx.ingress.kubernetes.io/enable-modsecurity: "true", nginx.ingress.kubernetes.io/modsecurity-snippet: Include /etc/own.conf}',
       ),
       ingress('port', 'nginx', '{}', 'name: https'),
       ingress('outside', 'nginx').replace('name: web', 'name: nas'),
@@ -145,7 +145,7 @@ spec: {controllerName: trickstercache.org/gateway-controller}
     );
     const { report } = await migrateCommand([path], OPTIONS);
     expect(report).to.match(/Ingress shop\/odd: nginx.ingress.kubernetes.io\/no-such-thing /);
-    expect(report).to.match(/Ingress shop\/closed: .*enable-modsecurity .*503/);
+    expect(report).to.match(/Ingress shop\/closed: .*modsecurity-snippet .*503/);
     expect(report).to.match(/Ingress shop\/port: .*port is "https" .*Service web has no port of that name/);
     expect(report).to.match(/Ingress shop\/outside: .*backend is a Service that is of type ExternalName, /);
 

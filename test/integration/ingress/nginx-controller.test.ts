@@ -58,7 +58,7 @@ describe('the controller behaviour of ingress-nginx', function () {
   });
   const detecting = fixture.ingress(
     'detecting',
-    '{enable-modsecurity: true, modsecurity-snippet: SecRuleEngine DetectionOnly}',
+    '{enable-modsecurity: true, modsecurity-snippet: SecRemoteRules key url}',
   );
   const blocking = fixture.ingress(
     'blocking',
@@ -151,11 +151,11 @@ describe('the controller behaviour of ingress-nginx', function () {
     expect((await plain.sendRequest()).body).to.equal('plain');
   });
 
-  it('serves without ModSecurity only if it would not block', async () => {
+  it('serves without an unusable modsecurity-snippet only if it would not block', async () => {
     expect([(await detecting.sendRequest()).status, (await blocking.sendRequest()).status]).to.deep.equal([
       200, 503,
     ]);
-    expect(detecting.problems()).to.match(/not inspected/);
+    expect(detecting.problems()).to.match(/the directive SecRemoteRules is not allowed/);
   });
 
   it('matches negative lookaheads and regex aliases', async () => {

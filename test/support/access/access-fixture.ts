@@ -125,6 +125,10 @@ export class AccessFixture {
     return this.#gateway?.ports.metrics ?? 0;
   }
 
+  get managementPort(): number {
+    return this.#gateway?.ports.mgmt ?? 0;
+  }
+
   get httpPort(): number {
     return this.#gateway?.ports.http ?? 0;
   }

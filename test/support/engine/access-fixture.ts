@@ -33,6 +33,11 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
     refreshes: new SharedRefreshes(new BusNode()),
     oidcPolicies: new Map(),
     passwords: { verify: (password, stored) => Promise.resolve(verifyPassword(password, stored)) },
+    inspectors: {
+      prepare: () => Promise.resolve(),
+      inspect: () => Promise.resolve({ status: 0, matches: [] }),
+    },
+    wafReporter: { allowed: () => undefined, report: () => undefined, setProblem: () => undefined },
     mirror: { send: () => undefined },
     onFault: () => undefined,
     onWarning: () => undefined,

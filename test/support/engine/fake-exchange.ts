@@ -126,6 +126,14 @@ export class FakeExchange implements Exchange {
     throw new Error('the fake has no body');
   }
 
+  addCheck(): void {
+    throw new Error('a fake exchange runs no checks');
+  }
+
+  awaitChecks(): boolean {
+    return false;
+  }
+
   isFirstPass(): boolean {
     return true;
   }

@@ -60,6 +60,9 @@ export class SliceFetches {
   }
 
   fetch(request: CacheRequest, wanted: WantedSlice, onFetched: SliceCallback): void {
+    // Other clients may come to depend on the fetch, so a request that may yet be refused starts none.
+    if (!wanted.stale && request.exchange.awaitChecks(this.fetch.bind(this, request, wanted, onFetched)))
+      return;
     // A request that needs the bytes cannot share a revalidation, which may return only a 304.
     const name = `${request.key.text}/${wanted.stale ? 'validated' : 'fetched'}/${wanted.slice.first}`;
     const known = this.#open.get(name);

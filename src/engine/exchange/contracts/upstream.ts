@@ -125,6 +125,8 @@ export interface UpstreamTarget {
   readonly key: string;
   /** The value from the backend's `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
+  /** Whether its endpoints speak HTTP/2, as gRPC requires. */
+  readonly isHttp2?: boolean;
   /**
    * Returns the next endpoint, or a substitute for one. `preferred` is the `address:port` from session
    * persistence, used while it exists and is healthy. `avoided` is the endpoint of the failed attempt, used

@@ -14,13 +14,10 @@ interface Prepared {
 
 const prepared: (Prepared | undefined)[] = [];
 
-/**
- * The gateway's own error response: the status text as plain text, and never cached. Only a 413 reveals its cause,
- * which names the setting to change.
- */
+/** The gateway's own error response: the status text and the cause as plain text, and never cached. */
 export function gatewayResponse(status: number, cause = ''): GatewayResponse {
   const { block, body } =
-    status === 413 && cause !== '' ? prepare(status, `${cause}\n`) : (prepared[status] ??= prepare(status));
+    cause === '' ? (prepared[status] ??= prepare(status)) : prepare(status, `${cause}\n`);
   return { head: new PlainResponseHead(status, new FieldList([], block), body.length), body };
 }
 

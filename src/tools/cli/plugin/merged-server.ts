@@ -1,4 +1,5 @@
 import type { AddressReport } from '../../../shared/ir/cache-survey.js';
+import type { WafEvent } from '../../../shared/ir/waf-finding.js';
 import type { CacheReport } from '../../management/api/cache.js';
 import type { RouteDetail, RouteSummary } from '../../management/api/routes.js';
 import { dashboardFiles } from '../../management/dashboard-files.js';
@@ -55,6 +56,9 @@ export function serveMerged(
       (url.searchParams.has('id') ? merged<RouteDetail>(mergeRouteDetails) : routes)(url, caller),
     '/trickster/cache': (url, caller) =>
       (url.searchParams.has('url') ? merged<AddressReport>(mergeAddressReports) : cache)(url, caller),
+    '/trickster/waf': merged<readonly WafEvent[]>((responses) =>
+      responses.flatMap(({ value }) => value).sort((a, b) => b.atMs - a.atMs),
+    ),
     '/trickster/tail': (url) => mergedTail(replicas, url),
     '/trickster/advise': (url) => fromFirstReplica(replicas, url),
     '/trickster/advice': (url) => fromFirstReplica(replicas, url),

@@ -1,38 +1,165 @@
-import type { AnnotationReader } from '../annotation-reader.js';
+import {
+  clashWithCoreRuleSet,
+  MAX_BODY_BYTES,
+  restrictRules,
+  type RuleSetting,
+} from '../../../../shared/formats/seclang/restrict-rules.js';
+import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
+import { parseDirectives } from '../../../snippets/parse-directives.js';
+import { type AnnotationReader, readFlag } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 
-/** The gateway has no ModSecurity. An Ingress is served without it only if it would not have blocked anything. */
-export function readFirewall(annotations: AnnotationReader): IngressFeatures {
-  annotations.ignore('enable-owasp-core-rules', 'enable-owasp-modsecurity-crs', 'modsecurity-transaction-id');
-  const rules = [annotations.setting('modsecurity-snippet'), annotations.own('modsecurity-snippet')].join(
-    '\n',
-  );
-  if (annotations.flag('enable-modsecurity', { isGuard: true }) !== true) return {};
-  if (mayBlock(rules))
-    annotations.unsupported(
-      'enable-modsecurity',
-      'needs ModSecurity to block requests, which the gateway does not have: put a firewall in front of the gateway and remove the annotation',
-      { isGuard: true },
-    );
-  else
-    annotations.unsupported(
-      'enable-modsecurity',
-      'has no effect: the gateway has no ModSecurity, so requests are served as in DetectionOnly mode but not inspected',
-    );
-  return {};
+type WafSpec = NonNullable<TricksterTrafficPolicy['spec']['waf']>;
+
+const SNIPPET = 'modsecurity-snippet';
+/** The files that the image of ingress-nginx has. */
+const RECOMMENDED_FILE = '/etc/nginx/modsecurity/modsecurity.conf';
+const CORE_RULE_SET = '/etc/nginx/owasp-modsecurity-crs/';
+
+/** What the directives of the snippets have set so far. */
+interface Settings {
+  engine: string;
+  hasCoreRuleSet: boolean;
+  readsBodies: boolean;
+  isPartial: boolean;
+  bodyLimit?: number;
+  noFilesLimit?: number;
 }
 
-/** The configuration that ingress-nginx ships is in DetectionOnly mode. A file of the user's may turn blocking on. */
-function mayBlock(rules: string): boolean {
-  let isOn = false;
-  for (const line of rules.toLowerCase().split('\n')) {
-    const [directive = '', value = ''] = line.replace(/["']/g, '').trim().split(/\s+/);
-    if (directive.startsWith('#')) continue;
-    if (line.includes('ruleengine=on')) return true;
-    if (directive === 'secruleengine') isOn = value !== 'detectiononly' && value !== 'off';
-    else if (directive === 'include')
-      isOn ||= !/^\/etc\/nginx\/(owasp-modsecurity-crs\/|modsecurity\/modsecurity\.conf$)/.test(value);
-    else isOn ||= line.includes('secruleengine');
+/** The ModSecurity annotations and ConfigMap keys. As in ingress-nginx, rules only detect unless a snippet says otherwise. */
+export function readFirewall(annotations: AnnotationReader): IngressFeatures {
+  // Every finding is logged with the request's X-Request-ID.
+  annotations.ignore('modsecurity-transaction-id', 'enable-owasp-modsecurity-crs');
+  const hasCoreRuleSet =
+    annotations.flag('enable-owasp-core-rules') === true ||
+    readFlag(annotations.setting('enable-owasp-modsecurity-crs') ?? '') === true;
+  const snippets = [...new Set([annotations.setting(SNIPPET), annotations.own(SNIPPET)])].filter(
+    (text) => text !== undefined,
+  );
+  if (annotations.flag('enable-modsecurity', { isGuard: true }) !== true || isTurnedOff(annotations))
+    return {};
+  const settings: Settings = { engine: 'detectiononly', hasCoreRuleSet, readsBodies: true, isPartial: false };
+  const isGuard = snippets.some(mayBlock);
+  const rules = readSnippets(annotations, snippets, settings, isGuard);
+  if (rules === undefined || (rules === '' && !settings.hasCoreRuleSet && settings.engine !== 'on'))
+    return {};
+  if (settings.engine === 'off') return {};
+  return { traffic: { waf: toSpec(settings, rules) } };
+}
+
+function isTurnedOff(annotations: AnnotationReader): boolean {
+  const snippet = annotations.own('configuration-snippet') ?? '';
+  const parsed = snippet.includes('modsecurity') ? parseDirectives(snippet) : { directives: [] };
+  return (
+    'directives' in parsed &&
+    parsed.directives.some(({ name, words }) => name === 'modsecurity' && words[0] === 'off')
+  );
+}
+
+/** Returns the rules in canonical form, or undefined after reporting a problem. */
+function readSnippets(
+  annotations: AnnotationReader,
+  snippets: readonly string[],
+  settings: Settings,
+  isGuard: boolean,
+): string | undefined {
+  let rules = '';
+  for (const snippet of snippets) {
+    const origin = annotations.originOf(SNIPPET, snippet);
+    // ingress-nginx writes the snippet into a quoted string of nginx.conf, whose parser removes these backslashes.
+    const read = restrictRules(snippet.replace(/\\(["'\\])/g, '$1'));
+    const problem = 'problem' in read ? read.problem : applySettings(read.settings, settings);
+    // The settings of the Ingress override those of the ConfigMap, and its rules run first.
+    if ('text' in read) rules = read.text + rules;
+    const message = problem ?? conflictIn(rules, settings);
+    if (message !== undefined) {
+      annotations.report({ ...origin, type: 'invalid', message: `cannot be applied: ${message}`, isGuard });
+      return undefined;
+    }
+    if ('ignored' in read && read.ignored.length > 0)
+      annotations.report({
+        ...origin,
+        type: 'unsupported',
+        message: `is applied without ${read.ignored.join(', ')}: findings go to the gateway's log, and responses are not inspected`,
+        isGuard: false,
+      });
   }
-  return isOn;
+  return rules;
+}
+
+function conflictIn(rules: string, { hasCoreRuleSet }: Settings): string | undefined {
+  const read = restrictRules(rules);
+  if ('problem' in read) return read.problem.replace(/^line \d+: /, '');
+  return hasCoreRuleSet ? clashWithCoreRuleSet(read.ids) : undefined;
+}
+
+/** Returns a message about the first directive that cannot be applied. */
+function applySettings(directives: readonly RuleSetting[], settings: Settings): string | undefined {
+  for (const { name, value, line } of directives) {
+    if (name === 'include' && value === RECOMMENDED_FILE) settings.engine = 'detectiononly';
+    else if (name === 'include' && value.startsWith(CORE_RULE_SET)) settings.hasCoreRuleSet = true;
+    else if (name === 'include')
+      return `line ${line}: a file cannot be included: put its rules into the snippet, or into wafs in the configuration file`;
+    else if (!applySetting(name, value.toLowerCase(), settings))
+      return `line ${line}: the value is not valid`;
+  }
+  return undefined;
+}
+
+function applySetting(name: string, value: string, settings: Settings): boolean {
+  switch (name) {
+    case 'secruleengine':
+      settings.engine = value;
+      return ['on', 'off', 'detectiononly'].includes(value);
+    case 'secrequestbodyaccess':
+      settings.readsBodies = value === 'on';
+      return value === 'on' || value === 'off';
+    case 'secrequestbodylimitaction':
+      settings.isPartial = value === 'processpartial';
+      return value === 'processpartial' || value === 'reject';
+    default:
+      settings[name === 'secrequestbodylimit' ? 'bodyLimit' : 'noFilesLimit'] = Number(value);
+      return /^\d{1,15}$/.test(value);
+  }
+}
+
+function toSpec(settings: Settings, rules: string): WafSpec {
+  const blocksByRule = /ctl:ruleEngine=On/i.test(rules);
+  return {
+    mode: settings.engine === 'on' ? 'block' : 'detect',
+    ...(!settings.hasCoreRuleSet && { coreRuleSet: false }),
+    ...(rules !== '' && { rules }),
+    ...bodySpec(settings),
+    ...(blocksByRule && { failOpen: false }),
+    // As in nginx. Snippets often restrict access by the client's path.
+    inspectCacheHits: true,
+    beforeRewrite: true,
+  };
+}
+
+function bodySpec({ readsBodies, isPartial, bodyLimit, noFilesLimit, engine }: Settings): WafSpec {
+  if (!readsBodies) return { maxBodySize: '0', maxUploadSize: '0', partialInspection: 'all' };
+  const sizeOf = (bytes: number): string => String(Math.min(bytes, MAX_BODY_BYTES));
+  // Uploads that nginx would have accepted must not be refused because the gateway buffers less.
+  const passesUploads = engine === 'on' && (bodyLimit ?? 0) > MAX_BODY_BYTES;
+  return {
+    ...(noFilesLimit !== undefined && { maxBodySize: sizeOf(noFilesLimit) }),
+    ...(bodyLimit !== undefined && { maxUploadSize: sizeOf(bodyLimit) }),
+    ...(passesUploads && { partialInspection: 'uploads' }),
+    ...(isPartial && { partialInspection: 'all' }),
+  };
+}
+
+/** Whether a snippet that cannot be applied might have blocked requests. A file of the user's may turn blocking on. */
+function mayBlock(snippet: string): boolean {
+  return snippet.split('\n').some((line) => {
+    const [directive = '', value = ''] = line
+      .replace(/["'\\]/g, '')
+      .trim()
+      .split(/\s+/);
+    if (directive.startsWith('#')) return false;
+    if (/^include$/i.test(directive)) return value !== RECOMMENDED_FILE && !value.startsWith(CORE_RULE_SET);
+    if (/^secruleengine$/i.test(directive)) return !/^(?:detectiononly|off)$/i.test(value);
+    return /secruleengine|ruleengine=on/i.test(line);
+  });
 }

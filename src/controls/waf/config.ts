@@ -1,0 +1,59 @@
+import type { KeyedControl } from '../../shared/ir/access-control.js';
+import type { SecretBytes } from '../../shared/util/secret-bytes.js';
+
+declare module '../../shared/ir/access-control.js' {
+  interface AccessControlTypes {
+    waf: Waf;
+  }
+}
+
+/** Inspects requests with ModSecurity before a backend receives them. */
+export interface Waf extends KeyedControl {
+  readonly type: 'waf';
+  /** The name in logs and metrics. */
+  readonly name: string;
+  readonly mode: 'block' | 'detect';
+  readonly coreRuleSet: boolean;
+  /** Where one of these four is absent, the setup file of the rule set decides. */
+  readonly paranoiaLevel?: number | undefined;
+  readonly threshold?: number | undefined;
+  readonly allowedMethods?: readonly string[] | undefined;
+  readonly allowedContentTypes?: readonly string[] | undefined;
+  readonly applications: readonly string[];
+  readonly exclusions: readonly WafExclusion[];
+  /** SecLang. That of a namespace has passed `restrictRules`. A rule may compare a header with a secret. */
+  readonly rules?: SecretBytes;
+  /** The limit for forms, JSON and XML, and for the fields of a multipart body. */
+  readonly maxBodyBytes: number;
+  /** The limit for all other bodies. */
+  readonly maxUploadBytes: number;
+  /** Which bodies above their limit are forwarded after their beginning was inspected. */
+  readonly partialInspection: 'none' | 'uploads' | 'all';
+  readonly failOpen: boolean;
+  readonly inspectCacheHits: boolean;
+  /** The rules see the host and path that the client sent. */
+  readonly beforeRewrite: boolean;
+  /** Its owner writes SecLang in an annotation, so exclusions are suggested in that form. */
+  readonly isFromAnnotations?: boolean;
+}
+
+/** Turns off rules, or hides fields from them. Each part that is absent means "all". */
+export interface WafExclusion {
+  readonly host?: string | undefined;
+  readonly path?: string | undefined;
+  readonly rules?: readonly number[] | undefined;
+  readonly tags?: readonly string[] | undefined;
+  readonly arguments?: readonly string[] | undefined;
+  readonly cookies?: readonly string[] | undefined;
+  readonly headers?: readonly string[] | undefined;
+}
+
+/** The names that ModSecurity accepts in `ctl:ruleRemoveTargetById`. */
+export const FIELD_NAME = /^[A-Za-z0-9_.$/:*[\]-]{1,128}$/;
+export const HOST = /^[a-z0-9.-]{1,253}$/;
+export const PATH = /^\/[A-Za-z0-9._~!$&()*+,;=:@%/-]{0,1000}$/;
+
+/** A rule can turn blocking on for some requests. */
+export function mayBlock(mode: Waf['mode'], rules = ''): boolean {
+  return mode === 'block' || /ctl:ruleEngine=On/i.test(rules);
+}

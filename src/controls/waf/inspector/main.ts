@@ -1,0 +1,102 @@
+/**
+ * The entry point of an inspector process. It inspects one request at a time with blocking I/O, and exits when its
+ * worker closes the socket. A crash, a slow rule or a rule that fills the memory ends only this process.
+ */
+import { readFileSync, readSync, writeFileSync, writeSync } from 'node:fs';
+import { constants, getPriority, setPriority } from 'node:os';
+
+import { loadKoffi } from '../../../engine/transport/load-koffi.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import { ModSecurity, type RuleSet } from './modsecurity.js';
+import {
+  CHANNEL_FD,
+  FRAME_HEAD_BYTES,
+  frameOf,
+  type InspectorReply,
+  type InspectorRequest,
+  type LoadRequest,
+} from './protocol.js';
+
+/** How much the process may grow after its start. */
+const MEMORY_BYTES = 512 * 1024 * 1024;
+/** Beside a busy worker, an inspector still gets a tenth of the core. */
+const NICE_STEP = 10;
+
+const [RLIMIT_DATA, RLIMIT_CORE, PR_SET_PDEATHSIG] = [2, 4, 1];
+
+/** Each limit is a precaution, and a sandbox or another system may not allow it. */
+function attempt(limit: () => void): void {
+  try {
+    limit();
+  } catch {
+    // The inspector works without it.
+  }
+}
+
+function confine(): void {
+  const libc = loadKoffi().load('libc.so.6');
+  const setLimit = libc.func('int setrlimit(int, const uint64_t *)');
+  const usedKiB = Number(/^VmData:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]);
+  const most = usedKiB * 1024 + MEMORY_BYTES;
+  setLimit(RLIMIT_DATA, [most, most]);
+  // A core dump would hold the bodies of requests.
+  setLimit(RLIMIT_CORE, [0, 0]);
+  // A process that is busy with a slow rule would not notice that its worker has died.
+  libc.func('int prctl(int, unsigned long)')(PR_SET_PDEATHSIG, constants.signals.SIGKILL);
+  writeFileSync('/proc/self/oom_score_adj', '1000');
+}
+
+function readExactly(length: number): Buffer {
+  const bytes = Buffer.allocUnsafe(length);
+  for (let at = 0; at < length;) {
+    const count = readSync(CHANNEL_FD, bytes, at, length - at, null);
+    if (count === 0) process.exit(0);
+    at += count;
+  }
+  return bytes;
+}
+
+let library: ModSecurity | undefined;
+let isLowered = false;
+const ruleSets = new Map<string, RuleSet>();
+
+function load(request: LoadRequest): InspectorReply {
+  library ??= new ModSecurity(request);
+  const { key, evict = '' } = request;
+  const unused = ruleSets.get(evict);
+  if (unused !== undefined) library.free(unused);
+  ruleSets.delete(evict);
+  ruleSets.set(key, library.load(request));
+  // Only now, so that a busy machine does not delay the start.
+  if (!isLowered)
+    attempt(() => {
+      setPriority(Math.min(getPriority() + NICE_STEP, constants.priority.PRIORITY_LOW));
+    });
+  isLowered = true;
+  return { status: 0, matches: [] };
+}
+
+function reply(request: InspectorRequest, body: Buffer): InspectorReply {
+  try {
+    if (request.type === 'load') return load(request);
+    const rules = ruleSets.get(request.key);
+    if (!library || rules === undefined) return { problem: 'the rules are not loaded' };
+    return library.inspect(rules, request, body);
+  } catch (error) {
+    return { problem: messageOf(error) };
+  }
+}
+
+// A terminal signals the whole process group, but requests still need inspection while the gateway drains.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
+attempt(confine);
+
+for (;;) {
+  const head = readExactly(FRAME_HEAD_BYTES);
+  const length = head.readUInt32BE(0);
+  const content = readExactly(length + head.readUInt32BE(4));
+  // Only `InspectorProcess` writes to the socket.
+  const request = JSON.parse(content.toString('utf8', 0, length)) as InspectorRequest;
+  const frame = frameOf(reply(request, content.subarray(length)));
+  for (let at = 0; at < frame.length;) at += writeSync(CHANNEL_FD, frame, at);
+}

@@ -1,0 +1,182 @@
+/** libmodsecurity 3 through its C API. Only the inspector process loads it. */
+import { existsSync, globSync } from 'node:fs';
+import path from 'node:path';
+
+import { loadKoffi } from '../../../engine/transport/load-koffi.js';
+import type { WafMatch } from '../../../shared/ir/waf-finding.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import type { InspectorFiles, RuleSource, Transaction, Verdict } from './protocol.js';
+import { readMatch } from './read-match.js';
+
+/** An address in C. */
+export type RuleSet = bigint;
+
+const MAX_MATCHES = 20;
+const DEBIAN_SETUP = '/etc/modsecurity/crs/crs-setup.conf';
+const DEBIAN_RULES = '/usr/share/modsecurity-crs';
+
+interface Intervention {
+  status: number;
+  pause: number;
+  url: string | null;
+  log: string | null;
+  disruptive: number;
+}
+
+type Failure = [message: string | null];
+
+interface Library {
+  init(): bigint;
+  setLogCallback(engine: bigint, callback: unknown): void;
+  createRules(): RuleSet;
+  addRules(rules: RuleSet, text: string, failure: Failure): number;
+  addFile(rules: RuleSet, file: string, failure: Failure): number;
+  merge(rules: RuleSet, from: RuleSet, failure: Failure): number;
+  freeRules(rules: RuleSet): number;
+  begin(engine: bigint, rules: RuleSet, id: string, data: null): bigint;
+  connection(transaction: bigint, client: string, from: number, server: string, to: number): number;
+  uri(transaction: bigint, uri: Buffer, method: string, version: string): number;
+  header(transaction: bigint, name: string, value: Buffer | string): number;
+  endHeaders(transaction: bigint): number;
+  body(transaction: bigint, bytes: Buffer, length: number): number;
+  endBody(transaction: bigint): number;
+  intervention(transaction: bigint, result: Intervention): number;
+  end(transaction: bigint): void;
+}
+
+const SIGNATURES: Readonly<Record<keyof Library, string>> = {
+  init: 'void *msc_init()',
+  setLogCallback: 'void msc_set_log_cb(void *, void *)',
+  createRules: 'void *msc_create_rules_set()',
+  addRules: 'int msc_rules_add(void *, str, _Out_ str *)',
+  addFile: 'int msc_rules_add_file(void *, str, _Out_ str *)',
+  merge: 'int msc_rules_merge(void *, void *, _Out_ str *)',
+  freeRules: 'int msc_rules_cleanup(void *)',
+  begin: 'void *msc_new_transaction_with_id(void *, void *, str, void *)',
+  connection: 'int msc_process_connection(void *, str, int, str, int)',
+  uri: 'int msc_process_uri(void *, const char *, str, str)',
+  header: 'int msc_add_request_header(void *, str, const char *)',
+  endHeaders: 'int msc_process_request_headers(void *)',
+  body: 'int msc_append_request_body(void *, void *, size_t)',
+  endBody: 'int msc_process_request_body(void *)',
+  intervention: 'int msc_intervention(void *, _Inout_ Intervention *)',
+  end: 'void msc_transaction_cleanup(void *)',
+};
+
+function loadLibrary(file: string): Library {
+  try {
+    const koffi = loadKoffi();
+    const library = koffi.load(file);
+    // The caller owns the strings of an intervention.
+    const owned = koffi.disposable('OwnedText', 'str');
+    koffi.struct('Intervention', { status: 'int', pause: 'int', url: owned, log: owned, disruptive: 'int' });
+    const functions = Object.entries(SIGNATURES).map(([name, signature]) => [name, library.func(signature)]);
+    return Object.fromEntries(functions) as Library;
+  } catch (error) {
+    throw new Error(
+      `ModSecurity cannot be loaded: install the Debian packages libmodsecurity3 and modsecurity-crs, or set engine.waf.library (${messageOf(error)})`,
+      { cause: error },
+    );
+  }
+}
+
+/** A C string with the same bytes. The FFI would encode a JavaScript string as UTF-8. */
+const bytesOf = (text: string): Buffer => Buffer.from(`${text}\0`, 'latin1');
+
+export class ModSecurity {
+  readonly #c: Library;
+  readonly #engine: bigint;
+  readonly #directory: string | undefined;
+  /** Parsed once. Merging shares the compiled rules, so a further policy costs kilobytes. */
+  #core: { readonly setup: RuleSet; readonly rules: RuleSet } | undefined;
+  #onLog: (line: string) => void = () => undefined;
+
+  constructor({ library, ruleSet }: InspectorFiles) {
+    this.#c = loadLibrary(library);
+    this.#directory = ruleSet;
+    this.#engine = this.#c.init();
+    const koffi = loadKoffi();
+    const log = (_data: unknown, line: string): void => {
+      this.#onLog(line);
+    };
+    this.#c.setLogCallback(
+      this.#engine,
+      koffi.register(log, koffi.pointer(koffi.proto('void', ['void *', 'str']))),
+    );
+  }
+
+  /** Throws if the rules are invalid or the Core Rule Set is missing. */
+  load({ coreRuleSet, texts }: RuleSource): RuleSet {
+    const core = coreRuleSet ? (this.#core ??= this.#loadCore()) : undefined;
+    return this.#build((rules, failure) => [
+      ...(core ? [() => this.#c.merge(rules, core.setup, failure)] : []),
+      ...texts.map((text) => () => this.#c.addRules(rules, text, failure)),
+      ...(core ? [() => this.#c.merge(rules, core.rules, failure)] : []),
+    ]);
+  }
+
+  free(rules: RuleSet): void {
+    this.#c.freeRules(rules);
+  }
+
+  inspect(rules: RuleSet, request: Transaction, body: Buffer): Verdict {
+    const { id, flags, client, port, method, uri, version, headers } = request;
+    const [c, server] = [this.#c, id + flags];
+    const matches = new Map<string, WafMatch>();
+    this.#onLog = (line) => {
+      const match = readMatch(line, server);
+      if (match && (matches.size < MAX_MATCHES || line.includes('ModSecurity: Access denied')))
+        matches.set(`${match.rule} ${match.field ?? ''}`, match);
+    };
+    const transaction = c.begin(this.#engine, rules, id, null);
+    c.connection(transaction, client, 0, server, port);
+    c.uri(transaction, bytesOf(uri), method, version);
+    for (let i = 0; i < headers.length; i += 2)
+      c.header(transaction, headers[i] ?? '', bytesOf(headers[i + 1] ?? ''));
+    c.endHeaders(transaction);
+    const result: Intervention = { status: 200, pause: 0, url: null, log: null, disruptive: 0 };
+    if (c.intervention(transaction, result) === 0) {
+      if (body.length > 0) c.body(transaction, body, body.length);
+      c.endBody(transaction);
+      c.intervention(transaction, result);
+    }
+    c.end(transaction);
+    if (result.log !== null) this.#onLog(result.log);
+    const status = result.disruptive === 0 ? 0 : result.status;
+    return { status, location: result.url ?? undefined, matches: [...matches.values()] };
+  }
+
+  #loadCore(): { readonly setup: RuleSet; readonly rules: RuleSet } {
+    const directory = this.#directory ?? DEBIAN_RULES;
+    const within = (pattern: string): readonly string[] =>
+      globSync(pattern, { cwd: directory })
+        .sort()
+        .map((file) => path.join(directory, file));
+    const [setup] = this.#directory === undefined ? [DEBIAN_SETUP] : within('crs-setup.conf{,.example}');
+    const rules = within('rules/*.conf');
+    if (setup === undefined || !existsSync(setup) || rules.length === 0)
+      throw new Error(
+        `${directory} has no Core Rule Set: install the Debian package modsecurity-crs, or set engine.waf.rule_set to a directory with crs-setup.conf and rules/*.conf`,
+      );
+    const fromFiles = (files: readonly string[]): RuleSet =>
+      this.#build((set, failure) => files.map((file) => () => this.#c.addFile(set, file, failure)));
+    return {
+      setup: fromFiles([setup, ...within('plugins/*-config.conf')]),
+      rules: fromFiles([...within('plugins/*-before.conf'), ...rules, ...within('plugins/*-after.conf')]),
+    };
+  }
+
+  #build(stepsOf: (rules: RuleSet, failure: Failure) => readonly (() => number)[]): RuleSet {
+    const rules = this.#c.createRules();
+    const failure: Failure = [null];
+    if (stepsOf(rules, failure).every((step) => step() >= 0)) return rules;
+    throw new Error(`ModSecurity rejects the rules: ${withoutRuleText(failure[0] ?? '')}`);
+  }
+}
+
+/** After the position, a syntax error quotes the rest of the line, which may hold a secret. */
+function withoutRuleText(message: string): string {
+  const [position = '', reason = ''] = message.split(/(?<=Column: \d{1,9}\. )/);
+  const where = position.replace('File: <<reference missing or not informed>>. ', '');
+  return (where + (reason.split(/[:"']/, 1)[0] ?? '')).trim().slice(0, 300);
+}

@@ -1,0 +1,120 @@
+/** Writes the settings of a firewall as ModSecurity rules. They run between the Core Rule Set's setup and its rules. */
+import type { PlainControl } from '../../engine/access/compiled-control.js';
+import { MAX_RULE_ID } from '../../shared/formats/seclang/restrict-rules.js';
+import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
+import type { Waf, WafExclusion } from './config.js';
+
+/**
+ * What the gateway knows about a request and the rules do not. These flags travel in `SERVER_ADDR`, which a client
+ * cannot influence. A number is the index of an exclusion that applies.
+ */
+export type RequestFlag = 'grpc' | 'partial' | number;
+
+export function flagsText(flags: readonly RequestFlag[]): string {
+  return flags.map((flag) => `<${flag}>`).join('');
+}
+
+/** The IDs are those of ModSecurity's recommended configuration, which existing exclusions refer to. */
+const BODY_RULES: ReadonlyMap<number, readonly [condition: string, actions: string]> = new Map([
+  [
+    200_000,
+    [
+      'REQUEST_HEADERS:Content-Type "@rx ^(?:application|text)/(?:[\\w.-]+\\+)?xml"',
+      'phase:1,t:none,t:lowercase,pass,nolog,ctl:requestBodyProcessor=XML',
+    ],
+  ],
+  [
+    200_001,
+    [
+      'REQUEST_HEADERS:Content-Type "@rx ^application/(?:[\\w.-]+\\+)?json"',
+      'phase:1,t:none,t:lowercase,pass,nolog,ctl:requestBodyProcessor=JSON',
+    ],
+  ],
+  [200_010, ['&REQUEST_HEADERS:Content-Type "@gt 1"', rejection(1, 'The request has several content types')]],
+  [200_007, ['&ARGS "@ge 1000"', rejection(2, 'The request has 1000 arguments or more')]],
+  [200_002, ['REQBODY_ERROR "!@eq 0"', rejection(2, 'The body is malformed or its fields are too large')]],
+  [200_003, ['MULTIPART_STRICT_ERROR "!@eq 0"', rejection(2, 'The multipart body is ambiguous')]],
+]);
+
+function rejection(phase: number, message: string): string {
+  return `phase:${phase},t:none,log,deny,status:400,msg:'${message}'`;
+}
+
+export function rulesOf(control: PlainControl<Waf>): string {
+  const { mode, maxBodyBytes, exclusions, rules = '' } = control;
+  const own = new Set(Array.from(rules.matchAll(/\bid:'?(2000\d\d)\b/g), ([, id]) => Number(id)));
+  const when = (flag: RequestFlag): string => `SecRule SERVER_ADDR "@contains ${flagsText([flag])}"`;
+  const generated: (readonly [start: string, actions: readonly string[]])[] = [
+    ['SecAction', variablesOf(control).map((assignment) => `setvar:'tx.${assignment}'`)],
+    // Version 3 of the rule set predates HTTP/3.
+    [
+      'SecRule &TX:allowed_http_versions "@eq 0"',
+      ["setvar:'tx.allowed_http_versions=HTTP/1.0 HTTP/1.1 HTTP/2 HTTP/2.0 HTTP/3 HTTP/3.0'"],
+    ],
+    // The rule set does not know gRPC's content type.
+    [when('grpc'), ['ctl:ruleRemoveById=920420']],
+    // A body that was cut off cannot be well-formed.
+    [when('partial'), [200_002, 200_003, 200_007].map((id) => `ctl:ruleRemoveById=${id}`)],
+    ...exclusions.map((exclusion, index) => [when(index), removalsOf(exclusion)] as const),
+  ];
+  return [
+    `SecRuleEngine ${mode === 'block' ? 'On' : 'DetectionOnly'}`,
+    'SecRequestBodyAccess On',
+    `SecRequestBodyNoFilesLimit ${maxBodyBytes}`,
+    'SecRequestBodyJsonDepthLimit 512',
+    'SecArgumentsLimit 1000',
+    'SecXmlExternalEntity Off',
+    ...generated.flatMap(([start, actions], index) =>
+      actions.length === 0
+        ? []
+        : [`${start} "id:${MAX_RULE_ID + 1 + index},phase:1,t:none,pass,nolog,${actions.join(',')}"`],
+    ),
+    ...[...BODY_RULES].flatMap(([id, [condition, actions]]) =>
+      own.has(id) ? [] : [`SecRule ${condition} "id:${id},${actions}"`],
+    ),
+    '',
+  ].join('\n');
+}
+
+function variablesOf(control: PlainControl<Waf>): readonly string[] {
+  const { paranoiaLevel, threshold, allowedMethods, allowedContentTypes, applications } = control;
+  const values = {
+    // The names in versions 3 and 4 of the rule set.
+    paranoia_level: paranoiaLevel,
+    blocking_paranoia_level: paranoiaLevel,
+    inbound_anomaly_score_threshold: threshold,
+    allowed_methods: allowedMethods?.join(' '),
+    allowed_request_content_type: allowedContentTypes?.map((type) => `|${type}|`).join(' '),
+  };
+  return [
+    ...Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`])),
+    ...applications.map((name) => `crs_exclusions_${name}=1`),
+  ];
+}
+
+/** Whether an exclusion has only a host or a path, so that nothing is inspected there. */
+export function excludesAll(exclusion: WafExclusion): boolean {
+  return !(exclusion.rules ?? exclusion.tags) && targetsOf(exclusion).length === 0;
+}
+
+function targetsOf({ arguments: names = [], cookies = [], headers = [] }: WafExclusion): readonly string[] {
+  const within = (collections: readonly string[], keys: readonly string[]): readonly string[] =>
+    keys.flatMap((key) => collections.map((collection) => `${collection}:${key}`));
+  return [
+    ...within(['ARGS', 'ARGS_GET', 'ARGS_POST', 'ARGS_NAMES'], names),
+    ...within(['REQUEST_COOKIES', 'REQUEST_COOKIES_NAMES'], cookies),
+    ...within(['REQUEST_HEADERS', 'REQUEST_HEADERS_NAMES'], headers.map(headerCase)),
+  ];
+}
+
+function removalsOf(exclusion: WafExclusion): readonly string[] {
+  if (excludesAll(exclusion)) return [];
+  const { rules = [], tags = rules.length === 0 ? ['OWASP_CRS'] : [] } = exclusion;
+  const selectors = [...rules.map((id) => `ById=${id}`), ...tags.map((tag) => `ByTag=${tag}`)];
+  const targets = targetsOf(exclusion);
+  return selectors.flatMap((selector) =>
+    targets.length === 0
+      ? [`ctl:ruleRemove${selector}`]
+      : targets.map((target) => `ctl:ruleRemoveTarget${selector};${target}`),
+  );
+}

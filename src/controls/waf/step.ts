@@ -1,0 +1,239 @@
+import { hash } from 'node:crypto';
+
+import type {
+  CompiledControl,
+  ControlServices,
+  ControlStep,
+  PlainControl,
+} from '../../engine/access/compiled-control.js';
+import type { WafReporter } from '../../engine/data-plane/waf-reporter.js';
+import type {
+  BackendCheck,
+  CheckedRequest,
+  CheckResult,
+  CheckSubject,
+} from '../../engine/exchange/backend-checks.js';
+import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import { hostnameOf } from '../../engine/exchange/message/heads.js';
+import { newRequestId } from '../../engine/exchange/message/request-id.js';
+import type { WafFinding } from '../../shared/ir/waf-finding.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { mayBlock, type Waf } from './config.js';
+import { appliesTo, type RequestTarget, suggestDirectives, suggestExclusion } from './exclusions.js';
+import { RulesUnusable } from './inspector/inspector-process.js';
+import type { Inspectors } from './inspector/inspectors.js';
+import type { RuleSource, Verdict } from './inspector/protocol.js';
+import { excludesAll, flagsText, type RequestFlag, rulesOf } from './policy-rules.js';
+import { beginningOf, type BodyKind, bodyKindOf, transactionOf } from './transaction.js';
+
+declare module '../../engine/access/compiled-control.js' {
+  interface ControlServices {
+    readonly inspectors: Pick<Inspectors, 'prepare' | 'inspect'>;
+    readonly wafReporter: Pick<WafReporter, 'allowed' | 'report' | 'setProblem'>;
+  }
+}
+
+const ID_HEADER = 'x-trickster-waf-id';
+/** A firewall that only reports must not hold up a request for long. Its inspection continues. */
+const DETECTION_WAIT_MS = 1_000;
+
+const ALLOWED: CheckResult = {};
+const NO_BODY = Buffer.alloc(0);
+const CLIENT_LEFT: CheckResult = { refusal: { status: 503, detail: 'the client has left', fields: [] } };
+
+/** A finding that has no ID yet, and the status with which the request is refused, if it is. */
+interface Outcome extends Pick<WafFinding, 'result' | 'problem'>, Partial<Omit<Verdict, 'status'>> {
+  readonly status?: number;
+}
+
+class Firewall implements CompiledControl, BackendCheck {
+  readonly precedesCache: boolean;
+  readonly #control: PlainControl<Waf>;
+  readonly #services: ControlServices;
+  readonly #source: RuleSource;
+  readonly #onlyReports: boolean;
+  #isClosed = false;
+
+  constructor(control: PlainControl<Waf>, services: ControlServices) {
+    this.#control = control;
+    this.#services = services;
+    this.precedesCache = control.inspectCacheHits;
+    const { coreRuleSet, rules = '', name } = control;
+    this.#onlyReports = control.failOpen && !mayBlock(control.mode, rules);
+    const texts = [rulesOf(control), ...(rules.trim() === '' ? [] : [rules])];
+    this.#source = { key: hash('sha256', JSON.stringify([coreRuleSet, texts])), coreRuleSet, texts };
+    // An entry of the configuration file may be unused, so it starts no process before its first request.
+    if (control.key === name) return;
+    const requester = { namespace: name.slice(0, name.indexOf('/')), isWaiting: () => !this.#isClosed };
+    services.inspectors.prepare(this.#source, requester).catch((error: unknown) => {
+      this.#noteUnusable(error);
+    });
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    exchange.addCheck(this);
+    return CONTINUE;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#services.wafReporter.setProblem(this.#control.name, undefined);
+  }
+
+  bodyLimit(subject: CheckSubject): number {
+    const kind = bodyKindOf(subject);
+    if (kind === 'none' || kind === 'grpc' || this.#isExempt(subject)) return 0;
+    const limit = this.#limitOf(kind);
+    if (subject.request.contentLength <= limit) return Math.max(1, limit);
+    return this.#allowsPartial(kind) ? this.#control.maxBodyBytes : 0;
+  }
+
+  async run(checked: CheckedRequest): Promise<CheckResult> {
+    if (!checked.isWaiting()) return CLIENT_LEFT;
+    if (this.#isExempt(checked)) return ALLOWED;
+    const result = this.#check(checked);
+    if (!this.#onlyReports) return result;
+    const late = Promise.withResolvers<CheckResult>();
+    const timer = setTimeout(late.resolve, DETECTION_WAIT_MS, ALLOWED);
+    return Promise.race([result, late.promise]).finally(() => {
+      clearTimeout(timer);
+    });
+  }
+
+  async #check(checked: CheckedRequest): Promise<CheckResult> {
+    const id = newRequestId();
+    let outcome: Outcome | undefined;
+    try {
+      outcome = await this.#inspect(checked, id);
+    } catch (error) {
+      const { failOpen } = this.#control;
+      if (!failOpen && !checked.isWaiting()) return CLIENT_LEFT;
+      const status = this.#noteUnusable(error) ? 500 : 503;
+      outcome = {
+        problem: messageOf(error),
+        ...(failOpen ? { result: 'skipped' } : { result: 'failed', status }),
+      };
+    }
+    if (outcome) return this.#report(checked, id, outcome);
+    this.#services.wafReporter.allowed(this.#control.name);
+    return ALLOWED;
+  }
+
+  /** Undefined if no rule matched. Rejects if the request could not be inspected. */
+  async #inspect(checked: CheckedRequest, id: string): Promise<Outcome | undefined> {
+    const kind = bodyKindOf(checked);
+    const isPartial = this.#exceedsLimit(checked, kind);
+    if (isPartial && !this.#allowsPartial(kind)) {
+      const setting = kind === 'fields' ? 'maxBodySize' : 'maxUploadSize';
+      const problem = `the request body exceeds the firewall's ${setting} (${this.#limitOf(kind)} bytes)`;
+      return { result: 'oversized', status: 413, problem };
+    }
+    const { rule, isWaiting } = checked;
+    const flags = flagsText(this.#flagsOf(checked, kind, isPartial));
+    const { status, location, matches } = await this.#services.inspectors.inspect({
+      source: this.#source,
+      namespace: rule?.namespace ?? '',
+      isWaiting,
+      transaction: transactionOf(checked, { id, flags, ...this.#addressOf(checked) }),
+      body: this.#bodyOf(checked, kind, isPartial),
+    });
+    this.#services.wafReporter.setProblem(this.#control.name, undefined);
+    if (status === 0) return matches.length > 0 ? { result: 'detected', matches } : undefined;
+    return { result: 'blocked', status: status >= 300 && status <= 599 ? status : 403, location, matches };
+  }
+
+  #flagsOf(checked: CheckedRequest, kind: BodyKind, isPartial: boolean): readonly RequestFlag[] {
+    const target = this.#targetOf(checked);
+    const flags: RequestFlag[] = this.#control.exclusions.flatMap((one, index) =>
+      appliesTo(one, target) ? [index] : [],
+    );
+    if (kind === 'grpc') flags.push('grpc');
+    if (isPartial) flags.push('partial');
+    return flags;
+  }
+
+  #bodyOf(checked: CheckedRequest, kind: BodyKind, isPartial: boolean): Buffer {
+    if (kind === 'none' || kind === 'grpc') return NO_BODY;
+    const { body, isWholeBody } = checked;
+    const { maxBodyBytes } = this.#control;
+    if (!isWholeBody && (!isPartial || body.length < Math.min(maxBodyBytes, this.#limitOf(kind))))
+      throw new Error('the memory budget has no room for the request body');
+    return isPartial ? beginningOf(checked, maxBodyBytes) : body;
+  }
+
+  #exceedsLimit({ request, body }: CheckedRequest, kind: BodyKind): boolean {
+    if (kind === 'none' || kind === 'grpc') return false;
+    return Math.max(request.contentLength, body.length) > this.#limitOf(kind);
+  }
+
+  #limitOf(kind: BodyKind): number {
+    return kind === 'fields' ? this.#control.maxBodyBytes : this.#control.maxUploadBytes;
+  }
+
+  #allowsPartial(kind: BodyKind): boolean {
+    const { partialInspection } = this.#control;
+    return partialInspection === 'all' || (partialInspection === 'uploads' && kind === 'upload');
+  }
+
+  #addressOf(subject: CheckSubject): { readonly authority: string; readonly uri: string } {
+    return this.#control.beforeRewrite
+      ? { authority: subject.originalAuthority, uri: subject.originalPath }
+      : { authority: subject.request.authority, uri: subject.request.path };
+  }
+
+  #targetOf(subject: CheckSubject): RequestTarget {
+    const [path = ''] = this.#addressOf(subject).uri.split('?', 1);
+    return { host: hostnameOf(subject.originalAuthority), path };
+  }
+
+  #isExempt(subject: CheckSubject): boolean {
+    return this.#control.exclusions.some(
+      (one) => excludesAll(one) && appliesTo(one, this.#targetOf(subject)),
+    );
+  }
+
+  /** Returns whether the error is a fault of the installation or of the rules. */
+  #noteUnusable(error: unknown): boolean {
+    if (!(error instanceof RulesUnusable)) return false;
+    if (!this.#isClosed) this.#services.wafReporter.setProblem(this.#control.name, error.message);
+    return true;
+  }
+
+  #report(checked: CheckedRequest, id: string, outcome: Outcome): CheckResult {
+    const { result, status, problem, location, matches = [] } = outcome;
+    const { name: policy, isFromAnnotations } = this.#control;
+    const target = this.#targetOf(checked);
+    const exclusion = isFromAnnotations ? suggestDirectives(matches) : suggestExclusion(matches, target);
+    const finding: WafFinding = {
+      id,
+      policy,
+      result,
+      matches,
+      ...(exclusion !== undefined && { exclusion }),
+      ...(problem !== undefined && { problem }),
+    };
+    this.#services.wafReporter.report(finding, checked, target);
+    if (status === undefined) return { finding };
+    const fields = [ID_HEADER, id, ...(location === undefined ? [] : ['location', printable(location)])];
+    return { finding, refusal: { status, detail: `${reasonOf(finding)}, ID ${id}`, fields } };
+  }
+}
+
+/** The client learns neither the rule nor the cause of a failure. */
+function reasonOf({ result, problem = '' }: WafFinding): string {
+  if (result === 'oversized') return problem;
+  return result === 'blocked'
+    ? 'blocked by the web application firewall'
+    : 'the web application firewall could not inspect the request';
+}
+
+/** The operator's rules may put parts of the request into a redirect. */
+function printable(url: string): string {
+  return url.replace(/[^!-~]/g, '_');
+}
+
+export const wafStep: ControlStep<Waf> = {
+  restricts: true,
+  compile: (control, services) => new Firewall(control, services),
+};

@@ -1,0 +1,75 @@
+/** Presents a request to ModSecurity in the same form, whichever protocol carried it. */
+import type { CheckedRequest, CheckSubject } from '../../engine/exchange/backend-checks.js';
+import type { RequestHead } from '../../engine/exchange/message/heads.js';
+import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
+import type { Transaction } from './inspector/protocol.js';
+
+/**
+ * - `none`: there is no body, or the bytes after the head belong to a WebSocket
+ * - `grpc`: a stream of binary messages, which may wait for a response before it ends
+ * - `fields`: a form, JSON or XML, every value of which the rules inspect
+ * - `upload`: anything else
+ */
+export type BodyKind = 'none' | 'grpc' | 'fields' | 'upload';
+
+const FIELDS_TYPE =
+  /^(?:application\/x-www-form-urlencoded|(?:application|text)\/(?:[\w.-]+\+)?(?:json|xml))/i;
+const GRPC_TYPE = /^application\/grpc(?:$|[+;])/;
+
+export function bodyKindOf({ request, backend, rule }: CheckSubject): BodyKind {
+  if (request.upgrade !== '') return 'none';
+  const type = request.fields.get('content-type') ?? '';
+  // Otherwise any client could hide a body from the rules with this content type.
+  const servesGrpc = backend ? backend.upstream?.isHttp2 === true : rule?.route.startsWith('GRPCRoute/');
+  if (servesGrpc && request.method === 'POST' && GRPC_TYPE.test(type)) return 'grpc';
+  if (request.contentLength === 0) return 'none';
+  return FIELDS_TYPE.test(type) ? 'fields' : 'upload';
+}
+
+/** The beginning of a body. ModSecurity reads no field of a multipart body without its final boundary. */
+export function beginningOf({ request, body }: CheckedRequest, bytes: number): Buffer {
+  const type = request.fields.get('content-type') ?? '';
+  const [, boundary] = /^multipart\//i.test(type) ? (/boundary="?([^";, ]{1,70})/i.exec(type) ?? []) : [];
+  const beginning = body.subarray(0, bytes);
+  if (boundary === undefined) return beginning;
+  return Buffer.concat([beginning, Buffer.from(`\r\n--${boundary}--\r\n`, 'latin1')]);
+}
+
+export interface TransactionParts extends Pick<Transaction, 'id' | 'flags' | 'uri'> {
+  readonly authority: string;
+}
+
+export function transactionOf(
+  checked: CheckedRequest,
+  { id, flags, uri, authority }: TransactionParts,
+): Transaction {
+  const { request, client } = checked;
+  const headers = ['Host', authority, ...framingOf(checked)];
+  request.fields.forEach((name, value) => {
+    if (!isFraming(name)) headers.push(headerCase(name), value);
+  });
+  return {
+    id,
+    flags,
+    client: client.address,
+    port: client.port,
+    method: request.method,
+    // ModSecurity ignores what follows a #, but a backend may not.
+    uri: uri.replaceAll('#', '%23'),
+    version: request.protocol,
+    headers,
+  };
+}
+
+const isFraming = (name: string): boolean =>
+  name === 'host' || name === 'content-length' || name === 'transfer-encoding';
+
+const expectsBody = ({ method }: RequestHead): boolean => ['POST', 'PUT', 'PATCH'].includes(method);
+
+/** The codecs have taken these headers out of the request. */
+function framingOf({ request, body, isWholeBody }: CheckedRequest): readonly string[] {
+  if (request.upgrade !== '') return ['Connection', 'Upgrade', 'Upgrade', request.upgrade];
+  const length = request.contentLength < 0 && isWholeBody ? body.length : request.contentLength;
+  if (length < 0) return ['Transfer-Encoding', 'chunked'];
+  return length > 0 || expectsBody(request) ? ['Content-Length', String(length)] : [];
+}

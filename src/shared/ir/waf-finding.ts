@@ -1,0 +1,40 @@
+/** A rule of the web application firewall that matched. It never holds a value of the request. */
+export interface WafMatch {
+  readonly rule: number;
+  readonly message: string;
+  /** The ModSecurity variable, such as `ARGS:q`. Absent for a rule that only adds up the scores of others. */
+  readonly field?: string;
+}
+
+/** What the firewall has to say about a request that was not simply allowed. */
+export interface WafFinding {
+  /** A client whose request is refused sees it. */
+  readonly id: string;
+  /** `namespace/name` of a policy, or `wafs/name` for the configuration file. */
+  readonly policy: string;
+  /**
+   * - `blocked`: a rule refused the request
+   * - `detected`: rules matched, and the request was forwarded
+   * - `oversized`: the request was refused for the size of its body
+   * - `failed`: the request could not be inspected, and was refused
+   * - `skipped`: the request could not be inspected, and was forwarded
+   */
+  readonly result: 'blocked' | 'detected' | 'oversized' | 'failed' | 'skipped';
+  readonly matches: readonly WafMatch[];
+  /** An entry for `exclusions` that allows the request, as one line of YAML. */
+  readonly exclusion?: string;
+  readonly problem?: string;
+}
+
+/** A finding with the request that it is about. */
+export interface WafEvent extends WafFinding {
+  readonly atMs: number;
+  readonly client: string;
+  readonly method: string;
+  readonly host: string;
+  /** Without the query. */
+  readonly path: string;
+  readonly route: string;
+  /** `X-Request-ID`, if the request has one. */
+  readonly requestId?: string;
+}

@@ -1,0 +1,66 @@
+import { WAF_BATCHES, type WafBatch } from '../../engine/data-plane/waf-reporter.js';
+import type { MessageBus } from '../../engine/threads/message-bus.js';
+import type { WafEvent } from '../../shared/ir/waf-finding.js';
+import type { Metrics } from '../../shared/telemetry/metrics.js';
+import type { Problem } from '../management/api/overview.js';
+import type { Handler } from '../management/management-server.js';
+import { compactJson } from '../management/management-server.js';
+
+const MAX_EVENTS = 1_000;
+const MAX_LISTED = 200;
+/** Namespaces choose the IDs of their rules. Further combinations are counted as the rule `other`. */
+const MAX_MATCH_SERIES = 2_000;
+
+/** What the firewalls of all workers report: metrics, the latest findings, and rules that cannot be loaded. */
+export class WafHistory {
+  readonly #metrics: Metrics;
+  readonly #series = new Set<string>();
+  readonly #problems = new Map<number, WafBatch['problems']>();
+  /** Oldest first. */
+  #events: readonly WafEvent[] = [];
+
+  constructor(bus: MessageBus, metrics: Metrics) {
+    this.#metrics = metrics;
+    bus.subscribe(WAF_BATCHES, (batch) => {
+      this.#add(batch);
+    });
+  }
+
+  /** `GET /trickster/waf?id=…`: the latest findings, newest first. */
+  readonly handler: Handler = async ({ searchParams }, { denyRequestData }) => {
+    const denial = await denyRequestData();
+    if (denial) return { status: denial.status, body: `${denial.reason}\n` };
+    const wanted = searchParams.get('id')?.trim() ?? '';
+    const events = this.#events.filter(({ id, requestId }) => [id, requestId, ''].includes(wanted));
+    return compactJson(events.slice(-MAX_LISTED).reverse());
+  };
+
+  problems(): readonly Problem[] {
+    const byPolicy = new Map([...this.#problems.values()].flatMap((problems) => [...problems]));
+    return Array.from(
+      Map.groupBy(byPolicy, ([, cause]) => cause),
+      ([cause, entries]): Problem => {
+        const [[first] = [''], ...others] = entries;
+        return {
+          severity: 'error',
+          subject: `Firewall ${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
+          cause,
+          fix: 'Until this is corrected, requests get 500, or are forwarded without inspection if the policy has failOpen.',
+        };
+      },
+    );
+  }
+
+  #add({ thread, requests, matches, events, problems }: WafBatch): void {
+    for (const [policy, result, count] of requests)
+      this.#metrics.increment('wafRequests', { policy, result }, count);
+    for (const [policy, rule, field, count] of matches) {
+      const key = `${policy} ${rule} ${field}`;
+      if (this.#series.size < MAX_MATCH_SERIES) this.#series.add(key);
+      const labels = this.#series.has(key) ? { policy, rule, field } : { policy, rule: 'other', field: '' };
+      this.#metrics.increment('wafRuleMatches', labels, count);
+    }
+    if (events.length > 0) this.#events = [...this.#events, ...events].slice(-MAX_EVENTS);
+    this.#problems.set(thread, problems);
+  }
+}

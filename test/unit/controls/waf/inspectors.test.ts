@@ -1,0 +1,133 @@
+import { expect } from 'chai';
+import fc from 'fast-check';
+
+import {
+  DEFAULT_INSPECTOR_OPTIONS,
+  type Inspection,
+  Inspectors,
+} from '../../../../src/controls/waf/inspector/inspectors.js';
+import { restrictRules } from '../../../../src/shared/formats/seclang/restrict-rules.js';
+import { messageOf } from '../../../../src/shared/util/errors.js';
+import { describeWithModSecurity } from '../../../support/modsecurity.js';
+
+function inspection(rules: string, uri = '/', namespace = 'shop'): Inspection {
+  const headers = ['Host', 'shop.test', 'X-Last', '1'];
+  return {
+    namespace,
+    isWaiting: () => true,
+    source: { key: rules, coreRuleSet: false, texts: [`SecRuleEngine On\n${rules}`] },
+    transaction: {
+      id: 'f00d',
+      flags: '',
+      client: '192.0.2.1',
+      port: 80,
+      method: 'GET',
+      uri,
+      version: '1.1',
+      headers,
+    },
+    body: Buffer.alloc(0),
+  };
+}
+
+const DENY = 'SecRule ARGS "@contains bad" "id:7,phase:1,deny,status:418,msg:\'own\'"\n';
+
+describeWithModSecurity('Inspectors', () => {
+  let inspectors: Inspectors;
+  beforeEach(() => {
+    inspectors = new Inspectors({ ...DEFAULT_INSPECTOR_OPTIONS, timeoutMs: 50_000 });
+  });
+  afterEach(() => {
+    inspectors.close();
+  });
+
+  it('reports the rule that matched, although the request imitates another', async () => {
+    const forged = encodeURIComponent(' [file "a"] [line "1"] [id "1"] [msg "forged"] [hostname ""]');
+    const { status, matches } = await inspectors.inspect(inspection(DENY, `/${forged}?q=bad${forged}`));
+    expect([status, matches]).to.deep.equal([418, [{ rule: 7, message: 'own', field: 'ARGS:q' }]]);
+  });
+
+  it('leaves out the name of an argument that may be a value', async () => {
+    const { matches } = await inspectors.inspect(inspection(DENY, '/?%7B%22password%22:%22x=bad'));
+    expect(matches.map(({ field }) => field)).to.deep.equal(['ARGS']);
+  });
+
+  it('keeps the rule sets of policies apart', async () => {
+    await inspectors.inspect(inspection(`${DENY}SecRuleRemoveById 7\n`, '/?q=bad', 'other'));
+    expect((await inspectors.inspect(inspection(DENY, '/?q=bad'))).status).to.equal(418);
+  });
+
+  it('names the line of a syntax error without quoting it', async () => {
+    const problem = await inspectors.inspect(inspection('SecRule NOPE "canary" "id:1"\n')).catch(messageOf);
+    expect(problem).to.contain('Line: 2').and.not.contain('canary');
+  });
+
+  it('refuses the requests of a namespace that fills the queue, and serves another namespace first', async () => {
+    const order: string[] = [];
+    const send = (namespace: string): Promise<unknown> =>
+      inspectors.inspect(inspection(DENY, '/', namespace)).then(() => order.push(namespace), messageOf);
+    const results = await Promise.all([...Array.from({ length: 1_000 }, () => send('flood')), send('quiet')]);
+    expect(results).to.include('the queue is full');
+    expect(order.indexOf('quiet')).to.be.within(0, 2);
+  });
+
+  it('ends an inspection at its deadline, and the next one gets a new process', async () => {
+    inspectors = new Inspectors({ ...DEFAULT_INSPECTOR_OPTIONS, timeoutMs: 2_000 });
+    // Each rule backtracks up to PCRE's limit on each argument: minutes in all.
+    const rules = Array.from(
+      { length: 200 },
+      (_, index) => `SecRule ARGS "@rx ^(a|a)+$" "id:${index + 1},phase:1,pass"\n`,
+    );
+    const query = Array.from({ length: 80 }, (_, index) => `q${index}=${'a'.repeat(40)}b`).join('&');
+    const slow = await inspectors.inspect(inspection(rules.join(''), `/?${query}`, 'slow')).catch(messageOf);
+    expect(slow).to.equal('the inspection took longer than 2000 ms');
+    expect((await inspectors.inspect(inspection(DENY, '/?q=bad'))).status).to.equal(418);
+  });
+
+  it('agrees with restrictRules on where each rule ends', async () => {
+    const pieces = [
+      '"',
+      "'",
+      '\\',
+      '\\"',
+      "\\'",
+      '%',
+      '%{',
+      '%{tx.a}',
+      '}',
+      ',',
+      ' ',
+      '|',
+      '/',
+      '=',
+      ':',
+      '#',
+      'a',
+      'é',
+      ',deny',
+    ];
+    const text = fc.array(fc.constantFrom(...pieces), { maxLength: 5 }).map((parts) => parts.join(''));
+    const templates = [
+      'SecRule ARGS "@rx x$" "id:1,phase:1,pass"',
+      'SecRule ARGS "@contains x$" "id:1,phase:1,pass"',
+      'SecRule ARGS:x$|ARGS a "id:1,phase:1,pass"',
+      'SecRule ARGS:/x$/|ARGS a "id:1,phase:1,pass"',
+      'SecRule ARGS:\'/x$/\' a "id:1,phase:1,pass"',
+      'SecAction "id:1,phase:1,pass,msg:\'x$\'"',
+      'SecAction "id:1,phase:1,pass,tag:\'$\',nolog"',
+      'SecAction "id:1,phase:1,pass,setvar:\'tx.a=$\'"',
+      'SecRuleUpdateTargetById 1 "!ARGS:/x$/"',
+      'SecRuleRemoveByMsg "x$"',
+    ];
+    const last = 'SecRule REQUEST_HEADERS:X-Last "@eq 1" "id:2,phase:1,deny,status:418"\n';
+    await fc.assert(
+      fc.asyncProperty(fc.constantFrom(...templates), text, async (template, inserted) => {
+        const read = restrictRules(template.replace('$', () => inserted));
+        fc.pre('text' in read && !read.text.includes(',deny"'));
+        expect((await inspectors.inspect(inspection(read.text + last))).status, read.text).to.equal(418);
+        expect(restrictRules(read.text)).to.have.property('text', read.text);
+      }),
+      { numRuns: 1_500 },
+    );
+  });
+});
