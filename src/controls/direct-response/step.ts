@@ -32,5 +32,6 @@ export class DirectResponseStep implements CompiledControl {
 
 export const directResponseStep: ControlStep<DirectResponse> = {
   restricts: true,
+  replacesBackend: true,
   compile: (control) => new DirectResponseStep(control),
 };

@@ -64,8 +64,10 @@ export class AccessControls {
     const after = keys.findLastIndex((key) => stepOf(key)?.releases ?? stepOf(key)?.reroutes) + 1;
     const authorizations = filters.filter((filter) => filter.type === 'external-auth');
     const isLimit = ({ key }: ControlSlot): boolean => stepOf(key)?.mayDefer === true;
-    const { early, late } = deferLimits(slots, { isLimit, authenticators: releasing, authorizations });
     const hasFilters = authorizations.length > 0;
+    const last = hasFilters ? slots.filter(({ key }) => stepOf(key)?.replacesBackend) : [];
+    const others = slots.filter((slot) => !last.includes(slot));
+    const { early, late } = deferLimits(others, { isLimit, authenticators: releasing, authorizations });
     const { steps, claimCredentials } = trustSteps(early.slice(0, after), {
       keys,
       trustLevels,
@@ -80,7 +82,7 @@ export class AccessControls {
         ...(hasFilters ? [] : late),
         ...early.slice(after),
       ],
-      ...(hasFilters && { authorizedSteps: late }),
+      ...(hasFilters && { authorizedSteps: [...late, ...last] }),
       responseSteps: slots
         .filter(({ key }) => stepOf(key)?.responds)
         .map(({ key, responseStep }) =>

@@ -67,6 +67,8 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
   readonly prepares?: boolean;
   /** It may send the request to another rule. */
   readonly reroutes?: boolean;
+  /** It responds in place of the backend, so it runs after the rule's ExternalAuth filters. */
+  readonly replacesBackend?: boolean;
   /** It runs after authentication if its `needsIdentity` says so. */
   readonly mayDefer?: boolean;
   /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */
