@@ -75,9 +75,13 @@ function resolveBasic({ usersFrom, ...rest }: Spec, references: References): Bas
   const field = 'spec.authentication.basic.usersFrom';
   const data = references.secret(usersFrom.name, field);
   const rules = { allowPlain: false };
-  const { users, problems } = Object.hasOwn(data, 'auth')
-    ? parseHtpasswd(data['auth'] ?? '', rules)
-    : passwordsOf(data, rules);
+  // Envoy Gateway keeps the file under .htpasswd, and Traefik under the only key. No password hash contains a colon.
+  const [first, ...others] = Object.values(data);
+  const file =
+    data['auth'] ??
+    data['.htpasswd'] ??
+    (others.length === 0 && first?.includes(':') === true ? first : undefined);
+  const { users, problems } = file === undefined ? passwordsOf(data, rules) : parseHtpasswd(file, rules);
   const [problem = 'contains no users'] = problems;
   const warning = `${field}: Secret ${references.namespace}/${usersFrom.name}: ${problem}`;
   // A malformed line denies only its own user. The file is invalid only if no user is left.
