@@ -72,6 +72,20 @@ describe('trickster-gateway migrate', function () {
   const kindsOf = (text: string): readonly string[] =>
     parseAllDocuments(text).map((document) => String(document.get('kind')));
 
+  it('explains the numbers that limit-rps and limit-rpm become', async () => {
+    const limits =
+      '{nginx.ingress.kubernetes.io/limit-rps: "10", nginx.ingress.kubernetes.io/limit-rpm: "30"}';
+    const standardInput = Buffer.from(`${ingress('web', 'nginx', limits)}---${AROUND}`);
+    const { text, report } = await migrateCommand(['-'], { ...OPTIONS, standardInput });
+    expect(text).to.include('limit: 51').and.to.include('window: 5s100ms');
+    expect(report)
+      .to.include(
+        'limit-rps becomes limit: 51, window: 5s100ms. nginx allows 51 requests at once (10 × limit-burst-multiplier 5, plus one)',
+      )
+      .and.to.include('limit-rpm becomes limit: 151, window: 5m2s.')
+      .and.not.to.include('with differences');
+  });
+
   it('prints objects in which validate finds nothing wrong', async () => {
     const before = save('before.yaml', AROUND, ingress('web', 'nginx'), ingress('api', 'nginx'));
     const { text, report, exitCode } = await migrateCommand([before], OPTIONS);

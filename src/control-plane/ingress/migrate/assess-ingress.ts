@@ -8,6 +8,7 @@ import { secretCopiesOf } from '../copied-secrets.js';
 import { NO_DEFAULT } from '../default-certificate.js';
 import type { ServedIngress } from '../served-ingress.js';
 
+import { explainRateLimits } from './explain-rate-limits.js';
 import { assessCors } from './plain-cors.js';
 import { plain } from './plain-names.js';
 import type { Finding } from './finding.js';
@@ -28,6 +29,7 @@ export function assessIngress(
     ...withoutCertificate.map((what): Finding => ({ what, message: NO_DEFAULT, effect: 'different' })),
     ...assessCors(features),
     ...assessServerSnippets(served),
+    ...explainRateLimits(served),
     ...secretCopiesOf(served).map(({ name, original }): Finding => ({
       what: `Secret ${original}`,
       message: `is in another namespace, and a policy can use only its own: copy it to ${ingress.metadata.namespace}/${plain(name)}`,

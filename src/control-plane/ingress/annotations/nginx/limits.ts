@@ -46,7 +46,11 @@ export function readLimits(annotations: AnnotationReader): IngressFeatures {
  * nginx allows a burst of `rate * burst` requests on top of the current one. The equivalent sliding window allows that
  * many in the time that the rate needs to earn them.
  */
-function slidingLimit(rate: number, unitMs: number, burst: number): Pick<RateLimit, 'limit' | 'window'> {
+export function slidingLimit(
+  rate: number,
+  unitMs: number,
+  burst: number,
+): Pick<RateLimit, 'limit' | 'window'> {
   const limit = rate * burst + 1;
   return { limit, window: printDuration(Math.ceil((limit * unitMs) / rate)) };
 }
