@@ -18,7 +18,10 @@ const REFERRING_GROUPS: ReadonlySet<string> = new Set([
   'networking.k8s.io',
 ]);
 
-/** A ReferenceGrant allows references into its namespace. Grants for kinds of other API groups are dropped. */
+/**
+ * A ReferenceGrant allows references into its namespace. Grants for kinds of other API groups are dropped,
+ * unless they name Gateways or routes: those let another implementation's access policy select its targets.
+ */
 @injectable()
 export class ReferenceGrantReconciler implements ResourceSource<ReferenceGrant> {
   readonly kind = 'ReferenceGrant';
@@ -26,7 +29,9 @@ export class ReferenceGrantReconciler implements ResourceSource<ReferenceGrant> 
 
   constructor(@inject(TOKENS.sources.ReferenceGrant) source: ResourceSource<ReferenceGrant>) {
     this.snapshots$ = reconcile(source, {
-      select: ({ spec }) => spec.from.some(({ group }) => REFERRING_GROUPS.has(group)),
+      select: ({ spec }) =>
+        spec.from.some(({ group }) => REFERRING_GROUPS.has(group)) ||
+        spec.to.some(({ group }) => group === GATEWAY_GROUP),
     });
   }
 }

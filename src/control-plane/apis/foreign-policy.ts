@@ -32,6 +32,22 @@ export interface ForeignTargetSelector {
 type Fields = Readonly<Record<string, unknown>>;
 type Classify = (spec: Fields) => ForeignPolicy['restriction'];
 
+/** The kinds that the gateway's role lets it watch, as `plural.group`. */
+export const FOREIGN_POLICY_RESOURCES: readonly string[] = Object.entries({
+  'gateway.envoyproxy.io': [
+    'securitypolicies',
+    'clienttrafficpolicies',
+    'backendtrafficpolicies',
+    'envoyextensionpolicies',
+  ],
+  'security.istio.io': ['authorizationpolicies', 'requestauthentications'],
+  'kuadrant.io': ['authpolicies', 'ratelimitpolicies', 'tokenratelimitpolicies'],
+  'gateway.nginx.org': ['clientsettingspolicies', 'ratelimitpolicies', 'snippetspolicies'],
+  'gateway.kgateway.dev': ['trafficpolicies'],
+  'networking.gke.io': ['gcpgatewaypolicies'],
+  'application-networking.k8s.aws': ['iamauthpolicies'],
+}).flatMap(([group, plurals]) => plurals.map((plural) => `${plural}.${group}`));
+
 /** The fields of a SecurityPolicy that restrict nothing. Any other may, including those of future versions. */
 const UNRESTRICTING = new Set(['targetRef', 'targetRefs', 'targetSelectors', 'mergeType', 'cors']);
 const KGATEWAY_RESTRICTING = ['extAuth', 'jwt', 'jwtAuth', 'basicAuth', 'apiKeyAuth', 'oauth2', 'rbac'];
@@ -53,7 +69,9 @@ const RESTRICTIONS = new Map<string, Classify>([
     'ClientTrafficPolicy.gateway.envoyproxy.io',
     ({ tls }) => {
       const { clientValidation } = recordOf(tls);
-      return isRecord(clientValidation) && clientValidation['optional'] !== true ? 'allow-list' : undefined;
+      if (!isRecord(clientValidation)) return undefined;
+      const { optional, mode = optional === true ? 'VerifyIfGiven' : 'RequireAndVerify' } = clientValidation;
+      return mode === 'VerifyIfGiven' || mode === 'Request' ? undefined : 'allow-list';
     },
   ],
   [
@@ -103,6 +121,11 @@ export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
     ...(selectsPods && { workloadLabels: textsOf(recordOf(spec['selector'])['matchLabels']) }),
     ...(restriction && { restriction }),
   };
+}
+
+/** Whether an object belongs to Envoy Gateway or Traefik, whose kinds `migrate` converts. */
+export function isConvertedGroup(apiVersion: string): boolean {
+  return ['gateway.envoyproxy.io', 'traefik.io', 'traefik.containo.us'].includes(groupOfVersion(apiVersion));
 }
 
 export function groupOfVersion(apiVersion: string): string {

@@ -1,5 +1,10 @@
-import { type ClusterSnapshot, clusterOf } from '../../../control-plane/apis/cluster-snapshot.js';
-import { type Kind, type KindDescription, KINDS } from '../../../control-plane/apis/kinds.js';
+import {
+  type ClusterSnapshot,
+  clusterOf,
+  withForeignPolicies,
+} from '../../../control-plane/apis/cluster-snapshot.js';
+import { FOREIGN_POLICY_RESOURCES, readForeignPolicy } from '../../../control-plane/apis/foreign-policy.js';
+import { type Kind, KINDS } from '../../../control-plane/apis/kinds.js';
 import { keyOf } from '../../../control-plane/apis/meta.js';
 import type { ObjectsByKind } from '../../../control-plane/apis/objects.js';
 import { listAt } from '../../../control-plane/kube/client/json.js';
@@ -10,7 +15,7 @@ import type { Kubectl } from './kubectl.js';
 export interface LiveCluster {
   readonly cluster: ClusterSnapshot;
   /** The kinds that the user may not list. */
-  readonly forbidden: readonly Kind[];
+  readonly forbidden: readonly string[];
 }
 
 /** These do not affect how a request is routed, and EndpointSlices are the largest list. */
@@ -21,33 +26,42 @@ const PARALLEL_LISTS = 4;
 
 /** Lists the objects of all namespaces with the user's own permissions. */
 export async function readLiveCluster(kubectl: Pick<Kubectl, 'json'>): Promise<LiveCluster> {
-  const items = new Map<Kind, readonly unknown[] | 'forbidden'>();
-  const queue = KINDS.filter(({ kind }) => !SKIPPED.has(kind)).values();
+  const items = new Map<string, readonly unknown[] | 'forbidden'>();
+  const resources = new Map<string, string>([
+    ...KINDS.filter(({ kind }) => !SKIPPED.has(kind)).map(
+      ({ kind, plural, group }) => [kind, group === '' ? plural : `${plural}.${group}`] as const,
+    ),
+    ...FOREIGN_POLICY_RESOURCES.map((resource) => [resource, resource] as const),
+  ]);
+  const queue = resources.entries();
   const work = async (): Promise<void> => {
-    for (const description of queue) items.set(description.kind, await list(kubectl, description));
+    for (const [name, resource] of queue) items.set(name, await list(kubectl, resource));
   };
   await Promise.all(Array.from({ length: PARALLEL_LISTS }, work));
+  const itemsOf = (name: string): readonly unknown[] => {
+    const listed = items.get(name) ?? [];
+    return listed === 'forbidden' ? [] : listed;
+  };
   return {
-    cluster: clusterOf((kind) => {
-      const listed = items.get(kind) ?? [];
-      return decodeAll(kind, listed === 'forbidden' ? [] : listed);
-    }),
-    forbidden: KINDS.flatMap(({ kind }) => (items.get(kind) === 'forbidden' ? [kind] : [])),
+    cluster: withForeignPolicies(
+      clusterOf((kind) => decodeAll(kind, itemsOf(kind))),
+      FOREIGN_POLICY_RESOURCES.flatMap(itemsOf).flatMap((item) => readForeignPolicy(item) ?? []),
+    ),
+    forbidden: [...resources.keys()].filter((name) => items.get(name) === 'forbidden'),
   };
 }
 
 async function list(
   kubectl: Pick<Kubectl, 'json'>,
-  { kind, plural, group }: KindDescription,
+  resource: string,
 ): Promise<readonly unknown[] | 'forbidden'> {
-  const resource = group === '' ? plural : `${plural}.${group}`;
   try {
     return listAt(
       await kubectl.json([
         'get',
         resource,
         '--all-namespaces',
-        ...(kind === 'Secret' ? [SECRET_SELECTOR] : []),
+        ...(resource === 'secrets' ? [SECRET_SELECTOR] : []),
       ]),
       'items',
     );

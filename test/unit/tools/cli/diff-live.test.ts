@@ -1,5 +1,10 @@
-import { expect } from 'chai';
+import { readFileSync } from 'node:fs';
 
+import { expect } from 'chai';
+import { parseAllDocuments } from 'yaml';
+
+import { FOREIGN_POLICY_RESOURCES } from '../../../../src/control-plane/apis/foreign-policy.js';
+import { KINDS } from '../../../../src/control-plane/apis/kinds.js';
 import { diffLive } from '../../../../src/tools/cli/plugin/diff-live.js';
 import { yamlOf } from '../../../support/diff.js';
 
@@ -35,14 +40,22 @@ const LISTS: Readonly<Record<string, readonly object[]>> = {
   httproutes: [{ ...route('web', 'a'), metadata: metadata('web') }],
 };
 
+const GUARD = {
+  apiVersion: 'gateway.envoyproxy.io/v1alpha1',
+  kind: 'SecurityPolicy',
+  metadata: metadata('login'),
+  spec: { targetSelectors: [{ kind: 'HTTPRoute', matchLabels: { access: 'staff' } }], jwt: {} },
+};
+
 const kubectl = {
   json([, resource = '']: readonly string[]): Promise<unknown> {
     const items = LISTS[resource.split('.')[0] ?? ''];
+    if (resource === 'securitypolicies.gateway.envoyproxy.io') return Promise.resolve({ items: [GUARD] });
     if (items) return Promise.resolve({ items });
     return Promise.reject(
       new Error(
-        resource === 'secrets'
-          ? 'Error from server (Forbidden): secrets'
+        resource === 'secrets' || resource === 'authpolicies.kuadrant.io'
+          ? `Error from server (Forbidden): ${resource}`
           : "the server doesn't have a resource type",
       ),
     );
@@ -69,5 +82,30 @@ describe('kubectl trickster diff', () => {
 
   it('names the kinds that the user may not list', async () => {
     expect(await diff(route('web', 'a'))).to.contain('INCONCLUSIVE  Secret: you may not list');
+    expect(await diff(route('web', 'a'))).to.contain(
+      'INCONCLUSIVE  authpolicies.kuadrant.io: you may not list',
+    );
+  });
+
+  it('sees that a live policy of another implementation would close a route', async () => {
+    const labeled = { ...route('web', 'a'), metadata: { ...metadata('web'), labels: { access: 'staff' } } };
+    expect(await diff(labeled)).to.contain(
+      'SecurityPolicy shop/login of gateway.envoyproxy.io restricts access',
+    );
+  });
+
+  it("lists the same kinds of other implementations as the gateway's role", () => {
+    const [role] = parseAllDocuments(readFileSync('config/rbac/cluster-role.yaml', 'utf8'));
+    const { rules } = role?.toJS() as {
+      rules: { apiGroups: string[]; resources: string[]; verbs: string[] }[];
+    };
+    const foreign = rules
+      .filter(({ verbs }) => verbs.includes('list'))
+      .flatMap(({ apiGroups, resources }) =>
+        apiGroups
+          .filter((group) => KINDS.every((kind) => kind.group !== group) && !group.endsWith('k8s.io'))
+          .flatMap((group) => resources.map((plural) => `${plural}.${group}`)),
+      );
+    expect(foreign).to.have.members([...FOREIGN_POLICY_RESOURCES]);
   });
 });
