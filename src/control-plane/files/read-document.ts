@@ -1,6 +1,6 @@
 import { toExactLength } from '../../shared/util/collections/collections.js';
 import { isRecord } from '../../shared/util/is-record.js';
-import { type ForeignPolicy, readForeignPolicy } from '../apis/foreign-policy.js';
+import { type ForeignPolicy, isConvertedGroup, readForeignPolicy } from '../apis/foreign-policy.js';
 import type { KindDescription } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
 import type { AnyObject } from '../apis/objects.js';
@@ -43,6 +43,8 @@ export interface ForeignObject {
   readonly line: number;
   /** Set if it is a policy for objects of the Gateway API. */
   readonly policy?: ForeignPolicy | undefined;
+  /** The object itself, if it belongs to an implementation that `migrate` converts. */
+  readonly raw?: RawObject;
 }
 
 /** Reads the objects in the text of a document. Never throws: unusable input is reported as a problem. */
@@ -169,6 +171,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
       kind: identity.foreign,
       line: lineOf(''),
       policy: readForeignPolicy(raw),
+      ...(isConvertedGroup(String(raw['apiVersion'])) && { raw }),
     });
     return;
   }

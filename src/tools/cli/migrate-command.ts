@@ -9,21 +9,29 @@ import type { Options } from '../../options/options.js';
 import type { ReadIngresses } from '../../app/environment/read-ingresses.js';
 import { ingressSettings } from '../../app/translation/translation-settings.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
-import { migrateIngresses, type Migration } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
+import { migrateIngresses } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { loadClientOf } from '../../app/environment/client-library.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { EXIT } from './exit-codes.js';
 import { servingControllers } from './ingress-faults.js';
+import {
+  convertGateways,
+  type GatewayFlags,
+  hasConvertibleObjects,
+  readClusterGateways,
+} from './migrate-gateways-command.js';
 import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
 import { readinessTable } from './readiness-table.js';
 
-export interface MigrateOptions {
+export interface MigrateOptions extends GatewayFlags {
   readonly config?: string;
   readonly kubeconfig?: string;
-  readonly class?: string;
+  /** Convert the Gateways and routes of another implementation instead of Ingresses. */
+  readonly gateways?: boolean;
   readonly gatewayClass: string;
   readonly gatewayNamespace: string;
   /** Only say how ready everything is. */
@@ -43,6 +51,8 @@ export interface MigrateOutput {
   readonly exitCode: number;
 }
 
+const GATEWAYS_HINT = 'The objects of Envoy Gateway or Traefik are converted with --gateways';
+
 /**
  * `trickster-gateway migrate`: Ingresses as objects of the Gateway API, and what has no equivalent. Without a path those
  * of the cluster.
@@ -52,10 +62,13 @@ export async function migrateCommand(
   options: MigrateOptions,
 ): Promise<MigrateOutput> {
   const { options: loaded } = loadOptions(options.config);
-  const { cluster, problems, knowsSecrets, exitCode } =
-    paths.length === 0
-      ? await fromCluster(options, loaded.kubernetes.ingress)
-      : fromFiles(paths, options.standardInput);
+  const files = paths.length === 0 ? undefined : readFiles(paths, options.standardInput);
+  const hasGateways = files !== undefined && hasConvertibleObjects(files);
+  if (options.gateways ?? (hasGateways && !isSummary(options) && files.cluster.Ingress.size === 0))
+    return fromGateways(files ?? (await readClusterGateways(options.kubeconfig)), loaded, options);
+  const { cluster, problems, knowsSecrets, exitCode } = files
+    ? fromFiles(files)
+    : await fromCluster(options, loaded.kubernetes.ingress);
   const libraries = createLibraries(Date.now);
   const ingress = settingsFor(loaded, cluster, options.class);
   const migration = migrateIngresses(cluster, {
@@ -68,7 +81,9 @@ export async function migrateCommand(
     gatewayNamespace: options.gatewayNamespace,
     knowsSecrets,
   });
-  const read = problems.map((problem) => `${problem}\n`).join('');
+  const read = [...problems, ...(hasGateways ? [GATEWAYS_HINT] : [])]
+    .map((problem) => `${problem}\n`)
+    .join('');
   if (options.report === true) {
     const { events } = translateSnapshot(
       servingControllers(loaded, [...ingress.controllers]),
@@ -78,10 +93,21 @@ export async function migrateCommand(
   }
   if (options.check === true) return { text: describeReadiness(migration), report: read, exitCode };
   return {
-    text: print(migration, options.output),
+    text: print(migration.objects, options.output),
     report: `${read}${describeFindings(migration)}${summarize(migration)}`,
     exitCode,
   };
+}
+
+function isSummary({ check, report }: MigrateOptions): boolean {
+  return check === true || report === true;
+}
+
+function fromGateways(state: FilesState, loaded: Options, options: MigrateOptions): MigrateOutput {
+  const { objects, report, exitCode } = convertGateways(state, loaded, options);
+  return isSummary(options)
+    ? { text: report, report: '', exitCode }
+    : { text: print(objects, options.output), report, exitCode };
 }
 
 async function fromCluster(
@@ -96,11 +122,7 @@ async function fromCluster(
   return { ...read, exitCode: read.problems.length === 0 ? EXIT.fine : EXIT.input };
 }
 
-function fromFiles(
-  paths: readonly string[],
-  standardInput?: Buffer,
-): ReadIngresses & { readonly exitCode: number } {
-  const { cluster, problems } = readFiles(paths, standardInput);
+function fromFiles({ cluster, problems }: FilesState): ReadIngresses & { readonly exitCode: number } {
   const errors = problems.filter(({ severity }) => severity === 'error');
   return {
     cluster,
@@ -136,7 +158,7 @@ function settingsFor(
   };
 }
 
-function print({ objects }: Migration, output: string): string {
+function print(objects: readonly object[], output: string): string {
   switch (output) {
     case 'json':
       return `${JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }, undefined, 2)}\n`;

@@ -224,23 +224,37 @@ function addMigrate(program: Command, exit: Exit): void {
   program
     .command('migrate')
     .description(
-      'convert Ingresses to a Gateway, HTTPRoutes and policies, and report what cannot be converted',
+      'convert Ingresses, or the objects of Envoy Gateway and Traefik, and report what cannot be converted',
     )
     .argument('[paths...]', `${PATHS}; by default, the Ingresses of the cluster`)
+    .option(
+      '--gateways',
+      'convert the Gateways, routes and policies of another implementation instead of Ingresses',
+    )
     .option('--check', 'only print a summary of how many Ingresses convert unchanged')
     .option(
       '--report',
       'print a table instead: which Ingresses work unchanged, which differ, and which need action',
     )
-    .option('--class <name>', 'only convert Ingresses of this class, regardless of its controller')
-    .option('--gateway-class <name>', 'GatewayClass of the generated Gateways', 'trickster')
+    .option(
+      '--class <name>',
+      'only convert Ingresses or Gateways of this class, regardless of its controller',
+    )
+    .option(
+      '--gateway-class <name>',
+      'GatewayClass of the generated Gateways; with --gateways, trickster-dedicated by default',
+      'trickster',
+    )
     .option('--gateway-namespace <namespace>', 'namespace of the generated Gateways', 'trickster-gateway')
     .option('-o, --output <format>', 'yaml or json', 'yaml')
     .addOption(config())
     .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to read'))
-    .action(async (paths: string[], options: MigrateOptions) => {
+    .action(async (paths: string[], options: MigrateOptions, command: Command) => {
       const { text, report, exitCode } = await migrateCommand(paths, {
         ...options,
+        ...(command.getOptionValueSource('gatewayClass') !== 'default' && {
+          copyClass: options.gatewayClass,
+        }),
         ...(await standardInputFor(paths)),
       });
       process.stdout.write(text);

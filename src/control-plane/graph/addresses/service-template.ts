@@ -79,10 +79,15 @@ function isAllowed(
   return parameters.serviceAnnotations?.some(matches) ?? inherited === undefined;
 }
 
-function inheritedAnnotations({ metadata }: Service): Readonly<Record<string, string>> {
-  const isInherited = (key: string): boolean =>
+/** Whether a second Service can have the same annotation. */
+export function isInherited(key: string): boolean {
+  return (
     !BOOKKEEPING.some((prefix) => key.startsWith(prefix)) &&
-    !IDENTITIES.some((ending) => key.toLowerCase().endsWith(ending));
+    !IDENTITIES.some((ending) => key.toLowerCase().endsWith(ending))
+  );
+}
+
+function inheritedAnnotations({ metadata }: Service): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(metadata.annotations ?? {}).filter(([key]) => isInherited(key)));
 }
 

@@ -1,0 +1,119 @@
+import { firstValueFrom } from 'rxjs';
+
+import { FOREIGN_POLICY_RESOURCES } from '../../control-plane/apis/foreign-policy.js';
+import { DEFINITIONS, type Kind } from '../../control-plane/apis/kinds.js';
+import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import { isJsonObject, type JsonObject, listAt, textAt } from '../../control-plane/kube/client/json.js';
+import { isStatus } from '../../control-plane/kube/client/kube-api-error.js';
+import { KubeAuthentication } from '../../control-plane/kube/client/kube-authentication.js';
+import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
+import { type KubeConfigLocation, loadKubeConfig } from '../../control-plane/kube/client/kube-config.js';
+import { KubeListWatch } from '../../control-plane/kube/watch/list-watch.js';
+import { systemClock } from '../../shared/util/async/clock.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { productVersion } from '../../shared/util/version.js';
+
+const OWN_KINDS: readonly Kind[] = [
+  'GatewayClass',
+  'Gateway',
+  'ListenerSet',
+  'HTTPRoute',
+  'GRPCRoute',
+  'TLSRoute',
+  'TCPRoute',
+  'UDPRoute',
+  'ReferenceGrant',
+  'BackendTLSPolicy',
+  'TricksterTrafficPolicy',
+  'TricksterCachePolicy',
+];
+
+/** As `plural.group`. */
+const RESOURCES = [
+  ...OWN_KINDS.map((kind) => `${DEFINITIONS[kind].plural}.${DEFINITIONS[kind].group}`),
+  ...FOREIGN_POLICY_RESOURCES,
+  'backends.gateway.envoyproxy.io',
+  'httproutefilters.gateway.envoyproxy.io',
+  'envoyproxies.gateway.envoyproxy.io',
+  'middlewares.traefik.io',
+  'middlewares.traefik.containo.us',
+];
+
+/**
+ * The objects of a cluster that `migrate --gateways` reads. Rejects if an installed kind may not be listed, because its
+ * objects could be access policies.
+ */
+export async function listGatewayObjects(location: KubeConfigLocation): Promise<readonly JsonObject[]> {
+  const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
+  const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
+  try {
+    const groups = groupBy(RESOURCES, (resource) => resource.slice(resource.indexOf('.') + 1));
+    const lists = await Promise.all([
+      list(client, 'v1', 'Namespace', 'namespaces'),
+      ...[...groups].map(([group, resources]) => listGroup(client, group, resources)),
+    ]);
+    const objects = lists.flat();
+    const configMaps = await Promise.all(
+      [...new Set(objects.flatMap(configMapPathsOf))].map((path) => ifFound(client.get(path))),
+    );
+    return [...objects, ...configMaps.filter(isJsonObject)];
+  } finally {
+    await client.close();
+  }
+}
+
+/** Lists each kind in the most preferred version that has it. */
+async function listGroup(
+  client: KubeClient,
+  group: string,
+  wanted: readonly string[],
+): Promise<readonly JsonObject[]> {
+  const missing = new Set(wanted);
+  const objects: (readonly JsonObject[])[] = [];
+  for (const entry of listAt(await ifFound(client.get(`/apis/${group}`)), 'versions')) {
+    const version = textAt(entry, 'groupVersion') ?? '';
+    for (const resource of listAt(await client.get(`/apis/${version}`), 'resources')) {
+      const plural = textAt(resource, 'name') ?? '';
+      if (missing.delete(`${plural}.${group}`))
+        objects.push(await list(client, version, textAt(resource, 'kind') ?? '', plural));
+    }
+  }
+  return objects.flat();
+}
+
+async function list(
+  client: KubeClient,
+  apiVersion: string,
+  kind: string,
+  plural: string,
+): Promise<readonly JsonObject[]> {
+  const path = `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/${plural}`;
+  const listed = await firstValueFrom(new KubeListWatch(client, { path }).list(), {
+    defaultValue: undefined,
+  });
+  if (!listed) throw new Error(`the list of ${plural} ended without a response`);
+  return listed.items.filter(isJsonObject).map((item) => ({ apiVersion, kind, ...item }));
+}
+
+/** The ConfigMaps with the response bodies and key sets that an object of Envoy Gateway names in a `valueRef`. */
+function configMapPathsOf(object: JsonObject): readonly string[] {
+  const namesIn = (value: unknown): readonly string[] => {
+    if (typeof value !== 'object' || value === null) return [];
+    const name =
+      textAt(value, 'valueRef', 'kind') === 'ConfigMap' ? textAt(value, 'valueRef', 'name') : undefined;
+    return name === undefined ? Object.values(value).flatMap(namesIn) : [name];
+  };
+  const namespace = textAt(object, 'metadata', 'namespace') ?? '';
+  return namesIn(object['spec']).map(
+    (name) => `/api/v1/namespaces/${namespace}/configmaps/${encodeURIComponent(name)}`,
+  );
+}
+
+async function ifFound(response: Promise<unknown>): Promise<unknown> {
+  try {
+    return await response;
+  } catch (error) {
+    if (isStatus(error, 404)) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,102 @@
+/** `migrate --gateways`: reads the objects of another Gateway API implementation, and reports their conversion. */
+
+import { isDeepStrictEqual } from 'node:util';
+
+import { loadClientOf } from '../../app/environment/client-library.js';
+import { translationSettings } from '../../app/translation/translation-settings.js';
+import { formatProblem } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
+import type { Options } from '../../options/options.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import { type ConversionFinding, describe, type Fields, type SourceObject } from '../migrate/conversion.js';
+import { type GatewayMigration, migrateGateways } from '../migrate/migrate-gateways.js';
+import { EXIT } from './exit-codes.js';
+import { count } from './left-alone.js';
+
+export interface GatewayFlags {
+  readonly class?: string;
+  /** The class of the copied Gateways, if the user has chosen one. */
+  readonly copyClass?: string;
+}
+
+export interface ConvertedGateways {
+  readonly objects: readonly Fields[];
+  readonly report: string;
+  readonly exitCode: number;
+}
+
+const DEDICATED_CLASS = 'trickster-dedicated';
+
+export async function readClusterGateways(kubeconfig: string | undefined): Promise<FilesState> {
+  const { listGatewayObjects } = await loadClientOf(
+    () => import('../../app/environment/list-gateway-objects.js'),
+  );
+  const items = await listGatewayObjects(kubeconfig === undefined ? {} : { kubeconfig });
+  return readFiles([STANDARD_INPUT], Buffer.from(items.map((item) => JSON.stringify(item)).join('\n---\n')));
+}
+
+export function hasConvertibleObjects(state: FilesState): boolean {
+  return sourcesOf(state).length > 0;
+}
+
+export function convertGateways(state: FilesState, options: Options, flags: GatewayFlags): ConvertedGateways {
+  const sources = sourcesOf(state);
+  const isUnclear = [...state.files.values()].some(({ unclear }) => unclear);
+  const problems = [
+    ...state.problems.filter(({ severity }) => severity === 'error' || isUnclear).map(formatProblem),
+    ...[...groupBy(sources, (source) => `${describe(source)} of ${source.apiVersion}`)]
+      .filter(([, [first, ...others]]) => others.some(({ spec }) => !isDeepStrictEqual(spec, first?.spec)))
+      .map(([name]) => `${name} is defined twice: pass the files of one cluster`),
+  ];
+  if (problems.length > 0) return failure(problems);
+  const migration = migrateGateways(state.cluster, sources, {
+    controllerName: options.kubernetes.controllerName,
+    gatewayClass: flags.copyClass ?? DEDICATED_CLASS,
+    fromClass: flags.class,
+    listenerSettings: translationSettings(options).listenerSettings,
+  });
+  if (migration.problems.length > 0) return failure(migration.problems);
+  const report = [...migration.findings.map(describeFinding), summarize(migration)].join('');
+  return { objects: migration.objects, report, exitCode: EXIT.fine };
+}
+
+/** An object that cannot be read or written may be an access policy, so no route is printed without it. */
+function failure(problems: readonly string[]): ConvertedGateways {
+  const lines = [...problems, 'Nothing was converted, because a route could lose an access policy.'];
+  return { objects: [], report: `${lines.join('\n')}\n`, exitCode: EXIT.input };
+}
+
+function sourcesOf({ files }: FilesState): readonly SourceObject[] {
+  return [...files.values()]
+    .flatMap(({ foreign }) => foreign)
+    .flatMap(({ raw, name, namespace = 'default' }) => {
+      const { apiVersion, kind, metadata, spec } = raw ?? {};
+      if (typeof apiVersion !== 'string' || typeof kind !== 'string' || name === undefined) return [];
+      const created = isRecord(metadata) ? metadata['creationTimestamp'] : undefined;
+      return {
+        apiVersion,
+        kind,
+        metadata: { name, namespace, ...(typeof created === 'string' && { creationTimestamp: created }) },
+        spec: isRecord(spec) ? spec : {},
+      };
+    });
+}
+
+function describeFinding({ object, message, isClosed }: ConversionFinding): string {
+  return `${isClosed ? 'CLOSED ' : 'DIFFERS'}  ${object}: ${message}\n`;
+}
+
+function summarize({ objects, findings, gateways, routes }: GatewayMigration): string {
+  const kinds = [...groupBy(objects, ({ kind }) => String(kind))].map(
+    ([kind, { length }]) => `${String(length)} ${kind}`,
+  );
+  const closed = findings.filter(({ isClosed }) => isClosed).length;
+  const parts = [
+    `${count(gateways, 'Gateway')} and ${count(routes, 'route')} became ${kinds.length > 0 ? kinds.join(', ') : 'nothing'}`,
+    ...(closed > 0 ? [`${count(closed, 'problem')} (CLOSED) to fix before all requests are served`] : []),
+    ...(findings.length > closed ? [count(findings.length - closed, 'difference')] : []),
+  ];
+  return `${parts.join('; ')}\n`;
+}

@@ -1,0 +1,207 @@
+/** What the converters of all foreign kinds share: their input, their result, and the record of what was lost. */
+
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { groupOfVersion } from '../../control-plane/apis/foreign-policy.js';
+import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
+import type { Kind } from '../../control-plane/apis/kinds.js';
+import { type KubernetesObject, keyOf } from '../../control-plane/apis/meta.js';
+import { parseObject } from '../../control-plane/apis/validate.js';
+import { isPermitted, type Referrer } from '../../control-plane/graph/references/reference-grant.js';
+import type { ListenerSettings } from '../../shared/ir/listener.js';
+import { isRecord } from '../../shared/util/is-record.js';
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export const ENVOY_GROUP = 'gateway.envoyproxy.io';
+export const POLICY_GROUP = 'trickstercache.org';
+
+export interface NamespacedObject extends KubernetesObject {
+  readonly metadata: KubernetesObject['metadata'] & { readonly namespace: string };
+}
+
+/** An object of another implementation. Its spec is unchecked. */
+export interface SourceObject extends NamespacedObject {
+  readonly spec: Fields;
+}
+
+export type GeneratedObject = NamespacedObject & Fields;
+
+export interface ConversionFinding {
+  /** `Kind namespace/name`. */
+  readonly object: string;
+  readonly message: string;
+  /** Whether requests fail until the user acts. Otherwise they are served with a difference. */
+  readonly isClosed: boolean;
+}
+
+export interface ConversionSettings {
+  readonly controllerName: string;
+  /** The class of the copied Gateways. */
+  readonly gatewayClass: string;
+  /** Only Gateways of this class are converted. */
+  readonly fromClass?: string | undefined;
+  readonly listenerSettings: (port: number) => ListenerSettings;
+}
+
+/** The input and the accumulated output of one run. */
+export class Workspace {
+  readonly objects = new Map<string, GeneratedObject>();
+  readonly findings = new Map<string, ConversionFinding>();
+  /** The foreign objects that a converter has read. */
+  readonly used = new Set<string>();
+  readonly cluster: ClusterSnapshot;
+  readonly settings: ConversionSettings;
+  readonly #sources: ReadonlyMap<string, SourceObject>;
+
+  constructor(cluster: ClusterSnapshot, sources: readonly SourceObject[], settings: ConversionSettings) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.#sources = new Map(
+      sources.map((one) => [`${groupOfVersion(one.apiVersion)}/${describe(one)}`, one]),
+    );
+  }
+
+  /** A workspace with the same input, for a conversion whose output may be discarded. */
+  trial(): Workspace {
+    return new Workspace(this.cluster, [...this.#sources.values()], this.settings);
+  }
+
+  find(group: string, kind: string, namespace: string, name: string): SourceObject | undefined {
+    return this.#sources.get(`${group}/${kind} ${namespace}/${name}`);
+  }
+
+  report(object: KubernetesObject, message: string, isClosed = false): void {
+    this.findings.set(`${describe(object)} ${message}`, { object: describe(object), message, isClosed });
+  }
+
+  add(object: GeneratedObject): void {
+    this.objects.set(describe(object), object);
+  }
+
+  /** Returns a name that no generated object of the kind has yet. */
+  freeName(kind: string, namespace: string, wanted: string): string {
+    const base = shortened(wanted, 240);
+    let name = base;
+    for (let number = 2; this.objects.has(`${kind} ${namespace}/${name}`); number++)
+      name = `${base}-${String(number)}`;
+    return name;
+  }
+
+  addPolicy(namespace: string, wanted: string, spec: Fields): void {
+    const kind = 'TricksterTrafficPolicy';
+    const metadata = { name: this.freeName(kind, namespace, wanted), namespace };
+    this.add({ apiVersion: `${POLICY_GROUP}/v1alpha1`, kind, metadata, spec });
+  }
+
+  /** Whether a foreign or Gateway API object was allowed to refer to another object. */
+  permits(from: NamespacedObject, to: Parameters<typeof isPermitted>[1]): boolean {
+    const referrer = { group: groupOfVersion(from.apiVersion), kind: from.kind, ...from.metadata };
+    return isPermitted(referrer, to, [...this.cluster.ReferenceGrant.values()]);
+  }
+
+  /** Lets a generated object refer to a Service that `source` could refer to. */
+  grant(source: KubernetesObject, from: Referrer, namespace: string, name: string): void {
+    const to = { group: '', kind: 'Service', name };
+    if (isPermitted(from, { ...to, namespace }, [...this.cluster.ReferenceGrant.values()])) return;
+    this.add({
+      apiVersion: `${GATEWAY_GROUP}/v1beta1`,
+      kind: 'ReferenceGrant',
+      metadata: { name: `${name}.${from.kind.toLowerCase()}.${from.namespace}`, namespace },
+      spec: { from: [from], to: [to] },
+    });
+    this.report(
+      source,
+      `a new ReferenceGrant lets every ${from.kind} in namespace ${from.namespace} use Service ${namespace}/${name}`,
+    );
+  }
+}
+
+/** Where the result of a conversion applies. */
+export interface Target {
+  /** The namespace of the generated policies and routes. */
+  readonly namespace: string;
+  /** The kind of the route that gets the filters. */
+  readonly routeKind: string;
+}
+
+/** What foreign objects amount to for one rule, or for all targets of a policy. */
+export class Conversion {
+  /** Parts of the spec of TricksterTrafficPolicies. */
+  readonly policies: Fields[] = [];
+  /** Filters that precede the rule's own. */
+  readonly filters: Fields[] = [];
+  /** Directives for `nginx.locationSnippet`. */
+  readonly snippets: string[] = [];
+  /** The objects that could not be converted, and without which the rule must not be served. */
+  readonly blockers = new Set<KubernetesObject>();
+  requestTimeout: string | undefined;
+  readonly workspace: Workspace;
+  readonly target: Target;
+
+  constructor(workspace: Workspace, target: Target) {
+    this.workspace = workspace;
+    this.target = target;
+  }
+
+  close(source: KubernetesObject, message: string): void {
+    this.blockers.add(source);
+    this.workspace.report(source, message, true);
+  }
+}
+
+export function describe(object: KubernetesObject): string {
+  return `${object.kind} ${keyOf(object)}`;
+}
+
+/** Removes the fields without a value, at any depth. */
+export function compact(fields: Fields): Fields {
+  const clean = (value: unknown): unknown =>
+    Array.isArray(value) ? value.map(clean) : isRecord(value) ? compact(value) : value;
+  return Object.fromEntries(
+    Object.entries(fields).flatMap(([key, value]) => (value === undefined ? [] : [[key, clean(value)]])),
+  );
+}
+
+/** Cuts an object's name so that a suffix fits. A dot must not come before the suffix's hyphen. */
+export function shortened(name: string, length: number): string {
+  return name.slice(0, length).replace(/\.$/, '');
+}
+
+export function nonEmpty<T>(list: readonly T[]): readonly T[] | undefined {
+  return list.length > 0 ? list : undefined;
+}
+
+/** Why the API server would reject an object with this spec. */
+export function problemOf(kind: Kind, apiVersion: string, spec: Fields): string | undefined {
+  const object = { apiVersion, kind, metadata: { name: 'a', namespace: 'a' }, spec: compact(spec) };
+  const parsed = parseObject(kind, object, 'strict');
+  const [problem] = 'problems' in parsed ? parsed.problems : [];
+  return problem && `${problem.path} ${problem.message}`;
+}
+
+/**
+ * Packs parts into as few policy specs as possible. Lists are concatenated. A second address list or authentication starts
+ * another policy, and so does `satisfy: any`, with which an allowed address would replace the authentication.
+ */
+export function joinPolicies(parts: readonly Fields[]): readonly Fields[] {
+  const isAlone = ({ authentication }: Fields): boolean =>
+    isRecord(authentication) && 'satisfy' in authentication;
+  const specs: Record<string, unknown>[] = [];
+  for (const part of parts) {
+    const fits = (spec: Fields): boolean =>
+      !isAlone(spec) &&
+      Object.entries(part).every(
+        ([key, value]) => !(key in spec) || key === 'backends' || Array.isArray(value),
+      );
+    const spec = isAlone(part) ? undefined : specs.find(fits);
+    if (!spec) specs.push({ ...part });
+    else
+      for (const [key, value] of Object.entries(part)) {
+        const before = spec[key];
+        spec[key] = isRecord(value)
+          ? { ...(isRecord(before) && before), ...value }
+          : [before ?? [], value].flat();
+      }
+  }
+  return specs;
+}

@@ -1,0 +1,313 @@
+/** Converts one rule of a route as it is served on one listener: its policies, its extension filters and its backends. */
+
+import { type ForeignPolicy, groupOfVersion } from '../../control-plane/apis/foreign-policy.js';
+import type { HttpRouteRule } from '../../control-plane/apis/gateway/http-route.js';
+import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
+import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
+import { ignoresPolicy } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import type { Attachments, Route } from './attachments.js';
+import { type ClientDetection, describeAdvice, detectionAdvice } from './client-address.js';
+import {
+  Conversion,
+  describe,
+  ENVOY_GROUP,
+  type Fields,
+  nonEmpty,
+  problemOf,
+  type Workspace,
+} from './conversion.js';
+import type { ConvertedListener } from './copy-gateways.js';
+import { convertBackend } from './envoy-gateway/backend.js';
+import { effectivePolicies } from './envoy-gateway/effective-policies.js';
+import { convertRouteFilter } from './envoy-gateway/route-filter.js';
+import { convertPolicy, POLICY_KINDS, type SharedPolicies } from './envoy-gateway/shared-policies.js';
+import { isPathRewrite } from './regex-snippets.js';
+import { joinModifiers, type RuleContext } from './rule-filters.js';
+import { SpecReader } from './spec-reader.js';
+import { convertMiddleware } from './traefik/middleware.js';
+
+/** What the rules of all kinds of routes have in common. */
+export type Rule = Partial<Pick<HttpRouteRule, 'name' | 'filters' | 'backendRefs' | 'timeouts'>> & {
+  readonly matches?: readonly object[];
+};
+
+export interface RuleEnvironment {
+  readonly workspace: Workspace;
+  readonly attachments: Attachments;
+  readonly shared: SharedPolicies;
+  readonly route: Route;
+  readonly listener: ConvertedListener;
+}
+
+export interface ConvertedRule {
+  readonly rule: Fields;
+  /** Parts of the spec of the policies for this rule alone. */
+  readonly policies: readonly Fields[];
+  readonly isClosed: boolean;
+}
+
+interface RuleLocation {
+  readonly route: Route;
+  /** Such as `spec.rules[0]`. */
+  readonly path: string;
+  readonly conversion: Conversion;
+}
+
+const EXTENSIONS = new Map([
+  [`HTTPRouteFilter.${ENVOY_GROUP}`, convertRouteFilter],
+  ['Middleware.traefik.io', convertMiddleware],
+  ['Middleware.traefik.containo.us', convertMiddleware],
+]);
+const MAX_FILTERS = 16;
+
+export function convertRule(rule: Rule, index: number, environment: RuleEnvironment): ConvertedRule {
+  const { workspace, route, listener } = environment;
+  const conversion = new Conversion(workspace, {
+    namespace: route.metadata.namespace,
+    routeKind: route.kind,
+  });
+  const location = { route, conversion, path: `spec.rules[${String(index)}]` };
+  conversion.filters.push(...listener.conversion.filters);
+  for (const blocker of listener.conversion.blockers) conversion.blockers.add(blocker);
+  const inherited = applyPolicies(rule, conversion, environment);
+  closeForOtherPolicies(rule, conversion, environment);
+  const backendRefs = rule.backendRefs?.map((ref) => convertBackendRef(ref, location));
+  if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute')
+    return convertStreamRule({ ...rule, backendRefs }, conversion, inherited, route);
+
+  const ofPolicies = conversion.filters.splice(0);
+  const context = applyFilters(rule, location, environment);
+  const controls = [...inherited, ...conversion.policies];
+  checkClientAddress(controls, conversion, listener);
+  checkOrder(ofPolicies, controls, context, location);
+  const { hostname, path } = context.rewrite;
+  const filters = [
+    ...joinFilters(ofPolicies, conversion.filters),
+    ...((hostname ?? path) === undefined ? [] : [{ type: 'URLRewrite', urlRewrite: context.rewrite }]),
+  ];
+  const { requestTimeout: request, snippets, policies, blockers } = conversion;
+  const hasTimeout = request !== undefined && route.kind === 'HTTPRoute';
+  const settings = { backendRefs, ...(hasTimeout && { timeouts: { request, ...rule.timeouts } }) };
+  const snippet = snippets.length > 0 ? [{ nginx: { locationSnippet: `${snippets.join('\n')}\n` } }] : [];
+  return {
+    rule: finishRule(rule, settings, filters, location),
+    policies: [...snippet, ...policies],
+    isClosed: blockers.size > 0,
+  };
+}
+
+/** Closes the rule if anything blocks it: an unknown filter gets 500, and the route's status names that filter. */
+function finishRule(
+  rule: Rule,
+  settings: Fields,
+  filters: readonly Fields[],
+  { route, path, conversion }: RuleLocation,
+): Fields {
+  const problem = problemOf(route.kind, route.apiVersion, { rules: [{ ...rule, ...settings, filters }] });
+  if (problem !== undefined) conversion.close(route, `${path} is not converted, because ${problem}`);
+  const closing = [...conversion.blockers].slice(0, MAX_FILTERS).map(({ apiVersion, kind, metadata }) => ({
+    type: 'ExtensionRef',
+    extensionRef: { group: groupOfVersion(apiVersion), kind, name: metadata.name },
+  }));
+  if (problem !== undefined || closing.length + filters.length > MAX_FILTERS)
+    return { ...rule, filters: closing };
+  return { ...rule, ...settings, filters: nonEmpty([...closing, ...filters]) };
+}
+
+/** A rule can have one CORS filter. As in Envoy Gateway, its own replaces that of a policy. */
+function joinFilters(ofPolicies: readonly Fields[], own: readonly Fields[]): readonly Fields[] {
+  const cors = [...own, ...ofPolicies].find(({ type }) => type === 'CORS');
+  return joinModifiers(
+    [...ofPolicies, ...own].filter((filter) => filter['type'] !== 'CORS' || filter === cors),
+  );
+}
+
+/** Returns the settings that reach the rule through a policy on its parent or its selector. */
+function applyPolicies(rule: Rule, conversion: Conversion, environment: RuleEnvironment): readonly Fields[] {
+  const { attachments, shared, route, listener } = environment;
+  return POLICY_KINDS.flatMap((kind) => {
+    const candidates = attachments.candidates(kind, route, rule.name, listener);
+    const effective = effectivePolicies(candidates);
+    if (effective === 'unclear') {
+      for (const source of candidates.ofRoute.slice(0, 1))
+        conversion.close(
+          source,
+          'spec.mergeType is not converted if policies of two namespaces set the same method',
+        );
+      return [];
+    }
+    return effective.flatMap(({ source, part }) => {
+      const common = shared.get(source);
+      if (!common) convertPolicy(part, conversion);
+      else conversion.requestTimeout ??= common.requestTimeout;
+      return common?.policies ?? [];
+    });
+  });
+}
+
+/** The copies have new names, so the runtime no longer sees the policies that have no converter. */
+function closeForOtherPolicies(rule: Rule, conversion: Conversion, environment: RuleEnvironment): void {
+  const { workspace, attachments, route, listener } = environment;
+  const ofParents = attachments.ofListener(listener);
+  const isConverted = ({ apiVersion, kind }: ForeignPolicy): boolean =>
+    groupOfVersion(apiVersion) === ENVOY_GROUP && [...POLICY_KINDS, 'ClientTrafficPolicy'].includes(kind);
+  const handle = (policy: ForeignPolicy, message: string): void => {
+    workspace.used.add(describe(policy));
+    const isIgnored =
+      ignoresPolicy(route, policy) || (ofParents.includes(policy) && ignoresPolicy(listener.gateway, policy));
+    // Lua, Wasm and external processors often are access controls, such as CrowdSec.
+    const mayRestrict = policy.restriction !== undefined || policy.kind === 'EnvoyExtensionPolicy';
+    if (mayRestrict && !isIgnored) conversion.close(policy, `${message}, and may restrict access`);
+    else workspace.report(policy, message);
+  };
+  for (const policy of [...attachments.ofRule(route, rule.name), ...ofParents])
+    if (!isConverted(policy)) handle(policy, 'is not converted');
+  for (const policy of attachments.misdirected(route))
+    handle(policy, `names a rule that ${describe(route)} does not have`);
+}
+
+function applyFilters(
+  rule: Rule,
+  location: RuleLocation,
+  { workspace, listener }: RuleEnvironment,
+): RuleContext {
+  const { route, path, conversion } = location;
+  const context: RuleContext = {
+    matches: route.kind === 'HTTPRoute' ? (route.spec.rules.find((one) => one === rule)?.matches ?? []) : [],
+    backendRefs: rule.backendRefs ?? [],
+    rewrite: {},
+    detectionProblem: (wanted) => detectionProblem(wanted, workspace, listener),
+  };
+  for (const filter of rule.filters ?? []) {
+    if (filter.extensionRef) applyExtension(filter.extensionRef, context, location);
+    else if (!filter.urlRewrite) conversion.filters.push(filter);
+    else if (filter.urlRewrite.path && context.rewrite.path)
+      conversion.close(route, `${path} rewrites the path twice`);
+    else Object.assign(context.rewrite, filter.urlRewrite);
+  }
+  return context;
+}
+
+function applyExtension(
+  { group, kind, name }: LocalObjectReference,
+  context: RuleContext,
+  { route, path, conversion }: RuleLocation,
+): void {
+  const { namespace } = route.metadata;
+  const convert = EXTENSIONS.get(`${kind}.${group}`);
+  const source = conversion.workspace.find(group, kind, namespace, name);
+  if (convert && source) {
+    SpecReader.read(source, conversion, (spec) => {
+      convert(spec, context);
+    });
+    return;
+  }
+  conversion.blockers.add({ apiVersion: `${group}/v1`, kind, metadata: { name, namespace } });
+  conversion.workspace.report(
+    route,
+    `${path}: ${kind} ${name} ${convert ? 'is not in the input' : 'is not converted'}`,
+    true,
+  );
+}
+
+function detectionProblem(
+  wanted: ClientDetection,
+  workspace: Workspace,
+  { listener }: ConvertedListener,
+): string | undefined {
+  const advice = detectionAdvice(wanted, workspace.settings.listenerSettings(listener.port));
+  return advice === undefined ? undefined : describeAdvice(listener.port, advice);
+}
+
+/** An address list that sees the load balancer's private address instead of the client's would allow everyone. */
+function checkClientAddress(
+  controls: readonly Fields[],
+  conversion: Conversion,
+  listener: ConvertedListener,
+): void {
+  if (controls.some((one) => 'ipACL' in one))
+    conversion.workspace.report(
+      listener.gateway,
+      "address lists see a node's address unless the load balancer keeps the client's: set externalTrafficPolicy: Local on the published Service",
+    );
+  if (!controls.some(({ ipACL }) => isRecord(ipACL) && ipACL['source'] === undefined)) return;
+  const problem = detectionProblem(listener.detection, conversion.workspace, listener);
+  if (problem !== undefined)
+    conversion.close(
+      listener.policy ?? listener.gateway,
+      `address lists would check another client IP: ${problem}`,
+    );
+}
+
+/** Closes a rule whose steps would run in another order, so that an authorization service or a login sees another request. */
+function checkOrder(
+  ofPolicies: readonly Fields[],
+  controls: readonly Fields[],
+  { rewrite }: RuleContext,
+  { route, path, conversion }: RuleLocation,
+): void {
+  const { snippets, filters } = conversion;
+  const isAuthorized = [...ofPolicies, ...filters].some(({ type }) => type === 'ExternalAuth');
+  // A rule has one RequestHeaderModifier, which cannot run both before and after the authorization service.
+  if (
+    isAuthorized &&
+    [ofPolicies, filters].every((some) => some.some((one) => 'requestHeaderModifier' in one))
+  )
+    conversion.close(route, `${path} changes request headers both before and after external authorization`);
+  // An nginx rewrite precedes all of them, and ends its snippet.
+  const hasLogin = controls.some(
+    ({ authentication }) => isRecord(authentication) && 'oidc' in authentication,
+  );
+  const conflicts = snippets.some(isPathRewrite)
+    ? isAuthorized || hasLogin || rewrite.path !== undefined || snippets.slice(0, -1).some(isPathRewrite)
+    : isAuthorized && controls.some((one) => 'requestRewriter' in one);
+  if (conflicts)
+    conversion.close(
+      route,
+      `${path} combines a regular expression rewrite with extAuth, oidc, a redirect or another rewrite`,
+    );
+}
+
+function convertBackendRef(
+  ref: NonNullable<Rule['backendRefs']>[number],
+  { route, path, conversion }: RuleLocation,
+): Fields {
+  const { workspace } = conversion;
+  const own = route.metadata.namespace;
+  const fail = (message: string): Fields => {
+    workspace.report(route, `${path}: backend ${ref.kind} ${ref.name} ${message}`, true);
+    return ref;
+  };
+  if (ref.filters?.some(({ type }) => type === 'ExtensionRef') === true)
+    return fail('has an ExtensionRef filter, which is not converted');
+  if (ref.group !== ENVOY_GROUP) return ref.kind === 'TraefikService' ? fail('is not converted') : ref;
+  const given = { ...ref, namespace: ref.namespace ?? own };
+  if (!workspace.permits(route, given)) return fail('needs a ReferenceGrant, and the input has none');
+  // Only the requests for this backend fail if it has no equivalent.
+  const converted = convertBackend(given, new Conversion(workspace, conversion.target));
+  if (!converted) return fail('is not converted, or not in the input');
+  const { group, kind, name, namespace, port } = converted;
+  if (kind !== 'Service' && namespace !== own)
+    return fail("becomes an XBackend, which must be in the route's namespace");
+  workspace.grant(route, { group: GATEWAY_GROUP, kind: route.kind, namespace: own }, namespace, name);
+  return { ...ref, group, kind, name, namespace: namespace === own ? undefined : namespace, port };
+}
+
+/** A policy cannot target a TCP, TLS or UDP route, so such a route is closed by any restriction. */
+function convertStreamRule(
+  rule: Fields,
+  conversion: Conversion,
+  inherited: readonly Fields[],
+  route: Route,
+): ConvertedRule {
+  const controls = [...inherited, ...conversion.policies];
+  if (controls.some(({ ipACL }) => ipACL !== undefined))
+    conversion.close(route, 'has an address list, which the gateway does not enforce for this kind of route');
+  else if (conversion.policies.some(({ backends }) => backends !== undefined))
+    conversion.workspace.report(
+      route,
+      'its BackendTrafficPolicy is not converted: set backends in a policy on its Service',
+    );
+  return { rule, policies: [], isClosed: conversion.blockers.size > 0 };
+}

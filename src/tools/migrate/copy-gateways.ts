@@ -1,0 +1,191 @@
+/** Copies the Gateways and ListenerSets of another implementation, with their ClientTrafficPolicies and EnvoyProxies. */
+
+import { HTTP3_ANNOTATION, type Gateway } from '../../control-plane/apis/gateway/gateway.js';
+import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
+import { isInherited } from '../../control-plane/graph/addresses/service-template.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { type Attachments, copyName, type OwnedListener, type Parent } from './attachments.js';
+import {
+  Conversion,
+  ENVOY_GROUP,
+  type Fields,
+  nonEmpty,
+  type SourceObject,
+  type Workspace,
+} from './conversion.js';
+import {
+  convertClientTrafficPolicy,
+  type ListenerConversion,
+} from './envoy-gateway/client-traffic-policy.js';
+import { withoutTargets } from './envoy-gateway/effective-policies.js';
+import { SpecReader } from './spec-reader.js';
+
+export interface ConvertedListener extends OwnedListener, ListenerConversion {
+  /** The filters and blockers for every rule on the listener. */
+  readonly conversion: Conversion;
+  readonly policy: SourceObject | undefined;
+}
+
+const WITHOUT_POLICY: ListenerConversion = { tlsOptions: {}, hasHttp3: false, detection: {} };
+
+export function copyGateways(workspace: Workspace, attachments: Attachments): readonly ConvertedListener[] {
+  const converted = attachments.listeners.map((owned): ConvertedListener => {
+    const conversion = new Conversion(workspace, {
+      namespace: owned.gateway.metadata.namespace,
+      routeKind: 'HTTPRoute',
+    });
+    const [policy] = attachments.sourcesOf('ClientTrafficPolicy', attachments.ofListener(owned));
+    const settings = policy
+      ? SpecReader.read(withoutTargets(policy), conversion, (spec) =>
+          convertClientTrafficPolicy(spec, owned.listener),
+        )
+      : WITHOUT_POLICY;
+    return { ...owned, ...settings, conversion, policy };
+  });
+  for (const [gateway, listeners] of groupBy(converted, (one) => one.gateway)) {
+    copyGateway(workspace, gateway, listeners);
+    for (const [owner, own] of groupBy(listeners, (one) => one.owner))
+      if (owner.kind === 'ListenerSet') {
+        const parentRef = { ...owner.spec.parentRef, name: copyName(gateway) };
+        workspace.add({ ...headOf(owner), spec: { parentRef, listeners: own.map(copyListener) } });
+      }
+  }
+  return converted;
+}
+
+/** Annotations are not copied: cert-manager and external-dns would manage the same names for two objects. */
+function headOf(original: Parent, annotations?: Readonly<Record<string, string>>) {
+  const { apiVersion, kind, metadata } = original;
+  const { namespace, labels } = metadata;
+  return {
+    apiVersion,
+    kind,
+    metadata: {
+      name: copyName(original),
+      namespace,
+      ...(labels && { labels }),
+      ...(annotations && { annotations }),
+    },
+  };
+}
+
+function copyListener({ listener, tlsOptions }: ConvertedListener): Fields {
+  const { tls } = listener;
+  if (!tls || tls.mode === 'Passthrough' || Object.keys(tlsOptions).length === 0) return listener;
+  return { ...listener, tls: { ...tls, options: { ...tls.options, ...tlsOptions } } };
+}
+
+function copyGateway(workspace: Workspace, gateway: Gateway, listeners: readonly ConvertedListener[]): void {
+  const { metadata, spec } = gateway;
+  const report = (message: string): void => {
+    workspace.report(gateway, message);
+  };
+  report('the copy gets its own load balancer: if the old one is private, check that the new one is too');
+  if (spec.addresses) report('spec.addresses is not copied, because the old Gateway still has them');
+  if (spec.defaultScope === 'All') report('spec.defaultScope is not copied: routes must name the copy');
+  if (Object.keys(metadata.annotations ?? {}).some((key) => key.startsWith('cert-manager.io/')))
+    report('the cert-manager annotations are not copied: move them before you delete this Gateway');
+  if (spec.listeners.some(({ port }) => port === 8000 || port === 8443))
+    report(
+      "clients connect to the listeners' ports: if the old Service mapped 80 and 443 to 8000 and 8443, change them",
+    );
+  const perPort = clientValidations(gateway, listeners);
+  const { frontend } = spec.tls ?? {};
+  workspace.add({
+    ...headOf(
+      gateway,
+      listeners.some(({ hasHttp3 }) => hasHttp3) ? { [HTTP3_ANNOTATION]: 'true' } : undefined,
+    ),
+    spec: {
+      ...spec,
+      gatewayClassName: workspace.settings.gatewayClass,
+      addresses: undefined,
+      defaultScope: undefined,
+      infrastructure: infrastructureOf(workspace, gateway),
+      listeners: listeners.filter(({ owner }) => owner === gateway).map(copyListener),
+      tls: perPort && !frontend ? { ...spec.tls, frontend: { default: {}, perPort } } : spec.tls,
+    },
+  });
+}
+
+/** The Gateway API verifies client certificates by port, and Envoy Gateway by listener. */
+function clientValidations(
+  gateway: Gateway,
+  listeners: readonly ConvertedListener[],
+): readonly Fields[] | undefined {
+  const secure = listeners.filter(({ listener }) => listener.protocol === 'HTTPS');
+  const validations = [...groupBy(secure, ({ listener }) => listener.port)].flatMap(([port, own]) => {
+    const caCertificateRefs = own[0]?.clientAuthorities;
+    const isUniform =
+      new Set(own.map(({ clientAuthorities }) => JSON.stringify(clientAuthorities))).size === 1;
+    if (isUniform && !gateway.spec.tls?.frontend)
+      return caCertificateRefs ? [{ port, tls: { validation: { caCertificateRefs } } }] : [];
+    for (const { clientAuthorities, conversion, policy } of own)
+      if (clientAuthorities && policy)
+        conversion.close(
+          policy,
+          `spec.tls.clientValidation is converted only if it applies to all listeners of port ${String(port)}, and the Gateway has no spec.tls.frontend`,
+        );
+    return [];
+  });
+  return nonEmpty(validations);
+}
+
+/**
+ * Takes the settings of the load balancer from the EnvoyProxy. If they are unknown or cannot be expressed, the copy might
+ * be public where the original was not. It then keeps a `parametersRef`, with which it is not served.
+ */
+function infrastructureOf(workspace: Workspace, gateway: Gateway): Fields | undefined {
+  const { annotations: given = {}, labels } = gateway.spec.infrastructure ?? {};
+  const { namespace } = gateway.metadata;
+  const refs = parametersOf(workspace, gateway);
+  const conversion = new Conversion(workspace, { namespace, routeKind: 'HTTPRoute' });
+  const inherited = refs.flatMap((ref) => {
+    const proxy = workspace.find(ENVOY_GROUP, ref.kind, ref.namespace ?? namespace, ref.name);
+    if (proxy) return SpecReader.read(proxy, conversion, serviceAnnotations);
+    const what = `${ref.kind} ${ref.name} may make its load balancer private, but is not an EnvoyProxy in the input`;
+    conversion.close(gateway, what);
+    return [];
+  });
+  const all = [...inherited, ...Object.entries(given)];
+  for (const [key] of all)
+    if (!isInherited(key))
+      workspace.report(
+        gateway,
+        `the Service annotation ${key} is not copied, because it belongs to the old Service`,
+      );
+  const kept = all.filter(([key]) => isInherited(key));
+  const blocker = conversion.blockers.size > 0 ? refs.at(-1) : undefined;
+  if (blocker)
+    workspace.report(
+      gateway,
+      'the copy is not served: set up its load balancer, then remove spec.infrastructure.parametersRef',
+      true,
+    );
+  if (kept.length === 0 && !labels && !blocker) return undefined;
+  return {
+    labels,
+    annotations: kept.length > 0 ? Object.fromEntries(kept) : undefined,
+    parametersRef: blocker && { group: blocker.group, kind: blocker.kind, name: blocker.name },
+  };
+}
+
+/** Those of the Gateway come last, because they override those of its class. */
+function parametersOf(
+  { cluster }: Workspace,
+  { spec }: Gateway,
+): readonly (LocalObjectReference & { readonly namespace?: string })[] {
+  const ofClass = cluster.GatewayClass.get(spec.gatewayClassName)?.spec.parametersRef;
+  return [ofClass?.kind === 'EnvoyProxy' ? ofClass : [], spec.infrastructure?.parametersRef ?? []].flat();
+}
+
+function serviceAnnotations(spec: SpecReader): readonly (readonly [string, string])[] {
+  const provider = spec.restricts(false).child('provider');
+  provider?.skip('type');
+  const service = provider?.child('kubernetes')?.child('envoyService')?.restricts(true);
+  if (!service) return [];
+  service.drop('name', 'labels', 'externalTrafficPolicy', 'allocateLoadBalancerNodePorts', 'loadBalancerIP');
+  if ((service.text('type') ?? 'LoadBalancer') !== 'LoadBalancer')
+    service.reject('type', 'is not converted, and a LoadBalancer could be reached by more clients');
+  return service.entries('annotations');
+}

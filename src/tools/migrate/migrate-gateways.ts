@@ -1,0 +1,228 @@
+/**
+ * Converts the Gateways of another implementation, with their routes and its own kinds of objects.
+ *
+ * The result is a second set of Gateways and routes under new names. The old gateway keeps serving the originals, which
+ * need their extension filters and backends until the last client has moved.
+ */
+
+import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
+import { isConvertedGroup } from '../../control-plane/apis/foreign-policy.js';
+import { KINDS } from '../../control-plane/apis/kinds.js';
+import { keyOf } from '../../control-plane/apis/meta.js';
+import { parseObject } from '../../control-plane/apis/validate.js';
+import { IGNORE_POLICIES, referenceTo } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
+import { groupBy, sortedBy } from '../../shared/util/collections/collections.js';
+import { Attachments, copyName, type Route, ROUTE_KINDS, type RouteAttachment } from './attachments.js';
+import {
+  compact,
+  type ConversionFinding,
+  type ConversionSettings,
+  describe,
+  type Fields,
+  joinPolicies,
+  type NamespacedObject,
+  nonEmpty,
+  type SourceObject,
+  Workspace,
+} from './conversion.js';
+import { type ConvertedRule, convertRule, type Rule, type RuleEnvironment } from './convert-rule.js';
+import { type ConvertedListener, copyGateways } from './copy-gateways.js';
+import { convertSharedPolicies } from './envoy-gateway/shared-policies.js';
+
+export interface GatewayMigration {
+  /** In the order in which to apply them. Empty if `problems` is not. */
+  readonly objects: readonly Fields[];
+  readonly findings: readonly ConversionFinding[];
+  /** Generated objects that the API server would reject. */
+  readonly problems: readonly string[];
+  readonly gateways: number;
+  readonly routes: number;
+}
+
+type RouteEnvironment = Omit<RuleEnvironment, 'listener'> & {
+  readonly listeners: readonly ConvertedListener[];
+};
+
+/** Policies come before routes, so that no route is ever served without them. */
+const LAST: readonly string[] = ['Gateway', 'ListenerSet', ...ROUTE_KINDS];
+
+export function migrateGateways(
+  cluster: ClusterSnapshot,
+  sources: readonly SourceObject[],
+  settings: ConversionSettings,
+): GatewayMigration {
+  const workspace = new Workspace(cluster, sources, settings);
+  const attachments = new Attachments(workspace);
+  const listeners = copyGateways(workspace, attachments);
+  const routes = new Map(
+    ROUTE_KINDS.flatMap((kind) => sortedBy<Route>(cluster[kind].values(), keyOf))
+      .map((route) => [route, attach(route, workspace, attachments)] as const)
+      .filter(([, attached]) => attached.length > 0),
+  );
+  const shared = convertSharedPolicies(workspace, attachments, routes);
+  const copies = new Map<string, readonly string[]>(
+    listeners.map(({ owner }) => [describe(owner), [copyName(owner)]]),
+  );
+  for (const [route, attached] of routes)
+    copies.set(describe(route), copyRoute(attached, { workspace, attachments, shared, route, listeners }));
+  copyOwnPolicies(workspace, copies);
+  for (const source of sources)
+    if (!workspace.used.has(describe(source)))
+      workspace.report(
+        source,
+        'is not converted: it applies to no converted Gateway or route, or its kind has no converter',
+      );
+
+  const generated = sortedBy(workspace.objects.values(), ({ kind }) => String(LAST.indexOf(kind) + 1));
+  const problems = generated.flatMap((object) => {
+    const kind = KINDS.find((one) => one.kind === object.kind)?.kind;
+    const parsed = kind && parseObject(kind, compact(object), 'strict');
+    return parsed && 'problems' in parsed
+      ? parsed.problems.map(
+          ({ path, message }) => `the converted ${describe(object)} is invalid: ${path} ${message}`,
+        )
+      : [];
+  });
+  return {
+    objects: problems.length > 0 ? [] : generated.map(compact),
+    findings: sortedBy(
+      workspace.findings.values(),
+      ({ object, isClosed }) => `${String(Number(!isClosed))} ${object}`,
+    ),
+    problems,
+    gateways: attachments.gateways.length,
+    routes: routes.size,
+  };
+}
+
+function attach(route: Route, workspace: Workspace, attachments: Attachments): readonly RouteAttachment[] {
+  const { parentRefs = [], useDefaultGateways } = route.spec;
+  if (useDefaultGateways === 'All')
+    workspace.report(route, 'spec.useDefaultGateways is not converted: name the Gateways');
+  const attached = parentRefs.flatMap((ref) => attachments.listenersOf(route, ref));
+  for (const ref of parentRefs.filter((one) => !attached.some((attachment) => attachment.ref === one))) {
+    const id = `${ref.namespace ?? route.metadata.namespace}/${ref.name}`;
+    const gateway = ref.kind === 'Gateway' ? workspace.cluster.Gateway.get(id) : undefined;
+    if (!gateway || attachments.gateways.includes(gateway))
+      workspace.report(route, `its parent ${ref.kind} ${id} is not in the input, or has no listener for it`);
+    else if (attached.length > 0 && attachments.isOurs(gateway))
+      workspace.report(route, `remove its parent ${id}, where this older route would win against its copy`);
+  }
+  return attached;
+}
+
+/** Writes one copy for each group of listeners on which the route behaves alike. Returns their names. */
+function copyRoute(attached: readonly RouteAttachment[], environment: RouteEnvironment): readonly string[] {
+  const { workspace, route, listeners } = environment;
+  const rules: readonly Rule[] = route.spec.rules ?? [];
+  const variants = attached.flatMap((attachment) =>
+    listeners
+      .filter(
+        ({ owner, listener }) => owner === attachment.owner && listener.name === attachment.listener.name,
+      )
+      .map((listener) => ({
+        attachment,
+        rules: rules.map((rule, index) => convertRule(rule, index, { ...environment, listener })),
+      })),
+  );
+  const isHttp = route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute';
+  return [...groupBy(variants, (variant) => JSON.stringify(variant.rules)).values()].flatMap((group) => {
+    const converted = group[0]?.rules ?? [];
+    if (!isHttp && converted.some(({ isClosed }) => isClosed)) {
+      workspace.report(route, 'is not copied to the listeners on which its access is restricted', true);
+      return [];
+    }
+    const own = group.map(({ attachment }) => attachment);
+    const { apiVersion, kind, metadata } = route;
+    const { namespace, labels } = metadata;
+    const name = workspace.freeName(kind, namespace, copyName(route));
+    workspace.add({
+      apiVersion,
+      kind,
+      metadata: { name, namespace, ...(labels && { labels }), ...ignoredPolicies(own, environment) },
+      spec: {
+        ...route.spec,
+        useDefaultGateways: undefined,
+        parentRefs: parentRefsOf(own, attached),
+        rules: addRulePolicies(converted, { apiVersion, kind, metadata: { name, namespace } }, workspace),
+      },
+    });
+    return [name];
+  });
+}
+
+/** A reference to a whole Gateway is split into its listeners if the route differs among them. */
+function parentRefsOf(own: readonly RouteAttachment[], all: readonly RouteAttachment[]): readonly Fields[] {
+  return [...groupBy(own, ({ ref }) => ref)].flatMap(([ref, attachments]) => {
+    const isWhole = attachments.length === all.filter((one) => one.ref === ref).length;
+    return (isWhole ? attachments.slice(0, 1) : attachments).map(({ owner, listener }) => ({
+      ...ref,
+      name: copyName(owner),
+      ...(!isWhole && { sectionName: listener.name }),
+    }));
+  });
+}
+
+/**
+ * A copy keeps its labels, so selectors of the old policies match it too. Those policies are converted or close the copy's
+ * rules, and must not close it a second time.
+ */
+function ignoredPolicies(
+  own: readonly RouteAttachment[],
+  { attachments, route }: RouteEnvironment,
+): Pick<NamespacedObject['metadata'], 'annotations'> {
+  const names = [
+    ...attachments.policiesAt(route),
+    ...own.flatMap((listener) => attachments.ofListener(listener)),
+  ]
+    .filter(({ apiVersion, targetSelectors }) => isConvertedGroup(apiVersion) && targetSelectors.length > 0)
+    .map((policy) => referenceTo(policy, route.metadata.namespace));
+  return names.length > 0 ? { annotations: { [IGNORE_POLICIES]: [...new Set(names)].join(', ') } } : {};
+}
+
+/** Adds the policies of the rules, and returns the rules with the names that those policies refer to. */
+function addRulePolicies(
+  converted: readonly ConvertedRule[],
+  { kind, metadata }: NamespacedObject,
+  workspace: Workspace,
+): readonly Fields[] {
+  const taken = new Set(converted.map(({ rule }) => rule['name']));
+  const names = converted.map(({ rule: { name } }, index) => {
+    let free = `rule-${String(index)}`;
+    while (taken.has(free)) free += '-x';
+    return typeof name === 'string' ? name : free;
+  });
+  const groups = groupBy(converted.entries(), ([, { policies }]) => JSON.stringify(policies));
+  const target = { kind, name: metadata.name };
+  for (const group of groups.values()) {
+    const targetRefs =
+      groups.size === 1 ? [target] : group.map(([index]) => ({ ...target, sectionName: names[index] }));
+    for (const spec of joinPolicies(group[0]?.[1].policies ?? []))
+      workspace.addPolicy(metadata.namespace, metadata.name, { targetRefs, ...spec });
+  }
+  return converted.map(({ rule, policies }, index) =>
+    groups.size > 1 && policies.length > 0 ? { name: names[index], ...rule } : rule,
+  );
+}
+
+/** Policies of this gateway that already name an original must apply to its copies too. */
+function copyOwnPolicies(workspace: Workspace, copies: ReadonlyMap<string, readonly string[]>): void {
+  const { TricksterTrafficPolicy, TricksterCachePolicy } = workspace.cluster;
+  for (const policy of [...TricksterTrafficPolicy.values(), ...TricksterCachePolicy.values()]) {
+    const { apiVersion, kind, metadata, spec } = policy;
+    const { namespace } = metadata;
+    const targetRefs = nonEmpty(
+      (spec.targetRefs ?? []).flatMap((ref) =>
+        (copies.get(`${ref.kind} ${namespace}/${ref.name}`) ?? []).map((name) => ({ ...ref, name })),
+      ),
+    );
+    if (!targetRefs) continue;
+    const name = workspace.freeName(kind, namespace, copyName(policy));
+    workspace.add({
+      apiVersion,
+      kind,
+      metadata: { name, namespace },
+      spec: { ...spec, targetRefs, targetSelectors: undefined },
+    });
+  }
+}

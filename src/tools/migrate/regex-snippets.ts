@@ -1,0 +1,96 @@
+/** The Gateway API has no rewrites or redirects by regular expression, so they become nginx directives. */
+
+import type { SpecReader } from './spec-reader.js';
+
+export interface Substitution {
+  readonly pattern: string;
+  readonly replacement: string;
+  /** RE2 refers to a group as `\1`, and Go as `$1` or `${1}`. */
+  readonly syntax: 're2' | 'go';
+}
+
+const REFERENCES = { re2: /\\([1-9])/, go: /\$(?:\{([1-9])\}|([1-9])(?!\w))/ } as const;
+const MAX_GROUP = 9;
+const UNSUPPORTED =
+  'is converted only if the pattern starts with ^, and the replacement has only text and numbered groups';
+
+export function rewritePath(reader: SpecReader, substitution: Substitution): void {
+  const { snippets } = reader.conversion;
+  const parts = toNginx(substitution);
+  if (!parts || !/^[/$][^?]*$/.test(parts.replacement)) {
+    reader.reject('', UNSUPPORTED);
+    return;
+  }
+  snippets.push(`rewrite ${quote(parts.pattern)} ${quote(parts.replacement)} break;`);
+  reader.differs('', 'becomes an nginx rewrite, which matches the decoded path and forwards %2F as /');
+}
+
+/** Redirects unless the URL stays the same. */
+export function redirectUrl(reader: SpecReader, substitution: Substitution, status: number): void {
+  const parts = toNginx(substitution);
+  if (!parts) {
+    reader.reject('', UNSUPPORTED);
+    return;
+  }
+  reader.conversion.snippets.push(
+    'set $old_url "$scheme://$http_host$request_uri";',
+    'set $new_url $old_url;',
+    `if ($old_url ~ ${quote(parts.pattern)}) { set $new_url ${quote(parts.replacement)}; }`,
+    `if ($new_url != $old_url) { return ${String(status)} $new_url; }`,
+  );
+}
+
+export function isPathRewrite(directive: string): boolean {
+  return directive.startsWith('rewrite ');
+}
+
+export function escapeRegex(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+}
+
+/**
+ * Envoy and Traefik replace every match and keep the text around it, whereas nginx replaces the whole subject. An
+ * anchored pattern has one match, so a further group for the rest makes them agree.
+ */
+function toNginx({ pattern, replacement, syntax }: Substitution): Omit<Substitution, 'syntax'> | undefined {
+  const structure = structureOf(pattern);
+  const groups = structure.match(/\((?!\?)|\(\?P?</g)?.length ?? 0;
+  if (!/^(?:\(\?i\))?\^/.test(structure) || hasTopLevelAlternatives(structure) || groups >= MAX_GROUP)
+    return undefined;
+  const reference = new RegExp(REFERENCES[syntax], 'g');
+  const numbers = [...replacement.matchAll(reference)].map(([, first, second]) => Number(first ?? second));
+  if (/[$\\\s"']/.test(replacement.replace(reference, '')) || numbers.some((number) => number > groups))
+    return undefined;
+  const converted = replacement.replace(reference, (match) => `$${match.replace(/\D/g, '')}`);
+  return structure.endsWith('$')
+    ? { pattern, replacement: converted }
+    : { pattern: `${pattern}(.*)$`, replacement: `${converted}$${String(groups + 1)}` };
+}
+
+/** Replaces each escape and each character class with `_`, so that the remaining parentheses and bars are operators. */
+function structureOf(pattern: string): string {
+  const plain = pattern.replace(/\\./g, '_').replace(/\[:\^?[a-z]{1,8}:\]/g, '_');
+  let structure = '';
+  for (let index = 0; index < plain.length; index++) {
+    const character = plain.charAt(index);
+    // The first member of a class may be a closing bracket.
+    const end = character === '[' ? plain.indexOf(']', index + (plain[index + 1] === '^' ? 3 : 2)) : -1;
+    structure += end < 0 ? character : '_';
+    index = Math.max(index, end);
+  }
+  return structure;
+}
+
+function hasTopLevelAlternatives(structure: string): boolean {
+  let depth = 0;
+  for (const character of structure) {
+    if (character === '(') depth++;
+    else if (character === ')') depth--;
+    else if (character === '|' && depth === 0) return true;
+  }
+  return false;
+}
+
+function quote(text: string): string {
+  return `"${text.replace(/[\\"]/g, '\\$&')}"`;
+}

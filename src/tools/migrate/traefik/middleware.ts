@@ -1,0 +1,302 @@
+/** Converts the Traefik Middleware that a rule names in an ExtensionRef filter. An unknown kind of Middleware closes the rule. */
+
+import { groupOfVersion } from '../../../control-plane/apis/foreign-policy.js';
+import { printDuration } from '../../../control-plane/ingress/annotations/nginx/print-duration.js';
+import { parseDuration } from '../../../shared/util/text/duration.js';
+import { type Conversion, type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
+import { escapeRegex, isPathRewrite, redirectUrl, rewritePath } from '../regex-snippets.js';
+import { headerFilter, onlyPrefix, type RuleContext } from '../rule-filters.js';
+import { SpecReader } from '../spec-reader.js';
+import { convertHeaders } from './headers.js';
+
+type Converter = (reader: SpecReader, rule: RuleContext) => void;
+
+const MAX_CHAIN_DEPTH = 8;
+const MAX_CHAINED = 64;
+const HTTP_PORT = 80;
+const SECOND_MS = 1000;
+const SERVICE_HOST = /^([a-z0-9-]+)\.([a-z0-9-]+)(\.svc(?:\.cluster\.local)?\.?)?$/;
+
+const ACCESS_CONTROLS: Readonly<Record<string, Converter>> = {
+  ipAllowList: convertAllowList,
+  ipWhiteList: convertAllowList,
+  basicAuth: convertBasicAuth,
+  forwardAuth: convertForwardAuth,
+  rateLimit: convertRateLimit,
+  inFlightReq: convertInFlight,
+};
+
+const OTHERS: Readonly<Record<string, Converter>> = {
+  headers: convertHeaders,
+  redirectScheme: convertRedirectScheme,
+  redirectRegex: convertRedirectRegex,
+  stripPrefix: convertStripPrefix,
+  addPrefix: convertAddPrefix,
+  replacePath: convertReplacePath,
+  replacePathRegex: (reader) => {
+    rewritePath(reader, { ...substitutionOf(reader), syntax: 'go' });
+  },
+  buffering: convertBuffering,
+  compress: convertCompress,
+  retry: convertRetry,
+};
+
+/** `depth` and `seen` bound the Middlewares that chains lead to. */
+export function convertMiddleware(spec: SpecReader, rule: RuleContext, depth = 0, seen = { count: 0 }): void {
+  spec.drop('circuitBreaker', 'contentType', 'errors', 'tap');
+  for (const [key, convert] of Object.entries({ ...ACCESS_CONTROLS, ...OTHERS })) {
+    const reader = spec.child(key);
+    if (!reader) continue;
+    if (key === 'forwardAuth' && changesRequest(spec.conversion, rule))
+      reader.differs(
+        '',
+        'sees the request as the client sent it, without the changes of earlier Middlewares',
+      );
+    convert(reader, rule);
+  }
+  convertChain(spec, rule, depth, seen);
+}
+
+function convertChain(spec: SpecReader, rule: RuleContext, depth: number, seen: { count: number }): void {
+  for (const link of spec.section('chain').children('middlewares')) {
+    const { source, conversion } = spec;
+    const [namespace = source.metadata.namespace, name = ''] = [link.text('namespace'), link.text('name')];
+    const next = conversion.workspace.find(groupOfVersion(source.apiVersion), 'Middleware', namespace, name);
+    if (!next) link.reject('', `names Middleware ${namespace}/${name}, which is not in the input`);
+    else if (depth >= MAX_CHAIN_DEPTH || ++seen.count > MAX_CHAINED)
+      link.reject(
+        '',
+        `is in a cycle, or exceeds ${String(MAX_CHAIN_DEPTH)} levels or ${String(MAX_CHAINED)} Middlewares`,
+      );
+    else
+      SpecReader.read(next, conversion, (chained) => {
+        convertMiddleware(chained, rule, depth + 1, seen);
+      });
+  }
+}
+
+function changesRequest({ filters, snippets }: Conversion, { rewrite }: RuleContext): boolean {
+  return (
+    snippets.some(isPathRewrite) ||
+    rewrite.path !== undefined ||
+    filters.some((one) => 'requestHeaderModifier' in one)
+  );
+}
+
+/** Without a strategy, Traefik reads the address of the connection, whatever proxies it trusts. */
+function readsForwardedFor(strategy: SpecReader | undefined, rule: RuleContext): boolean {
+  if (!strategy) return false;
+  strategy.drop('ipv6Subnet');
+  const [hops = 0, proxies] = [strategy.number('depth'), strategy.texts('excludedIPs')];
+  if (hops <= 0 && proxies.length === 0) return false;
+  const problem = rule.detectionProblem({ hops, proxies });
+  if (problem === undefined)
+    strategy.differs('', "uses the peer's address if X-Forwarded-For has too few addresses");
+  else strategy.reject('', `needs the client IP: ${problem}`);
+  return true;
+}
+
+function convertAllowList(list: SpecReader, rule: RuleContext): void {
+  const source = readsForwardedFor(list.child('ipStrategy'), rule) ? 'client_ip' : 'peer';
+  const allow = nonEmpty(list.texts('sourceRange').map((network) => network.trim()));
+  list.addPolicy({ ipACL: { allow, default: 'deny', source, status: list.number('rejectStatusCode') } });
+}
+
+function convertBasicAuth(auth: SpecReader): void {
+  const basic = {
+    usersFrom: { name: auth.localName('Secret', auth.text('secret')) },
+    realm: auth.text('realm') ?? 'traefik',
+    userHeader: auth.text('headerField'),
+    forwardCredentials: !auth.flag('removeHeader'),
+  };
+  auth.addPolicy({ authentication: { basic } });
+}
+
+function convertForwardAuth(auth: SpecReader): void {
+  auth.skip('maxResponseBodySize', 'maxBodySize', 'preserveLocationHeader', 'trustForwardHeader');
+  const signIn = auth.text('authSigninURL');
+  if (signIn !== undefined) auth.differs('authSigninURL', 'gets the original URL as the parameter rd');
+  auth.skip('addAuthCookiesToResponse');
+  auth.differs('', 'passes all cookies that the service sets to the client');
+  const url = URL.parse(auth.text('address') ?? '');
+  const service = {
+    ...(url && destinationOf(auth, url)),
+    insecureSkipVerify: auth.section('tls').flag('insecureSkipVerify') || undefined,
+    requestHeaders: nonEmpty(auth.texts('authRequestHeaders')),
+    responseHeaders: nonEmpty(auth.texts('authResponseHeaders')),
+    userHeader: auth.text('headerField'),
+    signIn: signIn === undefined ? undefined : { url: signIn },
+  };
+  auth.addPolicy({ authentication: { service } });
+}
+
+/** Traefik calls any Service without a ReferenceGrant, so one is added. */
+function destinationOf(auth: SpecReader, { hostname, protocol, port, pathname, search, href }: URL): Fields {
+  const { workspace, target } = auth.conversion;
+  const { Namespace, Service } = workspace.cluster;
+  const [, name = '', namespace = '', suffix] = SERVICE_HOST.exec(hostname) ?? [];
+  if (!/[.:]/.test(hostname))
+    auth.reject('address', "has a name in Traefik's namespace: write it as NAME.NAMESPACE.svc");
+  if (suffix === undefined && !Namespace.has(namespace) && !Service.has(`${namespace}/${name}`))
+    return { url: href };
+  const from = { group: POLICY_GROUP, kind: 'TricksterTrafficPolicy', namespace: target.namespace };
+  workspace.grant(auth.source, from, namespace, name);
+  if (protocol !== 'http:') return { url: href };
+  return {
+    backendRef: { name, namespace, port: port === '' ? HTTP_PORT : Number(port) },
+    path: pathname + search,
+  };
+}
+
+function keyOf(limit: SpecReader, rule: RuleContext, otherwise: string): string {
+  const criterion = limit.child('sourceCriterion');
+  const [header, strategy] = [criterion?.text('requestHeaderName'), criterion?.child('ipStrategy')];
+  const isByHost = criterion?.flag('requestHost') ?? false;
+  readsForwardedFor(strategy?.restricts(false), rule);
+  if (header !== undefined) return `header:${header}`;
+  return isByHost ? 'host' : strategy ? 'client_ip' : otherwise;
+}
+
+/** A token bucket allows `burst` requests at once. The window that allows as many has the same average rate. */
+function convertRateLimit(limit: SpecReader, rule: RuleContext): void {
+  const [average = 0, burst = 1, period = '1s'] = [
+    limit.number('average'),
+    limit.number('burst'),
+    limit.scalar('period'),
+  ];
+  const keys = [keyOf(limit, rule, 'client_ip')];
+  limit.drop('redis');
+  const periodMs = /^\d+$/.test(period) ? Number(period) * SECOND_MS : parseDuration(period);
+  if (periodMs === undefined) limit.reject('period', 'must be a duration');
+  if (periodMs === undefined || average <= 0) return;
+  const intervalMs = (periodMs > 0 ? periodMs : SECOND_MS) / average;
+  const requests = Math.max(burst, Math.ceil(SECOND_MS / intervalMs));
+  const window = printDuration(Math.max(SECOND_MS, Math.round(requests * intervalMs)));
+  limit.differs(
+    '',
+    `is a token bucket, and becomes ${String(requests)} requests in a sliding window of ${window}`,
+  );
+  limit.addPolicy({ rateLimits: [{ keys, limit: requests, window }] });
+}
+
+function convertInFlight(limit: SpecReader, rule: RuleContext): void {
+  limit.addPolicy({
+    rateLimits: [{ keys: [keyOf(limit, rule, 'host')], connections: limit.number('amount') }],
+  });
+}
+
+/** Traefik sends 301 or 302 for GET, and these statuses for other methods. */
+function redirectStatus(redirect: SpecReader): number {
+  const [status, former] = redirect.flag('permanent') ? [308, 301] : [307, 302];
+  redirect.differs('', `responds to GET with ${String(status)} instead of ${String(former)}`);
+  return status;
+}
+
+/** A RequestRedirect filter would also redirect the requests that already have the scheme. */
+function convertRedirectScheme(redirect: SpecReader): void {
+  const [scheme = '', port = ''] = [redirect.text('scheme'), redirect.scalar('port')];
+  if (!/^https?$/.test(scheme) || !/^\d{0,5}$/.test(port)) {
+    redirect.reject('', 'must have the scheme http or https, and a numeric port');
+    return;
+  }
+  const suffix = ['', scheme === 'https' ? '443' : '80'].includes(port) ? '' : `:${port}`;
+  redirect.conversion.snippets.push(
+    `if ($scheme != ${scheme}) { return ${String(redirectStatus(redirect))} ${scheme}://$host${suffix}$request_uri; }`,
+  );
+}
+
+function substitutionOf(reader: SpecReader): { readonly pattern: string; readonly replacement: string } {
+  return { pattern: reader.text('regex') ?? '', replacement: reader.text('replacement') ?? '' };
+}
+
+function convertRedirectRegex(redirect: SpecReader): void {
+  redirectUrl(redirect, { ...substitutionOf(redirect), syntax: 'go' }, redirectStatus(redirect));
+}
+
+/** What the path starts with after the rewrites so far, if the rule replaces only its prefix. */
+function currentPrefix(rule: RuleContext): string | undefined {
+  const { path } = rule.rewrite;
+  if (!path) return onlyPrefix(rule);
+  const replacement = path['replacePrefixMatch'];
+  return typeof replacement === 'string' ? replacement.replace(/\/$/, '') : undefined;
+}
+
+function replacePrefix(rule: RuleContext, prefix: string): void {
+  rule.rewrite.path = { type: 'ReplacePrefixMatch', replacePrefixMatch: prefix === '' ? '/' : prefix };
+}
+
+function convertStripPrefix(strip: SpecReader, rule: RuleContext): void {
+  strip.skip('forceSlash');
+  const prefixes = strip.texts('prefixes').map((prefix) => prefix.trim());
+  const current = currentPrefix(rule);
+  // The first prefix that any path of the rule can have must be one that all of them have.
+  const first = prefixes.find(
+    (one) => `${current ?? ''}/`.startsWith(one) || one.startsWith(`${current ?? ''}/`),
+  );
+  const bare = first?.replace(/\/$/, '') ?? '';
+  if (first !== undefined && current !== undefined && `${current}/`.startsWith(`${bare}/`)) {
+    replacePrefix(rule, current.slice(bare.length));
+    strip.addFilter(headerFilter('request', [['X-Forwarded-Prefix', first]]));
+  } else if (prefixes.length > 0) {
+    const pattern = `^(?:${prefixes.map(escapeRegex).join('|')})/?(.*)$`;
+    rewritePath(strip, { pattern, replacement: '/$1', syntax: 'go' });
+    strip.differs('', 'sends no X-Forwarded-Prefix');
+  }
+}
+
+function convertAddPrefix(add: SpecReader, rule: RuleContext): void {
+  const prefix = add.text('prefix') ?? '';
+  const current = currentPrefix(rule);
+  if (current === undefined)
+    rewritePath(add, { pattern: '^(.*)$', replacement: `${prefix}\${1}`, syntax: 'go' });
+  else replacePrefix(rule, current === '' ? `${prefix}/` : prefix + current);
+}
+
+function convertReplacePath(replace: SpecReader, rule: RuleContext): void {
+  rule.rewrite.path = { type: 'ReplaceFullPath', replaceFullPath: replace.text('path') };
+  replace.differs('', 'sends no X-Replaced-Path');
+}
+
+function convertBuffering(buffering: SpecReader): void {
+  buffering.skip(
+    'memRequestBodyBytes',
+    'memResponseBodyBytes',
+    'disableRequestBuffer',
+    'disableResponseBuffer',
+  );
+  buffering.drop('maxResponseBodyBytes', 'retryExpression');
+  buffering.differs('', 'streams bodies instead of buffering them');
+  const bytes = buffering.number('maxRequestBodyBytes') ?? 0;
+  if (bytes > 0) buffering.addPolicy({ requestBody: { maxSize: String(bytes) } });
+}
+
+function convertCompress(compress: SpecReader): void {
+  const contentTypes = nonEmpty(compress.restricts(false).texts('includedContentTypes'));
+  if (!contentTypes) compress.differs('', 'compresses only HTML, JavaScript, CSS, JSON, XML and SVG');
+  compress.addPolicy({
+    compression: {
+      codings: nonEmpty(compress.texts('encodings')) ?? ['gzip', 'br', 'zstd'],
+      contentTypes,
+      minSize: String(compress.number('minResponseBodyBytes') ?? 1024),
+    },
+  });
+}
+
+/** Traefik counts the first attempt too. */
+function convertRetry(retry: SpecReader): void {
+  const statuses = retry
+    .restricts(false)
+    .texts('status')
+    .flatMap((range) => {
+      const [start = 0, end = start] = range.split('-').map(Number);
+      return Array.from({ length: 200 }, (_, index) => 400 + index).filter(
+        (code) => code >= start && code <= end,
+      );
+    });
+  const settings = {
+    attempts: Math.max(0, (retry.number('attempts') ?? 1) - 1),
+    statuses: nonEmpty(statuses),
+    methods: retry.flag('retryNonIdempotentMethod') ? 'all' : undefined,
+  };
+  retry.addPolicy({ backends: { retry: settings } });
+}
