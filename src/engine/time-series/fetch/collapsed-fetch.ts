@@ -8,7 +8,7 @@ import {
 } from '../../cache/flights/flight-table.js';
 import { cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { FetchDelays } from './fetch-delays.js';
+import { type FetchDelays, MAX_BACKOFF_MS } from './fetch-delays.js';
 
 export interface FetchServices {
   /** The table in which workers agree on which of them fetches. */
@@ -68,7 +68,10 @@ export class CollapsedFetch<T> {
     const { sharedTable, now } = this.#services;
     const { fetchKey, fromWorker, toWorkers } = this.#job;
     const startMs = now();
-    const key = cacheKeyOf(`${String(this.#fetches++)}:${fetchKey}`);
+    // Later fetches are numbered by the clock, so a worker that joins late does not wait for each one that has hung.
+    const round = this.#fetches < 2 ? this.#fetches : 2 + Math.floor(startMs / MAX_BACKOFF_MS);
+    const key = cacheKeyOf(`${String(round)}:${fetchKey}`);
+    this.#fetches++;
     this.#lastStartMs = startMs;
     this.#running++;
     const claim = isAlone

@@ -8,7 +8,7 @@ const DEFAULT_DELAY_MS = 2_000;
 const MIN_DELAY_MS = 1_000;
 const MAX_DELAY_MS = 30_000;
 /** Further delays grow up to this, so that a query recovers soon after a backend that has hung. */
-const MAX_BACKOFF_MS = 5_000;
+export const MAX_BACKOFF_MS = 5_000;
 /** A fetch is late after this many times its usual duration. Each further fetch waits this many times as long. */
 const FACTOR = 3;
 /** Most fetches of a query are short extensions, so a long one is remembered for a while. */

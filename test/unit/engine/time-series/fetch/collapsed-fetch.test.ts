@@ -132,6 +132,18 @@ describe('CollapsedFetch', () => {
     expect(bench.outcomes).to.deep.equal(['ok']);
   });
 
+  it('recovers within 7 s in a worker that joins after the clients of another worker have left', () => {
+    const client = { closed: false };
+    bench.begin().follow(client as Exchange, () => undefined);
+    advance(28_000);
+    client.closed = true;
+    const before = bench.requests.length;
+    bench.follow(bench.begin());
+    advance(7_000);
+    bench.requests[before]?.respond('ok');
+    expect(bench.outcomes).to.deep.equal(['ok']);
+  });
+
   it('does not take one fetch that has hung for the usual duration', () => {
     for (const [index, durationMs] of [100, 60_000].entries()) {
       bench.begin();
