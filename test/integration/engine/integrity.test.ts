@@ -21,7 +21,7 @@ const ROUNDS = [
 const REQUIRED = [
   ...['h1', 'h1-tls', 'h1.0', 'h2', 'h2-tls'].map((name) => `client ${name}`),
   ...['h1', 'h1-tls', 'h2', 'h2-tls', 'fastcgi'].map((name) => `backend ${name}`),
-  ...['auth', 'mirror', 'repeated', 'compressed', 'hit', 'relay', 'upgrade'],
+  ...['auth', 'mirror', 'repeated', 'compressed', 'hit', 'series', 'relay', 'upgrade'],
 ];
 
 describe('the integrity of messages under random traffic', function () {

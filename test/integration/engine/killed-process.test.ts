@@ -60,6 +60,15 @@ class Clients {
     return status;
   }
 
+  /** Resolves once a body that only the disk can hold is a hit. */
+  async untilStoring(port: number): Promise<void> {
+    await until(async () => {
+      const path = `/large-probe${Date.now()}`;
+      await this.send(port, path);
+      return (await this.send(port, path)).includes('; hit');
+    });
+  }
+
   /** The process is killed amid requests, after `finish`. */
   async runUntilKilled(child: ChildProcess, finish?: (port: number) => Promise<void>): Promise<void> {
     const [line] = (await once(createInterface({ input: child.stdout! }), 'line')) as [string];
@@ -73,8 +82,11 @@ class Clients {
         await this.send(port, path).catch(() => child.killed || this.failures.push(path));
       }
     };
-    const clients = Array.from({ length: CLIENTS }, run);
+    const clients: Promise<void>[] = [];
     try {
+      // On a busy machine, workers start to serve before the tier has opened.
+      await this.untilStoring(port);
+      clients.push(...Array.from({ length: CLIENTS }, run));
       await Promise.race(clients);
       await finish?.(port);
     } finally {
@@ -171,14 +183,7 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     const command = [...mounted, process.execPath, ...argumentsOf(CACHING_PROCESS), diskAt(path)];
     const child = spawn('unshare', command, { stdio: ['ignore', 'pipe', 'inherit'] });
     const clients = new Clients();
-    await clients.runUntilKilled(child, async (port) => {
-      let round = 0;
-      await until(async () => {
-        const large = `/large-late${round++}`;
-        await clients.send(port, large);
-        return (await clients.send(port, large)).includes('; hit');
-      });
-    });
+    await clients.runUntilKilled(child, (port) => clients.untilStoring(port));
     expect([clients.wrong, clients.failures]).to.deep.equal([[], []]);
   });
 });

@@ -7,6 +7,7 @@ import * as net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as tls from 'node:tls';
 
+import { modelPrometheus } from '../engine/model-prometheus.js';
 import { ByteReader, HTTP2_LIMITS, http2Body } from './clients.js';
 import { acceptFastCgi } from './fastcgi-backend.js';
 import { type BackendName, isCached } from './plan.js';
@@ -14,7 +15,7 @@ import { playRelay } from './relays.js';
 import { abortOffset, chunksOf, type Headers, ignore, Receipt, receive, send, write } from './transfer.js';
 import type { RelayTrial, Role, Trial } from './trial.js';
 
-export type ServiceName = BackendName | 'mirror-h1' | 'mirror-h2' | 'auth' | 'tcp' | 'tls';
+export type ServiceName = BackendName | 'mirror-h1' | 'mirror-h2' | 'auth' | 'prometheus' | 'tcp' | 'tls';
 
 /** A request and the means to respond to it, in any protocol. */
 export interface BackendCall {
@@ -61,6 +62,10 @@ export class Backends {
       'mirror-h1': this.#http1('mirror'),
       'mirror-h2': this.#http2('mirror', http2.createServer(HTTP2_LIMITS)),
       auth: this.#http1('auth'),
+      prometheus: http.createServer(
+        { maxHeaderSize: 256 * 1024, keepAliveTimeout: 0 },
+        modelPrometheus().listener,
+      ),
       tcp: net.createServer({ allowHalfOpen: true }, relay),
       tls: tls.createServer({ ...identity, allowHalfOpen: true }, relay),
     };

@@ -25,9 +25,12 @@ export const ROUTES = [
   'cache-compress',
   'cache-sub',
   'disk-rate',
+  'redis',
+  'redis-compress',
   'auth-mirror-retry',
 ] as const;
-export type RouteName = (typeof ROUTES)[number];
+/** `series` leads to a model of Prometheus, through the time series cache. */
+export type RouteName = (typeof ROUTES)[number] | 'series';
 
 export type Pause = 'never' | 'first' | 'halfway' | 'last' | 'often' | 'long';
 
@@ -79,6 +82,8 @@ export interface Plan {
   readonly hasEarlyHints: boolean;
   readonly coding: 'gzip' | 'br' | 'zstd' | undefined;
   readonly range: readonly [first: number, last: number] | undefined;
+  /** The steps of a range query. */
+  readonly steps?: readonly [first: number, last: number];
 }
 
 export type RelayKind = 'tcp' | 'passthrough' | 'terminate' | 'upgrade' | 'upgrade-tls' | 'upgrade-h2';
@@ -93,10 +98,10 @@ export interface RelayPlan {
 }
 
 export type Scenario =
-  | { readonly type: 'single' | 'pipeline' | 'cache'; readonly plans: readonly Plan[] }
+  | { readonly type: 'single' | 'pipeline' | 'cache' | 'series'; readonly plans: readonly Plan[] }
   | { readonly type: 'relay'; readonly plan: RelayPlan };
 
-export const isCached = (route: RouteName): boolean => /cache|disk/.test(route);
+export const isCached = (route: RouteName): boolean => /cache|disk|redis|series/.test(route);
 export const isHttp2 = (peer: BackendName | ClientName): boolean => peer.startsWith('h2');
 
 /** The sizes of batches, frames, windows, read buffers, scratch buffers and cached objects. */
@@ -131,8 +136,10 @@ export class Planner {
     if (roll < 8) return { type: 'relay', plan: this.#congestedUpgrade() };
     if (roll < 18) return { type: 'relay', plan: this.#relay() };
     if (roll < 27) return this.#pipeline();
-    if (roll < 43) return this.#cache();
-    return { type: 'single', plans: [this.#plan(roll < 62 ? this.#rareCombination() : {})] };
+    if (roll < 40) return this.#cache();
+    if (roll < 43) return this.#cache(this.#largeDownload());
+    if (roll < 46) return this.#series();
+    return { type: 'single', plans: [this.#plan(roll < 65 ? this.#rareCombination() : {})] };
   }
 
   #of<T>(values: readonly T[]): T {
@@ -250,7 +257,7 @@ export class Planner {
   }
 
   /** Several clients request one object. The last one starts when the others have finished. */
-  #cache(): Scenario {
+  #cache(fixed: Partial<Plan> = {}): Scenario {
     const dice = this.#dice;
     const first = this.#plan({
       route: this.#of(ROUTES.filter(isCached)),
@@ -264,6 +271,7 @@ export class Planner {
         refusal: 'stream',
         ending: 'client-aborts-waiting',
       }),
+      ...fixed,
     });
     const { object, route, backend, download } = first;
     const others = Array.from({ length: 2 + dice.roll(2) }, () => {
@@ -280,6 +288,33 @@ export class Planner {
       });
     });
     return { type: 'cache', plans: [first, ...others] };
+  }
+
+  /** The body is written straight to a file, and slowly enough for the other clients to read along. */
+  #largeDownload(): Partial<Plan> {
+    const dice = this.#dice;
+    const size = MIB + 1 + dice.roll(4 * MIB);
+    const senderPause = dice.pick('halfway', 'last', 'often');
+    return { route: 'disk', download: this.#transfer({ size, senderPause, trailerBytes: 0 }) };
+  }
+
+  /** Overlapping windows of one query. The last one starts when the others have finished. */
+  #series(): Scenario {
+    const dice = this.#dice;
+    const object = `s${this.#seed}n${this.#count}`;
+    const plans = Array.from({ length: 4 }, () => {
+      const first = dice.roll(600);
+      return this.#plan({
+        object,
+        route: 'series',
+        backend: 'h1',
+        method: 'GET',
+        download: this.#transfer({ size: 1000, headerBytes: 0, trailerBytes: 0 }),
+        ending: dice.chance(15) ? 'client-aborts-download' : 'normal',
+        steps: [first, first + dice.roll(1500)],
+      });
+    });
+    return { type: 'series', plans };
   }
 
   /** One side has finished and does not read yet. The other finishes about when small socket buffers are full. */

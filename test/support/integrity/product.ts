@@ -22,6 +22,8 @@ export interface ProductOptions {
   readonly transport: string;
   readonly checksOwnership: boolean;
   readonly services: ReadonlyMap<ServiceName, number>;
+  /** Without Redis, its routes use the memory cache. */
+  readonly redisPort: number | undefined;
   readonly identity: { readonly cert: string; readonly key: string; readonly ca: string };
 }
 
@@ -94,17 +96,30 @@ export class Product {
     return this.#process.exitCode === null && this.#process.signalCode === null;
   }
 
-  /** The caches are small, so that objects are evicted, read from disk and stored in slices. */
+  /** The caches are small, so that objects are evicted, read from disk or Redis, and stored in slices. */
   #configuration(): object {
     const sizes = { memory: { max_size_bytes: 12 * MIB }, max_object_size_bytes: 2 * MIB };
-    const filesystem = { cache_path: this.#directory.at('cache'), max_size_bytes: 32 * MIB };
+    const filesystem = {
+      cache_path: this.#directory.at('cache'),
+      max_size_bytes: 32 * MIB,
+      read_timeout: '20s',
+    };
+    const { redisPort } = this.#options;
+    const redis = redisPort !== undefined && {
+      provider: 'redis',
+      redis: { endpoint: `127.0.0.1:${redisPort}`, read_timeout: '20s' },
+    };
     return {
       kubernetes: { defaults: { addressing: 'pool' } },
       mgmt: { listen_address: '127.0.0.1', listen_port: this.ports.mgmt },
       metrics: { listen_address: '127.0.0.1', listen_port: 0 },
       logging: { log_level: 'warn' },
       engine: { workers: 2, transport: this.#options.transport },
-      caches: { default: sizes, disk: { ...sizes, provider: 'filesystem', filesystem } },
+      caches: {
+        default: sizes,
+        disk: { memory: { max_size_bytes: MIB }, provider: 'filesystem', filesystem },
+        redis: { memory: { max_size_bytes: MIB / 2 }, max_object_size_bytes: MIB / 4, ...redis },
+      },
     };
   }
 
@@ -113,6 +128,7 @@ export class Product {
       ...gatewayObjects(this.ports, this.#options.identity),
       ...serviceObjects(this.#options.services),
       ...ROUTES.flatMap((route) => [httpRoute(route, this.#revision), ...policies(route)]),
+      ...seriesObjects(),
     ]
       .map((one) => JSON.stringify(one))
       .join('\n---\n');
@@ -205,6 +221,19 @@ function httpRoute(route: RouteName, revision: number): object {
   });
 }
 
+function seriesObjects(): readonly object[] {
+  const rules = [{ matches: [{ path: { value: '/series' } }], backendRefs: [service('prometheus')] }];
+  const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'series' }];
+  return [
+    object(GATEWAY_API, 'HTTPRoute', 'series', {
+      spec: { parentRefs: ['http', 'https'].map(listener), rules },
+    }),
+    object(OWN_API, 'TricksterCachePolicy', 'series', {
+      spec: { targetRefs, handler: 'proxycache', provider: 'prometheus', cacheName: 'redis' },
+    }),
+  ];
+}
+
 function policies(route: RouteName): readonly object[] {
   const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: route }];
   const locationSnippet = `sub_filter '${SEARCH_TEXT}' '${REPLACEMENT}'; sub_filter_once off;`;
@@ -215,7 +244,8 @@ function policies(route: RouteName): readonly object[] {
     ...(route.includes('rate') && { responseRate: { maxPerSecond: '512Ki', after: '4Ki' } }),
     ...(route.includes('sub') && { nginx: { locationSnippet } }),
   };
-  const cache = route.includes('disk') ? { cacheName: 'disk' } : { collapse: { mode: 'progressive' } };
+  const [cacheName] = /disk|redis/.exec(route) ?? [];
+  const cache = cacheName === undefined ? { collapse: { mode: 'progressive' } } : { cacheName };
   return [
     ...(Object.keys(traffic).length > 0
       ? [object(OWN_API, 'TricksterTrafficPolicy', route, { spec: { targetRefs, ...traffic } })]

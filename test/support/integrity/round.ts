@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { TestAuthority } from '../certificates.js';
+import { HAS_REDIS, RedisServer } from '../redis-server.js';
 import { Backends } from './backends.js';
 import { Clients, HOSTNAME } from './clients.js';
 import { Planner, type Scenario } from './plan.js';
@@ -13,6 +14,8 @@ const CONCURRENCY = 32;
 const SCENARIOS_PER_RELOAD = 60;
 /** A scenario hangs if none of its receivers gets a byte for this long. It is below the gateway's own timeouts. */
 const HANG_SECONDS = 30;
+/** The objects of this many scenarios are requested again at the end, when most of them have left memory. */
+const REVISITS = 64;
 /** A round stops early once it has found this many faults. */
 const MAX_FAULTS = 20;
 
@@ -36,12 +39,19 @@ export async function runRound({ seed, scenarios, ...options }: RoundOptions): P
   const { certificate: cert, privateKey: key } = authority.server([HOSTNAME]);
   const backends = new Backends();
   await backends.start({ cert, key });
+  const redis = HAS_REDIS ? await RedisServer.start() : undefined;
   try {
     const identity = { cert, key, ca: authority.certificate };
-    const product = await Product.start({ ...options, services: backends.ports, identity });
+    const product = await Product.start({
+      ...options,
+      services: backends.ports,
+      identity,
+      redisPort: redis?.port,
+    });
     return await new Round(product, backends).run(new Planner(seed), scenarios);
   } finally {
     backends.close();
+    await redis?.stop();
   }
 }
 
@@ -51,6 +61,7 @@ class Round {
   readonly #clients: Clients;
   readonly #faults: string[] = [];
   readonly #covered = new Set<string>();
+  readonly #shared: (readonly Trial[])[] = [];
 
   constructor(product: Product, backends: Backends) {
     this.#product = product;
@@ -68,6 +79,7 @@ class Round {
     };
     try {
       await Promise.all(Array.from({ length: CONCURRENCY }, work));
+      await Promise.all(this.#shared.map((trials) => this.#revisit(trials)));
       const faults = [...this.#product.faults, ...this.#backends.faults].slice(0, MAX_FAULTS);
       return { faults: [...faults, ...this.#faults], covered: this.#covered };
     } finally {
@@ -88,14 +100,23 @@ class Round {
     const { type, plans } = scenario;
     const trials = plans.map((plan) => new Trial(plan, type === 'cache' ? plans[0] : plan));
     for (const trial of trials) known.set(trial.plan.id, trial);
-    await this.#judge(trials, type === 'cache' ? this.#shareObject(trials) : this.#clients.run(trials));
+    const isShared = type === 'cache' || type === 'series';
+    await this.#judge(trials, isShared ? this.#shareObject(trials) : this.#clients.run(trials));
     for (const { id } of plans) known.delete(id);
+    if (isShared && this.#shared.push(trials) > REVISITS) this.#shared.shift();
+  }
+
+  async #revisit(trials: readonly Trial[]): Promise<void> {
+    const { plan, served } = trials.at(-1)!;
+    const again = [new Trial(plan, served)];
+    this.#backends.trials.set(plan.object, trials[0]!);
+    await this.#judge(again, this.#clients.run(again));
   }
 
   async #shareObject(trials: readonly Trial[]): Promise<void> {
     const first = trials[0]!;
     const filling = this.#clients.run([first]);
-    await Promise.race([filling, first.arrived.promise]);
+    if (!first.plan.steps) await Promise.race([filling, first.arrived.promise]);
     await Promise.all([filling, ...trials.slice(1, -1).map((trial) => this.#clients.run([trial]))]);
     await this.#clients.run(trials.slice(-1));
   }
@@ -139,6 +160,8 @@ function featuresOf(trial: AnyTrial): readonly string[] {
     `client ${plan.client}`,
     `backend ${plan.backend}`,
     ...arrivals.map(({ role }) => role),
+    ...(/(?<=detail=)(?:filesystem|redis)/.exec(String(response.headers['cache-status'])) ?? []),
+    ...(plan.steps ? ['series'] : []),
     ...(isRefused ? ['repeated'] : []),
     ...(response.headers['content-encoding'] ? ['compressed'] : []),
     ...(String(response.headers['cache-status']).includes('hit') ? ['hit'] : []),

@@ -1,6 +1,7 @@
 /** What the peers have seen of an exchange or a relay, and whether that is right. */
 import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from 'node:zlib';
 
+import { modelResponse } from '../engine/model-prometheus.js';
 import { isCached, isHttp2, type Plan, type RelayPlan } from './plan.js';
 import { contentOf, fieldsOf, type Headers, Receipt, REPLACEMENT, SEARCH_TEXT } from './transfer.js';
 
@@ -17,6 +18,9 @@ const DECODERS: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
   br: brotliDecompressSync,
   zstd: zstdDecompressSync,
 };
+
+/** Long ago, in seconds since 1970, so that every point may be stored. */
+const FIRST_STEP = 1_700_000_100;
 
 /** One HTTP exchange. */
 export class Trial {
@@ -36,7 +40,14 @@ export class Trial {
 
   get path(): string {
     const { route, backend, object } = this.plan;
-    return `/${route}/${backend}/${object}`;
+    const query = this.#query;
+    return query ? `/series/api/v1/query_range?${query.toString()}` : `/${route}/${backend}/${object}`;
+  }
+
+  get #query(): URLSearchParams | undefined {
+    const [start, end] = this.plan.steps?.map((step) => String(FIRST_STEP + 15 * step)) ?? [];
+    if (start === undefined || end === undefined) return undefined;
+    return new URLSearchParams({ query: this.plan.object, start, end, step: '15' });
   }
 
   get requestHeaders(): Record<string, string> {
@@ -54,10 +65,12 @@ export class Trial {
 
   get responseHeaders(): Record<string, string> {
     const { object, download } = this.served;
+    if (this.#query) return { 'content-type': 'application/json' };
     return { 'x-object': object, ...fieldsOf(`${object}.response`, download.headerBytes) };
   }
 
   get responseBody(): Buffer {
+    if (this.#query) return Buffer.from(modelResponse(this.#query, Date.now()));
     return contentOf(`${this.served.object}.download`, this.served.download.size);
   }
 
