@@ -12,17 +12,19 @@ import { Gateway } from './support/gateway.js';
 import { installDebian } from './support/packages.js';
 import type { Application, TestRun } from './support/test-run.js';
 
-/** Writes an image in skopeo's `dir` format, and returns the digest of its layer. */
-function writeImage(run: TestRun): string {
+/** Writes an image in skopeo's `dir` format, and returns the digests of its layers. */
+export function writeImage(run: TestRun, layerMebibytes: readonly number[]): readonly string[] {
   const blob = (type: string, bytes: Buffer) => {
     const digest = hash('sha256', bytes);
     run.directory.write(`image/${digest}`, bytes);
     return { mediaType: `application/vnd.oci.image.${type}`, digest: `sha256:${digest}`, size: bytes.length };
   };
-  const layer = blob('layer.v1.tar+gzip', gzipSync(randomBytes(30 * 2 ** 20), { level: 0 }));
+  const layers = layerMebibytes.map((size) =>
+    blob('layer.v1.tar+gzip', gzipSync(randomBytes(size * 2 ** 20), { level: 0 })),
+  );
   const config = blob('config.v1+json', Buffer.from('{"architecture":"amd64","os":"linux"}'));
-  run.directory.write('image/manifest.json', JSON.stringify({ schemaVersion: 2, config, layers: [layer] }));
-  return layer.digest.slice('sha256:'.length);
+  run.directory.write('image/manifest.json', JSON.stringify({ schemaVersion: 2, config, layers }));
+  return layers.map(({ digest }) => digest.slice('sha256:'.length));
 }
 
 export const containerRegistry: Application = {
@@ -39,7 +41,7 @@ export const containerRegistry: Application = {
     const skopeo = (...args: readonly string[]): Promise<string> =>
       run.exec('skopeo', ['--insecure-policy', ...args]);
     const tags = async (): Promise<string> => skopeo('list-tags', '--cert-dir', certificates, repository);
-    const layer = writeImage(run);
+    const [layer = ''] = writeImage(run, [30]);
 
     await run.check('pushes an image with a 30 MiB layer', async () => {
       await skopeo('copy', '--dest-cert-dir', certificates, 'dir:image', `${repository}:v1`);
