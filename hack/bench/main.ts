@@ -69,6 +69,7 @@ async function main(): Promise<void> {
       'openssl',
       ...(scenarios.some(({ traffic }) => traffic === 'streams') ? ['ngx_stream_module.so'] : []),
       ...(scenarios.some(({ hasHttp3 }) => hasHttp3) ? ['gtlsclient'] : []),
+      ...(scenarios.some(({ tier }) => tier === 'redis') ? ['redis-server'] : []),
       ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),
     ]),
   );

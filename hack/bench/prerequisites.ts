@@ -13,6 +13,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   varnishd: 'varnish',
   caddy: 'caddy',
   gtlsclient: 'ngtcp2-client',
+  'redis-server': 'redis-server',
   wrk: 'wrk',
   h2load: 'nghttp2-client',
   openssl: 'openssl',

@@ -37,7 +37,7 @@ export interface Scenario {
   readonly workers?: number;
   readonly hasHttp3?: boolean;
   /** The second tier of a `site` cache. */
-  readonly tier?: 'filesystem';
+  readonly tier?: 'filesystem' | 'redis';
   /** Of the certificate; `ec` unless said. */
   readonly keyType?: 'ec' | 'rsa';
   /** Where few requests fit into a second, V8 is still compiling after the usual warm-up. For all lanes. */

@@ -27,8 +27,8 @@ export interface Setup {
   readonly workers?: number;
   /** The HTTPS port also serves HTTP/3. */
   readonly hasHttp3?: boolean;
-  /** A `site` cache also has 4 GiB on disk. */
-  readonly tier?: 'filesystem' | undefined;
+  /** A `site` cache also has 4 GiB on disk. With `redis`, the product has Redis and little memory instead. */
+  readonly tier?: 'filesystem' | 'redis' | undefined;
 }
 
 export interface Contender {
@@ -44,6 +44,7 @@ export interface Contender {
   /** Port of the product's metrics. */
   readonly metrics?: number;
   readonly process: PinnedProcess;
+  readonly redis?: PinnedProcess | undefined;
   /** Makes the contender take another configuration; `revision` is a new number each time. */
   change?(revision: number): void;
   /** Serves another certificate from now on. */

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import { freePorts } from '../../../test/support/free-ports.js';
 import { ROOT } from '../paths.js';
-import { PinnedProcess, proxyCores } from '../pinned-process.js';
+import { LOAD_CORE, PinnedProcess, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
 import {
   changingRoute,
@@ -43,6 +43,7 @@ export function startBaseline(setup: Setup): Promise<Contender> {
 }
 
 async function start(name: 'trickster' | 'baseline', build: string, setup: Setup): Promise<Contender> {
+  const { redis, port: redisPort } = await startRedis(setup);
   const [http = 0, https = 0, management = 0, metrics = 0] = await freePorts(4);
   // By name, so that no fallback is measured unnoticed; another build may not know the name.
   const transport =
@@ -56,7 +57,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
       kubernetes: { defaults: classDefaults(setup) },
       // A baseline may be a release that knows only the former name of the key.
       engine: { workers: setup.workers ?? 1, [name === 'baseline' ? 'wire' : 'transport']: transport },
-      ...cacheSettings(setup),
+      ...cacheSettings(setup, redisPort),
       mgmt: { listen_port: management },
       metrics: { listen_address: '127.0.0.1', listen_port: metrics },
       logging: { log_level: 'warn' },
@@ -82,6 +83,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     https,
     metrics,
     process: child,
+    redis,
     change: (revision) => {
       write(source, 'changing.yaml', [changingRoute(revision)]);
     },
@@ -91,8 +93,20 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
   };
 }
 
-function cacheSettings({ directory, traffic, tier }: Setup): object | undefined {
+async function startRedis({
+  tier,
+}: Setup): Promise<{ readonly redis?: PinnedProcess; readonly port: number }> {
+  if (tier !== 'redis') return { port: 0 };
+  const [port = 0] = await freePorts(1);
+  const command = ['redis-server', '--bind', '127.0.0.1', '--port', String(port), '--save', ''];
+  return { redis: await PinnedProcess.start({ name: 'redis', core: LOAD_CORE, command, port }), port };
+}
+
+function cacheSettings({ directory, traffic, tier }: Setup, redisPort: number): object | undefined {
   if (!tier) return SETTINGS[traffic];
+  const redis = { endpoint: `127.0.0.1:${redisPort}` };
+  if (tier === 'redis')
+    return { caches: { default: { provider: tier, memory: { max_size_bytes: '4Mi' }, redis } } };
   const filesystem = { cache_path: path.join(directory, 'cache'), max_size_bytes: '4Gi' };
   const memory = { max_size_bytes: `${SITE_CACHE_MIB}Mi` };
   return { caches: { default: { provider: 'filesystem', memory, filesystem } } };

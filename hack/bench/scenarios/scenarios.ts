@@ -8,6 +8,7 @@ import { http2 } from './http2.js';
 import { http3 } from './http3.js';
 import { latency } from './latency.js';
 import { newConnection } from './new-connection.js';
+import { redisHits } from './redis-hits.js';
 import { relays } from './relays.js';
 import { series } from './series.js';
 import { site } from './site.js';
@@ -23,6 +24,7 @@ export const SCENARIOS: readonly Scenario[] = [
   ...cacheHits,
   ...site,
   ...tiers,
+  redisHits,
   tlsKeepAlive,
   ...tlsHandshakes,
   ...http2,

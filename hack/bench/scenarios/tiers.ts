@@ -11,7 +11,7 @@ const FILLING_CLIENTS = 8;
 const CACHES = ['trickster', 'nginx'] as const;
 
 /** Requests each path twice through every contender: to store it, and to load its description from disk. */
-function fill(count: number, prefix: string, isSecure = false): NonNullable<Scenario['prepare']> {
+export function fill(count: number, prefix: string, isSecure = false): NonNullable<Scenario['prepare']> {
   return async (contenders) => {
     for (const { http, https } of contenders.values()) {
       const origin = isSecure ? `https://127.0.0.1:${https}` : `http://127.0.0.1:${http}`;
@@ -30,7 +30,11 @@ function fill(count: number, prefix: string, isSecure = false): NonNullable<Scen
 }
 
 /** Random requests for the objects that `fill` has stored. */
-function spread(count: number, prefix: string, { connections = 32, isSecure = false } = {}): Lane['load'] {
+export function spread(
+  count: number,
+  prefix: string,
+  { connections = 32, isSecure = false } = {},
+): Lane['load'] {
   return ({ http, https, name }, seconds) => {
     const script = path.join(BUILD, `tiers-${name}.lua`);
     writeFileSync(
