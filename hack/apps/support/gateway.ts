@@ -23,6 +23,8 @@ export interface GatewaySetup {
   readonly objects?: readonly Manifest[];
   /** Merged into the configuration file. */
   readonly configuration?: object;
+  /** The `dist` directory of another build. */
+  readonly build?: string | undefined;
 }
 
 type Ports = Readonly<Record<'http' | 'https' | 'management' | 'metrics', number>>;
@@ -71,6 +73,10 @@ export class Gateway {
     return `${scheme}://${host}:${this.ports[scheme]}`;
   }
 
+  get pid(): number {
+    return this.#server?.pid ?? 0;
+  }
+
   log(): string {
     return this.#server?.output() ?? '';
   }
@@ -87,7 +93,7 @@ export class Gateway {
     };
     const config = this.#write('config.yaml', stringify(merged(defaults, setup.configuration ?? {})));
     const args = [
-      path.join(ROOT, 'dist/src/main.js'),
+      path.resolve(ROOT, setup.build ?? 'dist', 'src/main.js'),
       'run',
       '--config',
       config,

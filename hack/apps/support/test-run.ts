@@ -26,6 +26,7 @@ export interface ServerOptions {
 }
 
 export interface Server {
+  readonly pid: number;
   /** Everything that the server has written to stdout and stderr. */
   output(): string;
   /** Kills the server and its child processes. */
@@ -86,7 +87,11 @@ export class TestRun {
     const child = spawn(program, args, { cwd, env: environmentWith(env), stdio, detached: true });
     closeSync(log);
     await once(child, 'spawn');
-    const server = { output: () => readFileSync(logFile, 'utf8'), stop: stopperOf(child) };
+    const server = {
+      pid: child.pid ?? 0,
+      output: () => readFileSync(logFile, 'utf8'),
+      stop: stopperOf(child),
+    };
     this.onClose(server.stop);
     const hasStarted = async (): Promise<boolean> =>
       hasExited(child) || ((port === undefined || (await isListening(port))) && isReady());
