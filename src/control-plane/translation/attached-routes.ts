@@ -7,8 +7,11 @@ import { listDifference } from '../../shared/util/collections/differences.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import type { List } from '../../shared/util/collections/list.js';
 
-/** The routes of a listener by the hostname that they serve, oldest first. */
-export type RoutesByHostname = ReadonlyMap<string, readonly RouteNode[]>;
+/** The routes of a hostname, oldest first. With `isExclusive`, the routes of a wildcard above it never serve it. */
+export type HostRouteList = readonly RouteNode[] & { readonly isExclusive?: boolean };
+
+/** The routes of a listener by the hostname that they serve. */
+export type RoutesByHostname = ReadonlyMap<string, HostRouteList>;
 
 /**
  * Collects the routes of each listener. Only the hostnames of routes that changed since the previous pass are

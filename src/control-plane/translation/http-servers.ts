@@ -6,8 +6,7 @@ import {
   printHostname,
 } from '../graph/references/hostname.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
-import type { RouteNode } from '../graph/nodes/route.js';
-import type { RoutesByHostname } from './attached-routes.js';
+import type { HostRouteList, RoutesByHostname } from './attached-routes.js';
 import type { ListenerFeatures } from './listener-features.js';
 import type { Socket } from './sockets.js';
 
@@ -22,7 +21,7 @@ export interface ServerDraft {
 
 /** The routes that serve a host in one Gateway. */
 export interface HostRoutes extends Omit<RoutesOfListener, 'routes'> {
-  readonly routes: readonly RouteNode[];
+  readonly routes: HostRouteList;
 }
 
 export interface RoutesOfListener {
@@ -124,7 +123,7 @@ export function mergeVirtualHosts({
     }
   }
   const ofSolvers = [...hosts.values()].filter(({ hostRoutes }) =>
-    hostRoutes.every(({ routes }) => routes.every(servesChallenges)),
+    hostRoutes.every(({ routes }) => routes.isExclusive !== true && routes.every(servesChallenges)),
   );
   for (const { written, hostRoutes } of ofSolvers) hostRoutes.push(...broaderRoutes(written, responding));
   const filtering = soleFilteringListener(responding);

@@ -41,6 +41,7 @@ import type { PlannedService } from '../planning/status-plan.js';
 import { AttachedRoutes, type RoutesByHostname } from './attached-routes.js';
 import { DefaultServers } from './default-certificate.js';
 import { GatewayFeatureTable } from './gateway-features.js';
+import { HttpsOnlyHosts } from './https-only-hosts.js';
 import { ListenerWriter } from './listeners.js';
 import type { ReplicaIdentity } from './locality.js';
 import { NoEndpointsEvents } from './no-endpoints-events.js';
@@ -123,6 +124,7 @@ class TranslatorState {
   readonly #features = new GatewayFeatureTable();
   readonly #routes: RouteWriter;
   readonly #attached = new AttachedRoutes();
+  readonly #httpsOnly = new HttpsOnlyHosts();
   readonly #sockets = new SocketCollector();
   readonly #socketSettings: SocketSettings;
   readonly #listeners: ListenerWriter;
@@ -190,7 +192,7 @@ class TranslatorState {
   ): Written {
     const planned = this.#statuses.plan(graph, { installedKinds });
     const features = this.#features.of(graph);
-    const attached = this.#attached.collect(graph);
+    const { attached, events: lostHosts } = this.#httpsOnly.protect(graph, this.#attached.collect(graph));
     const defaultServer = this.#defaultServers.of(cluster.Secret);
     const listeners = this.#listeners.write({
       sockets: this.#sockets.collect(graph),
@@ -210,6 +212,7 @@ class TranslatorState {
     });
     const certificates = this.#writeCertificates(graph, defaultServer?.certificate);
     this.#events.follow('plan', planned.events);
+    this.#events.set('https only', lostHosts);
     this.#events.set('listeners', listeners.events);
     this.#events.set('default certificate', this.#defaultServers.events(cluster.Secret, graph.classes));
     this.#certificates.endGeneration();

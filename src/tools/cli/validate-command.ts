@@ -9,9 +9,16 @@ import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { loadOptions } from '../../options/load-options.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { externalAuthWarnings } from '../../control-plane/files/external-auth-warnings.js';
-import { formatProblem, sortProblems, type FileProblem } from '../../control-plane/files/file-problem.js';
+import {
+  formatProblem,
+  sortProblems,
+  type FileProblem,
+  problemNameOf,
+} from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
+import { lineOf } from '../../control-plane/files/tracked-object.js';
+import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import { authenticatorWarnings } from './authenticator-warnings.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { EXIT } from './exit-codes.js';
@@ -60,6 +67,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),
     ...ofStatuses,
+    ...lostHostnames(events, state, ofStatuses),
     ...ingressEventProblems(events, state, ofStatuses),
   ]);
   const numberOf = (wanted: string): number => problems.filter(({ severity }) => severity === wanted).length;
@@ -98,4 +106,38 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
       return [{ severity: 'warning' as const, file, line, object, path: '', message }];
     }),
   );
+}
+
+/** A route that keeps some of its hostnames is accepted, so only an Event names those that it loses. */
+function lostHostnames(
+  events: readonly PlannedEvent[],
+  { objects }: FilesState,
+  known: readonly FileProblem[],
+): readonly FileProblem[] {
+  return events.flatMap(({ object: { kind, namespace, name }, reason, message }) => {
+    const tracked =
+      reason === 'HostnameConflict' && kind.endsWith('Route')
+        ? objects.get(`${kind}/${namespace}/${name}`)
+        : undefined;
+    if (!tracked) return [];
+    const isKnown = known.some(
+      ({ object, severity }) =>
+        severity === 'error' &&
+        object?.kind === kind &&
+        object.namespace === namespace &&
+        object.name === name,
+    );
+    const location = { file: tracked.found.file, line: lineOf(tracked.found, 'spec.hostnames') };
+    return isKnown
+      ? []
+      : [
+          {
+            severity: 'warning' as const,
+            ...location,
+            object: problemNameOf(tracked.object),
+            path: '',
+            message,
+          },
+        ];
+  });
 }

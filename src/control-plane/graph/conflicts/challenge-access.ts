@@ -5,11 +5,17 @@
 
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { List } from '../../../shared/util/collections/list.js';
-import { SOLVER_NAMESPACES, isImplied } from '../../apis/ingress/implied-names.js';
+import { SOLVER_NAMESPACES } from '../../apis/ingress/implied-names.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { hostnameChain } from '../references/hostname.js';
-import { servesChallenges } from './challenge-routes.js';
+import {
+  certificateNamespaces,
+  HTTP_PORT,
+  HTTPS_PORT,
+  redirectsToHttps,
+  servesChallenges,
+} from './challenge-routes.js';
 import type { OwnershipRounds } from './ownership-rounds.js';
 import type { ListenerResolution } from './resolve-listeners.js';
 
@@ -32,9 +38,6 @@ interface Index {
   readonly addresses: ReadonlyMap<string, string>;
 }
 
-/** The ports that certificate authorities connect to, and follow redirects to (RFC 8555 section 8.3). */
-const [HTTP_PORT, HTTPS_PORT] = [80, 443];
-
 /** For one pass. */
 export class ChallengeAccess {
   readonly #input: ChallengeInput;
@@ -52,7 +55,8 @@ export class ChallengeAccess {
     const listenerOf = (key: string): ListenerNode | undefined =>
       attached.find(({ listener }) => listener.key === key)?.listener;
     const standing = refusals.filter(
-      ({ listener, hostname }) => !this.#isTrusted(solver.namespace, listenerOf(listener), hostname),
+      ({ listener, hostname, isFinal = false }) =>
+        isFinal || !this.#isTrusted(solver.namespace, listenerOf(listener), hostname),
     );
     const overHttp = standing.filter(({ listener }) => listenerOf(listener)?.protocol === 'http');
     const fix = `. To respond to its ACME challenges, move the Certificate to the namespace of the host, or add the annotation ${SOLVER_NAMESPACES}: ${solver.namespace} to the Ingress or route that serves the host`;
@@ -114,35 +118,17 @@ function trustedNamespaces(
       for (const namespace of https.flatMap(namespacesOf)) trusted.add(namespace);
   }
 
-  // A listener that serves the certificates of several namespaces does not say which one is for this host.
   const certificates = levels
     .flat()
     .filter(isHttps)
-    .flatMap(({ listener: { owner, tls, hostname: own } }) => {
-      const namespaces = tls?.certificateNamespaces ?? [];
-      return !isImplied(owner) &&
-        trusted.has(owner.namespace) &&
-        (own === hostname || namespaces.length === 1)
-        ? namespaces
-        : [];
-    });
+    .flatMap(({ listener }) =>
+      trusted.has(listener.owner.namespace) ? certificateNamespaces(listener, hostname) : [],
+    );
   return new Set([...trusted, ...certificates]);
 }
 
 function namespacesOf({ listener, route }: Holder): readonly string[] {
   return [listener.owner.namespace, ...(route ? [route.namespace, ...(route.solverNamespaces ?? [])] : [])];
-}
-
-function redirectsToHttps(route: RouteNode): boolean {
-  return (
-    route.kind === 'HTTPRoute' &&
-    route.rules.rules.every(({ filters }) =>
-      filters.some(
-        ({ filter: { requestRedirect } }) =>
-          requestRedirect?.scheme === 'https' && requestRedirect.hostname === undefined,
-      ),
-    )
-  );
 }
 
 function indexHolders({ routes, resolution, ownership }: ChallengeInput): Index {

@@ -1,5 +1,10 @@
-import { CHALLENGE_PREFIX } from '../../apis/ingress/implied-names.js';
+import { CHALLENGE_PREFIX, isImplied } from '../../apis/ingress/implied-names.js';
+import type { ListenerNode } from '../nodes/listener-node.js';
 import type { RouteNode } from '../nodes/route.js';
+
+/** The ports that certificate authorities connect to, and follow redirects to (RFC 8555 section 8.3). */
+export const HTTP_PORT = 80;
+export const HTTPS_PORT = 443;
 
 /**
  * Whether a route only serves ACME challenges (RFC 8555 section 8.3), each at its exact path. The certificate
@@ -30,4 +35,64 @@ export function isChallengeSolver(route: RouteNode): boolean {
         backends.every((backend) => backend.filters.length === 0),
     )
   );
+}
+
+/** Whether a route only sends clients to the same host over HTTPS. */
+export function redirectsToHttps(route: RouteNode): boolean {
+  return route.kind === 'HTTPRoute' && route.rules.rules.every(isHttpsRedirect);
+}
+
+/** Whether a route could send its own response to a challenge. In doubt, it can. */
+export function mayRespondToChallenges(route: RouteNode): boolean {
+  return (
+    route.kind !== 'HTTPRoute' ||
+    route.rules.rules.some(
+      (rule) =>
+        !isHttpsRedirect(rule) &&
+        rule.matches.some(
+          ({ path: { type, value } }) =>
+            type === 'RegularExpression' ||
+            value.includes('%') ||
+            value.startsWith(CHALLENGE_PREFIX) ||
+            (type !== 'Exact' && CHALLENGE_PREFIX.startsWith(value)),
+        ),
+    )
+  );
+}
+
+type HttpRule = Extract<RouteNode, { readonly kind: 'HTTPRoute' }>['rules']['rules'][number];
+
+function isHttpsRedirect({ filters }: HttpRule): boolean {
+  return filters.some(
+    ({ filter: { requestRedirect } }) =>
+      requestRedirect?.scheme === 'https' && requestRedirect.hostname === undefined,
+  );
+}
+
+/** The namespaces that may respond to the challenges of a host that this route serves over HTTPS. */
+export function trustedByHttps(
+  route: RouteNode,
+  listener: ListenerNode,
+  hostname: string,
+): readonly string[] {
+  const [ofGateway = ''] = listener.gateway.split('/');
+  return [
+    route.namespace,
+    listener.owner.namespace,
+    ofGateway,
+    ...(route.solverNamespaces ?? []),
+    ...certificateNamespaces(listener, hostname),
+  ];
+}
+
+/**
+ * The namespace of the Secret that a listener presents for a host. A wildcard listener with the certificates of several
+ * namespaces does not say which one that is.
+ */
+export function certificateNamespaces(
+  { owner, tls, hostname }: ListenerNode,
+  host: string,
+): readonly string[] {
+  const namespaces = tls?.certificateNamespaces ?? [];
+  return !isImplied(owner) && (hostname === host || namespaces.length === 1) ? namespaces : [];
 }

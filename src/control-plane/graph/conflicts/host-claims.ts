@@ -1,4 +1,5 @@
 import { hostnameChain } from '../references/hostname.js';
+import { HTTP_PORT, HTTPS_PORT } from './challenge-routes.js';
 import {
   byPrecedence,
   type ClaimRefusal,
@@ -6,6 +7,7 @@ import {
   isSameOwner,
   type Owner,
   ownerAfter,
+  refusalByHttps,
   refusalByOwner,
   refusalByWildcard,
 } from './host-owner.js';
@@ -20,8 +22,8 @@ type Hosts<C extends HostClaim> = Map<string, ClaimedHost<C>>;
 
 /**
  * Grants hostnames to the oldest claims, and updates the grants as claims come and go. A claim affects only
- * the other claims to its hostname, and the owner of a wildcard only the hostnames below it. No others are
- * revisited.
+ * the other claims to its hostname, and the owner of a wildcard only the hostnames below it. A claim on port
+ * 443 also affects those hostnames on port 80. No others are revisited.
  */
 export class HostClaims<C extends HostClaim> {
   /** By port and address. */
@@ -46,27 +48,48 @@ export class HostClaims<C extends HostClaim> {
   /** Settles the claims that changed since the last call. Returns those whose refusal changed. */
   settle(): readonly C[] {
     const changed: C[] = [];
-    for (const [socket, touched] of this.#touched) {
-      const hosts = this.#sockets.get(socket) ?? new Map<string, never>();
-      /** The wildcards whose owner changed. */
-      const moved = new Set<string>();
-      const isConcerned = (hostname: string): boolean =>
-        touched.has(hostname) || (moved.size > 0 && wildcardsAbove(hostname).some((one) => moved.has(one)));
-      const wildcards = [...touched].some(isWildcard) ? [...hosts.keys()].filter(isWildcard) : [];
-      // Broader wildcards first, because they affect those below.
-      for (const wildcard of wildcards.sort((a, b) => a.length - b.length))
-        if (isConcerned(wildcard) && this.#decide(wildcard, hosts, changed)) moved.add(wildcard);
-      for (const hostname of moved.size > 0 ? hosts.keys() : touched)
-        if (!isWildcard(hostname) && isConcerned(hostname)) this.#decide(hostname, hosts, changed);
-    }
+    for (const [socket, touched] of this.#touched)
+      if (portOf(socket) === HTTPS_PORT) this.#touchPlain(withPort(socket, HTTP_PORT), touched);
+    // Port 80 last, because it depends on port 443.
+    const rank = (socket: string): number => Number(portOf(socket) === HTTP_PORT);
+    for (const [socket, touched] of [...this.#touched].sort(([a], [b]) => rank(a) - rank(b)))
+      this.#settleSocket(socket, touched, changed);
     this.#touched.clear();
     return changed;
   }
 
+  #settleSocket(socket: string, touched: ReadonlySet<string>, changed: C[]): void {
+    const hosts = this.#sockets.get(socket) ?? new Map<string, never>();
+    const secure = portOf(socket) === HTTP_PORT ? this.#sockets.get(withPort(socket, HTTPS_PORT)) : undefined;
+    const decide = (hostname: string): boolean => this.#decide(hostname, { hosts, secure }, changed);
+    /** The wildcards whose owner changed. */
+    const moved = new Set<string>();
+    const isConcerned = (hostname: string): boolean =>
+      touched.has(hostname) || (moved.size > 0 && wildcardsAbove(hostname).some((one) => moved.has(one)));
+    const wildcards = [...touched].some(isWildcard) ? [...hosts.keys()].filter(isWildcard) : [];
+    // Broader wildcards first, because they affect those below.
+    for (const wildcard of wildcards.sort((a, b) => a.length - b.length))
+      if (isConcerned(wildcard) && decide(wildcard)) moved.add(wildcard);
+    for (const hostname of moved.size > 0 ? hosts.keys() : touched)
+      if (!isWildcard(hostname) && isConcerned(hostname)) decide(hostname);
+  }
+
+  /** Marks the hostnames on port 80 that changes on port 443 can affect. */
+  #touchPlain(socket: string, secure: ReadonlySet<string>): void {
+    const hosts = this.#sockets.get(socket);
+    if (!hosts) return;
+    for (const hostname of [...secure].some(isWildcard) ? hosts.keys() : secure)
+      if (hosts.has(hostname) && hostnameChain(hostname).some((one) => secure.has(one)))
+        this.#mark(socket, hostname);
+  }
+
+  #mark(socket: string, hostname: string): void {
+    this.#touched.set(socket, (this.#touched.get(socket) ?? new Set<string>()).add(hostname));
+  }
+
   #touch({ port, address, hostname }: C): ClaimedHost<C> {
     const socket = `${port} ${address}`;
-    const touched = this.#touched.get(socket) ?? new Set<string>();
-    this.#touched.set(socket, touched.add(hostname));
+    this.#mark(socket, hostname);
     const hosts = this.#sockets.get(socket) ?? new Map<string, ClaimedHost<C>>();
     this.#sockets.set(socket, hosts);
     const host = hosts.get(hostname) ?? { claims: new Set<C>(), owner: undefined };
@@ -75,25 +98,49 @@ export class HostClaims<C extends HostClaim> {
   }
 
   /** Returns whether the owner changed for the hostnames below. */
-  #decide(hostname: string, hosts: Hosts<C>, changed: C[]): boolean {
+  #decide(
+    hostname: string,
+    { hosts, secure }: { readonly hosts: Hosts<C>; readonly secure: Hosts<C> | undefined },
+    changed: C[],
+  ): boolean {
     const host = hosts.get(hostname);
     if (!host) return false;
     const { owner: before, claims } = host;
     if (claims.size === 0) hosts.delete(hostname);
     const above = ownersAbove(hostname, hosts);
+    const overHttps = secure ? this.#grantedRoutes(hostname, secure) : [];
     host.owner = undefined;
     for (const claim of claims.size > 1 ? [...claims].sort(byPrecedence) : claims) {
-      const refusal = refuse(claim, host.owner, above);
+      const ofHttps = refusalByHttps(overHttps, host.owner, claim);
+      const ofPort = refuse(claim, host.owner, above);
+      const refusal = ofHttps ? { ...ofHttps, ...ofPort } : ofPort;
       if (!refusal) host.owner = ownerAfter(host.owner, claim);
       if (this.#keep(claim, refusal)) changed.push(claim);
     }
     return !isSameOwner(before, host.owner);
   }
 
+  /** The claims of the routes that serve a hostname, by its name or else by the closest wildcard. Oldest first. */
+  #grantedRoutes(hostname: string, hosts: Hosts<C>): readonly C[] {
+    for (const name of [hostname, ...wildcardsAbove(hostname)]) {
+      const claims = hosts.get(name)?.claims;
+      if (!claims || name === '') continue;
+      const granted = [...claims].filter(
+        (claim) =>
+          claim.trusts !== undefined &&
+          claim.isGuest !== true &&
+          (name === hostname || claim.yields !== true) &&
+          !this.#refusals.has(claim),
+      );
+      if (granted.length > 0) return granted.sort(byPrecedence);
+    }
+    return [];
+  }
+
   /** Returns whether the refusal changed. */
   #keep(claim: C, refusal: ClaimRefusal | undefined): boolean {
     const before = this.#refusals.get(claim);
-    if (before?.message === refusal?.message) return false;
+    if (before?.message === refusal?.message && before?.isFinal === refusal?.isFinal) return false;
     if (refusal) this.#refusals.set(claim, refusal);
     else this.#refusals.delete(claim);
     return true;
@@ -127,4 +174,12 @@ function wildcardsAbove(hostname: string): readonly string[] {
 
 function isWildcard(hostname: string): boolean {
   return hostname.startsWith('*.');
+}
+
+function portOf(socket: string): number {
+  return Number.parseInt(socket, 10);
+}
+
+function withPort(socket: string, port: number): string {
+  return `${port}${socket.slice(socket.indexOf(' '))}`;
 }

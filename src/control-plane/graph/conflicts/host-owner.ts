@@ -27,6 +27,10 @@ export interface HostClaim {
   readonly isGuest?: boolean;
   /** A wildcard that does not block the hostnames below it. */
   readonly yields?: boolean;
+  /** Of a route on port 443: the namespaces that may serve the hostname on port 80. On port 80: those that it adds. */
+  readonly trusts?: readonly string[];
+  /** A route on port 80 that could respond to an ACME challenge, in a class that isolates namespaces. */
+  readonly needsTrust?: boolean;
   readonly createdAt: number;
   /** Breaks ties between claims of the same age. */
   readonly id: string;
@@ -38,6 +42,7 @@ export interface HostClaim {
 export interface ClaimRefusal {
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners';
   readonly message: string;
+  readonly isFinal?: boolean;
 }
 
 /** The owner of a hostname, with the claims that established it. These claims do not affect older ones. */
@@ -86,6 +91,40 @@ export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): Clai
 
 function conflict(message: string): ClaimRefusal {
   return { reason: 'HostnameConflict', message };
+}
+
+/**
+ * Whoever serves a hostname on port 80 can get a certificate for it (RFC 8555 section 8.3). So the routes that had it
+ * first, on port 443, decide who may.
+ *
+ * @param secure the granted claims of routes on port 443, oldest first
+ * @param owner the owner on port 80
+ */
+export function refusalByHttps(
+  secure: readonly HostClaim[],
+  owner: Owner | undefined,
+  claim: HostClaim,
+): ClaimRefusal | undefined {
+  const [oldest] = secure;
+  const plain = owner?.routes;
+  if (claim.needsTrust !== true || !oldest || byPrecedence(oldest, plain ?? claim) > 0) return undefined;
+  if (isTrustedBy(secure, plain, claim)) return undefined;
+  const message = `belongs to routes in namespace ${oldest.routeNamespace ?? ''}, which serve it over HTTPS`;
+  return { ...conflict(message), isFinal: true };
+}
+
+function isTrustedBy(secure: readonly HostClaim[], plain: HostClaim | undefined, claim: HostClaim): boolean {
+  const { hostname, routeNamespace = '', gatewayNamespace, delegatedBelow } = claim;
+  const isTrusted = (namespace = ''): boolean => secure.some(({ trusts }) => trusts?.includes(namespace));
+  // As on one port, a wildcard does not block a hostname that its Gateway leaves to other routes.
+  const isDelegated =
+    delegatedBelow !== '' &&
+    secure.every((one) => one.hostname !== hostname && coversHostname(one.hostname, delegatedBelow));
+  return (
+    isTrusted(routeNamespace) ||
+    (isDelegated && isTrusted(gatewayNamespace)) ||
+    (plain?.trusts?.includes(routeNamespace) === true && isTrusted(plain.routeNamespace))
+  );
 }
 
 /** The refusal caused by the owner of a wildcard above the hostname. */

@@ -2,7 +2,13 @@ import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.j
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
-import { servesChallenges } from './challenge-routes.js';
+import {
+  HTTP_PORT,
+  HTTPS_PORT,
+  mayRespondToChallenges,
+  servesChallenges,
+  trustedByHttps,
+} from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
 import type { List } from '../../../shared/util/collections/list.js';
@@ -138,6 +144,8 @@ function isAttachedTo(listeners: ReadonlySet<string>, { parents }: RouteNode): b
   return parents.some(({ attached }) => attached.some(({ listener }) => listeners.has(listener.key)));
 }
 
+const NOBODY: readonly string[] = [];
+
 /** Among claims of the same age, those of Ingresses come first. */
 const FIRST = '-';
 
@@ -184,6 +192,15 @@ function claimOfRoute(
     routeNamespace: route.namespace,
     delegatedBelow: listener.hostname,
     mayShare: crossNamespacePaths || isGuest,
+    trusts:
+      listener.port === HTTPS_PORT
+        ? trustedByHttps(route, listener, hostname)
+        : (route.solverNamespaces ?? NOBODY),
+    needsTrust:
+      listener.port === HTTP_PORT &&
+      listener.protocol === 'http' &&
+      !crossNamespacePaths &&
+      mayRespondToChallenges(route),
     createdAt: route.createdAt,
     id: `${isImplied(route) ? FIRST : '1'}/${route.id}/${route.kind}`,
     position,

@@ -7,7 +7,7 @@ import { sameItems } from '../memory/memo.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { type HostRefusal, type ResolvedRoute, resolveRoute, type RouteNode } from '../nodes/route.js';
 import { ChallengeAccess } from './challenge-access.js';
-import { servesChallenges } from './challenge-routes.js';
+import { mayRespondToChallenges, servesChallenges } from './challenge-routes.js';
 import type { SharedListener, SharedListeners } from './host-ownership.js';
 import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
@@ -148,7 +148,7 @@ export class RouteResolver {
 }
 
 /**
- * The rules matter only for whether a route serves ACME challenges. A route with unchanged claims needs no
+ * The rules matter only for whether a route can serve ACME challenges. A route with unchanged claims needs no
  * comparison.
  */
 function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDifference<RouteNode> {
@@ -160,7 +160,9 @@ function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDi
         is.parents === was?.parents &&
         is.createdAt === was.createdAt &&
         is.wildcardKind === was.wildcardKind &&
-        servesChallenges(is) === servesChallenges(was);
+        servesChallenges(is) === servesChallenges(was) &&
+        mayRespondToChallenges(is) === mayRespondToChallenges(was) &&
+        is.solverNamespaces?.join() === was.solverNamespaces?.join();
       return isSame ? [is.key] : [];
     }),
   );

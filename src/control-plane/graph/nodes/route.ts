@@ -42,6 +42,8 @@ export interface HostRefusal {
   readonly hostname: string;
   readonly reason: 'HostnameConflict' | 'NotAllowedByListeners' | 'RouteConflict';
   readonly message: string;
+  /** The refusal also applies to an ACME solver that the listeners and routes on its port trust. */
+  readonly isFinal?: boolean;
 }
 
 /** A route with the results of conflict resolution. */

@@ -1,5 +1,8 @@
 import { expect } from 'chai';
+import { issueCertificate } from '../../../../src/shared/formats/tls/issue-certificate.js';
 import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
+import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
+import { yamlOf } from '../../../support/diff.js';
 import {
   FROM_ALL,
   HTTP_LISTENER,
@@ -202,4 +205,118 @@ describe('an ACME solver for a host of another namespace', () => {
       expect(status).to.match(/"False","reason":"HostnameConflict".*acme-solver-namespaces: evil/);
     });
   }
+});
+
+describe('a host that is served only over HTTPS', () => {
+  const HOST = 'shop.example.com';
+  const { certificate, privateKey } = issueCertificate({
+    commonName: HOST,
+    dnsNames: [HOST],
+    usage: 'server',
+    notBefore: new Date(0),
+    notAfter: new Date(Date.UTC(2049, 0)),
+  });
+  const parent = (sectionName: string) => ({
+    parentRefs: [{ namespace: 'infra', name: 'edge', sectionName }],
+  });
+  const site = (metadata: Manifest = {}) => [
+    {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { namespace: 'infra', name: 'tls' },
+      type: 'kubernetes.io/tls',
+      stringData: { 'tls.crt': certificate, 'tls.key': privateKey },
+    },
+    gatewayManifest('infra/edge', {
+      listeners: [
+        HTTP_LISTENER,
+        {
+          name: 'https',
+          port: 443,
+          protocol: 'HTTPS',
+          ...FROM_ALL,
+          tls: { certificateRefs: [{ name: 'tls' }] },
+        },
+      ],
+    }),
+    routeManifest('shop/app', HOST, [], { ...parent('https'), metadata }),
+  ];
+  const plain = (id: string, host: string | undefined, spec: Manifest = {}) =>
+    routeManifest(id, HOST, [], { ...parent('http'), hostnames: host === undefined ? [] : [host], ...spec });
+  const at = (type: string, value: string) => ({ rules: [{ matches: [{ path: { type, value } }] }] });
+  const SOLVER = at('Exact', TOKEN);
+  const REDIRECT = {
+    rules: [{ filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }] }],
+  };
+  const ownGateway = () => gatewayManifest('evil/own', { listeners: [{ ...HTTP_LISTENER, hostname: HOST }] });
+  const delegating = { annotations: { 'trickstercache.org/acme-solver-namespaces': 'certs' } };
+
+  const cases: readonly (readonly [title: string, objects: readonly Manifest[], responder: string])[] = [
+    ['a solver of its namespace', [...site(), plain('shop/solver', HOST, SOLVER)], 'shop/solver'],
+    ["a solver of the Gateway's namespace", [...site(), plain('infra/solver', HOST, SOLVER)], 'infra/solver'],
+    ['a solver that it names', [...site(delegating), plain('certs/solver', HOST, SOLVER)], 'certs/solver'],
+    ['an older route of another namespace', [plain('web/old', HOST), ...site()], 'web/old'],
+    ['an older wildcard of another namespace', [plain('web/old', '*.example.com'), ...site()], 'web/old'],
+    ['a redirect of another namespace', [...site(), plain('web/redirect', HOST, REDIRECT)], 'web/redirect'],
+    ['a redirect without hostnames', [...site(), plain('web/redirect', undefined, REDIRECT)], 'web/redirect'],
+    ["the Gateway's route without hostnames", [...site(), plain('infra/all', undefined)], 'infra/all'],
+    ["another team's solver", [...site(), plain('evil/x', HOST, SOLVER)], 'none'],
+    ["another team's route", [...site(), plain('evil/x', HOST)], 'none'],
+    [
+      "another team's regular expression",
+      [...site(), plain('evil/x', HOST, at('RegularExpression', '.*'))],
+      'none',
+    ],
+    ["another team's Ingress", [...site(), ingress('evil/x', HOST)], 'none'],
+    [
+      "another team's Gateway",
+      [...site(), ownGateway(), routeManifest('evil/x', HOST, ['evil/own'], SOLVER)],
+      'none',
+    ],
+    [
+      "another team's solver beside its own redirect",
+      [...site(), plain('evil/redirect', HOST, REDIRECT), plain('evil/x', HOST, SOLVER)],
+      'evil/redirect',
+    ],
+    ["another team's newer wildcard", [...site(), plain('evil/x', '*.example.com')], 'none'],
+    ["another team's older route without hostnames", [plain('evil/x', undefined), ...site()], 'none'],
+    [
+      "another team's regular expression alias",
+      [ingress('evil/x', 'x.test', alias('~^.*\\.example\\.com$')), ...site()],
+      'none',
+    ],
+    [
+      "another team's route without hostnames while its own solver runs",
+      [...site(), plain('evil/x', undefined), plain('shop/solver', HOST, at('Exact', `${TOKEN}2`))],
+      'none',
+    ],
+  ];
+  for (const [title, objects, responder] of cases) {
+    it(`sends a challenge to ${responder === 'none' ? 'no route' : responder} with ${title}`, () => {
+      const served = new TranslatedManifests([OUR_CLASS, NGINX, ...objects]);
+      expect(served.serverOf(`http://${HOST}${TOKEN}`)).to.equal(responder);
+      expect(served.serverOf(`https://${HOST}/`)).to.equal('shop/app');
+    });
+  }
+
+  it('leaves other hosts and unrelated paths to the routes of other namespaces', () => {
+    const served = new TranslatedManifests([
+      OUR_CLASS,
+      ...site(),
+      plain('web/all', undefined),
+      plain('web/docs', HOST, at('PathPrefix', '/docs')),
+    ]);
+    expect(served.serverOf('http://other.example.com/')).to.equal('web/all');
+    expect(served.serverOf(`http://${HOST}/docs`)).to.equal('web/docs');
+    expect(served.serverOf(`http://${HOST}${TOKEN}`)).to.equal('none');
+  });
+
+  it('is named by validate, with the owner', () => {
+    for (const host of [HOST, undefined]) {
+      const standardInput = Buffer.from(yamlOf([OUR_CLASS, ...site(), plain('evil/x', host)]));
+      expect(validateCommand(['-'], { standardInput }).text).to.match(
+        /evil\/x.*shop\.example\.com belongs to routes in namespace shop, which serve it over HTTPS/,
+      );
+    }
+  });
 });

@@ -367,3 +367,57 @@ spec:
     expect(filter).to.not.have.property('upstream');
   });
 });
+
+describe('hosts that namespaces claim on ports 80 and 443', () => {
+  const EDGE = `
+kind: GatewayClass
+metadata: {name: shared}
+spec: {controllerName: trickstercache.org/gateway-controller}
+---
+kind: Secret
+metadata: {name: tls, namespace: infra}
+type: kubernetes.io/tls
+data: {tls.crt: ${btoa('CERT names=*.a.test pair=1')}, tls.key: ${btoa('KEY pair=1')}}
+---
+kind: Gateway
+metadata: {name: edge, namespace: infra}
+spec:
+  gatewayClassName: shared
+  listeners:
+    - {name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}
+    - {name: https, port: 443, protocol: HTTPS, allowedRoutes: {namespaces: {from: All}}, tls: {certificateRefs: [{name: tls}]}}
+`;
+  const route = fc.record({
+    name: fc.constantFrom('a', 'b', 'c', 'd', 'e'),
+    namespace: fc.constantFrom('infra', 'shop', 'other'),
+    section: fc.constantFrom('http', 'https'),
+    hostnames: fc.constantFrom('', 'x.a.test', 'y.a.test', '"*.a.test"'),
+    rule: fc.constantFrom(
+      '',
+      'matches: [{path: {type: Exact, value: /.well-known/acme-challenge/token}}]',
+      'filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]',
+    ),
+    delegate: fc.constantFrom('nobody', 'other'),
+  });
+
+  it('are served after every change as after a cold start', () => {
+    let reserved = 0;
+    fc.assert(
+      fc.property(fc.array(route, { minLength: 15, maxLength: 15 }), (changes) => {
+        const steps = new Steps(EDGE);
+        for (const { name, namespace, section, hostnames, rule, delegate } of changes) {
+          steps.put(`
+kind: HTTPRoute
+metadata: {name: ${name}, namespace: ${namespace}, annotations: {trickstercache.org/acme-solver-namespaces: ${delegate}}}
+spec: {parentRefs: [{namespace: infra, name: edge, sectionName: ${section}}], hostnames: [${hostnames}], rules: [{${rule}}]}`);
+          if (
+            [...steps.look().events].some(({ message }) => message.includes('HTTP requests for it get 404'))
+          )
+            reserved++;
+        }
+      }),
+      { numRuns: Number(process.env['STRESS_CLUSTERS'] ?? '20'), seed: 1 },
+    );
+    expect(reserved).to.be.above(0);
+  });
+});

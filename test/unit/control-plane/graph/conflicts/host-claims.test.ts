@@ -93,6 +93,8 @@ describe('HostClaims', () => {
         delegatedBelow: fc.constantFrom('', '*.test', '*.a.test'),
         mayShare: fc.boolean(),
         isGuest: fc.boolean(),
+        trusts: fc.subarray(['a', 'b', 'c'], { maxLength: 1 }),
+        needsTrust: fc.boolean(),
         createdAt: fc.nat(5),
         id: fc.constantFrom('x', 'y'),
       })
@@ -126,8 +128,9 @@ describe('HostClaims', () => {
           for (const [one, before] of known) {
             const refusal = kept.refusalOf(one);
             expect(refusal).to.deep.equal(anew.refusalOf(one));
-            expect(changed.has(one)).to.equal(refusal?.message !== before);
-            known.set(one, refusal?.message);
+            const now = refusal && `${refusal.message} ${String(refusal.isFinal)}`;
+            expect(changed.has(one)).to.equal(now !== before);
+            known.set(one, now);
           }
         }
       }),
