@@ -94,13 +94,16 @@ function fieldsOf(before: JsonObject, desired: DesiredStatus, owner: EntryOwner)
 
 /**
  * Flux and other users of kstatus read only top-level conditions, and take `Stalled` for a failure. It follows from the
- * entries of all controllers, so two installations agree on it. `observedGeneration` tells that a fix has not been checked yet.
+ * entries of all controllers, so two installations agree on it. `observedGeneration` shows that a change is not checked yet.
  */
 function stalledFields(status: JsonObject, time: MergeTime): JsonObject {
-  const failure = listAt(status, 'ancestors')
+  const ancestors = listAt(status, 'ancestors');
+  // Without an ancestor, no controller would keep the generation current.
+  const observedGeneration = ancestors.length === 0 ? undefined : time.generation;
+  const failure = ancestors
     .flatMap((ancestor) => listAt(ancestor, 'conditions'))
     .find((one) => textAt(one, 'type') === 'Accepted' && textAt(one, 'status') === 'False');
-  if (failure === undefined) return { conditions: undefined, observedGeneration: undefined };
+  if (failure === undefined) return { conditions: undefined, observedGeneration };
   const stalled = condition(
     'Stalled',
     'True',
@@ -109,7 +112,7 @@ function stalledFields(status: JsonObject, time: MergeTime): JsonObject {
   );
   return {
     conditions: mergeConditions(listAt(status, 'conditions'), [stalled], 'all', time),
-    observedGeneration: time.generation,
+    observedGeneration,
   };
 }
 

@@ -114,7 +114,8 @@ export class Diagnostics {
       .filter(({ key, endpoints }) => endpoints.length > 0 || !idle.has(key))
       .flatMap((upstream) => backendProblems(upstream, states.of(upstream), this.#sources.isStandalone));
     if (problems.length === 0) return [];
-    const uses = this.#index(served)
+    const index = this.#index(served);
+    const uses = index
       .summaries()
       .flatMap(({ id, backends }) => backends.map((backend) => ({ id, backend })));
     const users = Map.groupBy(uses, ({ backend }) => backend);
@@ -122,7 +123,10 @@ export class Diagnostics {
     return [...new Map(problems.map((problem) => [problem.subject + problem.cause, problem])).values()].map(
       (problem) => ({
         ...problem,
-        routes: (users.get(problem.subject) ?? []).slice(0, MAX_AFFECTED_ROUTES).map(({ id }) => id),
+        routes: (users.get(problem.subject) ?? [])
+          .filter(({ id, backend }) => index.sendsTo(id, backend))
+          .slice(0, MAX_AFFECTED_ROUTES)
+          .map(({ id }) => id),
       }),
     );
   }

@@ -123,11 +123,23 @@ export class RouteIndex {
     };
   }
 
-  #summary(id: string): RouteSummary {
+  /** Whether a route sends requests to a backend, which it does not with weight 0. */
+  sendsTo(id: string, backend: string): boolean {
+    return this.#partsOf(id).backends.some(
+      ({ weight, upstream }) => weight > 0 && upstream !== undefined && backendId(upstream) === backend,
+    );
+  }
+
+  #partsOf(id: string) {
     const routes = this.#routes.get(id) ?? [];
     const servers = (this.#streams.get(id) ?? []).map(({ server }) => server);
     const rules = routes.flatMap((route) => route.rules);
     const backends = [...rules.flatMap((rule) => rule.backends), ...servers.flatMap(streamBackendsOf)];
+    return { routes, servers, rules, backends };
+  }
+
+  #summary(id: string): RouteSummary {
+    const { routes, servers, rules, backends } = this.#partsOf(id);
     return {
       id,
       hosts: hostsOf([...routes.flatMap(({ key }) => this.#hosts.get(key) ?? []), ...servers]),

@@ -225,6 +225,17 @@ describe('kube/kube-sources', () => {
     await untilTrue(() => seen.keys === 'ns/tls' && server.watching === 1, 'only the TLS Secret');
   });
 
+  it('resolves a request for Secrets only when each is read or known to be absent', async () => {
+    server.put(inNamespace('ns', 'secrets', 'tls'), secret('kubernetes.io/tls'));
+    for (const name of ['one', 'two']) server.put(inNamespace('ns', 'secrets', name), secret('Opaque'));
+    const { sources } = open();
+    const seen = follow(sources, 'Secret');
+    await untilTrue(() => seen.keys === 'ns/tls', 'the TLS Secret');
+
+    const secrets = await sources.requestNamedSecrets(new Set(['ns/one', 'ns/absent', 'ns/two']));
+    expect([...secrets.keys()].sort()).to.deep.equal(['ns/one', 'ns/tls', 'ns/two']);
+  });
+
   it('watches named namespaces one by one, and the published Service besides', async () => {
     server.put(inNamespace('one', 'services', 'a'), service());
     server.put(inNamespace('two', 'services', 'b'), service());

@@ -301,3 +301,41 @@ describe('status/merge-status', () => {
     );
   });
 });
+
+describe('the top-level status of a policy, which kstatus reads', () => {
+  const object = { kind: 'TricksterTrafficPolicy', namespace: 'ns', name: 'x', uid: 'x' } as const;
+  const write = (current: unknown, generation: number, ...accepted: readonly Condition[]) => {
+    const ancestors = accepted.map((one, index) => ({
+      ancestorRef: ref(`edge-${index}`),
+      controllerName: CONTROLLER,
+      conditions: [one],
+    }));
+    return mergeStatus(
+      current,
+      { object, generation, status: { shape: 'policy', ancestors } },
+      { controllerName: CONTROLLER, now: T1 },
+    );
+  };
+  const REFUSED = condition('Accepted', 'False', 'Secret ns/users does not exist');
+
+  it('is Stalled while one target refuses the policy, and is written once', () => {
+    const status = write(undefined, 1, condition('Accepted'), REFUSED);
+    expect(status).to.nested.include({
+      observedGeneration: 1,
+      'conditions[0].type': 'Stalled',
+      'conditions[0].status': 'True',
+      'conditions[0].message': REFUSED.message,
+    });
+    expect(write(status, 1, condition('Accepted'), REFUSED)).to.equal(undefined);
+  });
+
+  it('has only the checked generation once the policy is fixed', () => {
+    expect(write(write(undefined, 1, REFUSED), 2, condition('Accepted')))
+      .to.include({ observedGeneration: 2 })
+      .and.not.have.property('conditions');
+  });
+
+  it('is removed with the last ancestor', () => {
+    expect(write(write(undefined, 1, REFUSED), 2)).to.deep.equal({ ancestors: [] });
+  });
+});

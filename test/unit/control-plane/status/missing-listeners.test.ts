@@ -2,6 +2,7 @@ import { expect } from 'chai';
 
 import { findMissingListeners } from '../../../../src/control-plane/status/missing-listeners.js';
 import type { ListenerStatus } from '../../../../src/control-plane/planning/status-plan.js';
+import { OUR_CLASS, TranslatedManifests, gatewayManifest } from '../../../support/translation/manifests.js';
 import { condition, gatewayStatus, listener, planned } from '../../../support/status/plans.js';
 
 const BROKEN: ListenerStatus = {
@@ -45,4 +46,34 @@ describe('status/missing-listeners', () => {
     expect(missing(BROKEN, 'True', 1)).to.deep.equal([]);
     expect(findMissingListeners([planned(gatewayStatus(BROKEN))], () => undefined)).to.deep.equal([]);
   });
+
+  it('reports a port that cannot be opened here', () => {
+    const unopened = {
+      ...listener('https', 'tcp/443'),
+      conditions: [condition('Programmed', 'False', 'Port in use')],
+    };
+    expect(missing(unopened, 'True')).to.deep.equal(['listener https of Gateway ns/x: Port in use']);
+  });
+
+  for (const [title, spec] of Object.entries({
+    'a Service that only a newer leader creates': { addresses: [{ routability: 'Cluster' }] },
+    'a Gateway that only an older leader serves': {
+      infrastructure: { annotations: { 'example.com/scheme': 'internal' } },
+    },
+  })) {
+    it(`does not wait for ${title}`, () => {
+      const { statuses } = new TranslatedManifests([OUR_CLASS, gatewayManifest('ns/x', spec)]).translation;
+      const { generation = 0, status } = [...statuses].find(({ object }) => object.kind === 'Gateway') ?? {};
+      expect(status).to.have.deep.nested.property('listeners[0].sockets', []);
+      const conditions = [{ type: 'Programmed', status: 'True', observedGeneration: generation }];
+      const observed = {
+        apiVersion: '',
+        uid: '',
+        generation,
+        resourceVersion: '',
+        status: { listeners: [{ name: 'http', conditions }] },
+      };
+      expect(findMissingListeners(statuses, () => observed)).to.deep.equal([]);
+    });
+  }
 });
