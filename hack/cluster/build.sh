@@ -21,6 +21,7 @@ flags='-gcflags=all=-l -dwarf=false'
 kubernetes=$(go list -m -f '{{.Version}}' k8s.io/kubernetes)
 link="-s -w -X k8s.io/component-base/version.gitVersion=$kubernetes"
 mkdir -p "$bin"
+rm -f "$bin/key"
 go build -trimpath -ldflags "$link" "$flags" -o "$bin/" ./cmd/testcluster sigs.k8s.io/gateway-api-conformance-images/echo-basic
 go test -c -vet=off -trimpath -ldflags "$link" "$flags" -o "$bin/conformance.test" ./suite
 

@@ -7,6 +7,16 @@ trickster-gateway:
   command: [/app/node_modules/node/bin/node, /app/dist/src/main.js]
   user: 65532
   mounts: { /app: '{repo}' }
+# The previous release, which test/e2e/upgrade/prepare.sh builds.
+trickster-gateway-previous:
+  command: [/app/node_modules/node/bin/node, /app/dist/src/main.js]
+  user: 65532
+  mounts: { /app: '{repo}/build/previous-release' }
+# The HTTP-01 solver of cert-manager, which hack/addons/build.sh builds.
+cert-manager-acmesolver:
+  command: [/addons/bin/cert-manager, solver]
+  user: 65532
+  mounts: { /addons: '{repo}/build/addons' }
 # The origin of test/e2e: a script that Node.js runs as it is.
 e2e-origin:
   command: [/app/node_modules/node/bin/node, /app/test/e2e/tools/origin.ts]

@@ -1,4 +1,4 @@
-/** Runs the cases. The process lives inside the cluster's network; main.ts starts it. */
+/** Runs the cases of one suite. The process lives inside the cluster's network; main.ts starts it. */
 import { join, relative } from 'node:path';
 
 import { repository } from './cluster.js';
@@ -6,14 +6,13 @@ import { eventually, mustRun, run } from './command.js';
 import { Context } from './context.js';
 import { collect } from './evidence.js';
 import { endBackground, execute } from './execute.js';
-import { readCases, readStep, readSteps, type Case } from './steps.js';
+import { FOUNDATION, readCases, readStep, readSteps, type Case } from './steps.js';
 
 const root = join(repository, 'test', 'e2e');
+const [, , suite = 'cases'] = process.argv;
 const state = process.env['STATE'] ?? '';
 const results = process.env['RESULTS'] ?? join(repository, 'build', 'e2e');
 
-/** Cases of this prefix make what the others need: after their failure nothing else is tried. */
-const foundation = '00-';
 /** The steps that every other case begins with. */
 const base = await readSteps(join(root, 'base'));
 
@@ -60,7 +59,7 @@ async function runCase(test: Case): Promise<boolean> {
   let current = 'preparation';
   try {
     await eventually(() => prepare(context), 5000, 1000);
-    for (const file of [...(test.name.startsWith(foundation) ? [] : base), ...test.files]) {
+    for (const file of [...(test.name.startsWith(FOUNDATION) ? [] : base), ...test.files]) {
       current = relative(root, file);
       await execute(await readStep(file, context.variables), context);
     }
@@ -80,15 +79,13 @@ async function runCase(test: Case): Promise<boolean> {
 }
 
 async function main(): Promise<number> {
-  const words = (process.env['CASES'] ?? '').split(/[\s,]+/).filter((word) => word !== '');
-  const wanted = words.length === 0 ? [] : [foundation, ...words];
   let passed = 0;
   let failed = 0;
-  for (const test of await readCases(join(root, 'cases'), wanted)) {
+  for (const test of await readCases(join(root, suite), process.env['CASES'])) {
     if (await runCase(test)) passed++;
-    else if (++failed > 0 && test.name.startsWith(foundation)) break;
+    else if (++failed > 0 && test.name.startsWith(FOUNDATION)) break;
   }
-  console.log(`${passed} passed, ${failed} failed`);
+  console.log(`${suite}: ${passed} passed, ${failed} failed`);
   return failed === 0 && passed > 0 ? 0 : 1;
 }
 

@@ -9,7 +9,8 @@ const cases = join(repository, 'test', 'e2e', 'cases');
 
 describe('steps of the end-to-end cases', () => {
   it('can all be read', async () => {
-    for (const { name, files } of await readCases(cases, [])) {
+    const suites = ['cases', 'upgrade', 'addons'].map((suite) => readCases(join(cases, '..', suite)));
+    for (const { name, files } of (await Promise.all(suites)).flat()) {
       expect(files, name).to.not.be.empty;
       for (const file of files) {
         const step = await readStep(file, new Map());
@@ -20,8 +21,9 @@ describe('steps of the end-to-end cases', () => {
   });
 
   it('chooses cases by words of their names', async () => {
-    const names = (await readCases(cases, ['00-', 'rbac'])).map(({ name }) => name);
+    const names = (await readCases(cases, 'rbac')).map(({ name }) => name);
     expect(names).to.deep.equal(['00-deploy', '90-rbac']);
+    expect(await readCases(cases, 'cert-manager')).to.deep.equal([]);
   });
 
   it('replaces the variables of a case, and no others', () => {

@@ -33,7 +33,7 @@ export type Step = { readonly file: string; readonly timeout: number } & (
   | { readonly kind: 'command'; readonly commands: readonly CommandDocument[] }
 );
 
-/** A folder of test/e2e/cases. */
+/** A folder of a suite. */
 export interface Case {
   readonly name: string;
   readonly folder: string;
@@ -43,11 +43,20 @@ export interface Case {
 const stepFile = /^(\d\d)-(?:[\w-]+-)?(apply|assert|error|command)\.yaml$/;
 const defaultTimeout = 60;
 
-export async function readCases(folder: string, wanted: readonly string[]): Promise<Case[]> {
+/** Cases of this prefix make what the others need: after their failure nothing else is tried. */
+export const FOUNDATION = '00-';
+
+/** The cases whose names contain a word of `selection`, with their foundation. Without words, all cases. */
+export async function readCases(folder: string, selection = ''): Promise<Case[]> {
+  const words = selection.split(/[\s,]+/).filter((word) => word !== '');
   const names = (await readdir(folder, { withFileTypes: true }))
     .filter((e) => e.isDirectory())
     .map((e) => e.name);
-  const chosen = names.filter((name) => wanted.length === 0 || wanted.some((word) => name.includes(word)));
+  const isSelected = (name: string): boolean =>
+    words.length === 0 || words.some((word) => name.includes(word));
+  const chosen = names.some(isSelected)
+    ? names.filter((name) => name.startsWith(FOUNDATION) || isSelected(name))
+    : [];
   return Promise.all(
     chosen.sort().map(async (name) => {
       const path = join(folder, name);

@@ -46,11 +46,15 @@ func (v *volumes) write(ctx context.Context) error {
 			continue
 		}
 		dir := filepath.Join(v.dir, volume.Name)
+		if claim := volume.PersistentVolumeClaim; claim != nil {
+			// The directory of a claim outlives its pods.
+			dir = filepath.Join(filepath.Dir(v.pod.dir), "claims", v.pod.api.Namespace, claim.ClaimName)
+		}
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return err
 		}
 		v.paths[volume.Name] = dir
-		if volume.EmptyDir != nil {
+		if volume.EmptyDir != nil || volume.PersistentVolumeClaim != nil {
 			if err := os.Chmod(dir, 0o777); err != nil {
 				return err
 			}
@@ -71,7 +75,7 @@ func (v *volumes) write(ctx context.Context) error {
 func (v *volumes) fromAPI(name string) bool {
 	for _, volume := range v.pod.api.Spec.Volumes {
 		if volume.Name == name {
-			return volume.EmptyDir == nil && volume.HostPath == nil
+			return volume.EmptyDir == nil && volume.HostPath == nil && volume.PersistentVolumeClaim == nil
 		}
 	}
 	return false

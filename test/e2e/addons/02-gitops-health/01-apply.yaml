@@ -1,0 +1,31 @@
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: { name: shop }
+spec:
+  parentRefs: [{ name: edge }]
+  hostnames: ['shop.${CASE}.test']
+  rules: [{ backendRefs: [{ name: origin, port: 80 }] }]
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterCachePolicy
+metadata: { name: valid }
+spec:
+  targetRefs: [{ kind: HTTPRoute, name: shop }]
+  handler: proxycache
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterTrafficPolicy
+metadata: { name: broken }
+spec:
+  targetRefs: [{ kind: HTTPRoute, name: shop }]
+  authentication: { basic: { usersFrom: { name: users } } }
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: CachePurge
+metadata: { name: valid }
+spec: { everything: true }
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: CachePurge
+metadata: { name: refused }
+spec: { urls: ['http://elsewhere.test/'] }

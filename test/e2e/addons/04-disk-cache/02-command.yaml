@@ -1,0 +1,26 @@
+# Comes last, because it replaces the Deployment with a StatefulSet.
+commands:
+  # The switch as the manual describes it.
+  - run: |
+      kubectl apply -k "$REPOSITORY/config/overlays/disk-cache"
+      kubectl -n trickster-gateway rollout status statefulset/trickster-gateway --timeout=100s
+      kubectl -n trickster-gateway delete deployment trickster-gateway --cascade=foreground
+    timeout: 180
+  - run: kubectl -n trickster-gateway get persistentvolumeclaims -o name
+    expect: [disk-cache-trickster-gateway-0, disk-cache-trickster-gateway-1]
+  - run: request "http://any/page?cc=max-age=3600" --host shop.$CASE.test --at every --response-header 'x-trickster-result=status=hit'
+    retry: true
+  - run: |
+      kubectl -n trickster-gateway delete pod trickster-gateway-0 trickster-gateway-1
+    timeout: 90
+  - run: '[ "$(replicas | wc -l)" = 2 ]'
+    retry: true
+    timeout: 90
+  # The first request to each new pod is a hit, and the origin has served the page only once for each replica.
+  - run: request "http://any/page?cc=max-age=3600" --host shop.$CASE.test --at every --response-header 'x-trickster-result=status=hit' --body '"served":[12]\b'
+  # The API server accepts the chart's variant.
+  - run: >-
+      "$("$REPOSITORY/hack/install-tool.sh" helm3)" template disk "$REPOSITORY/config/chart" --namespace "$NAMESPACE"
+      --set kind=StatefulSet --set diskCache.enabled=true --set diskCache.maxSize=9Gi --set diskCache.claimSize=10Gi
+      --show-only templates/workload.yaml | k create --dry-run=server -f - -o yaml
+    expect: ['kind: StatefulSet', 'volumeClaimTemplates:.*storage: 10Gi']

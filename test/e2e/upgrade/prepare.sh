@@ -1,0 +1,16 @@
+#!/bin/sh
+# Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
+set -eu
+commit=2aa8afb1c808a5bd5ba7791ce68372a6756d71db # 0.3.0
+cd "$(dirname "$0")/../../.."
+out=build/previous-release
+[ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
+if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
+  echo "The upgrade test builds commit $commit, which this clone does not have. In a shallow clone, run: git fetch --unshallow"
+  exit 77
+fi
+rm -rf "$out"
+mkdir -p "$out"
+git archive "$commit" | tar -x -C "$out"
+make -C "$out" build
+echo "$commit" >"$out/commit"
