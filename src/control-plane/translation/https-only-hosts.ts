@@ -7,7 +7,6 @@
 import { listDifference } from '../../shared/util/collections/differences.js';
 import type { List } from '../../shared/util/collections/list.js';
 import { SOLVER_NAMESPACES } from '../apis/ingress/implied-names.js';
-import { isClusterInternal } from '../graph/addresses/address-requests.js';
 import {
   HTTP_PORT,
   HTTPS_PORT,
@@ -125,11 +124,7 @@ function isBroad({ route, parents }: ResolvedRoute): boolean {
 function isolatingListeners({ gateways, listenerSets }: Graph): readonly ListenerNode[] {
   const isolating = new Set(
     gateways.flatMap(({ node }) =>
-      node.parameters.addressing === 'shared' &&
-      !node.parameters.crossNamespacePaths &&
-      !isClusterInternal(node)
-        ? [node.id]
-        : [],
+      node.parameters.addressing === 'shared' && !node.parameters.crossNamespacePaths ? [node.id] : [],
     ),
   );
   return [...gateways, ...listenerSets].flatMap(({ listeners }) =>

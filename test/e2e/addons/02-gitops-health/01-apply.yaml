@@ -29,3 +29,10 @@ apiVersion: trickstercache.org/v1alpha1
 kind: CachePurge
 metadata: { name: refused }
 spec: { urls: ['http://elsewhere.test/'] }
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterCachePolicy
+metadata: { name: unmatched }
+spec:
+  targetSelectors: [{ kind: HTTPRoute, matchLabels: { cache: 'on' } }]
+  handler: proxycache

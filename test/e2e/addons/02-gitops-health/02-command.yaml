@@ -11,6 +11,8 @@ commands:
   - run: . ./health.sh; health_of cachepurge/valid
     expect: ['Flux: Current', 'Argo CD: Healthy']
     retry: true
+  - run: . ./health.sh; health_of trickstercachepolicy/unmatched
+    expect: ['Flux: Current', 'Argo CD: Healthy']
   # Before the gateway has written a status, Argo CD calls an object neither healthy nor failed.
   - run: . ./health.sh; health_of_copy cachepurge/valid
     expect: ['Argo CD: Progressing']
