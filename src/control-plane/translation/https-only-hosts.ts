@@ -16,6 +16,7 @@ import {
 } from '../graph/conflicts/challenge-routes.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { Graph } from '../graph/graph.js';
+import { sameItems } from '../graph/memory/memo.js';
 import type { ListenerNode } from '../graph/nodes/listener-node.js';
 import type { ResolvedRoute, RouteNode } from '../graph/nodes/route.js';
 import { hostnameChain } from '../graph/references/hostname.js';
@@ -38,28 +39,41 @@ interface Intrusion {
   readonly owner: Use;
 }
 
+interface Protected {
+  readonly attached: Attached;
+  readonly events: readonly PlannedEvent[];
+}
+
 const NO_EVENTS: readonly PlannedEvent[] = [];
 
 export class HttpsOnlyHosts {
   #routes: List<ResolvedRoute> = [];
   /** The routes that can take such requests. While there is none, a pass costs nothing. */
   readonly #broad = new Set<ResolvedRoute>();
+  /** Most passes change only endpoints, and reuse this. */
+  #last: { readonly inputs: readonly unknown[]; readonly result: Protected } | undefined;
 
   /** Returns the routes of the listeners with those hosts added, and an Event for each route that loses a host. */
-  protect(
-    graph: Graph,
-    attached: Attached,
-  ): { readonly attached: Attached; readonly events: readonly PlannedEvent[] } {
+  protect(graph: Graph, attached: Attached): Protected {
     const { removed, added } = listDifference(this.#routes, graph.routes);
     this.#routes = graph.routes;
     for (const route of removed) this.#broad.delete(route);
     for (const route of added) if (isBroad(route)) this.#broad.add(route);
-    if (this.#broad.size === 0) return { attached, events: NO_EVENTS };
+    if (this.#broad.size === 0) {
+      this.#last = undefined;
+      return { attached, events: NO_EVENTS };
+    }
 
-    const intrusions = findIntrusions(isolatingListeners(graph), attached);
-    return intrusions.length === 0
-      ? { attached, events: NO_EVENTS }
-      : { attached: withExclusiveHosts(attached, intrusions), events: intrusions.map(lostHost) };
+    const listeners = isolatingListeners(graph);
+    const inputs = [attached, ...listeners];
+    if (this.#last && sameItems(this.#last.inputs, inputs)) return this.#last.result;
+    const intrusions = findIntrusions(listeners, attached);
+    const result =
+      intrusions.length === 0
+        ? { attached, events: NO_EVENTS }
+        : { attached: withExclusiveHosts(attached, intrusions), events: intrusions.map(lostHost) };
+    this.#last = { inputs, result };
+    return result;
   }
 }
 
@@ -91,10 +105,11 @@ function usesByHostname(
   listeners: readonly ListenerNode[],
   attached: Attached,
 ): ReadonlyMap<string, readonly Use[]> {
-  const uses: Use[] = [];
-  for (const listener of listeners)
-    for (const [hostname, routes] of attached.get(listener.key) ?? [])
-      for (const route of routes) if (!servesChallenges(route)) uses.push({ listener, route, hostname });
+  const uses = listeners.flatMap((listener) =>
+    [...(attached.get(listener.key) ?? [])].flatMap(([hostname, routes]) =>
+      routes.filter((route) => !servesChallenges(route)).map((route) => ({ listener, route, hostname })),
+    ),
+  );
   return Map.groupBy(uses, ({ hostname }) => hostname);
 }
 
