@@ -12,6 +12,10 @@ COPY hack/image/prune-runtime.mjs hack/image/
 RUN npm run build && npm prune --omit=dev --ignore-scripts && node hack/image/prune-runtime.mjs
 
 FROM node:24.24.0-bookworm-slim
+# The web application firewall. The licences are in /usr/share/doc/*/copyright.
+RUN apt-get update \
+  && apt-get install -y --no-install-recommends libmodsecurity3 modsecurity-crs \
+  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
 ENV NODE_ENV=production
 WORKDIR /app
 COPY --from=build /src/package.json ./

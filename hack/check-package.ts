@@ -3,7 +3,9 @@
  * the checkout, and gets a response through it. Ends with `N passed, N failed`.
  */
 import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { get, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
@@ -45,6 +47,7 @@ async function responseThrough(directory: string): Promise<string> {
   try {
     const response = await Promise.race([ended, responseWithin(START_MS)]);
     if (!(await fetch(URL_OF_DASHBOARD)).ok) throw new Error('the package has no dashboard');
+    await checkFirewall();
     execFileSync(path.join(bin, 'node'), [path.join(bin, 'kubectl-trickster'), '--version']);
     return response;
   } finally {
@@ -52,6 +55,17 @@ async function responseThrough(directory: string): Promise<string> {
     gateway.kill();
     await stopped;
   }
+}
+
+/** Inspection runs in a child process with an entry point of its own. */
+async function checkFirewall(): Promise<void> {
+  const options = { headers: { host: 'firewall.localhost' } };
+  const request = get(`${URL_OF_SAMPLE}?q=%3Cscript%3E`, options);
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  if (response.resume().statusCode !== 403)
+    throw new Error(
+      `the firewall responds with ${String(response.statusCode)}; it needs hack/install-packages.sh`,
+    );
 }
 
 async function responseWithin(ms: number): Promise<string> {
@@ -73,6 +87,7 @@ async function check(name: string, source: string): Promise<boolean> {
     const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as PackageJson;
     writeFileSync(path.join(directory, 'package.json'), '{ "private": true }\n');
     cpSync('examples', directory, { recursive: true });
+    cpSync('hack/image/firewall.yaml', path.join(directory, 'standalone/firewall.yaml'));
     npm(
       directory,
       'install',

@@ -26,10 +26,10 @@ clean_up() {
 trap clean_up EXIT
 
 make_base() {
-  local files=${XDG_CACHE_HOME:-$HOME/.cache}/trickster-gateway/base-bookworm-1.tar base root
+  local files=${XDG_CACHE_HOME:-$HOME/.cache}/trickster-gateway/base-bookworm-2.tar base root
   if [ ! -f "$files" ]; then
     mkdir -p "$(dirname "$files")"
-    mmdebstrap --quiet --variant=extract --include=base-files,libc6,libstdc++6,dash,coreutils \
+    mmdebstrap --quiet --variant=apt --include=libstdc++6,ca-certificates \
       bookworm "$work/base.tar" /etc/apt/sources.list.d/debian.sources
     mv "$work/base.tar" "$files"
   fi
@@ -37,11 +37,14 @@ make_base() {
   root=$(buildah mount "$base")
   tar -xf "$files" -C "$root" --exclude=./dev/*
   mkdir -p "$root"/usr/local/{bin,lib}
+  # The Dockerfile installs packages from where this machine gets them.
+  cp /etc/apt/apt.conf.d/* "$root/etc/apt/apt.conf.d"
+  rm -f "$root"/etc/apt/apt.conf.d/{*packagekit*,*appstream*}
   cp -L node_modules/.bin/node "$root/usr/local/bin/node"
   cp -r "$(dirname "$(readlink -f "$(command -v npm)")")/.." "$root/usr/local/lib/npm"
   ln -s ../lib/npm/bin/npm-cli.js "$root/usr/local/bin/npm"
   # `npm ci` installs from the cache that `make install` has filled.
-  buildah config --env PATH=/usr/local/bin:/usr/bin:/bin --env HOME=/root --env npm_config_offline=true \
+  buildah config --env PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin --env HOME=/root --env npm_config_offline=true \
     --env "npm_config_registry=$(npm config get registry)" "$base"
   buildah commit --quiet --rm "$base" "docker.io/library/$(sed -n 's/^FROM \(.*\) AS build$/\1/p' Dockerfile)" >/dev/null
 }
@@ -60,6 +63,7 @@ read -ra entrypoint <<<"$(buildah inspect --format '{{range .OCIv1.Config.Entryp
 node_modules/.bin/node --import ./hack/register-typescript.mjs hack/generate-example-certificate.ts
 cp -r examples "$work/examples"
 sed -i 's/^  defaults:$/&\n    http3: true/' "$work/examples/standalone.yaml"
+cp hack/image/firewall.yaml "$work/examples/standalone"
 cat >"$work/examples/kubeconfig" <<'YAML'
 { apiVersion: v1, kind: Config, current-context: none, contexts: [{ name: none, context: { cluster: none, user: none } }],
   clusters: [{ name: none, cluster: { server: 'https://127.0.0.1:1' } }], users: [{ name: none, user: { token: none } }] }
@@ -78,7 +82,7 @@ gateway run --config /examples/standalone.yaml --source /examples/standalone >"$
 started=$!
 gateway_pid() {
   for pid in $(ip netns pids "$network"); do
-    if [[ $(readlink "/proc/$pid/exe") == */node ]]; then echo "$pid"; fi
+    if [[ $(readlink "/proc/$pid/exe") == */node ]] && ! grep -q inspector "/proc/$pid/cmdline"; then echo "$pid"; fi
   done
 }
 
@@ -102,6 +106,11 @@ http3() {
     grep /cached/h3 "$work/download/h3"
 }
 dashboard() { get http://127.0.0.1:8484/trickster/dashboard/ | grep main.js && get http://127.0.0.1:8484/trickster/dashboard/main.js >/dev/null; }
+firewall() {
+  get -H 'Host: firewall.localhost' http://127.0.0.1:8480/ &&
+    { get -H 'Host: firewall.localhost' 'http://127.0.0.1:8480/?q=%3Cscript%3E' 2>&1 || true; } | grep 403 &&
+    ls "$root"/usr/share/doc/{libmodsecurity3,modsecurity-crs}/copyright
+}
 # The API server is absent, but the pruned client has to load before it can notice.
 kubernetes_client() { { gateway migrate --kubeconfig /examples/kubeconfig 2>&1 || true; } | tee /dev/stderr | grep ECONNREFUSED; }
 # Libraries that are loaded on first use, such as the Redis and OpenID Connect clients.
@@ -116,7 +125,7 @@ shutdown() { kill -TERM "$(gateway_pid)" && wait "$started"; }
 megabytes=$(du -sm "$root/app" | cut -f1)
 echo "/app takes $megabytes MB"
 passed=0 failed=0
-for name in ready unprivileged cache_hit tls http3 dashboard shutdown kubernetes_client dependencies size; do
+for name in ready unprivileged cache_hit tls http3 dashboard firewall shutdown kubernetes_client dependencies size; do
   if "$name" >"$work/output" 2>&1; then
     passed=$((passed + 1)); echo "ok   $name"
   else
