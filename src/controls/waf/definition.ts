@@ -171,7 +171,21 @@ const isEmpty = (exclusion: WafExclusion): boolean =>
 
 const EMPTY_EXCLUSION = 'must have a host, a path, rules, tags, arguments, cookies or headers';
 
+/** Each pair of a rule and a field becomes several actions of a ModSecurity rule. */
+const MAX_EXCLUDED_PAIRS = 2_000;
+const TOO_MANY_PAIRS = `must have at most ${MAX_EXCLUDED_PAIRS} combinations of a rule or tag with a field: use tags instead of many rule IDs`;
+
+function hasTooManyPairs(exclusions: readonly WafExclusion[] = []): boolean {
+  const count = (...lists: (readonly unknown[] | undefined)[]): number =>
+    Math.max(1, lists.flatMap((items = []) => items).length);
+  const pairs = exclusions.map(
+    (one) => count(one.rules, one.tags) * count(one.arguments, one.cookies, one.headers),
+  );
+  return pairs.reduce((sum, some) => sum + some, 0) > MAX_EXCLUDED_PAIRS;
+}
+
 function* specProblems(spec: WafSpec): Generator<FieldProblem> {
+  yield* problemWhen(hasTooManyPairs(spec.exclusions), 'spec.waf.exclusions', TOO_MANY_PAIRS);
   for (const [index, exclusion] of (spec.exclusions ?? []).entries())
     yield* problemWhen(isEmpty(exclusion), `spec.waf.exclusions[${index}]`, EMPTY_EXCLUSION);
   for (const field of ['maxBodySize', 'maxUploadSize'] as const)
@@ -318,6 +332,7 @@ export const waf = defineControl({
       const rules = rulesFile === undefined ? undefined : new SecretBytes(readFile(rulesFile));
       const control = toWaf(key, key, { ...input, rules });
       if (control.exclusions.some(isEmpty)) throw new Error(`each exclusion ${EMPTY_EXCLUSION}`);
+      if (hasTooManyPairs(control.exclusions)) throw new Error(`exclusions ${TOO_MANY_PAIRS}`);
       if (Math.max(control.maxBodyBytes, control.maxUploadBytes) > MAX_BODY_BYTES)
         throw new Error('a body limit must be at most 32Mi: set partial_inspection to forward larger bodies');
       return control;

@@ -1,4 +1,6 @@
 /** Writes the settings of a firewall as ModSecurity rules. They run between the Core Rule Set's setup and its rules. */
+import { hash } from 'node:crypto';
+
 import type { PlainControl } from '../../engine/access/compiled-control.js';
 import { MAX_RULE_ID } from '../../shared/formats/seclang/restrict-rules.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
@@ -40,7 +42,36 @@ function rejection(phase: number, message: string): string {
   return `phase:${phase},t:none,log,deny,status:400,msg:'${message}'`;
 }
 
-export function rulesOf(control: PlainControl<Waf>): string {
+/** The rule of the Core Rule Set that queries DNS. The rules of a namespace could make it look up any name. */
+export const DNS_LOOKUP_RULE = 910_140;
+
+/** The names that version 4 of the rule set gave to the settings of version 3. */
+const RENAMED = {
+  blocking_paranoia_level: 'paranoia_level',
+  detection_paranoia_level: 'executing_paranoia_level',
+};
+const LAST_RULE_ID = 2_100_000_000;
+
+/** The texts to load, in order. Without a namespace, the firewall is the operator's. */
+export function ruleTextsOf(control: PlainControl<Waf>, namespace: string | undefined): readonly string[] {
+  const { rules = '', name, coreRuleSet } = control;
+  if (rules.trim() === '') return [settingsOf(control)];
+  const after = [
+    // Collections such as `IP` belong to the process, and the Core Rule Set writes to them as these rules direct.
+    `SecWebAppId ${hash('sha256', namespace ?? name)}`,
+    ...(coreRuleSet && namespace !== undefined ? [`SecRuleRemoveById ${DNS_LOOKUP_RULE}`] : []),
+    // ingress-nginx has version 4, so its snippets use the new names.
+    ...Object.entries(RENAMED)
+      .filter(([current]) => rules.toLowerCase().includes(current))
+      .map(
+        ([current, former], index) =>
+          `SecRule TX:${current} "@ge 1" "id:${LAST_RULE_ID - index},phase:1,t:none,pass,nolog,setvar:tx.${former}=%{tx.${current}}"`,
+      ),
+  ];
+  return [settingsOf(control), rules, `${after.join('\n')}\n`];
+}
+
+function settingsOf(control: PlainControl<Waf>): string {
   const { mode, maxBodyBytes, exclusions, rules = '' } = control;
   const own = new Set(Array.from(rules.matchAll(/\bid:'?(2000\d\d)\b/g), ([, id]) => Number(id)));
   const when = (flag: RequestFlag): string => `SecRule SERVER_ADDR "@contains ${flagsText([flag])}"`;
@@ -104,6 +135,8 @@ function targetsOf({ arguments: names = [], cookies = [], headers = [] }: WafExc
     ...within(['ARGS', 'ARGS_GET', 'ARGS_POST', 'ARGS_NAMES'], names),
     ...within(['REQUEST_COOKIES', 'REQUEST_COOKIES_NAMES'], cookies),
     ...within(['REQUEST_HEADERS', 'REQUEST_HEADERS_NAMES'], headers.map(headerCase)),
+    // ModSecurity has the content of this header a second time.
+    ...(headers.map(headerCase).includes('Cookie') ? ['REQUEST_COOKIES', 'REQUEST_COOKIES_NAMES'] : []),
   ];
 }
 

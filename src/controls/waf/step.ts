@@ -24,7 +24,7 @@ import { appliesTo, type RequestTarget, suggestDirectives, suggestExclusion } fr
 import { RulesUnusable } from './inspector/inspector-process.js';
 import type { Inspectors } from './inspector/inspectors.js';
 import type { RuleSource, Verdict } from './inspector/protocol.js';
-import { excludesAll, flagsText, type RequestFlag, rulesOf } from './policy-rules.js';
+import { excludesAll, flagsText, type RequestFlag, ruleTextsOf } from './policy-rules.js';
 import { beginningOf, type BodyKind, bodyKindOf, transactionOf } from './transaction.js';
 
 declare module '../../engine/access/compiled-control.js' {
@@ -61,11 +61,12 @@ class Firewall implements CompiledControl, BackendCheck {
     this.precedesCache = control.inspectCacheHits;
     const { coreRuleSet, rules = '', name } = control;
     this.#onlyReports = control.failOpen && !mayBlock(control.mode, rules);
-    const texts = [rulesOf(control), ...(rules.trim() === '' ? [] : [rules])];
+    const namespace = control.key === name ? undefined : name.slice(0, name.indexOf('/'));
+    const texts = ruleTextsOf(control, namespace);
     this.#source = { key: hash('sha256', JSON.stringify([coreRuleSet, texts])), coreRuleSet, texts };
     // An entry of the configuration file may be unused, so it starts no process before its first request.
-    if (control.key === name) return;
-    const requester = { namespace: name.slice(0, name.indexOf('/')), isWaiting: () => !this.#isClosed };
+    if (namespace === undefined) return;
+    const requester = { namespace, isWaiting: () => !this.#isClosed };
     services.inspectors.prepare(this.#source, requester).catch((error: unknown) => {
       this.#noteUnusable(error);
     });

@@ -15,13 +15,20 @@ export type BodyKind = 'none' | 'grpc' | 'fields' | 'upload';
 const FIELDS_TYPE =
   /^(?:application\/x-www-form-urlencoded|(?:application|text)\/(?:[\w.-]+\+)?(?:json|xml))/i;
 const GRPC_TYPE = /^application\/grpc(?:$|[+;])/;
+/** `/package.Service/method` or `/Service/Method` */
+const GRPC_PATH = /^\/(?:\w+\.[\w.]+\/\w|\w+\/[A-Z])\w*(?:$|\?)/;
 
-export function bodyKindOf({ request, backend, rule }: CheckSubject): BodyKind {
+/** The content type alone is not enough, or any client could hide a body from the rules with it. */
+function mayBeGrpc({ request, backend, rule }: CheckSubject): boolean {
+  if (rule?.route.startsWith('GRPCRoute/') === true) return true;
+  return backend?.upstream?.isHttp2 === true && GRPC_PATH.test(request.path);
+}
+
+export function bodyKindOf(subject: CheckSubject): BodyKind {
+  const { request } = subject;
   if (request.upgrade !== '') return 'none';
   const type = request.fields.get('content-type') ?? '';
-  // Otherwise any client could hide a body from the rules with this content type.
-  const servesGrpc = backend ? backend.upstream?.isHttp2 === true : rule?.route.startsWith('GRPCRoute/');
-  if (servesGrpc && request.method === 'POST' && GRPC_TYPE.test(type)) return 'grpc';
+  if (request.method === 'POST' && GRPC_TYPE.test(type) && mayBeGrpc(subject)) return 'grpc';
   if (request.contentLength === 0) return 'none';
   return FIELDS_TYPE.test(type) ? 'fields' : 'upload';
 }

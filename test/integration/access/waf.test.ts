@@ -1,7 +1,9 @@
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { type IncomingMessage, request as httpRequest } from 'node:http';
+import { createServer, type IncomingMessage, request as httpRequest } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
-import { connect } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 
 import { expect } from 'chai';
@@ -108,7 +110,8 @@ describeWithModSecurity('the web application firewall', () => {
           'rules.conf': '\uFEFFSecRule ARGS:go "@streq away" \\\r\n "id:1,phase:1,redirect:/elsewhere"\r\n',
         },
       });
-      for (const name of ['cached', 'every-hit']) fixture.cache(name);
+      for (const name of ['cached', 'every-hit'])
+        fixture.cache(name, { freshness: { statusTTLs: { 403: '1m' } } });
       fixture.traffic('mirrored', { mirror: { backendRef: APP } });
       fixture.traffic('secrets', { authentication: { basic: BASIC } });
       const path = { type: 'ReplaceFullPath', replaceFullPath: '/internal' };
@@ -263,6 +266,13 @@ describeWithModSecurity('the web application firewall', () => {
       expect(statuses.filter((_, index) => index % 3 !== 0)).to.deep.equal(Array<number>(8).fill(200));
     });
 
+    it('inspects the handshake of a WebSocket', async () => {
+      const headers = { connection: 'upgrade', upgrade: 'websocket' };
+      received.length = 0;
+      expect(await statusOf('plain', { path: `/chat?${SQL_QUERY}`, headers })).to.equal(403);
+      expect(received).to.deep.equal([]);
+    });
+
     it('mirrors no blocked request', async () => {
       expect(await post('mirrored', FORM, SQL_QUERY)).to.equal(403);
       expect(await post('mirrored', FORM, 'q=words')).to.equal(200);
@@ -303,6 +313,17 @@ describeWithModSecurity('the web application firewall', () => {
     const statusOf = async (host: string, path = '/'): Promise<number> =>
       (await fixture.send({ host: `${host}.test`, path })).status;
     let requests = 0;
+    const tunnels = createServer().on('upgrade', ({ headers }, socket) => {
+      const accept = hash(
+        'sha1',
+        `${headers['sec-websocket-key'] ?? ''}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`,
+        'base64',
+      );
+      socket.write(
+        `HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n`,
+      );
+      socket.on('error', () => undefined).pipe(socket);
+    });
 
     before(async () => {
       fixture.service('app', (request, response) => {
@@ -311,28 +332,88 @@ describeWithModSecurity('the web application firewall', () => {
         request.pipe(response);
       });
       fixture.route('plain');
+      fixture.service('sink', (request, response) => {
+        void buffer(request).then(({ length }) => response.end(String(length)));
+      });
+      fixture.route('sink', [{ backendRefs: [{ name: 'sink', port: 80 }] }]);
       fixture.route('grpc');
       fixture.traffic('grpc', { backends: { protocol: 'http2' } });
       const doublings = Array.from({ length: 40 }, () => 'setvar:tx.a=%{tx.a}%{tx.a}').join();
       const rules = `SecRule ARGS:grow "@eq 1" "id:1,phase:1,pass,setvar:tx.a=ab,${doublings}"`;
+      fixture.route('tunnel', [{ backendRefs: [{ name: 'tunnel', port: 80 }] }]);
+      await once(tunnels.listen(0, '127.0.0.1'), 'listening');
+      const annotations = {
+        'trickstercache.org/endpoint': `127.0.0.1:${(tunnels.address() as AddressInfo).port}`,
+      };
+      fixture.object({
+        apiVersion: 'v1',
+        kind: 'Service',
+        metadata: { name: 'tunnel', namespace: 'shop', annotations },
+        spec: { ports: [{ port: 80 }] },
+      });
       fixture.route('growing');
       fixture.traffic('growing', { waf: { coreRuleSet: false, rules } });
       await fixture.start(1, { wafs: { all: {} }, defaults: { waf_name: 'all' } });
     });
 
-    after(() => fixture.stop());
+    after(async () => {
+      await fixture.stop();
+      tunnels.close();
+    });
+
+    it('lets the messages of a WebSocket pass uninspected, over HTTP/1.1 and HTTP/2', async () => {
+      const headers = { host: 'tunnel.test', connection: 'upgrade', upgrade: 'websocket' };
+      const request = httpRequest({ host: '127.0.0.1', port: fixture.httpPort, headers }).end();
+      const [, socket] = (await once(request, 'upgrade')) as [IncomingMessage, Duplex];
+      const session = connectHttp2(`http://127.0.0.1:${fixture.httpPort}`);
+      await once(session, 'remoteSettings');
+      const stream = session.request({
+        ':method': 'CONNECT',
+        ':protocol': 'websocket',
+        ':authority': 'tunnel.test',
+        ':path': '/',
+      });
+      await once(stream, 'response');
+      for (const tunnel of [socket, stream]) {
+        tunnel.write(SQL);
+        expect(String((await once(tunnel, 'data'))[0])).to.equal(SQL);
+      }
+      socket.destroy();
+      session.destroy();
+    });
+
+    it('forwards an upload just below the limit', async () => {
+      const body = upload('words', 13_000_000);
+      const sent = await fixture.send({ host: 'sink.test', method: 'POST', headers: MULTIPART, body });
+      expect([sent.status, sent.body]).to.deep.equal([200, String(body.length)]);
+    });
+
+    it('shows the finding in the live tail', async () => {
+      const response = await fetch(`http://127.0.0.1:${fixture.managementPort}/trickster/tail?status=403`);
+      let text = '';
+      const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+      void (async () => {
+        for (let read = await reader.read(); !read.done; read = await reader.read()) text += read.value;
+      })();
+      await until(
+        async () => (await statusOf('plain', `/?${SQL_QUERY}+--+canary`)) === 403 && text.includes('"waf"'),
+        100,
+      );
+      await reader.cancel();
+      expect(text).to.contain('"field":"ARGS:q"').and.contain('rules: [942100]').and.not.contain('canary');
+    });
 
     it('applies the firewall of a class to every route', async () => {
       expect([await statusOf('plain'), await statusOf('plain', `/?${SQL_QUERY}`)]).to.deep.equal([200, 403]);
     });
 
-    it('lets a gRPC stream flow in both directions, but not past a backend without HTTP/2', async () => {
+    it('lets a gRPC stream flow in both directions, but no other request with its content type', async () => {
       const call = async (host: string, path: string): Promise<unknown> => {
         const session = connectHttp2(`http://127.0.0.1:${fixture.httpPort}`);
         const type = { 'content-type': 'application/grpc', te: 'trailers' };
         const stream = session.request({ ':method': 'POST', ':authority': host, ':path': path, ...type });
         stream.write('ping');
-        if (host === 'plain.test') stream.end();
+        if (host === 'plain.test' || path.startsWith('/api')) stream.end();
         const [headers] = (await once(stream, 'response')) as [Record<string, string>];
         const result = headers['grpc-status'] ?? String((await once(stream, 'data'))[0]);
         session.destroy();
@@ -341,6 +422,7 @@ describeWithModSecurity('the web application firewall', () => {
       expect(await call('grpc.test', '/shop.Orders/Watch')).to.equal('ping');
       expect(await call('grpc.test', `/shop.Orders/Watch?${SQL_QUERY}`)).to.equal('7');
       expect(await call('plain.test', '/shop.Orders/Watch')).to.equal('7');
+      expect(await call('grpc.test', '/api/orders')).to.equal('7');
     });
 
     it('reads a body after 100 Continue, and one that arrives in pieces', async () => {

@@ -17,8 +17,13 @@ import {
   type LoadRequest,
 } from './protocol.js';
 
-/** How much the process may grow after its start. */
-const MEMORY_BYTES = 512 * 1024 * 1024;
+const MIB = 1024 * 1024;
+/** How much the process may grow for one call, and in all. A large body adds to both. */
+const [CALL_BYTES, TOTAL_BYTES] = [128 * MIB, 512 * MIB];
+/** ModSecurity holds about so many copies of a body. */
+const BODY_COPIES = 12;
+/** The rule sets, and collections such as `IP`, grow slowly. */
+const CALLS_PER_MEASUREMENT = 1_000;
 /** Beside a busy worker, an inspector still gets a tenth of the core. */
 const NICE_STEP = 10;
 
@@ -33,12 +38,22 @@ function attempt(limit: () => void): void {
   }
 }
 
+const usedBytes = (): number =>
+  Number(/^VmData:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]) * 1024;
+
+let limitMemory: (bodyBytes: number) => void = () => undefined;
+
 function confine(): void {
   const libc = loadKoffi().load('libc.so.6');
   const setLimit = libc.func('int setrlimit(int, const uint64_t *)');
-  const usedKiB = Number(/^VmData:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]);
-  const most = usedKiB * 1024 + MEMORY_BYTES;
-  setLimit(RLIMIT_DATA, [most, most]);
+  const limits = new BigUint64Array(2);
+  libc.func('int getrlimit(int, void *)')(RLIMIT_DATA, limits);
+  const [, hardLimit = 0n] = limits;
+  const ceiling = usedBytes() + TOTAL_BYTES;
+  limitMemory = (bodyBytes) => {
+    const wanted = BigInt(Math.min(usedBytes() + CALL_BYTES, ceiling) + BODY_COPIES * bodyBytes);
+    setLimit(RLIMIT_DATA, [wanted < hardLimit ? wanted : hardLimit, hardLimit]);
+  };
   // A core dump would hold the bodies of requests.
   setLimit(RLIMIT_CORE, [0, 0]);
   // A process that is busy with a slow rule would not notice that its worker has died.
@@ -91,12 +106,17 @@ function reply(request: InspectorRequest, body: Buffer): InspectorReply {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
 attempt(confine);
 
-for (;;) {
+for (let callsLeft = 0; ; callsLeft--) {
   const head = readExactly(FRAME_HEAD_BYTES);
-  const length = head.readUInt32BE(0);
-  const content = readExactly(length + head.readUInt32BE(4));
+  const [length, bodyBytes] = [head.readUInt32BE(0), head.readUInt32BE(4)];
+  if (callsLeft <= 0 || bodyBytes > MIB) {
+    limitMemory(bodyBytes);
+    callsLeft = bodyBytes > MIB ? 0 : CALLS_PER_MEASUREMENT;
+  }
+  const content = readExactly(length + bodyBytes);
   // Only `InspectorProcess` writes to the socket.
   const request = JSON.parse(content.toString('utf8', 0, length)) as InspectorRequest;
+  if (request.type === 'load') callsLeft = 0;
   const frame = frameOf(reply(request, content.subarray(length)));
   for (let at = 0; at < frame.length;) at += writeSync(CHANNEL_FD, frame, at);
 }

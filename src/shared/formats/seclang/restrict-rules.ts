@@ -168,12 +168,17 @@ class RuleReader {
     if (name === 'secrule' || name === 'secaction') this.#readRule(name === 'secrule', words);
     else if (SETTINGS.test(name)) this.#settings.push({ name, value: words.join(' '), line });
     else if (IGNORED.test(name)) this.#ignored.add(directive.slice(0, 40));
-    else {
-      const [most = 0, write] = WRITERS.get(name) ?? [];
-      if (!write) throw notAllowed('the directive', directive);
-      if (words.length > most) throw new RuleError(`${directive} has too many arguments`);
-      this.#lines.push(write(words));
-    }
+    else this.#readOther(directive, words);
+  }
+
+  #readOther(directive: string, words: readonly string[]): void {
+    const name = directive.toLowerCase();
+    // This is the default, and `On` would read files.
+    if (name === 'secxmlexternalentity' && words.join().toLowerCase() === 'off') return;
+    const [most = 0, write] = WRITERS.get(name) ?? [];
+    if (!write) throw notAllowed('the directive', directive);
+    if (words.length > most) throw new RuleError(`${directive} has too many arguments`);
+    this.#lines.push(write(words));
   }
 
   finish(): RestrictedRules {

@@ -1,3 +1,5 @@
+import { globSync, readFileSync } from 'node:fs';
+
 import { expect } from 'chai';
 import fc from 'fast-check';
 
@@ -6,6 +8,7 @@ import {
   type Inspection,
   Inspectors,
 } from '../../../../src/controls/waf/inspector/inspectors.js';
+import { DNS_LOOKUP_RULE } from '../../../../src/controls/waf/policy-rules.js';
 import { restrictRules } from '../../../../src/shared/formats/seclang/restrict-rules.js';
 import { messageOf } from '../../../../src/shared/util/errors.js';
 import { describeWithModSecurity } from '../../../support/modsecurity.js';
@@ -32,6 +35,13 @@ function inspection(rules: string, uri = '/', namespace = 'shop'): Inspection {
 
 const DENY = 'SecRule ARGS "@contains bad" "id:7,phase:1,deny,status:418,msg:\'own\'"\n';
 
+/** Each rule backtracks up to PCRE's limit on each argument: minutes in all. */
+const SLOW_RULES = Array.from(
+  { length: 200 },
+  (_, index) => `SecRule ARGS "@rx ^(a|a)+$" "id:${index + 1},phase:1,pass"\n`,
+).join('');
+const SLOW_URI = `/?${Array.from({ length: 80 }, (_, index) => `q${index}=${'a'.repeat(40)}b`).join('&')}`;
+
 describeWithModSecurity('Inspectors', () => {
   let inspectors: Inspectors;
   beforeEach(() => {
@@ -57,6 +67,20 @@ describeWithModSecurity('Inspectors', () => {
     expect((await inspectors.inspect(inspection(DENY, '/?q=bad'))).status).to.equal(418);
   });
 
+  it('knows every rule of the Core Rule Set that reaches outside the process', () => {
+    const text = globSync('/usr/share/modsecurity-crs/rules/*.conf').map((file) =>
+      readFileSync(file, 'utf8'),
+    );
+    const rules = text
+      .join('')
+      .replace(/^\s*#.*/gm, '')
+      .split(/^(?=Sec)/m);
+    const ids = rules
+      .filter((rule) => /"!?@(?:rbl|inspectFile|gsbLookup)|[ ,"]exec:/.test(rule))
+      .map((rule) => Number(/id:(\d+)/.exec(rule)?.[1]));
+    expect(ids).to.deep.equal([DNS_LOOKUP_RULE]);
+  });
+
   it('names the line of a syntax error without quoting it', async () => {
     const problem = await inspectors.inspect(inspection('SecRule NOPE "canary" "id:1"\n')).catch(messageOf);
     expect(problem).to.contain('Line: 2').and.not.contain('canary');
@@ -73,15 +97,19 @@ describeWithModSecurity('Inspectors', () => {
 
   it('ends an inspection at its deadline, and the next one gets a new process', async () => {
     inspectors = new Inspectors({ ...DEFAULT_INSPECTOR_OPTIONS, timeoutMs: 2_000 });
-    // Each rule backtracks up to PCRE's limit on each argument: minutes in all.
-    const rules = Array.from(
-      { length: 200 },
-      (_, index) => `SecRule ARGS "@rx ^(a|a)+$" "id:${index + 1},phase:1,pass"\n`,
-    );
-    const query = Array.from({ length: 80 }, (_, index) => `q${index}=${'a'.repeat(40)}b`).join('&');
-    const slow = await inspectors.inspect(inspection(rules.join(''), `/?${query}`, 'slow')).catch(messageOf);
-    expect(slow).to.equal('the inspection took longer than 2000 ms');
-    expect((await inspectors.inspect(inspection(DENY, '/?q=bad'))).status).to.equal(418);
+    const slow = inspectors.inspect(inspection(SLOW_RULES, SLOW_URI, 'slow')).catch(messageOf);
+    expect(await slow).to.equal('the inspection took longer than 2000 ms');
+    expect((await inspectors.inspect(inspection(DENY, '/?q=bad', 'slow'))).status).to.equal(418);
+  });
+
+  it('keeps no request waiting behind a slow one, whichever rules the slow namespace tries next', async () => {
+    inspectors = new Inspectors({ ...DEFAULT_INSPECTOR_OPTIONS, timeoutMs: 20_000 });
+    const ended: unknown[] = [];
+    for (const rules of [SLOW_RULES, `${SLOW_RULES}\n`])
+      inspectors.inspect(inspection(rules, SLOW_URI, 'slow')).catch((error: unknown) => ended.push(error));
+    for (const uri of ['/?q=bad', '/?q=bad', `/?q=bad${'a'.repeat(10_000)}`])
+      expect((await inspectors.inspect(inspection(DENY, uri))).status).to.equal(418);
+    expect(ended).to.deep.equal([]);
   });
 
   it('agrees with restrictRules on where each rule ends', async () => {

@@ -30,6 +30,7 @@ describe('restrictRules', () => {
       `${rule('deny,chain')}\nSecRule ARGS @detectXSS`,
       `${rule('deny,chain')}\nSecRule ARGS "@detectXSS" "t:none"`,
     ],
+    ['SecXmlExternalEntity Off', ''],
     ['SecRuleRemoveById 1 "2-5"', 'SecRuleRemoveById 1 2-5'],
     ['SecRuleUpdateTargetByTag attack-sqli !ARGS:q', 'SecRuleUpdateTargetByTag "attack-sqli" "!ARGS:q"'],
     ['SecAuditLog /tmp/audit\nSecDebugLog /tmp/debug\nSecRule RESPONSE_BODY a "id:1,phase:4,deny"', ''],
