@@ -11,6 +11,7 @@ const PASSING = new Set([
   'retry-after',
   'content-length',
   'transfer-encoding',
+  'x-trickster-waf-id',
 ]);
 
 /** Fails when a client would see a difference. */
@@ -31,7 +32,10 @@ function lasting({ status, headers, body }: FixtureResponse): object {
         .map(([name, value]) => [name, lastingValue(name, value)]),
     ),
     // A 413 names its setting, and a policy has replaced the annotation.
-    body: status === 413 ? body.replace('proxy-body-size', 'requestBody.maxSize') : body,
+    body: (status === 413 ? body.replace('proxy-body-size', 'requestBody.maxSize') : body).replace(
+      String(headers['x-trickster-waf-id'] ?? ''),
+      '',
+    ),
   };
 }
 

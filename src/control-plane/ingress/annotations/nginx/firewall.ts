@@ -14,12 +14,17 @@ type WafSpec = NonNullable<TricksterTrafficPolicy['spec']['waf']>;
 const SNIPPET = 'modsecurity-snippet';
 /** The files that the image of ingress-nginx has. */
 const RECOMMENDED_FILE = '/etc/nginx/modsecurity/modsecurity.conf';
-const CORE_RULE_SET = '/etc/nginx/owasp-modsecurity-crs/';
+/** Users mount rules of their own in the same directory, and those must not be dropped silently. */
+const CORE_RULE_SET =
+  /^\/etc\/nginx\/owasp-modsecurity-crs\/(?:nginx-modsecurity|crs-setup|rules\/(?:(?:REQUEST-|RESPONSE-)?\*|(?:REQUEST|RESPONSE)-(?!900|999)9\d\d[A-Z\d.-]+))\.conf$/;
+/** The rules of the recommended file that select the parsers for XML and JSON. */
+const PARSER_RULES = [200_000, 200_001];
 
 /** What the directives of the snippets have set so far. */
 interface Settings {
   engine: string;
   hasCoreRuleSet: boolean;
+  hasRecommendedFile: boolean;
   readsBodies: boolean;
   isPartial: boolean;
   bodyLimit?: number;
@@ -30,21 +35,33 @@ interface Settings {
 export function readFirewall(annotations: AnnotationReader): IngressFeatures {
   // Every finding is logged with the request's X-Request-ID.
   annotations.ignore('modsecurity-transaction-id', 'enable-owasp-modsecurity-crs');
-  const hasCoreRuleSet =
-    annotations.flag('enable-owasp-core-rules') === true ||
-    readFlag(annotations.setting('enable-owasp-modsecurity-crs') ?? '') === true;
-  const snippets = [...new Set([annotations.setting(SNIPPET), annotations.own(SNIPPET)])].filter(
-    (text) => text !== undefined,
-  );
+  const { snippets, settings } = readSources(annotations);
   if (annotations.flag('enable-modsecurity', { isGuard: true }) !== true || isTurnedOff(annotations))
     return {};
-  const settings: Settings = { engine: 'detectiononly', hasCoreRuleSet, readsBodies: true, isPartial: false };
   const isGuard = snippets.some(mayBlock);
   const rules = readSnippets(annotations, snippets, settings, isGuard);
   if (rules === undefined || (rules === '' && !settings.hasCoreRuleSet && settings.engine !== 'on'))
     return {};
   if (settings.engine === 'off') return {};
   return { traffic: { waf: toSpec(settings, rules) } };
+}
+
+/** The snippets in the order in which they apply, and the settings before the first. */
+function readSources(annotations: AnnotationReader): { snippets: readonly string[]; settings: Settings } {
+  const isSet = (key: string): boolean => readFlag(annotations.setting(key) ?? '') === true;
+  const [isGlobal, hasGlobalRuleSet] = [isSet('enable-modsecurity'), isSet('enable-owasp-modsecurity-crs')];
+  const [shared, own] = [annotations.setting(SNIPPET), annotations.own(SNIPPET)];
+  return {
+    snippets: [...new Set([isGlobal ? shared : undefined, own])].filter((text) => text !== undefined),
+    settings: {
+      engine: 'detectiononly',
+      hasCoreRuleSet: annotations.flag('enable-owasp-core-rules') === true || hasGlobalRuleSet,
+      // Where ModSecurity is turned on, a snippet replaces this file.
+      hasRecommendedFile: (isGlobal ? shared : own) === undefined,
+      readsBodies: true,
+      isPartial: false,
+    },
+  };
 }
 
 function isTurnedOff(annotations: AnnotationReader): boolean {
@@ -96,8 +113,10 @@ function conflictIn(rules: string, { hasCoreRuleSet }: Settings): string | undef
 /** Returns a message about the first directive that cannot be applied. */
 function applySettings(directives: readonly RuleSetting[], settings: Settings): string | undefined {
   for (const { name, value, line } of directives) {
-    if (name === 'include' && value === RECOMMENDED_FILE) settings.engine = 'detectiononly';
-    else if (name === 'include' && value.startsWith(CORE_RULE_SET)) settings.hasCoreRuleSet = true;
+    if (name === 'include' && value === RECOMMENDED_FILE) {
+      settings.engine = 'detectiononly';
+      settings.hasRecommendedFile = true;
+    } else if (name === 'include' && CORE_RULE_SET.test(value)) settings.hasCoreRuleSet = true;
     else if (name === 'include')
       return `line ${line}: a file cannot be included: put its rules into the snippet, or into wafs in the configuration file`;
     else if (!applySetting(name, value.toLowerCase(), settings))
@@ -123,18 +142,31 @@ function applySetting(name: string, value: string, settings: Settings): boolean 
   }
 }
 
-function toSpec(settings: Settings, rules: string): WafSpec {
+function withoutParsers(rules: string): string {
+  const absent = PARSER_RULES.filter((id) => !new RegExp(`\\bid:${id}\\b`).test(rules));
+  return absent.length === 0 ? rules : `${rules}SecRuleRemoveById ${absent.join(' ')}\n`;
+}
+
+function toSpec(settings: Settings, written: string): WafSpec {
+  const rules = settings.hasRecommendedFile ? written : withoutParsers(written);
   const blocksByRule = /ctl:ruleEngine=On/i.test(rules);
   return {
     mode: settings.engine === 'on' ? 'block' : 'detect',
     ...(!settings.hasCoreRuleSet && { coreRuleSet: false }),
     ...(rules !== '' && { rules }),
-    ...bodySpec(settings),
+    ...bodySpec(withLimits(settings)),
     ...(blocksByRule && { failOpen: false }),
     // As in nginx. Snippets often restrict access by the client's path.
     inspectCacheHits: true,
     beforeRewrite: true,
   };
+}
+
+/** ModSecurity itself has no limits. The defaults of a policy are those of the recommended file. */
+function withLimits(settings: Settings): Settings {
+  if (settings.hasRecommendedFile || settings.engine !== 'on') return settings;
+  const { bodyLimit = Infinity, noFilesLimit = bodyLimit } = settings;
+  return { ...settings, bodyLimit, noFilesLimit };
 }
 
 function bodySpec({ readsBodies, isPartial, bodyLimit, noFilesLimit, engine }: Settings): WafSpec {
@@ -158,7 +190,7 @@ function mayBlock(snippet: string): boolean {
       .trim()
       .split(/\s+/);
     if (directive.startsWith('#')) return false;
-    if (/^include$/i.test(directive)) return value !== RECOMMENDED_FILE && !value.startsWith(CORE_RULE_SET);
+    if (/^include$/i.test(directive)) return value !== RECOMMENDED_FILE && !CORE_RULE_SET.test(value);
     if (/^secruleengine$/i.test(directive)) return !/^(?:detectiononly|off)$/i.test(value);
     return /secruleengine|ruleengine=on/i.test(line);
   });
