@@ -107,6 +107,22 @@ tests:
               summary: 25% of the operations on the filesystem tier of cache disk fail.
               runbook_url: docs/guides/runbook.md#trickstercachetiererrors
 
+  - name: failed inspections fire, and blocked requests do not
+    interval: 1m
+    input_series:
+      - series: trickster_waf_requests_total{job="g",policy="shop/a",result="failed"}
+        values: 0+60x20
+      - series: trickster_waf_requests_total{job="g",policy="shop/b",result="blocked"}
+        values: 0+60x20
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: TricksterFirewallFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, job: g, policy: shop/a }
+            exp_annotations:
+              summary: The firewall shop/a cannot inspect some requests.
+              runbook_url: docs/guides/runbook.md#tricksterfirewallfailing
+
   - name: rejected configuration fires until it is corrected
     interval: 1m
     input_series:

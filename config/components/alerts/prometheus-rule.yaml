@@ -73,6 +73,14 @@ spec:
           annotations:
             summary: '{{ $value | humanizePercentage }} of the operations on the {{ $labels.provider }} tier of cache {{ $labels.cache_name }} fail.'
             runbook_url: docs/guides/runbook.md#trickstercachetiererrors
+        - alert: TricksterFirewallFailing
+          expr: sum by (namespace, job, policy) (rate(trickster_waf_requests_total{result=~"failed|skipped"}[5m])) > 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'The firewall {{ $labels.policy }} cannot inspect some requests.'
+            runbook_url: docs/guides/runbook.md#tricksterfirewallfailing
     - name: trickster-gateway.control-plane
       rules:
         - alert: TricksterConfigurationFileRejected
