@@ -1,5 +1,6 @@
-/** WordPress with both manifests of its recipe. */
+/** WordPress with both manifests of its recipe, and with its firewall. */
 import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
 
 import { freePort } from '../../test/support/free-port.js';
 import { Gateway } from './support/gateway.js';
@@ -33,6 +34,8 @@ async function install(run: TestRun, origin: string): Promise<void> {
   );
   run.directory.write('data/.keep', '');
   await run.exec('cp', ['-rL', '/usr/share/wordpress', 'data/site']);
+  run.directory.write('data/site/.user.ini', 'upload_max_filesize = 32M\npost_max_size = 32M\n');
+  run.directory.write('data/site/wp-content/uploads/.keep', '');
   const constants = {
     DB_NAME: 'test',
     DB_USER: 'root',
@@ -52,6 +55,7 @@ async function install(run: TestRun, origin: string): Promise<void> {
     `<?php ${defines.join('\n')} $table_prefix = 'wp_'; require ABSPATH . 'wp-settings.php';`,
   );
   await run.exec('php', ['-d', 'sendmail_path=/bin/true', run.directory.write('install.php', INSTALL)]);
+  await run.exec('chown', ['-R', 'www-data', 'data/site/wp-content/uploads']);
   run.directory.write('data/site/wp-content/mu-plugins/purge.php', PURGE_PLUGIN);
   run.directory.write(
     'data/site/wp-content/mu-plugins/mail.php',
@@ -98,6 +102,77 @@ async function checkSite(run: TestRun, origin: string, variant: string): Promise
   });
 }
 
+/** What the block editor saves for a paragraph, a link and a code sample. */
+const POST_CONTENT = `<!-- wp:paragraph --><p>It's <a href="https://example.com/?a=1&amp;b=2">here</a>.</p><!-- /wp:paragraph -->
+<!-- wp:html --><script>console.log(1)</script><!-- /wp:html -->
+<!-- wp:code --><pre><code>select name from users where id = 1; cat /etc/hosts</code></pre><!-- /wp:code -->`;
+
+/** Runs in the page. The editor's own code turns these actions into requests. */
+const EDIT_AND_SAVE = `(async () => {
+  const [editor, state] = [wp.data.dispatch('core/editor'), wp.data.select('core/editor')];
+  editor.editPost({ title: 'Select <b>all</b>' });
+  editor.resetEditorBlocks(wp.blocks.parse(${JSON.stringify(POST_CONTENT)}));
+  await editor.autosave();
+  await editor.savePost();
+  return state.didPostSaveRequestSucceed() && !state.isEditedPostDirty();
+})()`;
+
+async function checkFirewall(run: TestRun, gateway: Gateway): Promise<void> {
+  const origin = gateway.url('http');
+  const page = await (await gateway.launchChromium()).newPage();
+  page.setDefaultTimeout(60_000);
+  const refused: string[] = [];
+  page.on('response', (response) => {
+    if ('x-trickster-waf-id' in response.headers()) refused.push(response.url());
+  });
+  const check = (title: string, test: () => Promise<void>): Promise<void> =>
+    run.check(`firewall: ${title}`, async () => {
+      // A refusal explains any other failure.
+      await test().finally(() => {
+        assert.deepEqual(refused.splice(0), [], 'the firewall refused requests');
+      });
+    });
+  await check('attacks in a search and in a comment are blocked', async () => {
+    assert.equal((await new Visitor(origin).open('/?s=%3Cscript%3Ealert(1)%3C/script%3E')).status, 403);
+    const comment = { comment_post_ID: "1' or '1'='1", comment: 'hello' };
+    assert.equal((await new Visitor(origin).open('/wp-comments-post.php', comment)).status, 403);
+  });
+  await check('the administrator logs in with a browser and saves the settings', async () => {
+    await page.goto(
+      `${origin}/wp-login.php?redirect_to=${encodeURIComponent(`${origin}/wp-admin/edit.php`)}`,
+    );
+    // The page moves the focus after it has loaded, which would disturb typing.
+    await page.evaluate("user_login.value = 'admin'; user_pass.value = 'secret'");
+    await page.locator('#wp-submit').click();
+    await page.waitForURL('**/wp-admin/edit.php');
+    await page.goto(`${origin}/wp-admin/options-general.php`);
+    await page.locator('#submit').click();
+    await page.getByText('Settings saved').waitFor();
+  });
+  await check('the block editor saves a post with HTML and code, and the purge arrives', async () => {
+    await assertHit(origin, '/hello-world/');
+    await page.goto(`${origin}/wp-admin/post.php?post=1&action=edit`);
+    await page.waitForFunction("window.wp?.data?.select('core/editor').getCurrentPostId() === 1");
+    assert.equal(await page.evaluate(EDIT_AND_SAVE), true);
+    assert.ok((await assertHit(origin, '/hello-world/')).text.includes('console.log(1)'));
+  });
+  await check('media uploads arrive whole, also above the inspected size', async () => {
+    await page.goto(`${origin}/wp-admin/media-new.php`);
+    for (const lines of [10_000, 1_400_000]) {
+      const [name, text] = [`notes-${lines}.txt`, 'some words\n'.repeat(lines)];
+      const uploaded = page.waitForResponse('**/async-upload.php');
+      await page.locator('.moxie-shim input').setInputFiles(run.directory.write(name, text));
+      assert.equal((await uploaded).status(), 200);
+      await page
+        .locator('.media-item', { hasText: `notes-${lines}` })
+        .locator('a.edit-attachment')
+        .waitFor();
+      const [file = ''] = globSync(run.directory.at(`data/site/wp-content/uploads/**/${name}`));
+      assert.ok(readFileSync(file, 'utf8') === text, name);
+    }
+  });
+}
+
 export const wordpress: Application = {
   name: 'wordpress',
   async test(run) {
@@ -123,5 +198,10 @@ export const wordpress: Application = {
       await gateway.start({ objects });
       await checkSite(run, origin, variant);
     }
+    installDebian('libmodsecurity3', 'modsecurity-crs');
+    await gateway.start({
+      objects: [...variants['Over HTTP'], ...fromManual('guides/wordpress.md', 'Block attacks')],
+    });
+    await checkFirewall(run, gateway);
   },
 };

@@ -19,6 +19,11 @@ import type { Lane, Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
 import { evaluate, passes } from './verdicts.js';
 
+const NGINX_MODULES: Partial<Record<Scenario['traffic'], string>> = {
+  streams: 'ngx_stream_module.so',
+  waf: 'ngx_http_modsecurity_module.so',
+};
+
 function chosen(names: readonly string[]): readonly Scenario[] {
   const unknown = names.filter((name) => !SCENARIOS.some((scenario) => scenario.name === name));
   if (unknown.length > 0) {
@@ -67,7 +72,7 @@ async function main(): Promise<void> {
       'wrk',
       'h2load',
       'openssl',
-      ...(scenarios.some(({ traffic }) => traffic === 'streams') ? ['ngx_stream_module.so'] : []),
+      ...scenarios.flatMap(({ traffic }) => NGINX_MODULES[traffic] ?? []),
       ...(scenarios.some(({ hasHttp3 }) => hasHttp3) ? ['gtlsclient'] : []),
       ...(scenarios.some(({ tier }) => tier === 'redis') ? ['redis-server'] : []),
       ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),

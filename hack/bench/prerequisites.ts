@@ -9,6 +9,7 @@ const NATIVE = path.join(import.meta.dirname, 'native');
 const PACKAGES: Readonly<Record<string, string>> = {
   nginx: 'nginx-light',
   'ngx_stream_module.so': 'libnginx-mod-stream',
+  'ngx_http_modsecurity_module.so': 'libnginx-mod-http-modsecurity modsecurity-crs',
   haproxy: 'haproxy',
   varnishd: 'varnish',
   caddy: 'caddy',

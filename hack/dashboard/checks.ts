@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer, get, request } from 'node:http';
+import { createServer, get, type IncomingMessage, request } from 'node:http';
 
 import type { Page } from 'playwright-core';
 
@@ -8,7 +8,7 @@ import { serveMerged } from '../../src/tools/cli/plugin/merged-server.js';
 import { freePort } from '../../test/support/free-port.js';
 import { until } from '../../test/support/until.js';
 import type { DemoGateway } from '../demo/demo-gateway.js';
-import { httpRoute, rule, toYaml } from '../demo/shop-objects.js';
+import { httpRoute, object, rule, toYaml } from '../demo/shop-objects.js';
 
 export interface Session {
   readonly page: Page;
@@ -51,6 +51,43 @@ export async function checkEmptyViews({ page, gateway, check, open, screenshot }
   await check('the page says when the gateway stops responding', async () => {
     await gateway.stop();
     await shows(page, '[role=alert]', 'does not respond', 'out of date');
+  });
+}
+
+export async function checkFirewall({ page, gateway, check, open, screenshot }: Session): Promise<void> {
+  await check('the ID of a blocked request leads to its rule, its field and an exclusion', async () => {
+    const spec = { targetRefs: [{ kind: 'HTTPRoute', name: 'guarded' }], waf: {} };
+    gateway.writeObjects(
+      'firewall.yaml',
+      toYaml([
+        httpRoute('guarded', 'guarded.localhost', [rule('all', '/', ['web'])]),
+        object('trickstercache.org/v1alpha1', 'TricksterTrafficPolicy', 'firewall', { spec }),
+      ]),
+    );
+    const path = "/search?q=canary'+or+'1'='1";
+    let id = '';
+    await until(
+      async () => {
+        const sent = get({
+          host: '127.0.0.1',
+          port: gateway.ports.http,
+          path,
+          headers: { host: 'guarded.localhost' },
+        });
+        const [response] = (await once(sent, 'response')) as [IncomingMessage];
+        id = String(response.resume().headers['x-trickster-waf-id'] ?? '');
+        return id !== '';
+      },
+      300,
+      30_000,
+    );
+    await open('firewall');
+    await page.getByLabel('ID', { exact: true }).fill(id);
+    await page.keyboard.press('Enter');
+    await shows(page, 'tbody tr', id, 'blocked', '942100', 'ARGS:q', 'rules: [942100], arguments: [q]');
+    assert.ok(!(await page.locator('main').innerText()).includes('canary'));
+    await screenshot('firewall');
+    gateway.writeObjects('firewall.yaml', '');
   });
 }
 

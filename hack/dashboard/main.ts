@@ -9,6 +9,7 @@ import { startTraffic } from '../demo/shop-traffic.js';
 import { Checklist } from '../testing/checklist.js';
 import {
   checkEmptyViews,
+  checkFirewall,
   checkLargeConfiguration,
   checkMergedReplicas,
   checkRemoteAccess,
@@ -61,6 +62,7 @@ try {
   await checkMergedReplicas(sessionOf(busy));
   await checkRemoteAccess(sessionOf(busy), TOKEN);
   stopTraffic();
+  await checkFirewall(sessionOf(busy));
   await checkLargeConfiguration(sessionOf(busy));
   await list.check('no view throws, violates the CSP or loads from another host', () => {
     assert.deepEqual(faults, []);

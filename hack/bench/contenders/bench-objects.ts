@@ -190,3 +190,34 @@ export function changingRoute(revision: number): object {
     },
   };
 }
+
+/** The usual routes, and the same for a host with a firewall. */
+export function wafRoutes(): object[] {
+  const metadata = { name: 'waf', namespace: NAMESPACE };
+  const target = { group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: 'waf' };
+  const rules = [
+    { name: 'cached', matches: [{ path: { type: 'PathPrefix', value: '/c' } }], backendRefs: BACKEND },
+    { name: 'rest', backendRefs: BACKEND },
+  ];
+  return [
+    ...httpRoutes(),
+    {
+      apiVersion: GATEWAY_API,
+      kind: 'HTTPRoute',
+      metadata,
+      spec: { parentRefs: PARENT, hostnames: ['waf.bench.test'], rules },
+    },
+    {
+      apiVersion: OWN_API,
+      kind: 'TricksterCachePolicy',
+      metadata,
+      spec: { targetRefs: [{ ...target, sectionName: 'cached' }], handler: 'proxycache' },
+    },
+    {
+      apiVersion: OWN_API,
+      kind: 'TricksterTrafficPolicy',
+      metadata,
+      spec: { targetRefs: [target], waf: {} },
+    },
+  ];
+}

@@ -4,7 +4,7 @@ import type { PinnedProcess } from '../pinned-process.js';
 export type ContenderName =
   'trickster' | 'baseline' | 'bare-node' | 'nginx' | 'haproxy' | 'varnish' | 'envoy' | 'caddy' | 'prometheus';
 
-export type Traffic = 'http' | 'grpc' | 'series' | 'streams' | 'site';
+export type Traffic = 'http' | 'grpc' | 'series' | 'streams' | 'site' | 'waf';
 
 /** What a contender shall serve. */
 export interface Setup {
@@ -18,6 +18,7 @@ export interface Setup {
    * `series`: everything goes to a Prometheus, through the time series cache.
    * `streams`: connections and datagrams go to the origin as they are.
    * `site`: text is compressed, and everything outside of `/plain` goes through a cache of 128 MiB.
+   * `waf`: like `http`, and requests for `waf.bench.test` pass the Core Rule Set.
    */
   readonly traffic: Traffic;
   readonly certificate: BenchCertificate;

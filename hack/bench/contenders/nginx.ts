@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { freePorts } from '../../../test/support/free-ports.js';
+import { MODSECURITY_MODULES, modSecurityDirectives } from '../../../test/support/nginx-modsecurity.js';
 import { PinnedProcess, proxyCores } from '../pinned-process.js';
 import { SITE_CACHE_MIB } from '../site-origin.js';
 import { hostName, PREFIXES, type Contender, type Setup } from './contender.js';
@@ -41,6 +42,8 @@ function sectionOf(setup: Setup, http: number, https: number): string {
       return streamSection(setup, http);
     case 'site':
       return httpSection(setup, siteServer(setup, http, https));
+    case 'waf':
+      return httpSection(setup, httpServers(setup, http, https) + wafServer(setup, http));
     default:
       return httpSection(setup, httpServers(setup, http, https));
   }
@@ -49,6 +52,7 @@ function sectionOf(setup: Setup, http: number, https: number): string {
 function frame({ directory, traffic, workers = 1 }: Setup, section: string): string {
   return `
 ${traffic === 'streams' ? 'load_module modules/ngx_stream_module.so;' : ''}
+${traffic === 'waf' ? MODSECURITY_MODULES : ''}
 worker_processes ${workers};
 daemon off;
 user root;
@@ -147,6 +151,17 @@ function siteServer({ directory, origin, certificate, tier }: Setup, http: numbe
     tcp_nopush off;
     location / { proxy_pass http://origin; proxy_cache c; }
     location /plain/ { proxy_pass http://origin; }
+  }`;
+}
+
+function wafServer({ directory }: Setup, http: number): string {
+  return `
+  server {
+    listen 127.0.0.1:${http};
+    server_name waf.bench.test;
+    ${modSecurityDirectives(directory)}
+    location / { proxy_pass http://origin; }
+    location /c/ { proxy_pass http://origin; proxy_cache c; proxy_cache_valid 200 1h; }
   }`;
 }
 

@@ -12,6 +12,7 @@ import {
   hostRoutes,
   httpRoutes,
   seriesRoute,
+  wafRoutes,
 } from './bench-objects.js';
 import type { Contender, Setup, Traffic } from './contender.js';
 import { siteRoutes } from './site-objects.js';
@@ -24,6 +25,7 @@ const ROUTES = {
   series: seriesRoute,
   streams: streamRoutes,
   site: siteRoutes,
+  waf: wafRoutes,
 } as const;
 const SETTINGS: Partial<Record<Traffic, object>> = {
   site: { caches: { default: { provider: 'memory', memory: { max_size_bytes: `${SITE_CACHE_MIB}Mi` } } } },

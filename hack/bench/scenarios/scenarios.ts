@@ -15,6 +15,7 @@ import { site } from './site.js';
 import { tiers } from './tiers.js';
 import { tlsHandshakes } from './tls-handshakes.js';
 import { tlsKeepAlive } from './tls.js';
+import { waf } from './waf.js';
 import { websocket } from './websocket.js';
 
 /** In the order of the report. */
@@ -35,5 +36,6 @@ export const SCENARIOS: readonly Scenario[] = [
   ...relays,
   ...latency,
   filters,
+  ...waf,
   ...series,
 ];
