@@ -1222,6 +1222,27 @@ spec:
                             maxLength: 256
                             pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                             type: string
+                        credentialCookies:
+                          description: The cookies that hold the session, such as "_oauth2_proxy*". Backends and less trusted policies
+                            do not receive them.
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 253
+                            type: string
+                        credentialHeaders:
+                          description: The request headers that hold credentials. Backends and less trusted policies do not receive
+                            them.
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 256
+                            pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                            type: string
                         setHeaders:
                           description: Additional headers to send to the service.
                           maxProperties: 16

@@ -5,7 +5,7 @@ import { isIdentified } from '../exchange/exchange-record.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { hashText } from '../../shared/util/hash.js';
 import { wideningFieldOf } from '../../shared/ir/cache-sharing.js';
-import { nameTest } from '../cache/keys/name-test.js';
+import { nameTest } from '../../shared/util/text/name-test.js';
 import { cookieNameOf, cookiePairsOf } from '../exchange/message/cookies.js';
 
 export type RequestFacts = Pick<

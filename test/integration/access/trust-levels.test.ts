@@ -126,6 +126,33 @@ describe("the credentials of the Gateway's login", () => {
   });
 });
 
+describe("the credentials that the Gateway's authentication service names", () => {
+  const fixture = new AccessFixture();
+  const send = withServices(fixture);
+  const headers = { cookie: 'theme=dark; sso_0=sealed; sso_1=sealed', 'x-api-key': 'sealed' };
+
+  before(async () => {
+    const credentials = { credentialCookies: ['sso_*'], credentialHeaders: ['X-Api-Key'] };
+    fixture.gatewayTraffic({
+      authentication: { service: { backendRef: service('of-gateway'), ...credentials }, exceptPaths: ['/public'] },
+    });
+    fixture.route('team', [{ matches: [{ path: { value: '/public' } }] }, {}]);
+    fixture.traffic('team', {
+      ...authorizedBy('of-route'),
+      nginx: { locationSnippet: 'proxy_set_header X-Copy "$http_cookie $http_x_api_key";' },
+    });
+    await fixture.start();
+  });
+  after(() => fixture.stop());
+
+  for (const [path, readers] of [['/', ['of-gateway']], ['/public', []]] as const)
+    it(`reach no other service on ${path}, unlike other cookies`, async () => {
+      const { status, having } = await send('team', path, headers);
+      expect([status, having('sealed')]).to.deep.equal([200, readers]);
+      expect(having('theme=dark')).to.deep.equal([...readers, 'of-route', 'app']);
+    });
+});
+
 describe('the owners of ListenerSets and routes', () => {
   const fixture = new AccessFixture();
   const send = withServices(fixture);

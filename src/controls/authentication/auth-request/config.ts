@@ -17,6 +17,8 @@ export interface AuthRequest {
   readonly timeoutMs: number;
   /** The request headers that are forwarded to the service. Default: all. */
   readonly requestHeaders?: readonly string[];
+  /** Only the service receives these. A cookie name may end with `*`. */
+  readonly credentials?: ServiceCredentials;
   /** Additional headers sent to the service. */
   readonly setHeaders: readonly { readonly name: string; readonly value: SecretBytes }[];
   /** The headers of the service's response that are passed to the backend. */
@@ -31,6 +33,11 @@ export interface AuthRequest {
   readonly memory?: ResponseMemory;
   /** Whether requests are allowed while the service does not respond. */
   readonly failOpen: boolean;
+}
+
+export interface ServiceCredentials {
+  readonly cookies: readonly string[];
+  readonly headers: readonly string[];
 }
 
 export interface SignIn {

@@ -21,6 +21,7 @@ import {
   requestPartList,
   serviceAddress,
   text,
+  texts,
   unknownParts,
 } from '../../schema-parts.js';
 import { type MethodContext, type MethodDefinition, toRequestPart } from '../method-definition.js';
@@ -73,6 +74,12 @@ export const serviceSchema = Type.Optional(
         description: 'The timeout of the authentication request. Defaults to 10s.',
       }),
       requestHeaders: headerNames('The request headers to send to the service. Defaults to all.'),
+      credentialCookies: texts(
+        'The cookies that hold the session, such as "_oauth2_proxy*". Backends and less trusted policies do not receive them.',
+      ),
+      credentialHeaders: headerNames(
+        'The request headers that hold credentials. Backends and less trusted policies do not receive them.',
+      ),
       setHeaders: Type.Optional(
         mapOf(headerValue(), {
           maxProperties: 16,
@@ -150,6 +157,8 @@ const serviceSection = section(
         otherwise: 'all',
       }),
     ),
+    credential_cookies: namesOption('The cookies that only the service receives. A name may end with `*`.'),
+    credential_headers: namesOption('The request headers that only the service receives.'),
     set_headers: Type.Optional(
       named(value(readText, { meaning: '' }), {
         named: 'header',
@@ -252,6 +261,11 @@ function resolveService(spec: Spec, references: References): AuthServiceSettings
   };
 }
 
+function credentialsOf(settings: AuthServiceSettings): Pick<AuthRequest, 'credentials'> {
+  const { credentialCookies: cookies = [], credentialHeaders: headers = [] } = settings;
+  return cookies.length + headers.length > 0 ? { credentials: { cookies, headers } } : {};
+}
+
 function toAuthRequest(settings: AuthServiceSettings, context: MethodContext): AuthRequest {
   const { requestHeaders, userHeader, signIn, cache, setHeaders = {} } = settings;
   return {
@@ -260,6 +274,7 @@ function toAuthRequest(settings: AuthServiceSettings, context: MethodContext): A
     method: settings.method ?? 'GET',
     timeoutMs: settings.timeoutMs ?? DEFAULT_TIMEOUT_MS,
     ...(requestHeaders && { requestHeaders }),
+    ...credentialsOf(settings),
     setHeaders: Object.entries(setHeaders).map(([name, value]) => ({ name, value: new SecretBytes(value) })),
     responseHeaders: settings.responseHeaders ?? [],
     clientHeaders: settings.clientHeaders ?? ['Set-Cookie'],
@@ -294,6 +309,8 @@ function serviceOf({ auth_request: service }: Options, readFile: ReadFile): Auth
       method: service.method,
       timeoutMs: service.timeout,
       requestHeaders: service.request_headers,
+      credentialCookies: service.credential_cookies,
+      credentialHeaders: service.credential_headers,
       setHeaders: service.set_headers,
       responseHeaders: service.response_headers,
       clientHeaders: service.client_headers,

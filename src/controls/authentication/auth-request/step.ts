@@ -4,10 +4,10 @@ import type { ServiceFault, ServiceResponse } from '../../../engine/exchange/att
 import type { UpstreamTarget } from '../../../engine/exchange/contracts/upstream.js';
 import type { Exchange } from '../../../engine/exchange/exchange.js';
 import { writeCdnLoop } from '../../../engine/exchange/message/cdn-loop.js';
-import { cookieOf } from '../../../engine/exchange/message/cookies.js';
+import { cookieOf, removeCookies } from '../../../engine/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../../engine/exchange/message/heads.js';
+import { PlainRequestHead, type RequestHead } from '../../../engine/exchange/message/heads.js';
 import {
   forwardableNames,
   isAboutContent,
@@ -17,11 +17,12 @@ import { queryParam } from '../../../engine/routing/query-string.js';
 import { AuthSnippetRun } from '../../../engine/snippets/auth-snippet.js';
 import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
+import { anyNameTest } from '../../../shared/util/text/name-test.js';
 import { ANONYMOUS, type Authenticator, denial, type MethodStep, type Verdict } from '../authenticator.js';
 import { callService } from '../../../engine/exchange/attempts/call-service.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../identity-fields.js';
-import type { AuthRequest } from './config.js';
+import type { AuthRequest, ServiceCredentials } from './config.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 
 export interface AuthRequestOptions {
@@ -39,6 +40,7 @@ export interface AuthRequestOptions {
   readonly timeoutMs: number;
   /** The request headers that are forwarded to the service. Default: all. */
   readonly requestHeaders?: readonly string[] | undefined;
+  readonly credentials?: ServiceCredentials | undefined;
   /** Additional headers sent to the service. */
   readonly setHeaders: readonly { readonly name: string; readonly value: string }[];
   /** The headers of the service's response that are passed to the backend. */
@@ -73,6 +75,7 @@ const MAX_REMEMBERED = 20_000;
  */
 export class ServiceAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
+  readonly strip: ((request: RequestHead) => void) | undefined;
   readonly #options: AuthRequestOptions;
   readonly #known = new ExpiringMap<Outcome>(MAX_REMEMBERED);
   readonly #pending = new Map<string, Promise<Outcome>>();
@@ -88,6 +91,7 @@ export class ServiceAuthenticator implements Authenticator {
     const { requestHeaders } = options;
     this.#requestHeaders = requestHeaders && new Set(requestHeaders.map((name) => name.toLowerCase()));
     this.identityFields = new IdentityFields(this.#responseHeaders);
+    this.strip = options.credentials && stripperOf(options.credentials, this.identityFields);
   }
 
   async authenticate(exchange: Exchange): Promise<Verdict> {
@@ -214,6 +218,16 @@ export class ServiceAuthenticator implements Authenticator {
       response: chosen(fields, this.#clientHeaders),
     };
   }
+}
+
+/** A header that the service's response replaces holds an identity afterwards, which the backend must get. */
+function stripperOf(credentials: ServiceCredentials, replaced: IdentityFields): (request: RequestHead) => void {
+  const isSession = anyNameTest(credentials.cookies);
+  const headers = credentials.headers.map((name) => name.toLowerCase()).filter((name) => !replaced.has(name));
+  return ({ fields }) => {
+    for (const name of headers) fields.remove(name);
+    removeCookies(fields, isSession);
+  };
 }
 
 /** Relays the service's own response, except for a 304, which would make the client use its cache. */

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 
 import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { cookiePairsOf } from '../../../engine/exchange/message/cookies.js';
+import { removeCookies } from '../../../engine/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/exchange/message/heads.js';
 
 const PREFIX = 'trickster-oidc-';
@@ -155,13 +155,8 @@ export function policyIdsOf({ fields }: RequestHead): ReadonlySet<string> {
 
 /** Removes the cookies of every OpenID Connect policy from a request. */
 export function stripSessionCookies({ fields }: RequestHead): void {
-  const header = fields.getAll('cookie').join(';');
-  if (!header.includes(PREFIX)) return;
-  const kept = cookiePairsOf([header]).filter(
-    (pair) => !pair.startsWith(PREFIX) && !pair.startsWith(HOST_PREFIX + PREFIX),
-  );
-  fields.remove('cookie');
-  if (kept.length > 0) fields.add('cookie', kept.join('; '));
+  if (!fields.getAll('cookie').some((line) => line.includes(PREFIX))) return;
+  removeCookies(fields, (name) => name.startsWith(PREFIX) || name.startsWith(HOST_PREFIX + PREFIX));
 }
 
 /** RFC 6265 section 5.1.3. */

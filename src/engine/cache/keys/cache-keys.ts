@@ -7,7 +7,7 @@ import type { Fields } from '../../exchange/message/fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
-import { anyNameTest, type NameTest } from './name-test.js';
+import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
 
 /** The number of hosts whose key prefixes are cached. */
 const KEPT_HOSTS = 1024;

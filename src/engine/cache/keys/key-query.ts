@@ -1,5 +1,5 @@
 import type { CachePolicy, KeyQuery } from '../../../shared/ir/cache-policy.js';
-import { anyNameTest, type NameTest, nameTest } from './name-test.js';
+import { anyNameTest, type NameTest, nameTest } from '../../../shared/util/text/name-test.js';
 
 /** The query parameters that a policy puts into the key. */
 export class QueryChoice {

@@ -2,7 +2,7 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { TrustedProxies } from '../../exchange/client/trusted-proxies.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
-import { anyNameTest, type NameTest } from '../keys/name-test.js';
+import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
 import { cookieNameOf, cookiePairsOf } from '../../exchange/message/cookies.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
 import { signedHeadersOf } from '../../exchange/message/request-signature.js';

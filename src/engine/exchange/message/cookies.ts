@@ -30,6 +30,15 @@ export function withoutCookie(lines: readonly string[], name: string): string {
     .join('; ');
 }
 
+/** Leaves the headers untouched if no cookie matches. */
+export function removeCookies(fields: Fields, isRemoved: (name: string) => boolean): void {
+  const pairs = cookiePairsOf(fields.getAll('cookie'));
+  const kept = pairs.filter((pair) => !isRemoved(cookieNameOf(pair)));
+  if (kept.length === pairs.length) return;
+  fields.remove('cookie');
+  if (kept.length > 0) fields.add('cookie', kept.join('; '));
+}
+
 function isNamed(pair: string, name: string): boolean {
   return pair.indexOf('=') > 0 && nameOf(pair) === name;
 }
