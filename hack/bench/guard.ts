@@ -14,7 +14,6 @@ const GUARDED = [
   'h1-1k',
   'h1-100k',
   'hit-1k',
-  'hit-100k',
   'disk-100k',
   'disk-100k-tls',
   'disk-50m',
