@@ -134,7 +134,10 @@ describe("the credentials that the Gateway's authentication service names", () =
   before(async () => {
     const credentials = { credentialCookies: ['sso_*'], credentialHeaders: ['X-Api-Key'] };
     fixture.gatewayTraffic({
-      authentication: { service: { backendRef: service('of-gateway'), ...credentials }, exceptPaths: ['/public'] },
+      authentication: {
+        service: { backendRef: service('of-gateway'), ...credentials },
+        exceptPaths: ['/public'],
+      },
     });
     fixture.route('team', [{ matches: [{ path: { value: '/public' } }] }, {}]);
     fixture.traffic('team', {
@@ -145,7 +148,10 @@ describe("the credentials that the Gateway's authentication service names", () =
   });
   after(() => fixture.stop());
 
-  for (const [path, readers] of [['/', ['of-gateway']], ['/public', []]] as const)
+  for (const [path, readers] of [
+    ['/', ['of-gateway']],
+    ['/public', []],
+  ] as const)
     it(`reach no other service on ${path}, unlike other cookies`, async () => {
       const { status, having } = await send('team', path, headers);
       expect([status, having('sealed')]).to.deep.equal([200, readers]);

@@ -221,7 +221,10 @@ export class ServiceAuthenticator implements Authenticator {
 }
 
 /** A header that the service's response replaces holds an identity afterwards, which the backend must get. */
-function stripperOf(credentials: ServiceCredentials, replaced: IdentityFields): (request: RequestHead) => void {
+function stripperOf(
+  credentials: ServiceCredentials,
+  replaced: IdentityFields,
+): (request: RequestHead) => void {
   const isSession = anyNameTest(credentials.cookies);
   const headers = credentials.headers.map((name) => name.toLowerCase()).filter((name) => !replaced.has(name));
   return ({ fields }) => {

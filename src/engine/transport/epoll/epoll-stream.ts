@@ -31,6 +31,11 @@ const MAX_READS = 8;
 const AHEAD = 0x100000;
 /** The number of short reads after a long one before read-ahead is used for the socket again. */
 const DIRECT_READS = 16;
+/**
+ * A head goes out on its own if more than this follows. The peer then acknowledges the first full segment at once. Otherwise
+ * BBR underestimates the bandwidth and paces the rest with timers, which cost more than the extra segment.
+ */
+const MAX_JOINED_BYTES = 60 * 1024;
 const NOTHING = Buffer.alloc(0);
 
 const CONNECTING = 0;
@@ -122,14 +127,8 @@ export abstract class EpollStream
     if (events === 0) this.#isDeferred = false;
     this.#readable |= events & (EPOLLIN | INTERRUPTED);
     if (this.#state !== OPEN) this.#changeState(events);
-    else if (this.#queue === undefined ? this.#isFileSent() : (events & (EPOLLOUT | BROKEN)) !== 0)
-      this.#drain();
+    else if (this.#queue !== undefined && (events & (EPOLLOUT | BROKEN)) !== 0) this.#drain();
     if (!this.#isDeferred) this.#read();
-  }
-
-  /** Only a batched file leaves a drain to be reported without a queue. */
-  #isFileSent(): boolean {
-    return this.#owesDrain && this.#batched === 0;
   }
 
   onUnwatchable(status: number): void {
@@ -276,12 +275,13 @@ export abstract class EpollStream
   }
 
   sendFile(span: FileSpan): WriteOutcome | undefined {
-    if (!this.#isFree() || !this.reactor.batch.addFile(this, span)) return this.#sendFileNow(span);
+    // What the kernel does not accept of a batched span is copied, so only a head may precede it in the batch.
+    const isFirst = this.#isFree() && this.#batched <= JOINT_BYTES;
+    if (!isFirst || !this.reactor.batch.addFile(this, span)) return this.#sendFileNow(span);
     this.#batched += span.length;
     span.offset += span.length;
     span.length = 0;
-    this.#owesDrain = true;
-    return PENDING;
+    return WRITTEN;
   }
 
   writeBatchedFile(fd: number, start: number, end: number): void {
@@ -291,12 +291,12 @@ export abstract class EpollStream
     const status = this.#queue ? 0 : sendSpan(this.reactor.system, this.fd, span);
     const rest = status === 0 && span.length > 0 ? readSpan(span) : status;
     if (typeof rest !== 'number') this.#awaitRoom(this.#queue ?? []).push(rest);
-    else if (rest === 0) this.#defer();
-    else this.fail(rest);
+    else if (rest !== 0) this.fail(rest);
+    else if (this.#isEnding) this.#shutWhenIdle();
   }
 
   #sendFileNow(span: FileSpan): WriteOutcome {
-    this.#isFileNext = true;
+    this.#isFileNext = span.length <= MAX_JOINED_BYTES;
     if (this.#batched > 0) this.reactor.batch.flush();
     this.#isFileNext = false;
     if (this.isClosed || this.#isEnding) return FAILED;
@@ -347,7 +347,8 @@ export abstract class EpollStream
   /** With `isLent`, the buffer is borrowed, so bytes that have to be queued are copied. */
   #send(buffer: Buffer, start: number, end: number, isLent: boolean): void {
     // A short response and the FIN are sent in one segment.
-    const isFollowed = this.#isEnding || this.#batched > 0 || this.#isFileNext;
+    const isFollowed =
+      this.#isEnding || this.#isFileNext || (this.#batched > 0 && this.#batched <= MAX_JOINED_BYTES);
     const sent = this.#queue ? 0 : this.reactor.system.sendRange(this.fd, buffer, { start, end, isFollowed });
     if (sent !== end - start) this.#keepRest(sent, buffer.subarray(start, end), isLent);
   }
