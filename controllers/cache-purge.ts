@@ -6,7 +6,7 @@ import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**
- * A CachePurge asks every replica to purge cached responses. It does not change the configuration; `src/control-plane/purges`
+ * A CachePurge tells every replica to purge cached responses. It does not change the configuration; `src/control-plane/purges`
  * carries it out.
  */
 @injectable()

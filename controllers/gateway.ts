@@ -7,7 +7,7 @@ import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';
 
 /**
- * A Gateway asks for addresses and listeners.
+ * A Gateway requests addresses and listeners.
  *
  * All Gateways are selected, because only their GatewayClass names the controller. The check finds what makes the
  * Gateway or one listener not Accepted on its own: address types, TLS settings that do not fit the protocol, route

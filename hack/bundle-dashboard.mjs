@@ -16,7 +16,7 @@ await build({
   logLevel: 'warning',
 });
 
-// The MIT license asks for its text to accompany each copy.
+// The MIT license requires its text to accompany each copy.
 const licenses = LIBRARIES.map(
   (name) => `${name}\n\n${readFileSync(`node_modules/${name}/LICENSE`, 'utf8')}`,
 );

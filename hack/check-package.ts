@@ -27,7 +27,7 @@ function npm(directory: string, ...words: string[]): string {
   });
 }
 
-/** Runs `trickster-gateway` of a folder with the sample, until the sample answers. */
+/** Runs `trickster-gateway` of a folder with the sample, until the sample responds. */
 async function responseThrough(directory: string): Promise<string> {
   const bin = path.join(directory, 'node_modules/.bin');
   const gateway = spawn(

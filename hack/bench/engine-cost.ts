@@ -44,7 +44,7 @@ const RESPONSE = Buffer.from(
 
 /** Takes everything, keeps nothing. */
 class Socket extends FakeConnection {
-  /** What the last write asked or answered. */
+  /** The request or response of the last write. */
   last: Buffer | undefined = undefined;
   readonly #onWrite: ((socket: Socket) => void) | undefined;
   #readBuffer: Buffer = Buffer.alloc(0);
@@ -108,7 +108,7 @@ const CONTROLS: readonly AccessControl[] = [
   OIDC_CONTROL,
 ];
 
-/** Backends that were asked and have not answered yet. */
+/** Backends that have a request and have not responded yet. */
 const requests: Socket[] = [];
 
 function respondToAll(): void {
@@ -162,7 +162,7 @@ function configuration(): ProxyConfiguration {
 
 const CACHES = { default: { maxSizeBytes: 100_000_000, maxObjectSizeBytes: 1_000_000 } };
 
-/** A data plane that serves the configuration; answers what makes it accept a connection. */
+/** A data plane that serves the configuration; returns what makes it accept a connection. */
 async function serve(share?: CacheShare): Promise<(connection: Connection) => void> {
   let accept: ((connection: Connection) => void) | undefined;
   const transport: Transport = {
@@ -210,13 +210,13 @@ async function serve(share?: CacheShare): Promise<(connection: Connection) => vo
   return accept;
 }
 
-/** Clients that were answered once, each over a connection to the backend that will be used again. */
+/** Clients that got one response, each over a connection to the backend that will be used again. */
 async function connect(accept: (connection: Connection) => void, request: Buffer): Promise<Socket[]> {
   const clients = Array.from({ length: CLIENTS }, () => new Socket());
   for (const client of clients) {
     accept(client);
     client.deliver(request);
-    // Connected, asked, answered.
+    // Connect, request, response.
     for (let turn = 0; turn < 3; turn++) {
       await nextTurn();
       respondToAll();
@@ -290,7 +290,7 @@ class Target {
   }
 }
 
-/** What is asked for, and what the response has in it. */
+/** What is requested, and what the response has in it. */
 const CACHED = ['/cached', /status=hit/] as const;
 const TARGETS: readonly (readonly [target: string, expected: RegExp])[] = [
   ['/plain', /via: 1\.1 trickster-gateway/],

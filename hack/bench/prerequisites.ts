@@ -64,6 +64,6 @@ function compile(): void {
 }
 
 function isInstalled(program: string): boolean {
-  const places = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/lib/nginx/modules'];
-  return places.some((location) => existsSync(path.join(location, program)));
+  const directories = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/lib/nginx/modules'];
+  return directories.some((location) => existsSync(path.join(location, program)));
 }

@@ -38,15 +38,15 @@ export interface Scenario {
   readonly hasHttp3?: boolean;
   /** The second tier of a `site` cache. */
   readonly tier?: 'filesystem' | 'redis';
-  /** Of the certificate; `ec` unless said. */
+  /** Of the certificate; `ec` unless specified. */
   readonly keyType?: 'ec' | 'rsa';
   /** Where few requests fit into a second, V8 is still compiling after the usual warm-up. For all lanes. */
   readonly leastWarmSeconds?: number;
-  /** With fewer asked for, it has so many of one second each. */
+  /** With fewer requested, it has so many of one second each. */
   readonly leastRounds?: number;
   readonly lanes: readonly Lane[];
   readonly targets: readonly Target[];
-  /** Lane that the targets are for; `trickster` unless said. */
+  /** Lane that the targets are for; `trickster` unless specified. */
   readonly subject?: string;
   /** Most CPU time in µs that the subject may take more than a lane. */
   readonly surcharge?: { readonly over: string; readonly micros: number };

@@ -21,7 +21,7 @@ import { Suite } from './suite.js';
 
 const BUILD = path.join(ROOT, 'build/cache-tests');
 
-/** What the suite does around its tests is not cached: its many PUTs would only cost others their place in the store. */
+/** What the suite does around its tests is not cached: its many PUTs would only cost others their room in the store. */
 const TESTS = {
   apiVersion: 'gateway.networking.k8s.io/v1',
   kind: 'HTTPRoute',

@@ -57,7 +57,7 @@ export class Suite {
     return new Suite(copy);
   }
 
-  /** The suite's own origin, which answers as each test wants it. */
+  /** The suite's own origin, which responds as each test wants it. */
   async startOrigin(): Promise<{ readonly port: number; readonly stop: () => void }> {
     const child = spawn(process.execPath, ['test-engine/server/server.mjs'], {
       cwd: this.#folder,

@@ -21,7 +21,7 @@ const START_DEADLINE_MS = 60_000;
 
 export interface Backend {
   readonly name: string;
-  /** The route answers for this name and any other when it is the only one. */
+  /** The route responds for this name and any other when it is the only one. */
   readonly hostnames: readonly string[];
   readonly port: number;
   readonly kind: 'HTTPRoute' | 'GRPCRoute';

@@ -9,7 +9,7 @@ export interface Change {
   readonly isServed: (response: Response) => boolean;
 }
 
-/** Each answers with its port. */
+/** Each responds with its port. */
 export type Origins = readonly [Endpoint, Endpoint];
 
 /** Makes changes by name: the nth one at a size. */

@@ -9,7 +9,7 @@ import { freePorts } from '../../test/support/free-ports.js';
 import type { ScaleInput } from './inputs.js';
 import { addressOf, GATEWAYS, hostOf, PORT } from './objects.js';
 
-/** What a route answers: the marker of the route and the name of the origin. */
+/** What a route returns: the marker of the route and the name of the origin. */
 export interface Response {
   readonly marker: string;
   readonly origin: string;
@@ -86,7 +86,7 @@ export class MeasuredGateway {
     });
   }
 
-  /** Resolves when the route answers as expected: with the time in ms that it took. */
+  /** Resolves when the route responds as expected: with the time in ms that it took. */
   async until(route: number, isExpected: (reply: Response) => boolean, pauseMs = 1): Promise<number> {
     const started = performance.now();
     for (;;) {

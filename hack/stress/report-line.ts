@@ -1,4 +1,4 @@
-/** Prints one result; answers whether it is within its limit. */
+/** Prints one result; returns whether it is within its limit. */
 export function reportLine(name: string, value: number, unit: string, limit?: number): boolean {
   const isWithin = limit === undefined || value <= limit;
   const bound = limit === undefined ? '' : `, at most ${limit}`;

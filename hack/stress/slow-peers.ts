@@ -10,7 +10,7 @@ const PEERS = 200;
 const LIMIT_KB = 256;
 const SETTLE_MS = 1_500;
 
-/** Clients that ask for 10 MB and read nothing, send a body byte by byte, or close their half and stay. */
+/** Clients that request 10 MB and read nothing, send a body byte by byte, or close their half and stay. */
 export async function slowPeers(contender: Contender): Promise<boolean> {
   const { http, process } = contender;
   const kinds: readonly (readonly [name: string, request: string, after: (socket: Socket) => void])[] = [

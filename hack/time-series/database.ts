@@ -19,7 +19,7 @@ export interface Database {
   /** Absent: that of the provider. */
   readonly name?: string;
   start(directory: string): Promise<Server>;
-  /** What one refresh of a dashboard asks for. */
+  /** What one refresh of a dashboard requests. */
   sendRequest(window: Window): readonly DatabaseQuery[];
   /** A response without what differs from one time to the next. */
   readonly settled?: (body: string) => string;

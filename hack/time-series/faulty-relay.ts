@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 
 import { sendRequest } from './send-request.js';
 
-/** What becomes of the right answer. */
+/** What becomes of the right response. */
 export type Fault = (body: string, response: ServerResponse) => void;
 
 const ERROR = '{"status":"error","errorType":"unavailable","error":"no store answers"}';
@@ -29,13 +29,13 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
   'status 503': sends(503, 'application/json', () => ERROR),
   'status 422': sends(422, 'application/json', () => ERROR),
   'an error with status 200': sends(200, 'application/json', () => ERROR),
-  'half an answer': sends(200, 'application/json', (body) => body.slice(0, body.length / 2)),
+  'half a response': sends(200, 'application/json', (body) => body.slice(0, body.length / 2)),
   'a page': sends(200, 'text/html', () => '<html>maintenance</html>'),
   'an empty body': sends(200, 'application/json', () => ''),
   'a part with a warning': sends(200, 'application/json', (body) =>
     body.replace(/,\{"metric".*$/s, ']},"warnings":["a store is away"]}'),
   ),
-  'no answer': (_body, response) => response.destroy(),
+  'no response': (_body, response) => response.destroy(),
   'a cut body with its length': cut((body) => ({ 'content-length': Buffer.byteLength(body) })),
   'a cut body without its length': cut(() => ({})),
   silence: () => undefined,

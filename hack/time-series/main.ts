@@ -1,6 +1,6 @@
 /**
- * Asks real databases as dashboards do, once directly and once through the gateway, and compares every response; Prometheus also
- * while it fails. Ends with `N passed, N failed`; ROUNDS makes it longer, DATABASES names those that are asked.
+ * Queries real databases as dashboards do, once directly and once through the gateway, and compares every response; Prometheus also
+ * while it fails. Ends with `N passed, N failed`; ROUNDS makes it longer, DATABASES names those that are queried.
  */
 import path from 'node:path';
 

@@ -21,7 +21,7 @@ async function startPrometheus(directory: string): Promise<Server> {
   return { port, end, stop };
 }
 
-/** Makes the folder anew, with samples in the text format of OpenMetrics; answers the command that serves them. */
+/** Makes the folder anew, with samples in the text format of OpenMetrics; returns the command that serves them. */
 export function preparePrometheus(
   directory: string,
   port: number,
@@ -92,7 +92,7 @@ const PANELS = [
 /** Divides neither a minute nor the time since 1970. */
 const ODD_STEP_MS = 7000;
 
-/** Dashboards ask for whole steps; programs ask for any time. */
+/** Dashboards request whole steps; programs request any time. */
 function sendRequest({ fromMs, toMs, stepMs }: Window): readonly DatabaseQuery[] {
   return [
     ...queryPanels(PANELS, { fromMs, toMs, stepMs }),

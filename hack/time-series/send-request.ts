@@ -17,7 +17,7 @@ export interface Response {
 
 const TYPES = { form: 'application/x-www-form-urlencoded', statement: 'text/plain;charset=UTF-8' };
 
-/** Asks a server of this machine by a name that only the gateway knows. Rejects when there is no whole response. */
+/** Sends a request to a server of this machine by a name that only the gateway knows. Rejects when there is no whole response. */
 export function sendRequest(
   port: number,
   { path, body }: ThreadMethod,

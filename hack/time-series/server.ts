@@ -26,7 +26,7 @@ export function start(
   };
 }
 
-/** Resolves when an address answers well. */
+/** Resolves when an address responds well. */
 export async function isReady(url: string): Promise<void> {
   const deadline = performance.now() + 60_000;
   for (;;) {
@@ -37,7 +37,7 @@ export async function isReady(url: string): Promise<void> {
   }
 }
 
-/** Settled long enough for every default, and on the grid of every step that is asked. */
+/** Settled long enough for every default, and on the grid of every step that is queried. */
 export function dataEnd(): number {
   return Math.floor(Date.now() / 3_600_000 - 1) * 3600;
 }

@@ -8,7 +8,7 @@ import { isValueSchema, memberOf, type NameFacts } from '../shared/formats/optio
 export function describeErrors(root: TSchema, values: unknown): readonly string[] {
   const problems = new Map<string, string>();
   for (const error of Value.Errors(root, values)) {
-    for (const path of placesOf(error, values)) {
+    for (const path of pathsOf(error, values)) {
       // The first error at a path states the problem, and the others are its consequences.
       if (problems.has(path)) continue;
       problems.set(path, `${locationOf(path)}: ${describe(root, { ...error, path })}`);
@@ -18,7 +18,7 @@ export function describeErrors(root: TSchema, values: unknown): readonly string[
 }
 
 /** Of names that must not be, TypeBox reports the first one of a section only. */
-function placesOf({ type, path, schema }: ValueError, values: unknown): readonly string[] {
+function pathsOf({ type, path, schema }: ValueError, values: unknown): readonly string[] {
   if (type !== ValueErrorType.ObjectAdditionalProperties || !TypeGuard.IsRecord(schema)) return [path];
   const section = path.slice(0, path.lastIndexOf('/'));
   const names = Object.keys(Object(ValuePointer.Get(values, section)) as object);

@@ -14,7 +14,7 @@ export interface OptionsState {
   readonly changed: readonly string[];
   /** Keys whose value in the file waits for a restart. */
   readonly waiting: readonly string[];
-  /** Why the file as it is now cannot be used; what it said before holds. */
+  /** Why the file as it is now cannot be used; its previous contents stay in effect. */
   readonly fault?: string;
 }
 

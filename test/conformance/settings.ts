@@ -13,7 +13,7 @@ const profileByFeature: ReadonlyMap<string, string> = new Map([
 ]);
 const allProfiles = [...profileByFeature.values()];
 
-/** What the environment asks for; see README.md. */
+/** What the environment requests; see README.md. */
 export interface Settings {
   /** Undefined: what the product says it supports. */
   readonly profiles: readonly string[] | undefined;

@@ -34,7 +34,7 @@ const GROUPS = {
 
 const folder = new URL('./testdata/', import.meta.url);
 
-/** Said elsewhere: when a problem is over, and for what is no part of the snapshot. */
+/** Tested elsewhere: when a problem is over, and for what is no part of the snapshot. */
 const FROM_OTHERS = ['Resolved', 'EndpointsFailing'];
 
 describe('every condition constructor and every reason of an Event appears in a golden case', () => {

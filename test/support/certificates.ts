@@ -13,7 +13,7 @@ const DAY = 24 * HOUR;
 
 type Details = Partial<Omit<CertificateRequest, 'usage'>>;
 
-/** A CA for tests. Everything it issues is valid from an hour ago until tomorrow, unless said otherwise. */
+/** A CA for tests. Everything it issues is valid from an hour ago until tomorrow, unless specified. */
 export class TestAuthority {
   readonly self: IssuedCertificate;
 

@@ -13,7 +13,7 @@ export const SERIES_HOURS = 24;
 const SERIES = 50;
 const GROUPS = 8;
 
-/** Asked directly: what a response costs without anything in front. */
+/** Queried directly: what a response costs without anything in front. */
 export async function startPrometheus({ origin }: Setup): Promise<Contender> {
   const { port, process } = await startSeries('prometheus', PROXY_CORE);
   return { name: 'prometheus', transport: null, origin, http: port, https: 0, process };

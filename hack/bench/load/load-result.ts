@@ -1,6 +1,6 @@
 /** What a load generator saw. */
 export interface LoadResult {
-  /** Requests, handshakes or round trips that were answered well. */
+  /** Requests, handshakes or round trips that succeeded. */
   readonly count: number;
   readonly failed: number;
   readonly perSecond: number;

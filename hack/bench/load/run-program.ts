@@ -10,7 +10,7 @@ const DEADLINE_MS = 120_000;
 let runs = 0;
 
 /**
- * Runs a load generator on the core for loads to its end; answers what it printed. That goes through a file: some print
+ * Runs a load generator on the core for loads to its end; returns what it printed. That goes through a file: some print
  * a character for each request, and reading them from a pipe would keep this program busy on the measured core.
  */
 export async function runProgram(command: readonly string[]): Promise<string> {

@@ -83,7 +83,7 @@ async function swapMs(contender: Contender, revision: number): Promise<number> {
   return performance.now() - started;
 }
 
-/** The route for every host answers as well: only the header tells that it was the changed one. */
+/** The route for every host responds as well: only the header tells that it was the changed one. */
 function serves(port: number, revision: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const headers = { host: 'changing.bench.test' };

@@ -10,11 +10,11 @@ const SHARE = 0.4;
 const CHANGE_EVERY_MS = 100;
 const WARM_SECONDS = 10;
 
-/** Forty percent of what nginx does when it is asked for all it can. */
+/** Forty percent of what nginx does when it is saturated. */
 class OfferedRate {
   #rate = 0;
 
-  /** Asks everybody for all they can: at forty percent, what is compiled while it runs would take minutes to be so. */
+  /** Saturates every contender: at forty percent, what is compiled while it runs would take minutes to be so. */
   async find(contenders: ReadonlyMap<ContenderName, Contender>): Promise<void> {
     for (const { name, http } of contenders.values()) {
       const url = `http://127.0.0.1:${http}/1k`;

@@ -25,11 +25,11 @@ function windowOf({ query, hours, step }: Panel): string {
   }).toString();
 }
 
-/** One viewer who asks for the same again: after the first time all of it is stored. */
+/** One viewer who requests the same again: after the first time all of it is stored. */
 function again(panel: Panel): Lane['load'] {
   const script = path.join(BUILD, 'series-again.lua');
   return ({ http }, seconds) => {
-    // A script keeps the headers of a browser away, which would ask for compression.
+    // A script keeps the headers of a browser away, which would request compression.
     writeFileSync(script, '');
     const url = `http://127.0.0.1:${http}${API}${windowOf(panel)}`;
     return wrk({ url, connections: 1, seconds, script, headers: panel.headers ?? [] });

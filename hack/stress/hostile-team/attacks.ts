@@ -24,7 +24,7 @@ export class Attacks {
     this.#port = port;
   }
 
-  /** Stores the objects that the attacks ask for. */
+  /** Stores the objects that the attacks request. */
   async prepare(): Promise<void> {
     await send(this.#port, 'cached.hostile.test', { path: '/large' });
     await send(this.#port, 'cached.hostile.test');

@@ -25,7 +25,7 @@ export function registerOutcome(
   );
 }
 
-/** Counts objects by state incrementally: only statuses that changed since the last scrape are examined. */
+/** Counts objects by state incrementally: only statuses that changed since the last scrape are checked. */
 function watchStates(): (statuses: List<PlannedStatus>) => readonly Series[] {
   const counts = new Map<string, number>();
   let counted: List<PlannedStatus> = [];

@@ -3,7 +3,7 @@ import type { ObjectsByKind } from './objects.js';
 import type { Parser, ParseResult } from './parser.js';
 
 /*
- * The door of everything that comes from outside. In: what JSON or YAML said. Out: an object of a known kind, with
+ * Validates all external input. In: parsed JSON or YAML. Out: an object of a known kind, with
  * the fields that are read and all defaults, or what is wrong with it. Nothing is typed here by assertion.
  */
 

@@ -178,7 +178,7 @@ export class FileReader {
     const isAnew = files.size === 0 || missing || this.#contents.missing;
     const isUnchanged = changes.length === 0 && missing === this.#contents.missing;
     this.#known = next;
-    // Consumers of an amended map examine only the changes.
+    // Consumers of an updated map check only the changes.
     const changed = (): Contents['files'] => (isAnew ? this.#readings(absent) : updateMap(files, changes));
     this.#contents = {
       files: isUnchanged ? files : changed(),

@@ -25,7 +25,7 @@ export const NO_FILES: FilesState = {
 /**
  * Computes the next state from a scan of all files. Unchanged objects keep their identity. An object whose document
  * became invalid keeps its previous version, as do the objects of a file with an unidentifiable document. In the usual
- * case of a few valid changed files, only their objects are examined.
+ * case of a few valid changed files, only their objects are checked.
  *
  * @param now the time of first appearance for objects without a creationTimestamp, in RFC 3339 format
  */
@@ -37,7 +37,7 @@ export function foldFiles(
   return updateFiles(before, files, now) ?? foldAllFiles(before, files, now);
 }
 
-/** The full pass, which examines the contents of all files. */
+/** The full pass, which checks the contents of all files. */
 export function foldAllFiles(
   before: FilesState,
   files: ReadonlyMap<string, FileReading>,

@@ -212,12 +212,12 @@ function addFaulty(
  */
 function completed(raw: RawObject, { kind, namespaced }: KindDescription): RawObject {
   const complete = isRecord(raw['metadata'])
-    ? { ...raw, metadata: placed(raw['metadata'], namespaced) }
+    ? { ...raw, metadata: withNamespace(raw['metadata'], namespaced) }
     : raw;
   return kind === 'Secret' ? withEncodedStrings(complete) : complete;
 }
 
-function placed({ namespace, ...metadata }: RawObject, namespaced: boolean): RawObject {
+function withNamespace({ namespace, ...metadata }: RawObject, namespaced: boolean): RawObject {
   return namespaced ? { ...metadata, namespace: namespace ?? DEFAULT_NAMESPACE } : metadata;
 }
 

@@ -10,7 +10,7 @@ import type { FilesState } from './files-state.js';
 import { follow, type Found, type TrackedObject } from './tracked-object.js';
 
 /**
- * Updates the state after a few files changed, without examining the objects of the others. Undefined if a
+ * Updates the state after a few files changed, without checking the objects of the others. Undefined if a
  * full pass is needed: a changed file has or had a problem, or several files describe one object.
  */
 export function updateFiles(

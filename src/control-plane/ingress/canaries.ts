@@ -17,7 +17,7 @@ export function withCanaries<T extends ServedIngress>(
   for (const { ingress, hosts, features } of members) {
     const { canary } = features;
     if (!canary) continue;
-    for (const [key, { backend }] of placesOf(ingress, hosts))
+    for (const [key, { backend }] of keyedPathsOf(ingress, hosts))
       if (
         !canaries.has(key) &&
         !idleServices.has(`${ingress.metadata.namespace}/${backend.service?.name ?? ''}`)
@@ -28,19 +28,19 @@ export function withCanaries<T extends ServedIngress>(
   const taken = new Set(
     members
       .filter(({ features }) => !features.canary)
-      .flatMap(({ ingress, hosts }) => placesOf(ingress, hosts).map(([key]) => key)),
+      .flatMap(({ ingress, hosts }) => keyedPathsOf(ingress, hosts).map(([key]) => key)),
   );
   return members.map((member) => {
     if (member.features.canary)
       return { ...member, hosts: [], features: withLostPathReported(member, taken) };
-    const hasCanary = placesOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
+    const hasCanary = keyedPathsOf(member.ingress, member.hosts).some(([key]) => canaries.has(key));
     return hasCanary
       ? { ...member, hosts: member.hosts.map((host) => joined(member, host, canaries)) }
       : member;
   });
 }
 
-function placesOf(
+function keyedPathsOf(
   { metadata }: ServedIngress['ingress'],
   hosts: readonly IngressHost[],
 ): readonly (readonly [key: string, path: Path])[] {
@@ -54,7 +54,7 @@ function joined(
   host: IngressHost,
   canaries: ReadonlyMap<string, Canary>,
 ): IngressHost {
-  const paths = placesOf(ingress, [host]).map(([key, path]) => {
+  const paths = keyedPathsOf(ingress, [host]).map(([key, path]) => {
     const canary = canaries.get(key);
     return canary ? { ...path, canary } : path;
   });
@@ -66,7 +66,7 @@ function withLostPathReported(
   { ingress, hosts, features }: ServedIngress,
   taken: ReadonlySet<string>,
 ): ServedIngress['features'] {
-  const lost = placesOf(ingress, hosts).find(([key]) => !taken.has(key));
+  const lost = keyedPathsOf(ingress, hosts).find(([key]) => !taken.has(key));
   if (!lost) return features;
   const problem = {
     annotation: 'nginx.ingress.kubernetes.io/canary',

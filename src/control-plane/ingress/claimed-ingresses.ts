@@ -69,7 +69,7 @@ export class ClaimedIngresses {
     const features = readFeatures(ingress, supportsNginx, this.#contextOf(ingress, supportsNginx, lookup));
     const defaultCertificate =
       settings.defaultCertificate ?? (supportsNginx ? settings.fallbackCertificate : undefined);
-    // Only strict mode redirects clients to a self-signed certificate that the Ingress has not asked for.
+    // Only strict mode redirects clients to a self-signed certificate that the Ingress has not requested.
     const standIn = settings.nginxStrict === true ? defaultCertificate : settings.defaultCertificate;
     const withoutCertificate =
       standIn === undefined && features.passesTls !== true ? tlsWithoutSecret(ingress) : [];

@@ -127,7 +127,7 @@ export class IngressExpander {
     const streamClass = classForStreams(cluster.IngressClass, settings);
     const streams = streamServices(settings, { configMaps, services, className: streamClass?.className });
     const shared = [
-      // The Ingresses of the class may replace this Gateway by one that asks for client certificates.
+      // The Ingresses of the class may replace this Gateway by one that requests client certificates.
       ...(streamClass && streams.objects.length > 0
         ? [impliedClass(streamClass, this.#options.controllerName), impliedGateway(streamClass, settings)]
         : []),

@@ -10,12 +10,12 @@ const NONE: readonly PlannedEvent[] = [];
 /** The Events of many sources, in order and each once. Of thousands that last only those of a source that changed are looked at. */
 export class EventSet {
   readonly #sources = new Map<string, readonly PlannedEvent[]>();
-  /** Of those in the list that are said more than once: how many times more. */
+  /** The number of duplicates of each Event that occurs more than once in the list. */
   readonly #repeats = new Map<PlannedEvent, number>();
   #list: List<PlannedEvent> = NONE;
   #events: readonly PlannedEvent[] | undefined;
 
-  /** The same array while the same is said. */
+  /** The same array while the Events are unchanged. */
   get events(): readonly PlannedEvent[] {
     return (this.#events ??= toArray(this.#list));
   }
@@ -38,7 +38,7 @@ export class EventSet {
     return before;
   }
 
-  /** In this order, so that what is said again stays the object that it was. */
+  /** In this order, so that a repeated Event keeps its identity. */
   #update({ removed, added }: ListDifference<PlannedEvent>): void {
     const before = this.#list;
     for (const event of added) this.#count(event, 1);

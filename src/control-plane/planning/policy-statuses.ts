@@ -16,7 +16,7 @@ import type { AncestorStatus } from './status-plan.js';
 export interface ReachRows {
   /** A served route meets it. */
   readonly reached: true;
-  /** What is said there holds for a backend. */
+  /** The status applies to a backend. */
   readonly backends: true;
 }
 
@@ -82,7 +82,7 @@ function effectiveOf(
     : cachePolicyConditions.effective();
 }
 
-/** An entry for each Gateway that sends to what the policy governs. */
+/** An entry for each Gateway that forwards to the policy's targets. */
 export function trafficPolicyAncestors(
   { accepted, gateways }: TrafficPolicyNode,
   controllerName: string,

@@ -15,7 +15,7 @@ interface PlannedRoutes {
   readonly events: readonly PlannedEvent[];
 }
 
-/** Plans the statuses of routes incrementally: only routes that changed are examined. */
+/** Plans the statuses of routes incrementally: only routes that changed are checked. */
 export class RoutePlanner {
   readonly #controllerName: string;
   readonly #interner = new Interner();

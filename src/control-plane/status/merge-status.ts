@@ -141,7 +141,7 @@ function gatewayFields(before: JsonObject, desired: GatewayStatus, time: MergeTi
   };
 }
 
-/** GEP-5093 asks for an explicit empty routability. Most CRDs prune the field, so its absence is no reason to write. */
+/** GEP-5093 requires an explicit empty routability. Most CRDs prune the field, so its absence is no reason to write. */
 function toStoredAddress(
   { type, value, routability = '' }: StatusAddress,
   before: readonly unknown[],

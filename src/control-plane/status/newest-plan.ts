@@ -10,7 +10,7 @@ interface PlanChanges {
 
 /**
  * The newest plan, indexed by object. A plan changes only a few of thousands of statuses, and only those are
- * examined.
+ * checked.
  */
 export class NewestPlan {
   #plan: StatusPlan = [];

@@ -5,7 +5,7 @@ import { firstIndex, spliceList } from '../../shared/util/collections/list.js';
 /** The kinds that have sockets. */
 export const SERVED_KINDS: readonly Kind[] = ['Gateway', 'ListenerSet'];
 
-/** Yields the statuses with their indexes. A plan is sorted by kind, so no others are examined. */
+/** Yields the statuses with their indexes. A plan is sorted by kind, so no others are checked. */
 export function* statusesOf(
   plan: StatusPlan,
   kinds: readonly Kind[],

@@ -15,7 +15,7 @@ export type RoutesByHostname = ReadonlyMap<string, HostRouteList>;
 
 /**
  * Collects the routes of each listener. Only the hostnames of routes that changed since the previous pass are
- * examined. The list of a hostname keeps its identity while its routes do, and so does the map of a listener.
+ * checked. The list of a hostname keeps its identity while its routes do, and so does the map of a listener.
  */
 export class AttachedRoutes {
   #routes: List<ResolvedRoute> = [];

@@ -24,7 +24,7 @@ export interface GatewayFeatures extends UpstreamFeatures {
 }
 
 /**
- * The traits by Gateway (`namespace/name`). Each trait, and the map, keeps its identity while it is
+ * The features by Gateway (`namespace/name`). Each entry, and the map, keeps its identity while it is
  * unchanged.
  */
 export class GatewayFeatureTable {

@@ -169,7 +169,7 @@ export class RouteWriter {
     return touched;
   }
 
-  /** The keys of the routes whose governing settings changed. */
+  /** The keys of the routes whose effective settings changed. */
   #changedCoverage(coverage: PolicyCoverage): readonly string[] {
     const { features } = coverage;
     const affected = (['settings', 'traffic', 'backends'] as const).flatMap((part) => {

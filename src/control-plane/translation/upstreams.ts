@@ -12,7 +12,7 @@ const CONNECT_TIMEOUT_MS = 5_000;
 
 /** What an upstream is made from. */
 interface UpstreamParts extends EndpointSources {
-  /** The BackendTLSPolicy that governs the port. */
+  /** The BackendTLSPolicy that applies to the port. */
   readonly backendTls: BackendTlsNode | undefined;
 }
 

@@ -20,7 +20,7 @@ export interface RequestHost {
   readonly context: DownstreamContext;
   readonly runner: ExchangeRunner;
   readonly decode: (section: Buffer) => Section | undefined;
-  /** Asks for `advance`, after which what was written is sent. */
+  /** Schedules `advance`, after which what was written is sent. */
   wake(stream: Http3RequestStream): void;
   fail(code: number): void;
   /** @param isWasted the client cancelled the request, or it was invalid. */
@@ -133,7 +133,7 @@ export class Http3RequestStream implements DownstreamStream {
   sendHead({ status, fields }: ResponseHead, body: BodyChunk): WriteOutcome {
     this.#awaitsContinue = false;
     if (status === 101) {
-      // RFC 9220: 200 accepts the tunnel, and there is no key to answer.
+      // RFC 9220: 200 accepts the tunnel, and there is no key to accept.
       this.#isTunnel = true;
       this.#isPaused = false;
       fields.remove('sec-websocket-accept');

@@ -204,7 +204,7 @@ export function tlsServerFor(
   return tlsServers.find(name) ?? (name === '' ? tlsWithoutName : undefined);
 }
 
-/** A connection may outlive the revision that offered HTTP/3, so the current one is asked for each response. */
+/** A connection may outlive the revision that offered HTTP/3, so the current one is consulted for each response. */
 function http3OfferOf(
   { runtime, offersHttp3 }: AcceptorServices,
   listener: string,

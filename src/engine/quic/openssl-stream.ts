@@ -15,7 +15,7 @@ const CONCLUDE = 1;
 const WRITE_BUFFER_USED = 8;
 const ERROR = { wantsRead: 2, wantsWrite: 3, ended: 6 } as const;
 const OPEN = 1;
-/** Stream states from this one on: reset by us, which is how OpenSSL answers STOP_SENDING; reset by the peer; closed. */
+/** Stream states from this one on: reset by us, which is how OpenSSL responds to STOP_SENDING; reset by the peer; closed. */
 const RESET = 4;
 const discarded = Buffer.allocUnsafeSlow(64 * 1024);
 

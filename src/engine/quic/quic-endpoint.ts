@@ -102,7 +102,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     this.#clock = setInterval(this.#onClock, CLOCK_MS).unref();
   }
 
-  /** Asks the connections to end, or only those for which `isObsolete` holds. */
+  /** Gracefully closes the connections, or only those for which `isObsolete` holds. */
   drain(isObsolete: (selected: T) => boolean = () => true): void {
     for (const [connection, { ssl }] of this.#connections) {
       const selected = this.#selected.get(ssl);
@@ -182,7 +182,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
   }
 
   #onInitial(datagram: Buffer, peer: DatagramPeer, known: Client | undefined): void {
-    // RFC 9000 section 14.1: a smaller one opens nothing, and might be answered with more than it cost.
+    // RFC 9000 section 14.1: a smaller one opens nothing, and might cause a response larger than itself.
     if (!known && (datagram.length < DATAGRAM_BYTES || !this.isAccepting)) return;
     if (!known && !this.#hasRoom()) {
       this.#service.onRefused();
@@ -217,7 +217,7 @@ export class QuicEndpoint<T extends QuicTls> implements DatagramHandler, ShardHo
     return now < this.#validatesUntil;
   }
 
-  /** Asked before the handshake costs anything. */
+  /** Called before the handshake costs anything. */
   #hasRoom(): boolean {
     if (this.size >= MAX_CONNECTIONS || this.#unfinished >= MAX_HANDSHAKES || !this.#service.admits())
       return false;

@@ -34,7 +34,7 @@ export interface QuicConnection {
   acceptStream(): QuicStream | undefined;
   /** Undefined if the peer allows none. */
   openUnidirectional(): QuicStream | undefined;
-  /** Asks for `onActivity` at the end of this turn of the event loop. What was written is sent after it. */
+  /** Schedules `onActivity` at the end of this turn of the event loop. What was written is sent after it. */
   wake(): void;
   /** Sends CONNECTION_CLOSE. `onClose` follows later. */
   close(code: number): void;

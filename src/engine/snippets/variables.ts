@@ -159,7 +159,7 @@ function identityHeader({ caller }: Exchange, name: string): string | undefined 
   return caller?.identity.find((_, index, flat) => index % 2 === 1 && flat[index - 1] === name);
 }
 
-/** A port asks for certificates on behalf of all its hosts, so one counts only where `auth-tls-secret` has examined it. */
+/** A port requests certificates on behalf of all its hosts, so one counts only where `auth-tls-secret` has checked it. */
 function certificateOf(exchange: Exchange): X509Certificate | undefined {
   const raw = exchange.context.clientCertificate?.raw;
   return raw && identityHeader(exchange, 'ssl-client-verify') !== undefined

@@ -90,7 +90,7 @@ export class PolicyCollector {
     this.#attempt(connector, body, 1);
   }
 
-  /** A batch keeps its place among the exports until its last attempt has ended. */
+  /** A batch keeps its slot among the exports until its last attempt has ended. */
   #retry(body: Buffer, attempt: number, pauseMs: number): void {
     setTimeout(() => {
       const connector = this.#services.upstream(this.policy.upstream)?.choose(undefined, undefined);

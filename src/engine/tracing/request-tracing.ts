@@ -136,7 +136,7 @@ interface TraceParent {
   readonly isRandom: boolean;
 }
 
-/** What Trace Context asks vendors to keep. A longer `tracestate` is forwarded, but not recorded. */
+/** What Trace Context requires vendors to keep. A longer `tracestate` is forwarded, but not recorded. */
 const MAX_STATE_LENGTH = 512;
 const SAMPLED = 1;
 const RANDOM = 2;

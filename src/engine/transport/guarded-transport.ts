@@ -15,7 +15,7 @@ import { codeOf, isExhaustion } from './transport-faults.js';
 
 const NO_DESCRIPTOR = { code: 'EMFILE', message: 'too many open files' };
 
-/** A transport that asks for permission to keep the descriptor of each new connection. */
+/** A transport that requests permission to keep the descriptor of each new connection. */
 export class GuardedTransport implements Transport {
   readonly name: Transport['name'];
   readonly defersHandshakes: boolean;

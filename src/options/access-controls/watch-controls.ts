@@ -18,7 +18,7 @@ const NOTHING: ReturnType<typeof readControls> = { controls: new Map(), problems
 
 /**
  * The controls of the configuration file, again whenever it or one of the files that it names has changed. What cannot be
- * used is logged, and what it said before holds.
+ * used is logged, and its previous contents stay in effect.
  */
 export function watchControls(
   sections$: Observable<ControlSections>,

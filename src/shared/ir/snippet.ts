@@ -177,7 +177,7 @@ export interface ProxyPass {
   readonly origin: string;
   /** Set where `Host` defaults to the host of `origin`. The locations of ingress-nginx keep the client's. */
   readonly setsHost: boolean;
-  /** Takes the place of the part of the path that the location has matched. */
+  /** Replaces the part of the path that the location has matched. */
   readonly prefix?: { readonly from: string; readonly to: string };
   /** The whole path and query, if the directive has variables. */
   readonly target?: Template;

@@ -55,7 +55,7 @@ type Line = Readonly<Record<string, unknown>>;
 
 const LEVELS: Readonly<Record<number, string>> = { 40: 'warning: ', 50: 'error: ', 60: 'fatal: ' };
 
-/** Fields that are said otherwise, or that say nothing to a person. */
+/** Fields that are printed in another form, or that mean nothing to a reader. */
 const LEFT_OUT: ReadonlySet<string> = new Set(
   'level time msg component err problem detail reason kind namespace name revision seconds'.split(' '),
 );

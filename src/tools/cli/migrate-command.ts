@@ -127,7 +127,7 @@ function fromFiles({ cluster, problems }: FilesState): ReadIngresses & { readonl
   return {
     cluster,
     problems: errors.map(formatProblem),
-    // Many keep them elsewhere: with none at all nothing can be said of one.
+    // Many users keep them elsewhere. If the input has none, a missing one is not reported.
     knowsSecrets: cluster.Secret.size > 0,
     exitCode: errors.length === 0 ? EXIT.fine : EXIT.input,
   };

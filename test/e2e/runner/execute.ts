@@ -57,7 +57,7 @@ async function assertNone(unwanted: ObjectDocument, context: Context): Promise<v
   }
 }
 
-/** kubectl answers in the version that it prefers. */
+/** kubectl responds in the version that it prefers. */
 function withoutVersion(object: ObjectDocument): unknown {
   return Object.fromEntries(Object.entries(object).filter(([key]) => key !== 'apiVersion'));
 }

@@ -1,4 +1,4 @@
-/** One place where an object is not as expected. */
+/** One path where an object is not as expected. */
 export interface Difference {
   readonly path: string;
   readonly expected: unknown;

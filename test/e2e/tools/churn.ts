@@ -1,5 +1,5 @@
 /**
- * churn NAMESPACE DOMAIN: changes what the ledger asks for, until SIGTERM: the route `flip` gets the other revision (backend, request and
+ * churn NAMESPACE DOMAIN: changes what the ledger requests, until SIGTERM: the route `flip` gets the other revision (backend, request and
  * response filter, in one write) every 200 ms; the Deployments of both revisions grow to five and shrink to one; the
  * certificate is replaced; a listener comes and goes on another port. Prints how often, and exits 1 when a write failed.
  */

@@ -1,8 +1,8 @@
 /**
- * The origin of the cases, run as the pod image `e2e-origin`. The query says how to answer:
+ * The origin of the cases, run as the pod image `e2e-origin`. The query says how to respond:
  * `status=`, `delay=` (milliseconds), `cc=` (Cache-Control), `set=Name:value`; `always=` is the status of
- * this and every further answer of the pod but that of `/ready`. The body tells who
- * answered, how often it was asked for this path, and the request's x-revision.
+ * this and every further response of the pod but that of `/ready`. The body tells who
+ * answered, how often it was called for this path, and the request's x-revision.
  */
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';

@@ -1,6 +1,6 @@
 /**
- * rbac-use AUDIT-LOG NAMESPACE SERVICE-ACCOUNT [SELDOM…]: compares what a service account asked for with what its roles
- * allow. Exits 1 when a request was refused, or when something is allowed that was never asked for, except what is
+ * rbac-use AUDIT-LOG NAMESPACE SERVICE-ACCOUNT [SELDOM…]: compares what a service account requested with what its roles
+ * allow. Exits 1 when a request was refused, or when something is allowed that was never requested, except what is
  * named as seldom (`update secrets (core)`).
  */
 import { execFileSync } from 'node:child_process';
@@ -98,7 +98,7 @@ const events = requests();
 const refused = new Set(events.filter(isForbidden).flatMap(signatures));
 const received = new Set(events.flatMap(signatures));
 const permitted = allowed(boundRules());
-/** Policies of other products can only be asked for where they are installed. */
+/** Policies of other products can only be requested where they are installed. */
 const groups = new Set(
   execFileSync('kubectl', ['api-versions'], { encoding: 'utf8' })
     .split('\n')

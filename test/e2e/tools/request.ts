@@ -35,7 +35,7 @@ function split(pair: string): [string, string] {
   return [pair.slice(0, at).trim().toLowerCase(), pair.slice(at + 1).trim()];
 }
 
-/** The given URL, or what it becomes at the replicas that are to be asked. */
+/** The given URL, or what it becomes at the replicas that are to be queried. */
 function targets(): URL[] {
   const url = new URL(positionals[0] ?? '');
   if (wanted.at === undefined) return [url];
@@ -74,7 +74,7 @@ function send(url: URL): Promise<{ response: IncomingMessage; body: string; subj
       });
       response.on('error', reject);
     });
-    outgoing.on('timeout', () => outgoing.destroy(new Error(`no answer in ${timeout} ms`)));
+    outgoing.on('timeout', () => outgoing.destroy(new Error(`no response in ${timeout} ms`)));
     outgoing.on('error', reject);
     outgoing.end();
   });

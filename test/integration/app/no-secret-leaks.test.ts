@@ -29,7 +29,7 @@ describe('invariant 9: no secret appears', function () {
 
   const directory = mkdtempSync(join(tmpdir(), 'secrets-'));
   const certificate = new TestAuthority().server(['shop.test']);
-  /** All that the process and its clients have been told, by who has said it. */
+  /** All that the process and its clients have been told, by source. */
   const received = new Map<string, string>();
   let gateway: ChildProcess;
   let ended: Promise<unknown>;
@@ -161,7 +161,7 @@ describe('invariant 9: no secret appears', function () {
     const file = join(directory, 'trickster.yaml');
     writeFileSync(file, stringify(configuration));
     const source = mkdtempSync(join(directory, 'objects-'));
-    // Nobody listens there: what is asked over the network fails, and is written about.
+    // Nobody listens there: what is queried over the network fails, and is written about.
     const written = objects(port ?? 0, tlsPort ?? 0, closed ?? 0).map((object) => stringify(object));
     writeFileSync(join(source, 'all.yaml'), written.join('---\n'));
     const flags = [

@@ -77,7 +77,7 @@ describe('trickster-gateway', function () {
       ],
       { env: { PATH: process.env['PATH'], NODE_V8_COVERAGE: '' }, timeout: 110_000, killSignal: 'SIGKILL' },
     );
-    // Had nobody asked for it, the signal itself would have ended the process: process 1 would go on.
+    // Had nobody requested it, the signal itself would have ended the process: process 1 would go on.
     expect(signal).to.equal(null);
     // At once, or by an orderly stop when the signal was only looked at after the start.
     expect(status).to.be.oneOf([143, 0]);

@@ -26,7 +26,7 @@ for (const transport of TRANSPORTS) {
     const clients: RawClient[] = [];
     const faults: unknown[] = [];
     let responseSteps: ResponseStep[];
-    /** Requests that the cache was asked about. */
+    /** Requests that reached the cache. */
     let admitted: number;
 
     beforeEach(async () => {

@@ -46,7 +46,7 @@ describe('files below memory that cannot be used', () => {
     return tier;
   }
 
-  /** Rejects nothing that a cache may be asked. */
+  /** Rejects nothing that a cache may be queried. */
   async function expectInUse(tier: FilesTier): Promise<void> {
     await until(async () => {
       await tier.write(ADDRESS, { bytes: BYTES, usefulMs: 60_000 });

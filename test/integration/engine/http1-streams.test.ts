@@ -12,7 +12,7 @@ import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
 
-/** Text in which every place is different enough to notice a shift. */
+/** Text in which every position is different enough to notice a shift. */
 function pattern(length: number): string {
   const bytes = Buffer.alloc(length);
   for (let i = 0; i < length; i++) bytes[i] = 97 + ((i * 31 + (i >> 8)) % 26);

@@ -35,7 +35,7 @@ interface Response {
   readonly fingerprint: string;
 }
 
-/** What was answered, or the code of what went wrong. */
+/** What was served, or the code of what went wrong. */
 function sendRequest({
   port,
   servername = 'a.example.test',

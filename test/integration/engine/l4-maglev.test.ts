@@ -20,7 +20,7 @@ const NAMES = ['a', 'b', 'c', 'd', 'e'] as const;
 /** All of the loopback network are this machine's. */
 const CLIENTS = Array.from({ length: 200 }, (_, index) => `127.1.0.${String(index + 1)}`);
 
-/** What a protocol needs for the same queries: who answers a client of this address? */
+/** What a protocol needs for the same queries: which endpoint serves a client of this address? */
 const PROTOCOLS = {
   tcp: {
     start: async (name: string) => {

@@ -138,7 +138,7 @@ streamSuite('UDP sessions beside TCP', ({ fixture, cleanUp }) => {
     for (const upstreams of [[other], [other, streamUpstream(A, [])]]) {
       await fixture().serve({ upstreams });
       one.send('lost', port);
-      // What was sent before has been handled when this is answered.
+      // What was sent before has been handled when this is served.
       expect(await sendRequest(two, 'q', served.port)).to.equal('a:q');
     }
     await fixture().serve({ upstreams: [other, streamUpstream(A, [started.port])] });

@@ -65,7 +65,7 @@ describeWithRedis('a rate limit of several replicas', function () {
   let redis: RedisClient;
   let options: RedisOptions;
 
-  /** Waits until so many requests are known to all who ask. */
+  /** Waits until so many requests are known to all readers. */
   const published = (requests: number): Promise<void> =>
     until(async () => {
       const [key] = await redis.keys('test:limits:{*').catch(() => []);

@@ -218,7 +218,7 @@ describe('the cache of two workers', function () {
     fixture = new CachingPool({
       workers: 2,
       origin: (_request, response) => {
-        // The first one is never answered.
+        // The first one is never served.
         if (++fetches > 1) response.writeHead(200, { 'cache-control': 'max-age=600' }).end('late');
       },
     });

@@ -13,7 +13,7 @@ import { until } from '../../support/until.js';
 const FILM = '0123456789'.repeat(150_000);
 const CACHE_STATUS = 'cache-status';
 
-/** Processes with an origin in common whose responses say how often it was asked. */
+/** Processes with an origin in common whose responses say how often it was called. */
 class Replicas {
   version = 0;
   slices = 0;
@@ -81,7 +81,7 @@ async function sendKeptAlive(pool: CachingPool, path: string): Promise<Response>
 /** Workers, and what is below them, take their time to start where many tests run at once. */
 const TIMEOUT_MS = 60_000;
 
-/** At once, whichever worker is asked next. */
+/** At once, whichever worker gets the next request. */
 async function expectHeldChanges(replicas: Replicas): Promise<void> {
   const pool = await replicas.start();
   const changes: Readonly<Record<string, (path: string) => Promise<unknown>>> = {
@@ -296,9 +296,9 @@ describeWithRedis('a cache with Redis below memory', function () {
       server.signal('SIGSTOP');
       return server.port;
     },
-    'answers nonsense': () =>
+    'sends nonsense': () =>
       listen((socket) => socket.write('+OK\r\n$-7\r\nHTTP/1.1 400 Bad Request\r\n\r\n')),
-    'answers nothing': () => listen(() => undefined),
+    'sends nothing': () => listen(() => undefined),
   };
   for (const [what, begin] of Object.entries(faults)) {
     it(`costs hits and nothing else when Redis ${what}`, async () => {

@@ -33,7 +33,7 @@ describe('many clients with the same query', function () {
 
   const rangeTo = (end: number): string =>
     `/api/v1/query_range?query=slow&start=${String(end - 60)}&end=${String(end)}&step=60`;
-  /** A series with a point at both ends of what was asked for. */
+  /** A series with a point at both ends of what was requested. */
   const matrix = ({ url = '' }: IncomingMessage): string => {
     const { searchParams } = new URL(url, 'http://a.test');
     const ends = new Set(['start', 'end'].map((name) => Number(searchParams.get(name))));

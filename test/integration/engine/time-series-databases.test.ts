@@ -117,7 +117,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
     });
 
     it('fetches only what is missing when a dashboard refreshes', async () => {
-      // Earlier than everything that is asked for above.
+      // Earlier than everything that is requested above.
       const to = Math.floor(Date.now() / 3_600_000) * 3600 - 8 * 3600;
       const window = { from: to - 3600, to, step: 20, fill: 'fill(none)' };
       await sendRequest(window);
@@ -165,7 +165,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
         const window = { from: to - 1200 * (index + 2), to: to - 1200 * (index + 1), step: 20, fill: '' };
         const right = ownResponse(window);
         if (fault(right) === right) continue;
-        // More than any of them asks for one response.
+        // More than any of them requests one response.
         server.faults.push(fault, fault, fault, fault);
         const wrong = textOf(await sendRequest(window));
         server.faults.length = 0;

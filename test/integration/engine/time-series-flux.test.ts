@@ -5,7 +5,7 @@ import { expect } from 'chai';
 
 import { CachingPool } from '../../support/engine/caching-pool.js';
 
-/** Requests, and what InfluxDB 2 with Flux 0.200 has answered: a series with a gap, one that ends, one that begins. */
+/** Requests, and what InfluxDB 2 with Flux 0.200 has returned: a series with a gap, one that ends, one that begins. */
 const RECORDED = new Map(
   Object.entries(
     JSON.parse(readFileSync('test/support/engine/flux-answers.json', 'utf8')) as Record<string, string>,

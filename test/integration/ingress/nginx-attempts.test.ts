@@ -5,7 +5,7 @@ import type { Response } from '../../support/ingress/fixture-service.js';
 
 const silent: Response = () => undefined;
 const broken: Response = (request) => request.socket.destroy();
-/** Once it has heard everything: what is still being sent cannot be sent again. */
+/** Once it has received everything: what is still being sent cannot be sent again. */
 const failing: Response = (request, response) => {
   request.resume().on('end', () => response.writeHead(502).end('bad'));
 };

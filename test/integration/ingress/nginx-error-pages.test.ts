@@ -4,7 +4,7 @@ import type { FixtureResponse } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { type Response, FixtureService } from '../../support/ingress/fixture-service.js';
 
-/** Says what it was asked for, with a status of its own. */
+/** Says what it was requested, with a status of its own. */
 const pages: Response = (request, response) => {
   const { method, url, headers } = request;
   const published = Object.fromEntries(
@@ -35,7 +35,7 @@ function seen({ body }: FixtureResponse): Seen {
   return JSON.parse(body) as Seen;
 }
 
-/** Answers with the status that its path names. */
+/** Responds with the status that its path names. */
 const app: Response = (request, response) => {
   request.resume();
   request.on('end', () => {

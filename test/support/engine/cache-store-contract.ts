@@ -42,7 +42,7 @@ export function expected(length: number | undefined): ExpectedBody {
   return { length, since: 0 };
 }
 
-/** Stores a body in one run; undefined when there is no place. */
+/** Stores a body in one run; undefined when there is no room. */
 export function store(
   target: CacheStore,
   key: string,
@@ -165,7 +165,7 @@ export function describeCacheStore(
     it('renews a description and keeps its body', async () => {
       const target = await open();
       const old = store(target, 'k', { response: storedOf('k', 1), body: '1' });
-      if (!old) throw new Error('there is no place');
+      if (!old) throw new Error('there is no room');
       const next = { ...old.response, arrivedAtMs: 5 };
       const renewed = target.replace(old, next, target.moment);
       expect(renewed?.response).to.deep.equal(next);
@@ -180,7 +180,7 @@ export function describeCacheStore(
       const a = store(target, 'k', { response: storedOf('k', 1, varying('a')), body: '1' });
       const b = storedOf('k', 1, varying('b'));
       store(target, 'k', { response: b, body: '2' });
-      if (!a) throw new Error('there is no place');
+      if (!a) throw new Error('there is no room');
       target.remove(a);
       target.remove(a);
       expect(found(target, 'k')).to.deep.equal([b]);

@@ -16,7 +16,7 @@ class Http2Server {
     });
   }
 
-  /** A client that has said hello. */
+  /** A client that has sent its preface. */
   readonly greeted = (...settings: (readonly [number, number])[]): RawPeer => {
     const peer = new RawPeer(this.bench.socket(this.port));
     peer.greet(...settings);

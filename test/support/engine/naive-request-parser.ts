@@ -1,5 +1,5 @@
 /**
- * What a request head means, by RFC 9110 and 9112 and the rules of the gateway, said as plainly as possible: whole
+ * What a request head means, by RFC 9110 and 9112 and the rules of the gateway, written as plainly as possible: whole
  * texts, regular expressions, no thought of speed. The oracle of the real parser.
  */
 export interface NaiveRequest {
@@ -49,7 +49,7 @@ export function parseNaively(text: string): NaiveRequest | undefined {
 function meaningOf(line: RequestLine, fields: readonly Field[]): NaiveRequest | undefined {
   const length = lengthOf(fields, line.minor);
   const options = optionsOf(fields);
-  const location = placeOf(line, valuesOf(fields, 'host'));
+  const location = locationOf(line, valuesOf(fields, 'host'));
   const expect = expectationOf(fields);
   if (length === undefined || !options || !location || expect === undefined) return undefined;
   const isModern = line.minor === '1';
@@ -123,20 +123,20 @@ interface Location {
   readonly authority: string;
 }
 
-function placeOf({ method, target, minor }: RequestLine, hosts: readonly string[]): Location | undefined {
+function locationOf({ method, target, minor }: RequestLine, hosts: readonly string[]): Location | undefined {
   const isCounted = hosts.length === 1 || (hosts.length === 0 && minor === '0');
   if (!isCounted || !hosts.every(isAuthority)) return undefined;
   const [host = ''] = hosts;
   if (target === '*') return method === 'OPTIONS' ? { path: '*', authority: host } : undefined;
-  return target.startsWith('/') ? placed(target, host) : locationOfAbsolute(target);
+  return target.startsWith('/') ? located(target, host) : locationOfAbsolute(target);
 }
 
 function locationOfAbsolute(target: string): Location | undefined {
   const [, authority = '', rest = ''] = /^http:\/\/([^/?]*)(.*)$/i.exec(target) ?? [];
-  return isAuthority(authority) ? placed(rest.startsWith('/') ? rest : `/${rest}`, authority) : undefined;
+  return isAuthority(authority) ? located(rest.startsWith('/') ? rest : `/${rest}`, authority) : undefined;
 }
 
-function placed(target: string, authority: string): Location | undefined {
+function located(target: string, authority: string): Location | undefined {
   const path = normalise(target);
   return path === undefined ? undefined : { path, authority };
 }

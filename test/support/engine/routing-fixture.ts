@@ -4,7 +4,7 @@ import { FieldList } from '../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead } from '../../../src/engine/exchange/message/heads.js';
 import type { RuleEntry } from '../../../src/engine/exchange/exchange.js';
 
-/** A match of the prefix `/` unless said otherwise. */
+/** A match of the prefix `/` unless specified. */
 export function matchOf(match: Partial<HttpMatch> = {}): HttpMatch {
   return { path: { type: 'prefix', value: '' }, headers: [], queryParams: [], ...match };
 }

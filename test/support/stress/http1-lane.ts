@@ -68,7 +68,7 @@ async function exchange(
       context.fault(text);
     });
     const result = await receive(socket, reader, { first: rest, reads, dice, abandons });
-    if (result === 'late') context.fault(`${task.target}: no answer in time`);
+    if (result === 'late') context.fault(`${task.target}: no response in time`);
     if (result === 'ended') reader.end();
     if (!reader.isOver) {
       socket.destroy();

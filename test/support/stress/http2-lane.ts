@@ -70,7 +70,7 @@ class LaneRequest {
 
   async end(): Promise<void> {
     if (await closed(this.#stream)) this.#evaluate();
-    else this.#fault('no answer in time');
+    else this.#fault('no response in time');
   }
 
   #read(slowly: boolean): void {

@@ -13,7 +13,7 @@ export function clusterFrom(objects: readonly AnyObject[]): ClusterSnapshot {
   });
 }
 
-/** Reads what YAML said as the API server would; fails with every problem. `stringData` of Secrets is encoded. */
+/** Reads parsed YAML as the API server would; fails with every problem. `stringData` of Secrets is encoded. */
 export function objectFrom(
   raw: Readonly<Record<string, unknown>>,
   strictness: Strictness = 'strict',

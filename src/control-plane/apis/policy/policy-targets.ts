@@ -14,7 +14,7 @@ import {
   oneOf,
 } from '../schema.js';
 
-/** The kinds that a policy of ours may govern, with the group of each. */
+/** The kinds that a policy of ours may target, with the group of each. */
 const GROUPS = {
   Gateway: GATEWAY_GROUP,
   ListenerSet: GATEWAY_GROUP,
@@ -35,7 +35,7 @@ const SECTIONS: ReadonlyMap<string, string> = new Map([
 
 export type PolicyTargetKind = keyof typeof GROUPS;
 
-/** What one kind of policy may govern: kinds, with the group of each. */
+/** What one kind of policy may target: kinds, with the group of each. */
 export type PolicyTargetGroups = ReadonlyMap<string, string>;
 
 export function groupsOf(kinds: readonly PolicyTargetKind[]): PolicyTargetGroups {
@@ -55,7 +55,7 @@ export const PolicyTargetRefSchema = Type.Object({
 });
 export type PolicyTargetRef = Described<typeof PolicyTargetRefSchema>;
 
-/** `spec.targetRefs` of a policy that may govern these kinds. */
+/** `spec.targetRefs` of a policy that may target these kinds. */
 function policyTargetRefs(kinds: readonly PolicyTargetKind[]) {
   const sectioned = kinds.filter((kind) => hasSections(kind, groupsOf(kinds)));
   return atomicList(

@@ -9,7 +9,7 @@ import { groupsOf, HAS_TARGETS, policyTargets } from './policy-targets.js';
 const TARGETS = ['Gateway', 'HTTPRoute', 'Service', 'Ingress'] as const;
 export const CACHE_POLICY_TARGETS = groupsOf(TARGETS);
 
-/** What a policy sets, without what it governs. */
+/** What a policy sets, without its targets. */
 export const cachePolicySettings = {
   handler: choice(['proxy', 'proxycache'], 'proxycache enables caching, and proxy disables it.'),
   provider: choice(

@@ -9,7 +9,7 @@ interface Targeting {
   };
 }
 
-/** Each target is one that the policy can govern, and is there once. */
+/** Each target is one that the policy can target, and is there once. */
 export function usableTargets(groups: PolicyTargetGroups): Rule<Targeting> {
   return function* ({ spec: { targetRefs = [], targetSelectors } }) {
     yield* problemWhen(targetRefs.length === 0 && !targetSelectors, 'spec.targetRefs', 'is required');

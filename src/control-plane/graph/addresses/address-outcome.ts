@@ -10,7 +10,7 @@ export interface AddressOutcome {
   readonly problem?: Condition;
   /** Which entries of `spec.addresses` are not satisfied while the Gateway is served at the others. */
   readonly unassigned?: string;
-  /** The Gateway asks for something that this address does not provide, so it is not served and claims nothing. */
+  /** The Gateway requests something that this address does not provide, so it is not served and claims nothing. */
   readonly isWithheld?: true;
   /** The only ports that clients reach at these addresses; absent: all. */
   readonly reachable?: PublishedPorts;

@@ -36,7 +36,7 @@ function isPrivate([key, value]: Annotation): boolean {
   return /^(internal|private|intranet)$/i.test(value) || (value === 'true' && PRIVATE_WORD.test(key));
 }
 
-/** For a Gateway that is not served, this is the scope that it asks for. */
+/** For a Gateway that is not served, this is the scope that it requests. */
 export function scopeOfAddress(node: GatewayNode, address: AddressOutcome): AddressScope {
   if (isClusterInternal(node)) return 'cluster';
   if (node.parameters.addressing === 'shared' && address.bind.length > 0) return 'shared';

@@ -73,7 +73,7 @@ function withheld(problem: Condition): AddressOutcome {
   return { bind: [], addresses: [], problem, isWithheld: true };
 }
 
-/** Refuses the shared address to a Gateway that asks for another kind of load balancer, such as an internal one. */
+/** Refuses the shared address to a Gateway that requests another kind of load balancer, such as an internal one. */
 export function refuseSharedAddress(
   node: GatewayNode,
   published: Service | undefined,

@@ -1,5 +1,5 @@
 /**
- * Checks: what can be said of an object without looking at any other object.
+ * The checks that need no other object.
  *
  * Each kind has one pure function in this folder. The kind's reconciler calls it once for each version of an object and
  * emits the result with the object. The graph calls it for objects that passed no reconciler: the input of `validate`

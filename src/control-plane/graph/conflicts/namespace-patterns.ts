@@ -37,7 +37,7 @@ export class NamespacePatterns {
     this.#context = context;
   }
 
-  /** The message for each such object. Only objects that changed are examined. */
+  /** The message for each such object. Only objects that changed are checked. */
   overflows({ HTTPRoute, GRPCRoute, TricksterTrafficPolicy }: ClusterSnapshot): ReadonlyMap<string, string> {
     const last = this.#last;
     const touched = new Set([

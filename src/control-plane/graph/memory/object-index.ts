@@ -5,7 +5,7 @@ import { updateMap } from '../../../shared/util/collections/versioned-map.js';
 
 /**
  * Indexes objects by something that they refer to. It is updated incrementally, so only changed objects are
- * examined. A list whose members did not change keeps its identity (`===`).
+ * checked. A list whose members did not change keeps its identity (`===`).
  */
 export class ObjectIndex<V extends KubernetesObject> {
   readonly #keysOf: (object: V) => readonly string[];

@@ -20,9 +20,9 @@ export interface Rows {
   readonly configMaps: ConfigMap;
   /** By the namespace that they grant access to. */
   readonly grants: readonly ReferenceGrant[];
-  /** Those that govern a Service, the winner of each setting first; by `namespace/name` of the Service. */
+  /** Those that apply to a Service, the winner of each setting first; by `namespace/name` of the Service. */
   readonly trafficPolicies: readonly BackendTrafficPolicy[];
-  /** The policies that govern TLS to a Service, by its `namespace/name`. */
+  /** The policies that configure TLS to a Service, by its `namespace/name`. */
   readonly backendTls: ServiceTls;
   /** By name. */
   readonly trustBundles: ClusterTrustBundle;

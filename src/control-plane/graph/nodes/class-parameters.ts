@@ -15,7 +15,7 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   /** `service` dials the ClusterIP, `endpoint` the addresses of the EndpointSlices. */
   readonly routingMode: 'endpoint' | 'service';
   readonly addressing: Addressing;
-  /** A Gateway is served even if its address is not the one that it asks for. */
+  /** A Gateway is served even if its address is not the one that it requests. */
   readonly addressFallback?: boolean;
   /** Keys, or prefixes that end in `*`, of the annotations that a Gateway may put on its Service. */
   readonly serviceAnnotations?: readonly string[];

@@ -38,7 +38,7 @@ interface KindOfRoute<R, Rules> {
 }
 
 /**
- * The cached results for a route. Parents and rules are examined separately, so a listener change does not
+ * The cached results for a route. Parents and rules are checked separately, so a listener change does not
  * affect the rules.
  */
 interface RememberedRoute<R, Rules> {
@@ -55,7 +55,7 @@ interface Resolution<R> {
   readonly tables: Tables<Rows>;
 }
 
-/** Examines the routes of one kind that changed, or that looked up an object that changed. */
+/** Resolves the routes of one kind that changed, or that looked up an object that changed. */
 export class KindResolver<R extends AnyRoute, Rules extends RulesVerdict> {
   readonly #context: GraphContext;
   readonly #particular: KindOfRoute<R, Rules>;

@@ -27,7 +27,7 @@ const PORT_PROTOCOLS: Readonly<Record<string, PortProtocol>> = {
   UDP: 'udp',
 };
 
-/** Examines the listeners of a Gateway, or of a ListenerSet attached to it. */
+/** Resolves the listeners of a Gateway, or of a ListenerSet attached to it. */
 export function toListenerNodes(
   checks: readonly ListenerCheck[],
   owner: ListenerOwner,

@@ -14,7 +14,7 @@ import { type AnyRoute, type RouteNodes, KindResolver } from './kind-resolver.js
 import type { RouteNode } from './route.js';
 import { resolveStreamRules, type StreamRulesNode } from './stream-route.js';
 
-/** Examines the routes of all kinds, each on its own. */
+/** Resolves the routes of all kinds, each on its own. */
 export class RouteKindsResolver {
   readonly #http: KindResolver<HttpRoute, HttpRulesNode>;
   readonly #grpc: KindResolver<GrpcRoute, GrpcRulesNode>;

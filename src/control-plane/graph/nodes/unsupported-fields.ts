@@ -1,7 +1,7 @@
 import type { KubernetesObject } from '../../apis/meta.js';
 
 /**
- * The places where an unknown field may restrict access: ignoring it would serve more than its author meant, so the part
+ * The paths where an unknown field may restrict access: ignoring it would serve more than its author meant, so the part
  * that has it is not served. Defaults that a newer CRD fills in never get here, see `kube/watch/crd-defaults`.
  */
 const NARROWING = new RegExp(

@@ -12,7 +12,7 @@ import { targetsOfRoute } from './backend-targets.js';
 import { CountedKeys, type KeySet } from './counted-keys.js';
 import { targetKeysOf } from './policy-target.js';
 
-/** By Gateway (`namespace/name`), then key of the route; routes that nothing governs are not there. */
+/** By Gateway (`namespace/name`), then key of the route; routes without a policy are omitted. */
 export type RulesByGateway<Rule> = ReadonlyMap<string, ReadonlyMap<string, readonly Rule[]>>;
 
 /** The settings of a route at one Gateway, and the keys of the targets that it reaches, by kind of reach. */
@@ -35,7 +35,7 @@ interface ResolutionInputs {
 }
 
 /**
- * The policies that govern routes at the Gateways that serve them. Only changed routes, and routes at a
+ * The policies that apply to routes at the Gateways that serve them. Only changed routes, and routes at a
  * target whose policies changed, are recomputed.
  */
 export class AffectedRoutes<Rule, Reach extends string> {
@@ -52,7 +52,7 @@ export class AffectedRoutes<Rule, Reach extends string> {
     this.#targets = recordOf(names, () => new CountedKeys());
   }
 
-  /** @param govern undefined: nothing does */
+  /** @param applyTo undefined if there are no policies */
   follow(
     routes: List<ResolvedRoute>,
     resolutionInputs: ResolutionInputs,
@@ -130,7 +130,7 @@ function recordOf<K extends string, V>(names: readonly K[], valueOf: (name: K) =
   return Object.fromEntries(names.map((name) => [name, valueOf(name)])) as Record<K, V>;
 }
 
-/** Maps the target of a policy to the routes that it may govern. */
+/** Maps the target of a policy to the routes that it may target. */
 class RoutesByTarget {
   /** Keys of routes by their Services and Ingresses. */
   readonly #links = new Links();
@@ -147,7 +147,7 @@ class RoutesByTarget {
     return difference;
   }
 
-  /** By keys of targets. It may be more than those that are governed, and one may be there twice. */
+  /** By keys of targets. It may include unaffected routes and duplicates. */
   at(targets: Iterable<string>): List<ResolvedRoute> {
     const objects = [...targets].map(withoutSection);
     if (objects.some((object) => object.startsWith('Gateway/') || object.startsWith('ListenerSet/')))

@@ -37,7 +37,7 @@ export interface PolicyAttachments<Node> {
   readonly byTarget: ReadonlyMap<string, readonly Node[]>;
 }
 
-/** The policies of one kind at their targets. Only those that changed, or whose targets did, are examined. */
+/** The policies of one kind at their targets. Only those that changed, or whose targets did, are checked. */
 export class AttachedPolicies<Node extends TargetingNode> {
   readonly #attached: DerivedMap<TargetRows, Node, AttachedPolicy<Node>>;
   #last: PolicyAttachments<Node> = { policies: new Map(), byTarget: new Map() };

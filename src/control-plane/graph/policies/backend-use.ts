@@ -11,7 +11,7 @@ export interface BackendUse {
   gatewaysOf(service: string, portName?: string): ReadonlySet<string>;
 }
 
-/** Incrementally finds the backends of routes. Only routes that changed are examined. */
+/** Incrementally finds the backends of routes. Only routes that changed are checked. */
 export class BackendUseFinder {
   /** By Service, and by Service and name of the port. */
   readonly #gateways = new Map<string, Map<string, number>>();

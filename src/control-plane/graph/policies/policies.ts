@@ -31,7 +31,7 @@ import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-pol
 import type { ClassParameters } from '../nodes/class-parameters.js';
 import type { List } from '../../../shared/util/collections/list.js';
 
-/** The policies of the cluster, compared with each other and with what they govern. */
+/** The policies of the cluster, compared with each other and with their targets. */
 export interface Policies {
   readonly backendTls: BackendTlsResolution;
   readonly backendUse: BackendUse;
@@ -49,7 +49,7 @@ export interface Policies {
 interface CachePolicyReach {
   readonly reached: KeySet;
   readonly effective: KeySet;
-  /** Those that govern something whose responses are stored. */
+  /** The policies that apply to a cached route. */
   readonly caching: KeySet;
 }
 
@@ -75,7 +75,7 @@ const NO_ROUTES: List<ResolvedRoute> = [];
 
 const UNUSED: BackendUse = { gatewaysOf: () => new Set() };
 
-/** Examines and resolves policies. Unchanged results are the same objects as in the previous pass. */
+/** Resolves policies. Unchanged results are the same objects as in the previous pass. */
 export class PolicyResolver {
   readonly #cacheNodes: DerivedMap<Rows, TricksterCachePolicy, CachePolicyNode>;
   readonly #cache = new AttachedPolicies<CachePolicyNode>();
@@ -150,10 +150,10 @@ export class PolicyResolver {
     routes: List<ResolvedRoute>,
     { byTarget }: Policies['cache'],
   ): Pick<Policies, 'cacheReach' | 'cacheSettings'> {
-    const governable =
+    const targetable =
       byTarget.size > 0 || [...this.#parameters.values()].some(namesCache) ? routes : NO_ROUTES;
     const resolutionInputs = { attached: byTarget, parameters: this.#parameters };
-    const { rules, reach } = this.#affected.follow(governable, resolutionInputs, (route, gateway) => {
+    const { rules, reach } = this.#affected.follow(targetable, resolutionInputs, (route, gateway) => {
       if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return undefined;
       const parameters = this.#parameters.get(gateway) ?? {};
       const settings = routeCacheSettings({ route, gateway, parameters }, byTarget);

@@ -8,7 +8,7 @@ import type { Rows } from '../memory/rows.js';
 import { resolveBackendTlsPolicy } from './backend-tls-policy.js';
 import type { BackendTlsNode, BackendTlsTarget, ServiceTls } from './backend-tls-node.js';
 
-/** Which policy governs each Service and port. */
+/** Which policy applies to each Service and port. */
 export interface BackendTlsResolution {
   /** Sorted by `namespace/name`. */
   readonly policies: readonly BackendTlsNode[];
@@ -16,7 +16,7 @@ export interface BackendTlsResolution {
   readonly winners: ReadonlyMap<string, ServiceTls>;
 }
 
-/** Examines BackendTLSPolicies and compares them with each other. */
+/** Resolves BackendTLSPolicies and compares them with each other. */
 export class BackendTlsResolver {
   readonly #context: GraphContext;
   readonly #caches = new GraphCaches();

@@ -18,7 +18,7 @@ export interface RuleCacheSettings {
   readonly backends: readonly { readonly index: number; readonly settings: CacheSettings }[];
 }
 
-/** A route with what governs it at one Gateway. */
+/** A route with the policies that apply to it at one Gateway. */
 export interface AffectedRoute {
   readonly route: Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
   /** `namespace/name`. */
@@ -28,18 +28,18 @@ export interface AffectedRoute {
 
 /** The settings of each rule, and the policies that they come from. */
 export interface RouteCacheSettings {
-  /** Rules that nothing governs are not there. */
+  /** Rules without a policy are omitted. */
   readonly rules: readonly RuleCacheSettings[];
   /** The sorted keys of the targets whose policies were consulted. */
   readonly reached: readonly string[];
   /** The targets that contribute at least one setting after merging. */
   readonly effective: readonly string[];
-  /** Those that govern something whose responses are stored. */
+  /** The policies that apply to a cached route. */
   readonly caching: readonly string[];
 }
 
 /**
- * Merges the settings that govern a route, least specific first: class parameters, Gateway, HTTPRoute, rule,
+ * Merges the settings that apply to a route, least specific first: class parameters, Gateway, HTTPRoute, rule,
  * Service, port. A Service's policy affects only the backends that are this Service, so the backends of a
  * weighted rule may differ. gRPC responses are never stored, so only the other settings of a policy apply to
  * a GRPCRoute.
@@ -110,13 +110,13 @@ function policiesOfService(backend: ResolvedBackend, winners: Winners): readonly
   return winners.find(portName === '' ? [key] : [key, `${key}/${portName}`]);
 }
 
-/** A policy and the target through which it governs. */
+/** A policy and the target through which it applies. */
 interface PolicyInputs {
   readonly key: string;
   readonly settings: CacheSettings;
 }
 
-/** The policies that govern routes of one kind, by their targets. */
+/** The policies that apply to routes of one kind, by their targets. */
 class Winners {
   readonly #nodes: PoliciesByTarget;
   readonly #isGrpc: boolean;

@@ -13,7 +13,7 @@ export interface TrafficPolicyNode extends WithIgnoredFields {
   readonly ref: ObjectRef;
   readonly generation: number;
   readonly accepted: Condition;
-  /** `namespace/name` of the Gateways that send to what it governs, sorted. */
+  /** `namespace/name` of the Gateways that forward to its targets, sorted. */
   readonly gateways: readonly string[];
 }
 

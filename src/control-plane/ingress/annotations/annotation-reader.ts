@@ -37,7 +37,7 @@ export function readFlag(text: string): boolean | undefined {
 
 /**
  * Reads the annotations of one Ingress that share a prefix, by their names without it. An invalid value is reported
- * and treated as absent. An annotation that no reader asks for is reported as unknown.
+ * and treated as absent. An annotation that no reader reads is reported as unknown.
  */
 export class AnnotationReader {
   readonly #prefix: string;

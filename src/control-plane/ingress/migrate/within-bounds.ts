@@ -58,12 +58,12 @@ export function atParts(route: HttpRoute, partsOf: ReadonlyMap<string, readonly 
         ? hostnames.some((host) => intersectHostnames(host, hostname) !== undefined)
         : name === plainListener(sectionName),
     );
-  const placed = parentRefs.flatMap((ref) => {
+  const boundedRefs = parentRefs.flatMap((ref) => {
     const parts = ref.kind === 'ListenerSet' && partsOf.get(`${route.metadata.namespace}/${ref.name}`);
     if (!parts || parts.length === 1) return [ref];
     return parts.filter((part) => isFor(ref, part)).map(({ metadata: { name } }) => ({ ...ref, name }));
   });
-  return { ...route, spec: { ...route.spec, parentRefs: placed } };
+  return { ...route, spec: { ...route.spec, parentRefs: boundedRefs } };
 }
 
 type ParentRef = NonNullable<HttpRoute['spec']['parentRefs']>[number];

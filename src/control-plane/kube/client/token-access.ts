@@ -7,8 +7,8 @@ export type TokenAccess =
   { readonly caller: string } | { readonly status: 401 | 403; readonly reason: string };
 
 /**
- * Allows users who may create CachePurges, in one namespace or in all. The roles that govern the resource
- * thus also govern the management port. Rejects if the API server does not respond.
+ * Allows users who may create CachePurges, in one namespace or in all. The roles that grant access to the resource
+ * thus also grant access to the management port. Rejects if the API server does not respond.
  */
 export async function reviewToken(
   client: Pick<KubeClient, 'create'>,

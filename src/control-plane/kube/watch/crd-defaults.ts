@@ -49,7 +49,7 @@ export function withUnknownValues<T extends KubernetesObject>(object: T, raw: un
 
 /**
  * After a CRD upgrade, the API server adds the new defaults to every object that it returns. Those are not what an author
- * asked for, so they are taken off `unsupportedFields`. The CRD says what is a default. If the CRD cannot be read, a field
+ * requested, so they are taken off `unsupportedFields`. The CRD says what is a default. If the CRD cannot be read, a field
  * counts as one when no field manager owns it.
  */
 export function withoutCrdDefaults<T extends WithUnknownValues>(

@@ -36,7 +36,7 @@ interface Filtered<T extends KubernetesObject> {
 const EMPTY: ReadonlyMap<string, never> = new Map<string, never>();
 const NOTHING: Filtered<never> = { all: EMPTY, kept: EMPTY };
 
-/** Updates the filtered snapshot by examining only the objects of `all` that changed. */
+/** Updates the filtered snapshot by checking only the objects of `all` that changed. */
 function update<T extends KubernetesObject>(
   last: Filtered<T>,
   all: ResourceSnapshot<T>,

@@ -261,7 +261,7 @@ function tokenAt(location: TokenLocation, request: RequestHead): string | undefi
   }
 }
 
-/** The request header that carries a token at this place. */
+/** The request header that carries a token at this location. */
 function headerOf({ type, name }: TokenLocation): string | undefined {
   if (type === 'query') return undefined;
   return type === 'cookie' ? 'cookie' : name;

@@ -155,7 +155,7 @@ export class FileHit implements FileBody, ResponseSource, StoredBody {
     return new ResumedDownload(this.#exchange, background, response, range);
   }
 
-  /** The next request asks the tier's thread, which verifies the body before it is served again. */
+  /** The next request goes to the tier's thread, which verifies the body before it is served again. */
   #forget(): void {
     const { store, stored, lease } = this.#terms;
     this.files.withdraw(this.reference.file);

@@ -14,7 +14,7 @@ const MAP_SHARED = 1;
 
 type NativeFunction = (...values: readonly number[]) => number;
 
-/** Files are mapped only to ask which pages are cached. The mappings allow no access, so a truncated file raises no signal. */
+/** Files are mapped only to find out which pages are cached. The mappings allow no access, so a truncated file raises no signal. */
 interface PageCache {
   readonly map: NativeFunction;
   readonly unmap: NativeFunction;

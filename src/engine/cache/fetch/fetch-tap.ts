@@ -62,7 +62,7 @@ export class FetchTap implements ResponseTap {
   readonly #since: number;
   /** The response that is being stored. */
   #arriving: ArrivingResponse | undefined;
-  /** Takes the place of `#arriving` for a body that is written to disk. */
+  /** Replaces `#arriving` for a body that is written to disk. */
   #fill: FileFill | undefined;
   /** The stale response is leased so that it can be served even if it is evicted during validation. */
   #staleLease: Lease | undefined;

@@ -28,7 +28,7 @@ function variantOf(
   return undefined;
 }
 
-/** Returns the response that is selected without examining the request, because a variant key already identifies it. */
+/** Returns the response that is selected without checking the request, because a variant key already identifies it. */
 export function surelySelectedOf(
   [first]: readonly StoredObject[],
   isVariant: boolean,

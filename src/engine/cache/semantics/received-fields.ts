@@ -7,7 +7,7 @@ import { type CacheResult, resultFields } from '../cache-result.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import { tagsOf } from './response-tags.js';
 
-/** Applies the policy's header changes to a backend response, before the cache examines it. */
+/** Applies the policy's header changes to a backend response, before the cache checks it. */
 export function applyPolicy({ responseOperations }: CachePlan, fields: Fields): void {
   responseOperations?.apply(fields);
   fields.remove('x-trickster-result');

@@ -4,7 +4,7 @@ import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore } from '../stores/cache-store.js';
 import { sliceAt, sliceBytesOf, sliceKeyOf } from './sliced-response.js';
 
-/** A backend may declare any length, so only this many slices are examined at a time. */
+/** A backend may declare any length, so only this many slices are checked at a time. */
 const MAX_SCANNED = 4096;
 /** Slices that are read from the second tier before a response starts. The others are read when the client gets to them. */
 const MAX_LOADED_SLICES = 8;

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /**
- * The number of objects examined before yielding. It takes a few milliseconds if all of them are marked as
+ * The number of objects checked before yielding. It takes a few milliseconds if all of them are marked as
  * stale.
  */
 const OBJECTS_AT_ONCE = 128;

@@ -30,7 +30,7 @@ export class CompressibleHead {
     this.plain = head.shared ? shareable(plain) : plain;
   }
 
-  /** Returns undefined if the response is never compressed. A shared head is examined only once. */
+  /** Returns undefined if the response is never compressed. A shared head is checked only once. */
   static of(compression: Compression, head: ResponseHead): CompressibleHead | undefined {
     const known = head.shared && ofSharedHeads.get(head);
     if (known?.compression === compression) return known.head;

@@ -4,7 +4,7 @@ import { quoted } from '../syntax/scanners.js';
 /** Name, value, name, value, … */
 type Labels = readonly string[];
 
-/** Sorting asks for the labels of each series many times. */
+/** Sorting reads the labels of each series many times. */
 const known = new TextMemo<Labels>(4096);
 const string = quoted('"');
 

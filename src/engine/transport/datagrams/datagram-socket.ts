@@ -34,7 +34,7 @@ export interface DatagramSocket {
    * unsupported.
    */
   sendSegments?(bytes: Buffer, size: number, peer: DatagramPeer): boolean;
-  /** Asks for a receive queue of this size. The system may grant less. */
+  /** Requests a receive queue of this size. The system may grant less. */
   reserveReceiveQueue?(bytes: number): void;
   /** Resolves when the port is free. The handler is not called afterwards. */
   close(): Promise<void>;

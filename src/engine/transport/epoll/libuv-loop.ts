@@ -52,7 +52,7 @@ export class LibuvLoop {
     return timeout <= 0 ? timeout : Math.max(timeout - Math.floor(performance.now() - this.#updatedAt), 0);
   }
 
-  /** Whether libuv ever reports idle time. If it does not, polling in its place would keep a core busy. */
+  /** Whether libuv ever reports idle time. If it does not, polling instead of it would keep a core busy. */
   async letsWait(): Promise<boolean> {
     const alive = setTimeout(() => undefined, TIMEOUT_MS);
     const deadline = performance.now() + TIMEOUT_MS;

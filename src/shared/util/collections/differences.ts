@@ -18,7 +18,7 @@ interface Derivation {
 }
 
 /**
- * Records how lists were derived, because several consumers ask for the same difference. A predecessor is identified by
+ * Records how lists were derived, because several consumers need the same difference. A predecessor is identified by
  * number, not by a WeakRef: young-generation collections treat that as a strong reference, so each list would keep all
  * its predecessors alive.
  */
@@ -77,7 +77,7 @@ function findDifference<V>(before: readonly V[], after: readonly V[]): ListDiffe
 
 /**
  * Returns the keys whose values differ, or that are in only one map. For versions of one map, only the unshared parts
- * are examined. Plain maps that were derived from each other have the same key order, so they are walked as arrays and
+ * are checked. Plain maps that were derived from each other have the same key order, so they are walked as arrays and
  * only differences are looked up.
  */
 export function changedKeys<V>(

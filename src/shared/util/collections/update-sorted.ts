@@ -13,7 +13,7 @@ interface Updated<V> {
 
 /**
  * Replaces, adds or removes (undefined) elements of a list that is sorted by a unique key. Other elements are not
- * examined.
+ * checked.
  */
 export function updateSorted<V extends object | string>(
   list: List<V>,

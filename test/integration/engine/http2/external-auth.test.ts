@@ -201,7 +201,7 @@ describe('external authorization over gRPC', () => {
       'a change of the query, which is not made',
       () => encodeVerdict({ status: {}, okResponse: { queryParametersToSet: [{ key: 'a', value: 'b' }] } }),
     ],
-    ['an answer that is too long', () => encodeVerdict({ status: { message: 'x'.repeat(300_000) } })],
+    ['a response that is too long', () => encodeVerdict({ status: { message: 'x'.repeat(300_000) } })],
   ];
   for (const [title, output] of failures) {
     it(`denies at ${title}`, async () => {

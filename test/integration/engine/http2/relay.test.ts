@@ -26,7 +26,7 @@ const clientTls: ClientTlsOptions = {
   sessionKey: 'test',
 };
 
-/** Bytes that differ from place to place. */
+/** Bytes that differ from position to position. */
 function patternOf(length: number, seed: number): Buffer {
   const bytes = Buffer.allocUnsafe(length);
   for (let i = 0; i < length; i++) bytes[i] = (i * 31 + (i >> 8) * 7 + seed) & 0xff;

@@ -48,7 +48,7 @@ describe('HTTP/2 backend connection', () => {
     await bench.close();
   });
 
-  /** The peer of connection `index`, once stream `id` has been asked for. */
+  /** The peer of connection `index`, once stream `id` has been requested. */
   async function requests(id: number, index = 0): Promise<RawPeer> {
     await until(() => (peers[index]?.of(frame.HEADERS, id).length ?? 0) > 0, 1);
     return peers[index]!;

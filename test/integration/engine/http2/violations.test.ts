@@ -7,7 +7,7 @@ import { RespondingRunner } from '../../../support/engine/relay-runner.js';
 
 const { DATA, HEADERS, PRIORITY, RST_STREAM, SETTINGS, PING, GOAWAY, WINDOW_UPDATE, CONTINUATION } = frame;
 
-/** What is sent after the greeting, and the code of the GOAWAY that answers it. */
+/** What is sent after the greeting, and the code of the GOAWAY that it causes. */
 const FATAL: readonly (readonly [string, number, (peer: RawPeer) => Buffer])[] = [
   ['a frame that is too large', frame.FRAME_SIZE_ERROR, () => frameOf(DATA, 0, 1, Buffer.alloc(16_385))],
   ['DATA on stream 0', frame.PROTOCOL_ERROR, () => frameOf(DATA, 0, 0)],

@@ -15,7 +15,7 @@ function beginEarly(_request: IncomingMessage, response: ServerResponse): void {
   setTimeout(() => response.end('-end.'), LATE_MS);
 }
 
-/** What a second client gets first that comes while the first one is being answered. */
+/** What a second client gets first that comes while the first one is being served. */
 async function firstBytesOfSecond(visitor: Visitor): Promise<string> {
   return new Promise((resolve, reject) => {
     const second = (): void => {

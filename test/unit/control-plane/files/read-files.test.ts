@@ -194,7 +194,7 @@ describe('readFiles', () => {
         ],
       },
       {
-        name: 'no host name where v1 asks for one',
+        name: 'no host name where v1 requires one',
         text: 'apiVersion: gateway.networking.k8s.io/v1\nkind: TLSRoute\nmetadata: {name: a}\nspec: {rules: [{backendRefs: [{name: s, port: 443}]}]}\n',
         want: ['a.yaml:4: TLSRoute a: spec.hostnames is required'],
       },

@@ -43,7 +43,7 @@ function documented(section: string): string[] {
   );
 }
 
-/** What the engine's answer can add. */
+/** What the engine's response can add. */
 const SERVING = constructed('src/control-plane/status/status-conditions.ts');
 const CAN_BE_OVERLAID: ReadonlySet<string> = new Set([
   'Gateway',

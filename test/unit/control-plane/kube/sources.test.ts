@@ -51,7 +51,7 @@ describe('kube/merge-snapshots', () => {
 
 describe('kube/filter-objects', () => {
   it(
-    'says nothing when what is kept did not change, and asks once about each version of an object',
+    'emits nothing when the filtered objects are unchanged, and tests each version of an object once',
     marbles(({ hot, expectObservable, flush }) => {
       const requests: string[] = [];
       const source = hot('a-b-c-|', { a: things(a, b), b: things(a), c: things(a, thing('d')) });

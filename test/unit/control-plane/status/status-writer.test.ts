@@ -88,7 +88,7 @@ describe('status/status-writer', () => {
     writer.start();
   }
 
-  /** A route as the API server has it, seen by the watch unless said otherwise. */
+  /** A route as the API server has it, seen by the watch unless specified. */
   function route(
     name: string,
     { generation = 1, status, seen = true }: { generation?: number; status?: object; seen?: boolean } = {},

@@ -132,7 +132,7 @@ spec: {gatewayClassName: lab2, listeners: [{name: http, port: 8081, protocol: HT
       'Accepted True Accepted',
       'ResolvedRefs True ResolvedRefs',
     ]);
-    // The other class changes; what is said of the route is the very same.
+    // The other class changes; the status of the route keeps its identity.
     steps.put(`
 kind: GatewayClass
 metadata: {name: lab2, generation: 2}

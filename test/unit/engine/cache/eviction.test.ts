@@ -6,7 +6,7 @@ import { privateStore } from '../../../support/engine/private-store.js';
 
 describe('eviction', () => {
   const KEPT = 20;
-  /** Place for about a hundred objects of 1 KB. */
+  /** Room for about a hundred objects of 1 KB. */
   const create = (): CacheStore => privateStore({ maxSizeBytes: 180_000, maxObjectBytes: 100_000 });
   const put = (target: CacheStore, key: string): void => {
     store(target, key, { response: storedOf(key, 1024), body: 'x'.repeat(1024) });

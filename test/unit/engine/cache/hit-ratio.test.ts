@@ -9,11 +9,11 @@ const BUDGET = { maxSizeBytes: 1_500_000, maxObjectBytes: 10_000 };
 const BODY = 'x'.repeat(1_000);
 const KEYS = 10_000;
 const REQUESTS = 24_000;
-/** A crawler comes after so many requests and asks for as many pages that nobody else wants. */
+/** A crawler comes after so many requests and requests as many pages that nobody else wants. */
 const SCAN_EVERY = 8_000;
 const SCANNED = 3_000;
 
-/** What people ask for (Zipf, exponent 1), with or without a crawler in between; scanned keys begin with `s`. */
+/** What people request (Zipf, exponent 1), with or without a crawler in between; scanned keys begin with `s`. */
 function traceOf(hasScans: boolean): string[] {
   const random = seededRandom(7);
   const trace: string[] = [];

@@ -44,7 +44,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 
 interface Version {
   readonly number: number;
-  /** When the next one took its place. */
+  /** When the next one replaced it. */
   replacedAtMs: number;
 }
 

@@ -119,7 +119,7 @@ class Threads {
     void this.stores[thread]!.purge({ by: 'uri', value: `http://a.test/${key}`, isSoft, atMs: 1 });
   }
 
-  /** The thread ends in the middle of what it does, and another one takes its place. */
+  /** The thread ends in the middle of what it does, and another one replaces it. */
   die(thread: number, holdsLock: boolean): void {
     if (holdsLock) this.#leaveHalfDone(thread);
     for (const list of [this.writing, this.reading]) {
@@ -164,7 +164,7 @@ class Threads {
     for (const each of seen) expect(each).to.deep.equal(seen[0]);
     expect(this.stores[0]!.statistics.objects).to.equal(seen[0]!.flat().length);
     void this.stores[0]!.purge({ by: 'everything', isSoft: false, atMs: 1 });
-    // Nothing has leaked: one body gets the place of all.
+    // Nothing has leaked: one body gets all the space.
     new GuardedIndex(new StoreMemory(this.memory), 0).change((index) => {
       index.reap();
       expect(index.space.take(new StoreMemory(this.memory).units, 1)).to.equal(0);

@@ -12,7 +12,7 @@ function bytesOf(version: number, first = 0, last = LENGTH - 1): string {
   return String.fromCharCode(...codes);
 }
 
-/** A film of 100 bytes, a store that has place for few slices of 16, and a backend that changes its mind. */
+/** A film of 100 bytes, a store that has room for few slices of 16, and a backend that changes its mind. */
 class Cinema {
   readonly harness: CacheHarness;
   version = 0;

@@ -25,7 +25,7 @@ const deaf: UpstreamHandler = {
   onUpstreamFailure: () => undefined,
 };
 
-/** A backend of which every connection is answered at once, and a clock that stands still. */
+/** A backend of which every connection is served at once, and a clock that stands still. */
 function setUp(fields = '') {
   let now = 0;
   const transports: FakeConnection[] = [];

@@ -44,7 +44,7 @@ const ok = (length = -1, flat: string[] = []): PlainResponseHead =>
 
 const OK = 'HTTP/1.1 200 OK\r\n';
 const CHUNKED = `${OK}transfer-encoding: chunked\r\n\r\n`;
-/** More than the place where heads are written holds. */
+/** More than the buffer for heads holds. */
 const LARGE = 'x'.repeat(40_000);
 
 describe('ResponseWriter', () => {

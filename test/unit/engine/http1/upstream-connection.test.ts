@@ -10,7 +10,7 @@ import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../../src/eng
 import { FakeConnection } from '../../../support/engine/fake-connection.js';
 import { ONLY_CONNECTING } from '../../../support/engine/connecting-transport.js';
 
-/** Notes what it hears and answers as told. */
+/** Records what it receives and responds as configured. */
 class Recorder implements UpstreamHandler {
   readonly received: string[] = [];
   outcome: WriteOutcome = WRITTEN;

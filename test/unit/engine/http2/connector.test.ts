@@ -62,7 +62,7 @@ describe('Http2Connector', () => {
     await pass(40);
     expect(pings()).to.equal(2);
     expect(transport.calls).to.not.include('destroy');
-    // Nobody answers any more.
+    // Nobody responds any more.
     await pass(60);
     expect(transport.calls).to.include('destroy');
   });

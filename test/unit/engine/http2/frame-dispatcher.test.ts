@@ -82,7 +82,7 @@ describe('FrameDispatcher', () => {
     ['SETTINGS', SETTINGS, ['settings 1']],
     ['an acknowledgement', frameOf(frame.SETTINGS, frame.FLAG_ACK, 0), []],
     ['PING', frameOf(frame.PING, 0, 0, Buffer.from('12345678')), ['ping 12345678']],
-    ['its answer', frameOf(frame.PING, frame.FLAG_ACK, 0, Buffer.from('12345678')), ['pong']],
+    ['its acknowledgement', frameOf(frame.PING, frame.FLAG_ACK, 0, Buffer.from('12345678')), ['pong']],
     ['GOAWAY', frameOf(frame.GOAWAY, 0, 0, Buffer.concat([uint32(7), uint32(0)])), ['goaway 7']],
     ['PRIORITY', frameOf(frame.PRIORITY, 0, 1, Buffer.from('\0\0\0\x03\x10', 'latin1')), ['idle']],
     ['an unknown type', frameOf(0x42, 0, 1), ['idle']],

@@ -30,9 +30,9 @@ describe('header blocks of HTTP/2, put together', () => {
 
   for (const [title, flags, text] of [
     ['longer padding than payload', END_HEADERS | 8, '\x04abc'],
-    ['no place for its padding length', END_HEADERS | 8, ''],
-    ['no place for its priority', END_HEADERS | 0x20, '\0\0\0\x07'],
-    ['padding that leaves no place for its priority', END_HEADERS | 0x28, '\x03\0\0\0\x07\x10'],
+    ['no room for its padding length', END_HEADERS | 8, ''],
+    ['no room for its priority', END_HEADERS | 0x20, '\0\0\0\x07'],
+    ['padding that leaves no room for its priority', END_HEADERS | 0x28, '\x03\0\0\0\x07\x10'],
   ] as const) {
     it(`none with ${title}`, () => {
       expect(new HeaderAssembler().begin(flags, 5, payload(text))).to.equal(PROTOCOL);

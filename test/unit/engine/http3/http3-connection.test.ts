@@ -104,8 +104,8 @@ class Fixture {
 const bodyOf = (text: string): BodyChunk => new BodyChunk().set(Buffer.from(text), 0, text.length, true);
 const control = (...frames: Buffer[]): Buffer => Buffer.concat([CONTROL_PREFACE, ...frames]);
 
-function cut(bytes: Buffer, places: readonly number[]): Buffer[] {
-  const ends = [...places.map((location) => location % (bytes.length + 1)), bytes.length].sort(
+function cut(bytes: Buffer, positions: readonly number[]): Buffer[] {
+  const ends = [...positions.map((location) => location % (bytes.length + 1)), bytes.length].sort(
     (a, b) => a - b,
   );
   return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
@@ -288,12 +288,12 @@ describe('Http3Connection', () => {
   it('delivers the same body however frames and bytes are cut', () => {
     const parts = fc.array(fc.tuple(fc.boolean(), fc.uint8Array({ maxLength: 200, size: 'max' })));
     fc.assert(
-      fc.property(parts, fc.array(fc.nat()), (payloads, places) => {
+      fc.property(parts, fc.array(fc.nat()), (payloads, positions) => {
         const own = new Fixture();
         const frames = payloads.map(([isData, bytes]) =>
           frame(isData ? 0 : 0x21 + 0x1f * 2 ** 32, Buffer.from(bytes)),
         );
-        own.open(cut(Buffer.concat([requestFrame('/', POST), ...frames]), places));
+        own.open(cut(Buffer.concat([requestFrame('/', POST), ...frames]), positions));
         expect(Buffer.concat(own.first.chunks)).to.eql(
           Buffer.concat(payloads.flatMap(([isData, bytes]) => (isData ? [bytes] : []))),
         );
@@ -310,13 +310,13 @@ describe('Http3Connection', () => {
     ]);
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 });
     fc.assert(
-      fc.property(fc.boolean(), damage, fc.array(fc.nat()), (isControl, changes, places) => {
+      fc.property(fc.boolean(), damage, fc.array(fc.nat()), (isControl, changes, positions) => {
         const own = new Fixture();
         const bytes = Buffer.from(
           isControl ? control(frame(GOAWAY, varints(8)), frame(0x21, request)) : request,
         );
         for (const [location, byte] of changes) bytes[location % bytes.length] = byte;
-        own.open(cut(bytes, places), true, isControl);
+        own.open(cut(bytes, positions), true, isControl);
         own.connection.onClose();
         for (const { events } of own.seen)
           expect(events.join()).to.be.oneOf(['abort', 'end,abort', 'trailers,abort']);

@@ -77,7 +77,7 @@ function edited(configuration: RoutingConfiguration, edit: Edit): RoutingConfigu
   return { ...configuration, [edit.section]: after };
 }
 
-/** What every request is answered on every listener. */
+/** What every request is served on every listener. */
 function responses(tables: RoutingTables<string>, { listeners }: RoutingConfiguration): readonly unknown[] {
   return listeners.flatMap(({ key }) =>
     NAMES.flatMap((authority) =>

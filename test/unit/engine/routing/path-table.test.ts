@@ -16,7 +16,7 @@ function tableOf(routes: readonly HttpRoute[]): PathTable<undefined> {
   );
 }
 
-/** `route/rule/match` of what answers. */
+/** `route/rule/match` of what responds. */
 function found(table: PathTable<undefined>, request: RequestHead): string | undefined {
   const source = table.match(request)?.source;
   return source && `${source.route.name}/${source.rule.index}/${source.matchIndex}`;

@@ -65,9 +65,9 @@ function linearBoundMs(small: () => unknown): number {
   return MAX_RATIO * cpuMs(() => Array.from({ length: 10 }, small)) + NOISE_MS;
 }
 
-/** Inserts every shape into a valid text, at the given places and at both ends. */
-function expectLinear(valid: string, places: RegExp, read: (text: string) => unknown): void {
-  const found = [...valid.matchAll(places)].map(({ index, 0: text }) => index + text.length);
+/** Inserts every shape into a valid text, at the given positions and at both ends. */
+function expectLinear(valid: string, positions: RegExp, read: (text: string) => unknown): void {
+  const found = [...valid.matchAll(positions)].map(({ index, 0: text }) => index + text.length);
   for (const at of new Set([0, ...found.slice(0, 4), valid.length])) {
     for (const [name, shape] of SHAPES) {
       let runs = 0;

@@ -101,7 +101,7 @@ describe('matrix', () => {
     warnings: response(series({}, '[1,"2"]')).replace(/\}$/, ',"warnings":["half of it"]}'),
     'a warning beside a remark': withNotes('warnings', 'a').replace('["', '["half of it","'),
     'warnings first': response().replace('"data"', '"warnings":["half of it"],"data"'),
-    'a partial answer': response().replace('"data"', '"isPartial":true,"data"'),
+    'a partial response': response().replace('"data"', '"isPartial":true,"data"'),
     'a vector': '{"status":"success","data":{"resultType":"vector","result":[]}}',
     'a histogram among the floats': response('{"metric":{},"values":[[1,{"count":"1"}]]}'),
     'a histogram with a nested object': response('{"metric":{},"histograms":[[1,{"a":{}}]]}'),

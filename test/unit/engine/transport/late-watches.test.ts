@@ -5,7 +5,7 @@ import { hasEpoll, loadSystemCalls } from '../../../../src/engine/transport/epol
 import { until } from '../../../support/until.js';
 import { pattern, type Probe, TransportBench } from '../../../support/transport-probe.js';
 
-(hasEpoll() ? describe : describe.skip)('epoll transport, with a peer that has said all', () => {
+(hasEpoll() ? describe : describe.skip)('epoll transport, with a peer that has sent everything', () => {
   let bench: TransportBench;
 
   beforeEach(() => {

@@ -216,7 +216,7 @@ function isExternalAuth({ filter }: FilterNode): boolean {
   return filter.type === 'ExternalAuth';
 }
 
-/** A ClientTrafficPolicy restricts by client certificates, which only TLS listeners can ask for. */
+/** A ClientTrafficPolicy restricts by client certificates, which only TLS listeners can request. */
 function isMetByHandshake({ policy }: Restriction, { tls }: ListenerNode): boolean {
   return policy.kind === 'ClientTrafficPolicy' && (!tls || tls.clientValidation?.mode === 'require');
 }

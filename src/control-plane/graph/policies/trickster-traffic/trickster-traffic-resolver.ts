@@ -43,7 +43,7 @@ export interface TricksterTraffic extends PolicyAttachments<TricksterTrafficNode
   readonly reached: KeySet;
   /** By policy ID: why its login conflicts with that of another policy. */
   readonly loginConflicts: ReadonlyMap<string, string>;
-  /** Rules that nothing governs are not there. */
+  /** Rules without a policy are omitted. */
   readonly rules: RulesByGateway<RuleTraffic>;
 }
 
@@ -55,7 +55,7 @@ interface TrafficInput {
 
 type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRoute' }>;
 
-/** Examines TricksterTrafficPolicies and finds what each governs. Unchanged results keep their identity. */
+/** Resolves TricksterTrafficPolicies and finds their targets. Unchanged results keep their identity. */
 export class TricksterTrafficResolver {
   readonly #nodes: DerivedMap<Rows, TricksterTrafficPolicy, TricksterTrafficNode>;
   readonly #attached = new AttachedPolicies(placementsOf);

@@ -2,7 +2,7 @@ import { SIZE_CLASSES, type StoreMemory, UNIT, USED_UNITS } from './store-memory
 
 const NONE = -1;
 const WORDS_PER_UNIT = UNIT / Int32Array.BYTES_PER_ELEMENT;
-/** The number of free runs of a similar size that are examined before a larger run is split. */
+/** The number of free runs of a similar size that are checked before a larger run is split. */
 const MAX_LOOKS = 16;
 
 /** A run of units that is allocated to a slot. */

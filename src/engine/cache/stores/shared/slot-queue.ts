@@ -1,7 +1,7 @@
 import type { Fifo } from '../eviction-order.js';
 import { QUEUES, type StoreMemory } from './store-memory.js';
 
-/** The queue numbers that are stored in a slot's `place` column. */
+/** The queue numbers that are stored in a slot's `queue` column. */
 export const SMALL_QUEUE = 1;
 export const MAIN_QUEUE = 2;
 /** Removed objects, until their last reader has finished. */

@@ -46,7 +46,7 @@ export class TagChains {
   }
 
   /**
-   * Returns the slots that have a tag with this hash, or undefined if that requires examining more than `most` nodes.
+   * Returns the slots that have a tag with this hash, or undefined if that requires checking more than `most` nodes.
    */
   find(hash: number, most: number): readonly number[] | undefined {
     const { words, tagHeads } = this.#memory;

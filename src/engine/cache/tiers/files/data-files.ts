@@ -20,7 +20,7 @@ const MAX_SEGMENT_BYTES = 32 * 1024 * 1024;
 const MAX_SEGMENT_OBJECTS = 4096;
 /** The room that a row takes beside its key and head. */
 const ROW_BYTES = 128;
-/** Workers close an evicted file at once unless a client reads it. After this long, other files are evicted in its place. */
+/** Workers close an evicted file at once unless a client reads it. After this long, other files are evicted instead. */
 const CLOSING_MS = 2_000;
 
 /** What the files need to know about the rest of the process. */

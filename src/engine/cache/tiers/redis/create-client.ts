@@ -144,7 +144,7 @@ function sentinelSettings(options: RedisOptions): LocationSettings {
   };
 }
 
-/** A Sentinel without a password rejects AUTH, so the server's credentials are sent only after a Sentinel has asked for some. */
+/** A Sentinel without a password rejects AUTH, so the server's credentials are sent only after a Sentinel has required authentication. */
 function watchSentinelCredentials(redis: Redis, options: RedisOptions): void {
   redis.on('sentinelError', ({ message }: Error) => {
     if (!message.includes('NOAUTH') && !message.includes('WRONGPASS')) return;

@@ -6,7 +6,7 @@ const labels = { team: 'red', tier: 'app' };
 
 describe('label selector', () => {
   const cases = [
-    { name: 'nothing asked', selector: {}, selected: true },
+    { name: 'empty selector', selector: {}, selected: true },
     { name: 'equal labels', selector: { matchLabels: { team: 'red', tier: 'app' } }, selected: true },
     { name: 'one other label', selector: { matchLabels: { team: 'red', tier: 'db' } }, selected: false },
     { name: 'In', selector: expression('team', 'In', ['blue', 'red']), selected: true },

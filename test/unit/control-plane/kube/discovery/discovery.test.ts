@@ -28,7 +28,7 @@ const KINDS: readonly KindDescription[] = [
   { kind: 'Service', group: '', versions: ['v1'], plural: 'services', namespaced: true, required: true },
 ];
 
-/** An API server of which only discovery is asked. */
+/** An API server of which only discovery is queried. */
 class FakeDiscovery {
   readonly plurals = new Map<string, readonly string[] | 'broken'>();
   requests = 0;

@@ -48,12 +48,12 @@ describe('kube/retry-pauses', () => {
 
   for (const [what, error, at] of [
     ['was not reached', failed(0), 301],
-    ['is behind something that answers 503', failed(503), 301],
+    ['is behind a proxy that returns 503', failed(503), 301],
     ['refuses', failed(403), 376],
-    ['asks for a pause', failed(503, 2000), 2126],
+    ['requests a pause', failed(503, 2000), 2126],
   ] as const) {
     it(
-      `lists after ${at} ms when the API server ${what} and is seen to answer after 300`,
+      `lists after ${at} ms when the API server ${what} and responds again after 300`,
       marbles(({ cold, hot, scheduler, expectObservable }) => {
         const lists = [
           cold<RawList>('#', {}, failed(0)),
@@ -96,7 +96,7 @@ describe('kube/retry-pauses', () => {
   );
 
   it(
-    'waits as long as the API server asks for',
+    'waits as long as the API server requests',
     marbles(({ cold, scheduler, expectObservable }) => {
       const lists = [cold<RawList>('#', {}, failed(429, 3000)), cold('(l|)', { l: list('5') })];
       const { printed$ } = reflect(scheduler, { lists, watches: [NEVER] });

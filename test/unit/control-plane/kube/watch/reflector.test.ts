@@ -220,7 +220,7 @@ describe('kube/reflector', () => {
   );
 
   it(
-    'asks for discovery when the kind is not there',
+    'requests discovery when the kind is not there',
     marbles(({ cold, scheduler, flush }) => {
       let requests = 0;
       const options = {

@@ -8,7 +8,7 @@ import {
 import { verifyPassword } from '../../../../../src/controls/authentication/basic/passwords/verify-password.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
-/** Verifies at once, and notes what it was asked. */
+/** Verifies at once, and records its calls. */
 class CountingVerifier {
   readonly requests: string[] = [];
   fault: Error | undefined;

@@ -79,7 +79,7 @@ describe('assess', () => {
       word: 'temporary-status',
     },
     {
-      name: 'a negative answer that is private',
+      name: 'a negative response that is private',
       flat: cc('private'),
       status: 404,
       rules: { negativeTtls: new Map([[404, 5]]) },
@@ -119,7 +119,7 @@ describe('assess', () => {
     { name: 'only a validator', flat: ETAG, terms: { lifetimeMs: 0 } },
     { name: 'no heuristics by default', flat: ['last-modified', at(-100_000)], terms: { lifetimeMs: 0 } },
     {
-      name: 'heuristics when asked for',
+      name: 'heuristics when enabled',
       flat: ['last-modified', at(-100_000)],
       rules: { heuristicPercent: 10 },
       terms: { lifetimeMs: 10_000 },
@@ -183,7 +183,7 @@ describe('assess', () => {
       terms: { lifetimeMs: 60_000, negative: false },
     },
     {
-      name: 'a negative answer',
+      name: 'a negative response',
       flat: [],
       status: 404,
       rules: { negativeTtls: new Map([[404, 3_000]]) },

@@ -38,7 +38,7 @@ class Bench {
     return stream as TcpHandle;
   }
 
-  /** Bytes land as libuv lets them; answers where they have landed. */
+  /** Bytes land as libuv lets them; returns where they have landed. */
   arrive(text: string, stream = this.raw): Buffer {
     const readBuffer = this.#readBuffers.get(stream);
     if (readBuffer === undefined) throw new Error('nowhere to land');
