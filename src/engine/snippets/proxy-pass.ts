@@ -6,7 +6,7 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/ste
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { Exchange } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
-import { setAuthority } from './header-edits.js';
+import { setAuthority, setProxyHeaders } from './header-edits.js';
 import { failingClosed } from './snippet-control.js';
 import { type RequestTarget, type Selection, SnippetRun, type SnippetState } from './snippet-state.js';
 import { encodePath, hasDotSegment, toTargetText } from './uri-text.js';
@@ -23,7 +23,8 @@ export class ProxyPassControl {
   admit(exchange: Exchange): StepOutcome {
     const selection = SnippetRun.of(exchange).selected.get(this.#control.snippets);
     const pass = selection?.settings.proxyPass;
-    if (!pass) return CONTINUE;
+    // The Gateway's policy runs first, and the owner of a route must not take over its locations.
+    if (!pass || exchange.otherBackend) return CONTINUE;
     return failingClosed(exchange, () => {
       const upstream = upstreamOf(pass, this.#control, this.#services);
       const path = passedTarget(pass, selection.target, selection.state);
@@ -31,9 +32,10 @@ export class ProxyPassControl {
       else if (!upstream) exchange.refuse(503, `the backend ${pass.origin} of a snippet cannot be used`);
       if (path === undefined || !upstream) return RESPONDED;
       const authority = passedAuthority(pass, selection);
-      // The rewrites of the rule are meant for its own backends, so this step comes after them.
+      // The rewrites and header changes of the rule are meant for its own backends, so this step comes after them.
       const address = ({ request }: { readonly request: RequestHead }): StepOutcome => {
         request.path = path;
+        setProxyHeaders(request, selection.settings.proxyHeaders ?? [], selection.state);
         if (authority !== undefined) setAuthority(request, authority);
         return CONTINUE;
       };
