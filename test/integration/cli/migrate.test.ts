@@ -86,6 +86,30 @@ describe('trickster-gateway migrate', function () {
       .and.not.to.include('with differences');
   });
 
+  it('never reports an Ingress as unchanged if the configuration overrides its annotation', async () => {
+    const annotations = {
+      large: 'proxy-body-size: 100m',
+      small: 'proxy-body-size: 1m',
+      quiet: 'enable-access-log: "false"',
+    };
+    const ingresses = Object.entries(annotations).map(([name, text]) =>
+      ingress(name, 'nginx', `{nginx.ingress.kubernetes.io/${text}}`),
+    );
+    const config = save(
+      'config.yaml',
+      '{listeners: {default: {max_request_body_size_bytes: 2000000}}, access_log: {enabled: true}}',
+    );
+    const { text } = await migrateCommand([save('all.yaml', AROUND, ...ingresses)], {
+      ...OPTIONS,
+      config,
+      report: true,
+    });
+    expect(text)
+      .to.match(/shop\/large +differs +proxy-body-size .*max_request_body_size_bytes/)
+      .and.to.match(/shop\/quiet +differs +enable-access-log is overridden/)
+      .and.to.match(/shop\/small +unchanged/);
+  });
+
   it('prints objects in which validate finds nothing wrong', async () => {
     const before = save('before.yaml', AROUND, ingress('web', 'nginx'), ingress('api', 'nginx'));
     const { text, report, exitCode } = await migrateCommand([before], OPTIONS);

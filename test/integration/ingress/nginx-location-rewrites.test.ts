@@ -32,6 +32,9 @@ proxy-cookie-path: /app/ /
     '{proxy-redirect-from: default, proxy-cookie-path: "off", proxy-cookie-domain: only.test}',
     { service: responding('kept') },
   );
+  const matched = fixture.ingress('matched', 'proxy-cookie-domain: "~^ .$host"', {
+    service: responding('matched'),
+  });
 
   before(() => fixture.start());
   after(() => fixture.stop());
@@ -44,6 +47,15 @@ proxy-cookie-path: /app/ /
       'a=path=/app; Path=/x; Domain=shop.test; Secure',
       'b=2; path=/other; domain=sub.inner.test',
     ]);
+  });
+
+  it('are changed by a pattern with a variable', async () => {
+    const { headers } = await matched.sendRequest();
+    expect(headers['set-cookie']?.map((cookie) => /domain=([^;]*)/i.exec(cookie)?.[1])).to.deep.equal([
+      '.matched.test',
+      '.matched.test',
+    ]);
+    expect(matched.problems()).to.deep.equal([]);
   });
 
   it('stay as they are where nothing can be changed', async () => {
