@@ -1,3 +1,7 @@
+import { SecretBytes } from '../secret-bytes.js';
+
+/** Different secrets have the same text, so a value that may hold one is not interned as a whole. */
+const SECRET_TEXT = JSON.stringify(new SecretBytes(''));
 /** The text of each value is retained too, so long values are not interned as a whole. Only their parts are. */
 const LONGEST_TEXT = 4096;
 const MAX_KEPT = 1024;
@@ -25,8 +29,9 @@ export class Interner {
   }
 
   #share(value: object): object {
+    if (value instanceof SecretBytes) return value;
     const text = JSON.stringify(value);
-    if (text.length > LONGEST_TEXT) return this.#withSharedParts(value);
+    if (text.length > LONGEST_TEXT || text.includes(SECRET_TEXT)) return this.#withSharedParts(value);
     const known = this.#young.get(text);
     if (known) return known;
     const shared = this.#old.get(text) ?? this.#withSharedParts(value);

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import fc from 'fast-check';
 
 import { Interner } from '../../../../../src/shared/util/collections/interner.js';
+import { SecretBytes } from '../../../../../src/shared/util/secret-bytes.js';
 
 describe('Interner', () => {
   it('gives equal values one object', () => {
@@ -9,6 +10,12 @@ describe('Interner', () => {
     const first = interner.of([{ path: '/a' }]);
     expect(interner.of([{ path: '/a' }])).to.equal(first);
     expect(interner.of([{ path: '/b' }])).to.not.equal(first);
+  });
+
+  it('keeps secrets, which all print alike, apart', () => {
+    const interner = new Interner();
+    const interned = ['a', 'b'].map((text) => interner.of([{ key: new SecretBytes(text) }]));
+    expect(interned.flat().map(({ key }) => key.reveal())).to.deep.equal(['a', 'b']);
   });
 
   it('gives equal parts of different values one object', () => {
