@@ -47,11 +47,18 @@ function replacePrefix(literal: string): PathRewrite {
     const [target, queryStart] = given.startsWith(matchedPrefix)
       ? [given, givenQueryStart]
       : withMergedSlashes(given, givenQueryStart);
+    // An earlier step may have moved the request out of the prefix.
+    if (!isBelow(target, queryStart, matchedPrefix)) return given;
     let rest = matchedPrefix.length;
     if (rest >= queryStart) return (replacement === '' ? '/' : replacement) + target.slice(queryStart);
     while (target.charCodeAt(rest) === SLASH) rest++;
     return `${replacement}/${target.slice(rest)}`;
   };
+}
+
+function isBelow(target: string, queryStart: number, prefix: string): boolean {
+  const whole = trimEnd(prefix, '/');
+  return target.startsWith(whole) && (whole.length === queryStart || target.charCodeAt(whole.length) === SLASH);
 }
 
 /** A prefix matches regardless of the number of slashes between elements. */
