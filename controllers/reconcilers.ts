@@ -25,6 +25,7 @@ import { TcpRouteReconciler } from './tcp-route.js';
 import { TelemetryPolicyReconciler } from './telemetry-policy.js';
 import { TlsRouteReconciler } from './tls-route.js';
 import { TricksterCachePolicyReconciler } from './trickster-cache-policy.js';
+import { TricksterFilterReconciler } from './trickster-filter.js';
 import { TricksterTrafficPolicyReconciler } from './trickster-traffic-policy.js';
 import { UdpRouteReconciler } from './udp-route.js';
 
@@ -45,6 +46,7 @@ export const RECONCILERS = {
   XTelemetryPolicy: TelemetryPolicyReconciler,
   TricksterCachePolicy: TricksterCachePolicyReconciler,
   TricksterTrafficPolicy: TricksterTrafficPolicyReconciler,
+  TricksterFilter: TricksterFilterReconciler,
   AddressPool: AddressPoolReconciler,
   CachePurge: CachePurgeReconciler,
   IngressClass: IngressClassReconciler,

@@ -5,4 +5,5 @@ resources:
   - addresspools.trickstercache.org.yaml
   - cachepurges.trickstercache.org.yaml
   - trickstercachepolicies.trickstercache.org.yaml
+  - tricksterfilters.trickstercache.org.yaml
   - trickstertrafficpolicies.trickstercache.org.yaml

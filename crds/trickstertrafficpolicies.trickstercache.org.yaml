@@ -58,12 +58,12 @@ spec:
                 - rule: "!has(self.targetRefs) || self.targetRefs.all(t, t.kind != 'Service') || !(has(self.nginx) ||
                     has(self.ipACL) || has(self.denyHeaders) || has(self.rateLimits) || has(self.requestBody)
                     || has(self.responseRate) || has(self.authentication) || has(self.waf) ||
-                    has(self.errorPages) || has(self.mirror) || has(self.answer) || has(self.requestRewriter)
-                    || has(self.responseRewriter) || has(self.compression) || has(self.redirects) ||
-                    has(self.telemetry))"
+                    has(self.filters) || has(self.errorPages) || has(self.mirror) || has(self.answer) ||
+                    has(self.requestRewriter) || has(self.responseRewriter) || has(self.compression) ||
+                    has(self.redirects) || has(self.telemetry))"
                   message: a Service must not be the target of nginx, ipACL, denyHeaders, rateLimits, requestBody, responseRate,
-                    authentication, waf, errorPages, mirror, answer, requestRewriter, responseRewriter,
-                    compression, redirects, telemetry
+                    authentication, waf, filters, errorPages, mirror, answer, requestRewriter,
+                    responseRewriter, compression, redirects, telemetry
               type: object
               properties:
                 targetRefs:
@@ -1520,6 +1520,22 @@ spec:
                       description: Whether the rules see the client's host and path instead of the rewritten ones. Defaults to
                         false.
                       type: boolean
+                filters:
+                  description: "TricksterFilters in the same namespace, which run in this order after access control. They
+                    require filters: true on the class."
+                  minItems: 1
+                  maxItems: 8
+                  x-kubernetes-list-type: atomic
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        minLength: 1
+                        maxLength: 253
+                        type: string
+                    required:
+                      - name
                 errorPages:
                   description: Custom error pages. For each status, the most specific policy wins.
                   minItems: 1

@@ -21,7 +21,7 @@ rules:
     resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
     verbs: [list, watch]
   - apiGroups: [trickstercache.org]
-    resources: [trickstercachepolicies, trickstertrafficpolicies, addresspools, cachepurges]
+    resources: [trickstercachepolicies, trickstertrafficpolicies, tricksterfilters, addresspools, cachepurges]
     verbs: [list, watch]
   - apiGroups: ['']
     resources: [services, secrets, configmaps, namespaces]

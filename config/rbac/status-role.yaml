@@ -36,10 +36,16 @@ rules:
     resources: [xbackends/status, xbackendtrafficpolicies/status, xtelemetrypolicies/status]
     verbs: [update]
   - apiGroups: [trickstercache.org]
-    resources: [trickstercachepolicies, trickstertrafficpolicies]
+    resources: [trickstercachepolicies, trickstertrafficpolicies, tricksterfilters]
     verbs: [get]
   - apiGroups: [trickstercache.org]
-    resources: [trickstercachepolicies/status, trickstertrafficpolicies/status, cachepurges/status]
+    resources:
+      [
+        trickstercachepolicies/status,
+        trickstertrafficpolicies/status,
+        tricksterfilters/status,
+        cachepurges/status,
+      ]
     verbs: [update]
   # A CachePurge is deleted when its ttlSecondsAfterFinished expires.
   - apiGroups: [trickstercache.org]

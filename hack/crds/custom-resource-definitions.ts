@@ -63,6 +63,22 @@ const OWN_KINDS: readonly OwnKind[] = [
     columns: [...TARGET, EFFECTIVE, AGE],
   },
   {
+    kind: 'TricksterFilter',
+    singular: 'tricksterfilter',
+    shortNames: ['tfilter'],
+    labels: {},
+    description: 'A TypeScript module that changes requests and responses.',
+    status: { type: 'object', properties: { conditions } },
+    columns: [
+      ...['Accepted', 'Healthy'].map((name) => ({
+        name,
+        type: 'string',
+        jsonPath: `.status.conditions[?(@.type=="${name}")].status`,
+      })),
+      AGE,
+    ],
+  },
+  {
     kind: 'AddressPool',
     singular: 'addresspool',
     shortNames: ['apool'],

@@ -43,6 +43,7 @@ import { telemetryModule } from './modules/telemetry-module.js';
 import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
 import { translationSettings$ } from './translation/translation-settings.js';
+import { overlayFilterFailures } from '../control-plane/status/overlay-filter-failures.js';
 
 /** The ports that were bound, which differ from the options if those say 0. */
 export interface OperatorPorts {
@@ -211,9 +212,13 @@ export class GatewayProcess {
         error,
       }),
     );
-    this.#container.get(TOKENS.StoringReport).onChange = () => {
-      if (this.#outcome) this.#publishStatuses(this.#outcome);
-    };
+    for (const report of [
+      this.#container.get(TOKENS.StoringReport),
+      this.#container.get(TOKENS.FilterFailures),
+    ])
+      report.onChange = () => {
+        if (this.#outcome) this.#publishStatuses(this.#outcome);
+      };
     this.#watchEndpoints();
     this.#environment.writers.start();
   }
@@ -376,7 +381,8 @@ export class GatewayProcess {
   /** Also called when traffic has revealed something that a status should report. */
   #publishStatuses(outcome: PassOutcome): void {
     const { states } = this.#container.get(TOKENS.StoringReport);
-    const statuses = overlayStoring(outcome.statuses, states);
+    const { failures } = this.#container.get(TOKENS.FilterFailures);
+    const statuses = overlayFilterFailures(overlayStoring(outcome.statuses, states), failures);
     this.#container.get(TOKENS.StatusStore).publish(statuses);
     const { impaired } = this.#container.get(TOKENS.Engine).endpoints;
     const events = outcome.events.concat(failingBackendEvents(impaired, outcome.cluster));

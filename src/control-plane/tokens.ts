@@ -4,6 +4,7 @@ import type { Aggregator } from './aggregation/aggregator.js';
 import { byKind, type Kind } from './apis/kinds.js';
 import type { ObjectsByKind } from './apis/objects.js';
 import type { StoringReport } from '../engine/cache/admin/storing-report.js';
+import type { FailureReport } from '../engine/sandbox/failure-report.js';
 import type { MessageBus } from '../engine/threads/message-bus.js';
 import type { TierState } from '../engine/cache/tiers/tier-state.js';
 import type { CacheInspector } from '../shared/ir/cache-survey.js';
@@ -43,6 +44,7 @@ export const TOKENS = {
   Tracing: token<Tracing>('Tracing'),
   /** Whether backends with a cache policy actually get responses stored. */
   StoringReport: token<StoringReport>('StoringReport'),
+  FilterFailures: token<FailureReport>('FilterFailures'),
   /** Parsers for regular expressions, certificates and addresses, which the pure layers do not import. */
   Libraries: token<Libraries>('Libraries'),
   Aggregator: token<Aggregator>('Aggregator'),

@@ -12,6 +12,7 @@ import type { AccessControl, AccessControlTypes, ServiceAddress } from '../share
 import type { Stage } from '../shared/ir/request-order.js';
 import type { Upstream } from '../shared/ir/upstream.js';
 import { isRecord } from '../shared/util/is-record.js';
+import type { FilterControl } from './filter/config.js';
 
 export interface ControlDefinition {
   readonly stage: Stage;
@@ -105,6 +106,8 @@ export interface References {
   service(spec: ServiceSpec, field: string): ServiceSettings;
   /** A backend for client requests, given as `scheme://host[:port]`. The rules are those of a `backendRef`. */
   origin(url: string): ServiceSettings;
+  /** A TricksterFilter in the policy's namespace. */
+  filter(name: string, field: string): FilterControl;
   regexProblem(pattern: string): string | undefined;
   /** Sets `ResolvedRefs` to false for a reference without which the rest of the policy still applies. */
   reportUnresolved(message: string): void;

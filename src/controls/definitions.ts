@@ -6,6 +6,7 @@ import { bodyLimit } from './body-limit/definition.js';
 import type { ControlDefinition, ControlDescription, PolicyField } from './control-definition.js';
 import { directResponse } from './direct-response/definition.js';
 import { errorPages } from './error-pages/definition.js';
+import { filter } from './filter/definition.js';
 import { headerAcl } from './header-acl/definition.js';
 import { ipAcl } from './ip-acl/definition.js';
 import { mirror } from './mirror/definition.js';
@@ -38,6 +39,7 @@ export const CONTROLS = [
   snippetAuth,
   // It inspects the request as the backend gets it, after every other step.
   waf,
+  filter,
   mirror,
   directResponse,
   requestRewriter,

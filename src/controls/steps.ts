@@ -6,6 +6,7 @@ import { authenticationStep, identityRemovalStep } from './authentication/step.j
 import { bodyLimitStep } from './body-limit/step.js';
 import { directResponseStep } from './direct-response/step.js';
 import { errorPagesStep } from './error-pages/step.js';
+import { filterStep } from './filter/step.js';
 import { headerAclStep } from './header-acl/step.js';
 import { ipAclStep } from './ip-acl/step.js';
 import { mirrorStep } from './mirror/step.js';
@@ -29,6 +30,7 @@ export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessC
   authentication: authenticationStep,
   'body-limit': bodyLimitStep,
   'error-pages': errorPagesStep,
+  filter: filterStep,
   'fixed-answer': directResponseStep,
   'header-acl': headerAclStep,
   'identity-removal': identityRemovalStep,

@@ -30,6 +30,7 @@ rules:
     resources:
       - trickstercachepolicies
       - trickstertrafficpolicies
+      - tricksterfilters
       - addresspools
       - cachepurges
     verbs:

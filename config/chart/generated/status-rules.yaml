@@ -49,6 +49,7 @@ rules:
     resources:
       - trickstercachepolicies
       - trickstertrafficpolicies
+      - tricksterfilters
     verbs:
       - get
   - apiGroups:
@@ -56,6 +57,7 @@ rules:
     resources:
       - trickstercachepolicies/status
       - trickstertrafficpolicies/status
+      - tricksterfilters/status
       - cachepurges/status
     verbs:
       - update

@@ -15,6 +15,7 @@ import { registerEndpoints } from '../../tools/diagnostics/report-endpoints.js';
 import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
 import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { registerMemoryBudget } from '../../shared/telemetry/memory-metrics.js';
+import { FailureReport } from '../../engine/sandbox/failure-report.js';
 
 /** The data plane on its worker threads, with its counters among the metrics. */
 export function engineModule(options$: BehaviorSubject<Options>): ContainerModule {
@@ -58,6 +59,9 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
         },
         [TOKENS.Logger, TOKENS.Metrics, TOKENS.Tracing],
       )
+      .inSingletonScope();
+    bind(TOKENS.FilterFailures)
+      .toResolvedValue((engine: Pick<WorkerPool, 'bus'>) => new FailureReport(engine.bus), [TOKENS.Engine])
       .inSingletonScope();
     bind(TOKENS.StoringReport)
       .toResolvedValue((engine: Pick<WorkerPool, 'bus'>) => new StoringReport(engine.bus), [TOKENS.Engine])

@@ -16,6 +16,7 @@ import {
   PatternTooLarge,
   rejectHugePattern,
 } from '../../shared/formats/regex/pattern-size.js';
+import { FilterCompiler } from '../../engine/sandbox/filter-compiler.js';
 
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/g;
 
@@ -38,12 +39,14 @@ export function createLibraries(
     regexProblem: (pattern) => regexes(pattern).problem,
     regexSize: (pattern) => regexes(pattern).size,
     regexSizeProblem: (pattern) => regexes(pattern).sizeProblem,
+    compileFilter: (program, namespace) => FILTER_COMPILER.compile(program, namespace),
     parseAddressRange: memoised(parseAddressRange),
     canonicalAddress: memoised(canonicalAddress),
     ...(lastGood && { lastGoodCertificate: lastGood }),
   };
 }
 
+const FILTER_COMPILER = new FilterCompiler();
 const SEPARATOR = '\0';
 const MEMO_SIZE = 10_000;
 

@@ -11,7 +11,7 @@ import { translationSettings } from './translation-settings.js';
 /** One pass over a snapshot, without an engine: for `translate` and `validate`. */
 export function translateSnapshot(options: Options, cluster: ClusterSnapshot): Translation {
   const accessControls = readUsableControls(options);
-  return translate(translationSettings(options), createLibraries(Date.now), {
+  return translate({ ...translationSettings(options), compilesAllFilters: true }, createLibraries(Date.now), {
     cluster,
     ...publishedService(cluster, options.kubernetes.publishedService),
     accessControls,

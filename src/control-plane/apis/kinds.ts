@@ -17,6 +17,7 @@ import {
   TricksterTrafficPolicySchema,
 } from './policy/traffic/trickster-traffic-policy.js';
 import { CACHE_POLICY_TARGETS, TricksterCachePolicySchema } from './policy/trickster-cache-policy.js';
+import { TricksterFilterSchema } from './policy/trickster-filter.js';
 import { createParser, type Parser } from './parser.js';
 import { addressRanges } from './rules/address-pool.js';
 import { distinctTargets, oneTrustAnchor, subjectAltNameFields } from './rules/backend-tls-policy.js';
@@ -133,6 +134,11 @@ export const DEFINITIONS = {
     group: TRICKSTER_GROUP,
     versions: ['v1alpha1'],
     rules: [usableTargets(TRAFFIC_POLICY_TARGETS), trafficPolicyProblems],
+  }),
+  TricksterFilter: define('tricksterfilters', TricksterFilterSchema, {
+    group: TRICKSTER_GROUP,
+    versions: ['v1alpha1'],
+    mayBeForbidden: true,
   }),
   AddressPool: define('addresspools', AddressPoolSchema, {
     group: TRICKSTER_GROUP,

@@ -113,6 +113,7 @@ export class GraphBuilder {
       attachedRoutes: routes.attachedRoutes,
       attachedListenerSets: countAccepted(resolvedSets),
       backends: sortedValues(tables.backends),
+      filters: sortedValues(tables.filters),
       nearMisses,
     };
   }

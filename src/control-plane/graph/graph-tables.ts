@@ -20,6 +20,8 @@ import type { ListenerSetNode } from './nodes/listener-set-node.js';
 import { BackendTlsResolver, type BackendTlsResolution } from './policies/resolve-backend-tls.js';
 import type { ServiceTls } from './policies/backend-tls-node.js';
 import { NamespacePatterns } from './conflicts/namespace-patterns.js';
+import { resolveTricksterFilter } from './nodes/trickster-filter.js';
+import type { TricksterFilterNode } from './nodes/trickster-filter-node.js';
 
 const NONE_MISSING: ReadonlyMap<string, true> = new Map();
 const WITHOUT_TRUST_BUNDLES: ReadonlyMap<string, true> = new Map([['ClusterTrustBundle', true]]);
@@ -37,6 +39,7 @@ export class GraphTables {
   readonly #gateways = this.#caches.keep(new RecordedMemo<Rows, GatewayNode | undefined>());
   readonly #listenerSets = this.#caches.keep(new RecordedMemo<Rows, ListenerSetNode>());
   readonly #backends = this.#caches.keep(new RecordedMemo<Rows, XBackendNode>());
+  readonly #filters = this.#caches.keep(new RecordedMemo<Rows, TricksterFilterNode>());
   readonly #grants = new ObjectIndex<ReferenceGrant>(({ metadata }) => [metadata.namespace]);
   readonly #trafficPolicies = new ObjectIndex<BackendTrafficPolicy>(servicesOf);
   readonly #backendTls: BackendTlsResolver;
@@ -51,6 +54,7 @@ export class GraphTables {
 
   fill(cluster: ClusterSnapshot, installedKinds?: ReadonlySet<Kind>): FilledTables {
     const backends = new Map<string, XBackendNode>();
+    const filters = new Map<string, TricksterFilterNode>();
     const tlsOfServices = new Map<string, ServiceTls>();
     const classes = new Map<string, ClassNode>();
     const gateways = new Map<string, GatewayNode>();
@@ -68,6 +72,7 @@ export class GraphTables {
       missingKinds:
         installedKinds?.has('ClusterTrustBundle') === false ? WITHOUT_TRUST_BUNDLES : NONE_MISSING,
       backends,
+      filters,
       classes,
       gateways,
       listenerSets,
@@ -85,6 +90,7 @@ export class GraphTables {
     }
     this.#toClassNodes(cluster, tables, classes);
     this.#toGatewayNodes(cluster, tables, gateways);
+    this.#toFilterNodes(cluster, tables, filters);
     this.#toListenerSetNodes(cluster, tables, listenerSets);
     this.#tables = keepTables(this.#tables, tables);
     return { tables: this.#tables, backendTls };
@@ -101,6 +107,22 @@ export class GraphTables {
         toClassNode(gatewayClass, { ...this.#context, lookup }),
       );
       classes.set(key, node);
+    }
+  }
+
+  #toFilterNodes(
+    cluster: ClusterSnapshot,
+    tables: Tables<Rows>,
+    filters: Map<string, TricksterFilterNode>,
+  ): void {
+    const isEnabled =
+      this.#context.settings.compilesAllFilters === true ||
+      [...tables.classes.values(), ...tables.gateways.values()].some(({ parameters }) => parameters?.filters);
+    for (const [key, filter] of cluster.TricksterFilter) {
+      const node = this.#filters.get(key, [filter, isEnabled], tables, (lookup) =>
+        resolveTricksterFilter(filter, isEnabled, { ...this.#context, lookup }),
+      );
+      filters.set(key, node);
     }
   }
 
@@ -141,6 +163,7 @@ function keepTables(before: Tables<Rows> | undefined, after: Tables<Rows>): Tabl
     ...after,
     backendTls: reuseMap(before.backendTls, after.backendTls),
     backends: reuseMap(before.backends, after.backends),
+    filters: reuseMap(before.filters, after.filters),
     classes: reuseMap(before.classes, after.classes),
     gateways: reuseMap(before.gateways, after.gateways),
     listenerSets: reuseMap(before.listenerSets, after.listenerSets),

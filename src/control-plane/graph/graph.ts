@@ -11,6 +11,7 @@ import type { Policies } from './policies/policies.js';
 import type { ResolvedRoute } from './nodes/route.js';
 import type { NearMiss } from './references/near-misses.js';
 import type { List } from '../../shared/util/collections/list.js';
+import type { TricksterFilterNode } from './nodes/trickster-filter-node.js';
 
 /**
  * The cluster's objects, linked, validated and with every conflict resolved. Translation and statuses derive
@@ -28,6 +29,7 @@ export interface Graph {
   /** Number of accepted ListenerSets by Gateway. */
   readonly attachedListenerSets: ReadonlyMap<string, number>;
   readonly backends: readonly XBackendNode[];
+  readonly filters: readonly TricksterFilterNode[];
   readonly policies: Policies;
   readonly nearMisses: readonly NearMiss[];
   readonly unappliedPolicies: readonly UnappliedPolicy[];

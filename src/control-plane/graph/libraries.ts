@@ -1,3 +1,5 @@
+import type { CompiledFilter, FilterProgram } from '../../shared/ir/filter-program.js';
+
 /**
  * The library functions that graph and translation need, injected so that both layers stay pure. Each must
  * return the same result for the same argument. Memoise the expensive ones.
@@ -13,6 +15,8 @@ export interface Libraries {
   regexSize(pattern: string): number;
   /** If the problem of a pattern is its size: the phrase that says so, which does not quote the pattern. */
   regexSizeProblem(pattern: string): string | undefined;
+  /** Removes the types from a filter of this namespace, and runs its top level once. */
+  compileFilter(program: FilterProgram, namespace: string): CompiledFilter;
   /** Parses a CIDR, a range `first-last` or a single address. Undefined if the text is invalid. */
   parseAddressRange(text: string): AddressRange | undefined;
   /** The canonical form of an IP address, for comparisons. Undefined if the text is not an IP address. */

@@ -2,6 +2,8 @@ import type { ClassParameters, ConfiguredNames } from './nodes/class-parameters.
 
 /** What the operator was started with, as far as it decides about objects. One object per start. */
 export interface GraphSettings {
+  /** Filters are checked although no class allows them. The commands set it, because their files may lack the class. */
+  readonly compilesAllFilters?: boolean;
   /** `spec.controllerName` of the GatewayClasses that are ours. */
   readonly controllerName: string;
   /** Ports the operator itself listens on: no listener gets them. */

@@ -31,6 +31,7 @@ import {
   type ReachRows,
 } from './policy-statuses.js';
 import type { AncestorStatus, PlannedStatus } from './status-plan.js';
+import { disabledFiltersKey } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 
 /** The API server takes no more of them. */
 const MAX_ANCESTORS = 16;
@@ -193,7 +194,10 @@ function tricksterTrafficAncestors(
         : tricksterTrafficConditions.targetNotFound(absence));
     const cap = node.bodyCaps.find(({ key }) => reach.find('reached', key));
     const warnings = cap ? [...general, cap.warning] : general;
-    return [verdict, effectiveOf(placements, target, verdict, reach), node.resolvedRefs, ...warnings];
+    const effective = reach.find('reached', disabledFiltersKey(node.id))
+      ? tricksterTrafficConditions.filtersDisabled()
+      : effectiveOf(placements, target, verdict, reach);
+    return [verdict, effective, node.resolvedRefs, ...warnings];
   });
 }
 

@@ -23,6 +23,8 @@ import { trafficPolicyAncestors } from './policy-statuses.js';
 import { RoutePlanner } from './route-planner.js';
 import type { PlannedStatus } from './status-plan.js';
 import { overlapsAcross, overlapsWithin, type TlsOverlaps } from './tls-overlaps.js';
+import { filterConditions } from '../graph/conditions/trickster-filter.js';
+import type { TricksterFilterNode } from '../graph/nodes/trickster-filter-node.js';
 
 export interface PlannedStatuses {
   readonly statuses: List<PlannedStatus>;
@@ -50,6 +52,7 @@ export class StatusPlanner {
   readonly #listenerSets = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #routes: RoutePlanner;
   readonly #traffic = this.#buffers.keep(new Memo<PlannedStatus>());
+  readonly #filters = this.#buffers.keep(new Memo<PlannedStatus>());
   readonly #events = new EventSet();
   readonly #ownerEvents = this.#buffers.keep(new Memo<readonly PlannedEvent[]>());
   readonly #overlapsAcross = this.#buffers.keep(new Memo<TlsOverlaps>(keepConditions));
@@ -93,6 +96,7 @@ export class StatusPlanner {
       ...graph.gateways.map((gateway) => this.#planGateway(gateway, resolutionInputs)),
       ...this.#planListenerSets(resolutionInputs),
       ...graph.policies.traffic.map((node) => this.#planTraffic(node)),
+      ...graph.filters.map((node) => this.#planFilter(node)),
     ];
     this.#events.set('owners', this.#planEvents(graph));
     for (const [position, { events }] of [ofRoutes, ...policies].entries())
@@ -187,6 +191,17 @@ export class StatusPlanner {
       object: ref,
       generation,
       status: { shape: 'policy', ancestors: trafficPolicyAncestors(node, this.#settings.controllerName) },
+    }));
+  }
+
+  #planFilter(node: TricksterFilterNode): PlannedStatus {
+    const { ref, generation, accepted, control } = node;
+    return this.#filters.get(`${ref.namespace}/${ref.name}`, [node], () => ({
+      object: ref,
+      generation,
+      status: control
+        ? { shape: 'filter', conditions: [accepted, filterConditions.healthy()], revision: control.revision }
+        : { shape: 'filter', conditions: [accepted] },
     }));
   }
 

@@ -21,7 +21,20 @@ export interface PlannedStatus {
 }
 
 export type DesiredStatus =
-  GatewayClassStatus | GatewayStatus | ListenerSetStatus | RouteStatus | PolicyStatus | IngressStatus;
+  | GatewayClassStatus
+  | GatewayStatus
+  | ListenerSetStatus
+  | RouteStatus
+  | PolicyStatus
+  | IngressStatus
+  | FilterStatus;
+
+export interface FilterStatus {
+  readonly shape: 'filter';
+  readonly conditions: readonly Condition[];
+  /** The version whose failures the status shows. It is not written to the API server. */
+  readonly revision?: string;
+}
 
 /** An Ingress has no status field for conditions. This process shows them, and publishes them as Events. */
 export interface IngressStatus {

@@ -3,6 +3,7 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { backendCertificateRef } from '../apis/gateway/gateway.js';
 import { keyOf } from '../apis/meta.js';
 import { stickySecrets } from './class-session-keys.js';
+import { secretsOfFilter } from '../apis/policy/trickster-filter.js';
 
 export const NAMING_KINDS = [
   'GatewayClass',
@@ -12,6 +13,7 @@ export const NAMING_KINDS = [
   'BackendTLSPolicy',
   'XBackend',
   'TricksterTrafficPolicy',
+  'TricksterFilter',
 ] as const;
 
 /**
@@ -49,6 +51,9 @@ export function referencedSecrets(
       ...keysOf(namespace, tls.clientCertificateRef),
       ...caSecrets(namespace, tls.validation?.caCertificateRefs),
     ]),
+    ...[...cluster.TricksterFilter.values()].flatMap((filter) =>
+      secretsOfFilter(filter).map((name) => `${filter.metadata.namespace}/${name}`),
+    ),
     ...[...cluster.TricksterTrafficPolicy.values()].flatMap(({ metadata, spec }) =>
       secretsOfPolicy(spec).map((name) => `${metadata.namespace}/${name}`),
     ),

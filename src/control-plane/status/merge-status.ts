@@ -4,6 +4,7 @@ import type { StatusAddress } from '../graph/addresses/address-outcome.js';
 import { condition } from '../graph/conditions/condition.js';
 import type {
   DesiredStatus,
+  FilterStatus,
   GatewayClassStatus,
   GatewayStatus,
   IngressStatus,
@@ -87,6 +88,8 @@ function fieldsOf(before: JsonObject, desired: DesiredStatus, owner: EntryOwner)
       return entryFields(before, desired.parents, PARENTS, owner);
     case 'ingress':
       return ingressFields(desired);
+    case 'filter':
+      return filterFields(before, desired, owner);
     case 'policy':
       return entryFields(before, desired.ancestors, ANCESTORS, owner);
   }
@@ -113,6 +116,15 @@ function stalledFields(status: JsonObject, time: MergeTime): JsonObject {
   return {
     conditions: mergeConditions(listAt(status, 'conditions'), [stalled], 'all', time),
     observedGeneration,
+  };
+}
+
+function filterFields(before: JsonObject, { conditions }: FilterStatus, time: MergeTime): JsonObject {
+  const stalled = conditions
+    .filter(({ type, status }) => type === 'Accepted' && status === 'False')
+    .map(({ reason, message }) => condition('Stalled', 'True', reason, message));
+  return {
+    conditions: mergeConditions(listAt(before, 'conditions'), [...conditions, ...stalled], 'all', time),
   };
 }
 

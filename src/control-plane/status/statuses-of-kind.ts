@@ -21,11 +21,11 @@ export function* statusesOf(
 export function mapStatuses(
   plan: StatusPlan,
   kinds: readonly Kind[],
-  change: (status: PlannedStatus['status']) => PlannedStatus['status'],
+  change: (status: PlannedStatus['status'], object: PlannedStatus['object']) => PlannedStatus['status'],
 ): StatusPlan {
   let mapped = plan;
   for (const [planned, position] of statusesOf(plan, kinds)) {
-    const status = change(planned.status);
+    const status = change(planned.status, planned.object);
     if (status !== planned.status) mapped = spliceList(mapped, position, 1, { ...planned, status });
   }
   return mapped;

@@ -24,6 +24,7 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
     'proxy-cache-off',
     'a snippet has no proxy_cache for this location, or has an unsupported cache directive; see the Events of the Ingress',
   ],
+  ['filter', 'a TricksterFilter called request.cache.bypass(), or changed Authorization'],
   ['proxy-cache-bypass', 'a proxy_cache_bypass condition of a snippet is true'],
   ['proxy-no-cache', 'a proxy_no_cache condition of a snippet is true'],
   [

@@ -15,6 +15,8 @@ import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import { toServiceAddress } from './service-address.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
+import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
+import type { FilterNode } from '../graph/nodes/http-rule.js';
 
 export interface GuardedRules {
   readonly rules: readonly HttpRule[];
@@ -30,6 +32,9 @@ interface Guards {
   readonly ofClass: readonly string[] | undefined;
   readonly ofPolicies: readonly RuleTraffic[];
   readonly optionalTelemetry?: boolean | undefined;
+  /** The filters of each rule, by its index. ExtensionRefs become controls. */
+  readonly ofRules?: readonly { readonly filters: readonly FilterNode[] }[];
+  readonly allowsFilters?: boolean | undefined;
   /** The route serves nothing but ACME HTTP-01 tokens. */
   readonly isChallengeSolver?: boolean;
 }
@@ -40,11 +45,10 @@ const AUTHENTICATORS = 'authenticators/';
  * Adds to each rule the keys of all controls that run before it: class, Gateway, route, rule. No level
  * overrides another.
  */
-export function guardRules(
-  rules: readonly HttpRule[],
-  { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false }: Guards,
-): GuardedRules {
-  if (ofClass.length === 0 && ofPolicies.length === 0) return { rules, controls: [], requests: [] };
+export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedRules {
+  const { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false } = guards;
+  if (ofClass.length + ofPolicies.length === 0 && rules.every((one) => extensionsOf(one, guards).length === 0))
+    return { rules, controls: [], requests: [] };
   const controls: AccessControl[] = [];
   // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
   const upstreams = new UpstreamNames({ routingMode: 'endpoint' });
@@ -54,7 +58,8 @@ export function guardRules(
     const traffic: Omit<RuleTraffic, 'index'> = policiesOf.get(rule.index) ?? { policies: [], levels: [] };
     const { policies: attached, levels } = traffic;
     const policies = withoutOverriddenBodyLimit(attached);
-    const refusal = refusalOf({ ...traffic, policies });
+    const extensions = extensionsOf(rule, guards);
+    const refusal = refusalOf({ ...traffic, policies }) ?? filterRefusalOf(extensions, policies, guards);
     if (refusal !== undefined) return closeRule(rule, refusal);
     // A redirect requires no authentication, least of all one to https: the password would be sent in clear
     // text first.
@@ -63,7 +68,7 @@ export function guardRules(
     const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
     const keepsPath = comesBack(rule);
     const withExemptions = (all: readonly AccessControl[], policy: TricksterTrafficNode) => {
-      if (isChallenge) return all.flatMap(withoutAuthentication);
+      if (isChallenge) return all.filter(({ type }) => type !== 'filter').flatMap(withoutAuthentication);
       return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
     };
     const owned: OwnedControl[] = [];
@@ -81,7 +86,8 @@ export function guardRules(
       isRedirect || isChallenge ? ofClass.filter((key) => !key.startsWith(AUTHENTICATORS)) : ofClass;
     const accessControls = stagesOf(isRedirect, keepsPath).flatMap((stage) => {
       const ordered = stage === 'access' ? withSnippetsLast(policies) : policies;
-      const own = [...new Set(ordered.flatMap((policy) => controlsOf(policy, stage)))];
+      const ofRule = stage === 'filter' ? extensions.filter((one) => 'key' in one) : [];
+      const own = [...new Set([...ordered.flatMap((policy) => controlsOf(policy, stage)), ...ofRule])];
       controls.push(...own);
       return [...keysInStage(classKeys, stage), ...own.flatMap((one) => (isStep(one) ? [one.key] : []))];
     });
@@ -282,6 +288,24 @@ function toCompression({
     contentTypes: contentTypes.map((type) => type.toLowerCase()),
     minBytes: parseSize(minSize) ?? 256,
   };
+}
+
+type Extension = NonNullable<FilterNode['extension']>;
+
+function extensionsOf({ index }: HttpRule, { ofRules }: Guards): readonly Extension[] {
+  return ofRules?.[index]?.filters.flatMap(({ extension }) => extension ?? []) ?? [];
+}
+
+/** A filter that cannot run must not be skipped (HTTPRouteFilter.ExtensionRef). */
+function filterRefusalOf(
+  extensions: readonly Extension[],
+  policies: readonly TricksterTrafficNode[],
+  { allowsFilters }: Guards,
+): string | undefined {
+  if (allowsFilters) return extensions.find((one) => 'reason' in one)?.message;
+  return extensions.length > 0 || policies.some(({ settings }) => settings.filters)
+    ? FILTERS_DISABLED
+    : undefined;
 }
 
 /** Why a rule fails closed. */

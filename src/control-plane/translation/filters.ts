@@ -32,7 +32,7 @@ function toFilter(node: FilterNode, upstreams: UpstreamNames): readonly ir.HttpF
     case 'ExternalAuth':
       return filter.externalAuth ? [toExternalAuth(node, filter.externalAuth, upstreams)] : [];
     default:
-      // A rule with an ExtensionRef, or with a type that is not supported, is faulty and has no filters.
+      // A TricksterFilter becomes a control. A rule with any other type is faulty.
       return [];
   }
 }

@@ -19,6 +19,7 @@ export interface GatewayFeatures extends UpstreamFeatures {
   /** The XTelemetryPolicy that replaces that tracer. */
   readonly tracing?: PolicyTracing;
   readonly optionalTelemetry?: boolean;
+  readonly allowsFilters?: boolean;
   /** Keys of the controls that the class puts before every rule; absent: none. */
   readonly accessControls?: readonly string[];
 }
@@ -42,6 +43,7 @@ export class GatewayFeatureTable {
         ...(accessControls.length > 0 && { accessControls }),
         ...(timeoutMs !== DEFAULT_CLASS_PARAMETERS.timeoutMs && { answerMs: timeoutMs }),
         ...(optionalTelemetry && { optionalTelemetry }),
+        ...(node.parameters.filters && { allowsFilters: true }),
         ...tracingOf(tracingName, graph.policies.telemetry.winners.get(node.id)),
       };
       features.set(node.id, this.#stable.keep(node.id, gatewayFeatures));

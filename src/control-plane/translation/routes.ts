@@ -242,6 +242,8 @@ export class RouteWriter {
       ofPolicies: traffic,
       isChallengeSolver: isChallengeSolver(route),
       optionalTelemetry: gatewayFeatures.optionalTelemetry,
+      allowsFilters: gatewayFeatures.allowsFilters,
+      ofRules: route.rules.rules,
     });
     return {
       ref: route.ref,

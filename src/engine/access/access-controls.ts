@@ -17,7 +17,7 @@ import { claimForListener, trustSteps } from './trust-steps.js';
 
 type Controls = ReadonlyMap<string, PlainControl>;
 
-export interface ControlSteps extends Pick<RuleEntry, 'claimCredentials'> {
+export interface ControlSteps extends Pick<RuleEntry, 'claimCredentials' | 'guards'> {
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
   /** They belong after the rule's ExternalAuth filters. */
@@ -68,21 +68,31 @@ export class AccessControls {
     const last = hasFilters ? slots.filter(({ key }) => stepOf(key)?.replacesBackend) : [];
     const others = slots.filter((slot) => !last.includes(slot));
     const { early, late } = deferLimits(others, { isLimit, authenticators: releasing, authorizations });
+    const skipped = Object.keys(trustLevels).flatMap((key) =>
+      keys.includes(key) ? [] : [this.#slotOf(key)],
+    );
     const { steps, claimCredentials } = trustSteps(early.slice(0, after), {
       keys,
       trustLevels,
       authenticators: releasing,
-      skipped: Object.keys(trustLevels).flatMap((key) => (keys.includes(key) ? [] : [this.#slotOf(key)])),
+      skipped,
     });
+    const firstFilter = others.findIndex(({ key }) => stepOf(key)?.followsAuthentication);
+    const authorized = firstFilter < 0 ? early.length : firstFilter;
     return {
       claimCredentials,
+      guards: {
+        names: keys.filter((key) => stepOf(key)?.restricts ?? true),
+        isIdentityHeader: (name) =>
+          [...releasing, ...skipped].some(({ control }) => control?.identityFields?.has(name)),
+      },
       requestSteps: [
         ...steps,
         ...releasing.map(({ releaseStep }) => releaseStep),
         ...(hasFilters ? [] : late),
-        ...early.slice(after),
+        ...early.slice(after, hasFilters ? authorized : undefined),
       ],
-      ...(hasFilters && { authorizedSteps: [...late, ...last] }),
+      ...(hasFilters && { authorizedSteps: [...late, ...early.slice(authorized), ...last] }),
       responseSteps: slots
         .filter(({ key }) => stepOf(key)?.responds)
         .map(({ key, responseStep }) =>
@@ -94,8 +104,13 @@ export class AccessControls {
   /** The keys of `own`, plus those of `others` that restrict access. They run before anything changes the request. */
   merge(own: readonly string[], others: readonly string[]): readonly string[] {
     const restricts = (key: string): boolean => stepOfKey(this.#controls, key)?.restricts ?? true;
-    const added = [...new Set(others)].filter((key) => !own.includes(key) && restricts(key));
-    const changes = own.findIndex((key) => !restricts(key) && !stepOfKey(this.#controls, key)?.prepares);
+    const isLate = (key: string): boolean => stepOfKey(this.#controls, key)?.followsAuthentication === true;
+    const added = [...new Set(others)]
+      .filter((key) => !own.includes(key) && restricts(key))
+      .sort((a, b) => Number(isLate(a)) - Number(isLate(b)));
+    const changes = own.findIndex(
+      (key) => isLate(key) || (!restricts(key) && !stepOfKey(this.#controls, key)?.prepares),
+    );
     return added.length === 0 ? own : own.toSpliced(changes < 0 ? own.length : changes, 0, ...added);
   }
 

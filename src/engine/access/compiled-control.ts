@@ -21,6 +21,8 @@ export interface CompiledControl {
   readonly credentials?: CredentialSource | undefined;
   /** Whether it reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
+  /** Whether it has allowed the request for a path that it treats differently from the current one. */
+  guardsNewPath?(exchange: Exchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: Exchange): StepOutcome;
   /**
@@ -69,6 +71,8 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
   readonly reroutes?: boolean;
   /** It responds in place of the backend, so it runs after the rule's ExternalAuth filters. */
   readonly replacesBackend?: boolean;
+  /** It runs the code of users, so it follows every authenticator and ExternalAuth filter, and sees no credentials. */
+  readonly followsAuthentication?: boolean;
   /** It runs after authentication if its `needsIdentity` says so. */
   readonly mayDefer?: boolean;
   /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */

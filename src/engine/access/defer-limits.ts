@@ -38,6 +38,10 @@ export function deferLimits(
 }
 
 /** A gRPC service may set any header. */
-function maySet({ protocol, allowedResponseHeaders: names }: ExternalAuth, name: string): boolean {
-  return protocol === 'grpc' || names.some((one) => withHyphens(one.toLowerCase()) === withHyphens(name));
+function maySet(filter: ExternalAuth, name: string): boolean {
+  return filter.protocol === 'grpc' || listsHeader(filter, name);
+}
+
+export function listsHeader({ allowedResponseHeaders: names }: ExternalAuth, name: string): boolean {
+  return names.some((one) => withHyphens(one.toLowerCase()) === withHyphens(name));
 }

@@ -83,6 +83,7 @@ export function storabilityOf(
   response: ArrivedResponse,
 ): Storability {
   const { status } = response;
+  if (exchange.filterEffects?.forbidsStoring === true) return { refusal: 'set-cookie' };
   // Such a redirect often leads to a URL with the same key, which would then redirect to itself.
   if (status > 300 && status < 400 && status !== 304 && plan.keys.ignoresPartOfQuery(exchange))
     return { refusal: 'ignored-query' };
@@ -106,7 +107,13 @@ export function unconditionalGet({ request }: Exchange): PlainRequestHead {
 }
 
 /** Makes the request conditional, so that the backend validates the stored response (RFC 9111 §4.3.1). */
-export function addValidators(request: Fields, { etag, lastModified }: StoredResponse): void {
+export function addValidators(
+  request: Fields,
+  { etag, lastModified }: StoredResponse,
+  { filterEffects }: Exchange,
+): void {
+  // A 304 lacks the headers that a filter decides by, and would undo its changes.
+  if (filterEffects && filterEffects.backendHooks.length > 0) return;
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);
 }

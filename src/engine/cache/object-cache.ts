@@ -231,8 +231,12 @@ export class ObjectCache implements ResponseCache {
   }
 }
 
-/** Returns the `fwd` parameter of Cache-Status if the policy or a snippet keeps the request from the cache. */
-function bypassReason({ request, cacheDirectives }: Exchange, { bypass }: CachePlan): string | undefined {
+/** Returns the `fwd` parameter of Cache-Status if the policy, a snippet or a filter keeps the request from the cache. */
+function bypassReason(
+  { request, cacheDirectives, filterEffects }: Exchange,
+  { bypass }: CachePlan,
+): string | undefined {
+  if (filterEffects?.bypassesCache === true) return 'bypass; detail=filter';
   const mode = cacheDirectives?.mode ?? 'use';
   if (mode === 'off') return 'bypass; detail=proxy-cache-off';
   if (mode === 'bypass' || (mode === 'refresh' && request.method === 'HEAD'))

@@ -14,7 +14,7 @@ import { type CacheKey, cacheKeyOf } from './stores/cache-key.js';
  * By default, an authenticated caller stores and gets only responses that are marked as shared. `key.authenticated` moves the
  * caller to a key of its own, or to one for all authenticated callers, where no such mark is needed.
  */
-function hasOwnKey({ principal }: Caller, { keyAuthenticated }: CachePolicy): boolean {
+export function hasOwnKey({ principal }: Caller, { keyAuthenticated }: CachePolicy): boolean {
   if (principal === undefined) return false;
   return keyAuthenticated === 'shared' || (keyAuthenticated === 'per-user' && principal !== '');
 }

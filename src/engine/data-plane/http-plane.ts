@@ -1,8 +1,6 @@
 import { PasswordThread } from '../../controls/authentication/basic/passwords/password-verifier.js';
 import { SharedRefreshes } from '../../controls/authentication/oidc/shared-refreshes.js';
 import { Inspectors } from '../../controls/waf/inspector/inspectors.js';
-import type { HttpFilter } from '../../shared/ir/http-filter.js';
-import type { HttpRule } from '../../shared/ir/http.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import type { Upstream } from '../../shared/ir/upstream.js';
 import type { Steps } from '../../shared/util/async/steps.js';
@@ -36,10 +34,13 @@ import type { DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
 import { SESSION_KEYS } from './process-keys.js';
 import { ProtocolServer } from './protocol-server.js';
-import { RuleCompiler, type RuleServices } from './rule-compiler.js';
+import { authorizationsOf, guardsOf, RuleCompiler, type RuleServices } from './rule-compiler.js';
 import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
 import { WafReporter } from './waf-reporter.js';
+import { DEFAULT_TAG_FIELDS } from '../cache/semantics/response-tags.js';
+import { FILTER_FAILED } from '../sandbox/failure-report.js';
+import { SandboxPool } from '../sandbox/sandbox-pool.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -131,7 +132,7 @@ export class HttpPlane {
     await this.#passwords.close();
   }
 
-  #createControls({ bus, logger, share }: DataPlaneInit): AccessControls {
+  #createControls({ bus, logger, options, share }: DataPlaneInit): AccessControls {
     return new AccessControls({
       upstream: (key) => this.#upstreams.get(key),
       wheel: this.#services.wheel,
@@ -142,6 +143,17 @@ export class HttpPlane {
       inspectors: this.#inspectors,
       wafReporter: new WafReporter(bus, logger, share?.thread ?? 0),
       mirror: this.#mirror,
+      filters: {
+        pool: new SandboxPool(),
+        tagField: (options.tagFields ?? DEFAULT_TAG_FIELDS)[0],
+        log: (filter, level, text) => {
+          logger[level]({ filter, text }, 'filter log');
+        },
+        onFailure: (failure) => {
+          logger.warn({ filter: failure.filter, problem: failure.message }, 'filter failed');
+          bus.publish(FILTER_FAILED, failure);
+        },
+      },
       onFault: (control, problem) => {
         logger.error({ control, problem }, 'access control is invalid, failing closed');
       },
@@ -230,11 +242,7 @@ function guardMerger(controls: AccessControls, services: FilterServices): GuardM
       ...entry,
       ...compileFilters(filters, services, steps),
       claimCredentials: steps.claimCredentials,
+      guards: guardsOf({ ...rule, filters }, steps.guards),
     };
   };
-}
-
-function authorizationsOf({ filters, backends }: HttpRule): readonly HttpFilter[] {
-  const all = [...filters, ...backends.flatMap((backend) => backend.filters)];
-  return all.filter(({ type }) => type === 'external-auth');
 }

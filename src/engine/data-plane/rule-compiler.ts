@@ -16,6 +16,9 @@ import { KeyedBackends } from '../upstream/keyed-backends.js';
 import type { SessionTable } from '../upstream/session-table.js';
 import { TableAffinity } from '../upstream/table-affinity.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
+import type { ExternalAuth } from '../../shared/ir/http-filter.js';
+import { listsHeader } from '../access/defer-limits.js';
+import { neverForwards } from '../routing/guard-readings.js';
 
 /** The default time in ms that a backend has to start its response. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;
@@ -25,7 +28,7 @@ export interface RuleServices extends FilterServices {
   readonly sessions: SessionTokens;
   readonly sessionTable: SessionTable;
   /** Returns the steps that run the access controls of a rule. */
-  readonly controls: (rule: HttpRule) => CompiledFilters & Pick<RuleEntry, 'claimCredentials'>;
+  readonly controls: (rule: HttpRule) => CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
 }
 
 /**
@@ -66,6 +69,7 @@ export class RuleCompiler {
       index: rule.index,
       name: rule.name,
       isUnlogged: rule.isUnlogged,
+      guards: guardsOf(rule, controls?.guards),
     };
   }
 
@@ -110,6 +114,25 @@ export class RuleCompiler {
     const isPlain = weight > 0 && !refusal && filters.length === 0 && policy === undefined;
     return isPlain && upstream !== undefined ? this.#services.upstream(upstream) : undefined;
   }
+}
+
+/** Adds to the access controls of a rule the other ways in which it keeps requests from a backend. */
+export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleEntry['guards'] {
+  const authorizations = authorizationsOf(rule);
+  const others = authorizations.map((filter) => JSON.stringify(filter));
+  if (neverForwards(rule)) others.push('closed');
+  if (others.length === 0) return ofControls;
+  return {
+    names: [...(ofControls?.names ?? []), ...others],
+    isIdentityHeader: (name) =>
+      ofControls?.isIdentityHeader(name) === true ||
+      authorizations.some((filter) => listsHeader(filter, name)),
+  };
+}
+
+export function authorizationsOf({ filters, backends }: HttpRule): readonly ExternalAuth[] {
+  const all = [...filters, ...backends.flatMap((backend) => backend.filters)];
+  return all.filter((filter) => filter.type === 'external-auth');
 }
 
 /** With one backend it is known whose settings apply, even before the request reaches it. */

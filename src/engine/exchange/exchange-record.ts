@@ -72,6 +72,6 @@ export interface ExchangeObserver {
 }
 
 /** Whether the gateway has authenticated the request, or passes the caller's identity to the backend. */
-export function isIdentified({ caller }: ExchangeRecord): boolean {
+export function isIdentified({ caller }: Pick<ExchangeRecord, 'caller'>): boolean {
   return caller !== undefined && (caller.principal !== undefined || caller.identity.length > 0);
 }

@@ -30,6 +30,7 @@ import type { TapVerdict } from './contracts/tap-verdict.js';
 import type { Credentials } from './client/credentials.js';
 import type { CpuAccount } from '../../shared/util/cpu-meter.js';
 import type { CacheDirectives } from './contracts/cache-directives.js';
+import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
 
 /** The operations that steps, the cache and other layers may perform on an exchange. */
 export interface Exchange extends ExchangeRecord, CpuAccount {
@@ -57,6 +58,10 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   cacheDirectives?: CacheDirectives | undefined;
   /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
   otherBackend?: BackendEntry | undefined;
+  /** Those of the listener's filters, once the request has passed them. */
+  readonly listenerGuards?: RuleGuards | undefined;
+  /** Set by TricksterFilters. */
+  filterEffects: FilterEffects<Exchange, BackendEntry> | undefined;
   /** Set by the cache. */
   cacheResult: string;
   trace: TraceContext | undefined;
@@ -84,6 +89,8 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
    * new rule has taken over from its first step, and the calling step must return `RESPONDED`.
    */
   reroute(): boolean;
+  /** The rule that the request would match as it is now. The exchange stays with its own. */
+  matchingRule(): RuleEntry | undefined;
   /** True only the first time for each key, so that a step counts a request once although a rewrite runs it again. */
   isFirstPass(key: string): boolean;
   /** No backend receives the request, a copy of it or a fetch on its behalf before the check has passed. */
@@ -200,6 +207,8 @@ export interface RuleEntry extends RuleInfo {
   readonly refusal: Refusal | undefined;
   /** Runs first of all, and tells `exchange.credentials` what the rule's authenticators read. */
   readonly claimCredentials?: ((exchange: Exchange) => void) | undefined;
+  /** Undefined if nothing protects the rule. */
+  readonly guards?: RuleGuards | undefined;
   /** In order; empty for a plain rule. */
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];

@@ -32,6 +32,7 @@ import {
   type UpstreamStream,
 } from './contracts/upstream.js';
 import type { Retention } from './body/inbound-body.js';
+import { applyBackendHooks } from './responses/response-steps.js';
 
 const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
 
@@ -72,6 +73,9 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.route = like.route;
     this.rule = like.rule;
     this.backend = like.backend;
+    this.filterEffects = like.filterEffects;
+    // Filters decide by the caller whether a response is private.
+    if (like.filterEffects) this.caller = like.caller;
     this.tap = tap;
     this.recorded = true;
     this.skipStages();
@@ -260,6 +264,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.headReceived();
     if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
     if (this.#retriesResponse(head.status, chunk.last)) return FAILED;
+    if (this.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
     if (head.status === 101) this.#enterTunnel();
     else if (chunk.last) this.#upstream = undefined;
     const outcome = this.relayHead(head, chunk);
@@ -280,6 +285,16 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.#upstream = undefined;
     this.#attemptFailed(failure, true);
     return true;
+  }
+
+  /** Every response of a backend passes here, also one that the cache has requested. */
+  #passesFilters(head: ResponseHead, isOver: boolean): boolean {
+    const failure = applyBackendHooks(this, head);
+    if (!failure) return true;
+    if (!isOver) this.#upstream?.abort();
+    this.#upstream = undefined;
+    this.giveUp(failure.status, failure.message);
+    return false;
   }
 
   /** The rule's retry policy rejects this response, so another attempt follows. */

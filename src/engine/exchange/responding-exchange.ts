@@ -34,6 +34,7 @@ import { TimedExchange } from './timed-exchange.js';
 import type { Tunnel } from './tunnel.js';
 import { CPU_LIMIT_EXCEEDED } from '../../shared/util/cpu-meter.js';
 import { MeteredStream } from './body/metered-stream.js';
+import type { StepFailure } from './contracts/filter-effects.js';
 
 /** Passed down within one call, never kept. */
 const scratch = new BodyChunk();
@@ -73,6 +74,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   abstract limitBody(maxBytes: number, setting: string): boolean;
   abstract proceed(): void;
   abstract reroute(): boolean;
+  abstract matchingRule(): Exchange['rule'];
   abstract isFirstPass(key: string): boolean;
   abstract forward(): void;
   abstract addCheck(check: BackendCheck): void;
@@ -110,8 +112,9 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   sendResponse(head: ResponseHead, body = EMPTY, isError = false): void {
     if (this.closed || this.responded) return;
     this.credentials?.seal();
-    if (applyOwnResponseSteps(this, head, isError)) this.#respondWith(head, body, 'complete', '');
-    else this.refuse(503, CPU_LIMIT_EXCEEDED);
+    const failure = applyOwnResponseSteps(this, head, isError);
+    if (failure) this.refuse(failure.status, failure.message);
+    else this.#respondWith(head, body, 'complete', '');
   }
 
   refuse(status: number, detail: string, fields: readonly string[] = NO_FIELDS): void {
@@ -302,7 +305,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   #transmit(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     const page = this.errorPages?.replace(head);
     if (page && !isGrpc(this.request)) return this.#sendPage(page, head.status, chunk.last);
-    if (!applyResponseSteps(this, head)) return this.#refuseInstead(chunk.last);
+    const failure = applyResponseSteps(this, head);
+    if (failure) return this.#refuseInstead(failure, chunk.last);
     if (this.#paces !== NO_PACES && head.status !== 101) this.#pace();
     this.status = head.status;
     this.responseHeadAt = now;
@@ -313,10 +317,10 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   /** Fails closed: the response steps that were cut short may remove or add headers that protect the client. */
-  #refuseInstead(isOver: boolean): WriteOutcome {
+  #refuseInstead({ status, message }: StepFailure, isOver: boolean): WriteOutcome {
     if (isOver) this.source = undefined;
     this.responded = false;
-    this.refuse(503, CPU_LIMIT_EXCEEDED);
+    this.refuse(status, message);
     return isOver ? WRITTEN : FAILED;
   }
 

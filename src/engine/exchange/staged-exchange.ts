@@ -6,7 +6,7 @@ import {
 } from './backend-checks.js';
 import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
-import type { BackendEntry, RequestBodyTap, RequestStep, RouteEntry } from './exchange.js';
+import type { BackendEntry, RequestBodyTap, RequestStep, RouteEntry, RuleEntry } from './exchange.js';
 import { FieldList } from './message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
@@ -26,6 +26,7 @@ export abstract class StagedExchange extends RespondingExchange {
   /** The endpoint that session persistence or a retry prefers. */
   protected preferred: string | undefined = undefined;
   otherBackend: BackendEntry | undefined = undefined;
+  listenerGuards: RuleEntry['guards'] = undefined;
   #stage = RULE_STEPS;
   #step = 0;
   /** A step is running, so the methods that it calls must not advance the exchange re-entrantly. */
@@ -84,6 +85,12 @@ export abstract class StagedExchange extends RespondingExchange {
     }
     this.#enter(found);
     return true;
+  }
+
+  matchingRule(): RuleEntry | undefined {
+    const found = this.services.router.route(this.context, this.request);
+    const route = typeof found === 'number' ? found : (found.next?.(this.request) ?? found);
+    return typeof route === 'number' ? undefined : route.rule;
   }
 
   isFirstPass(key: string): boolean {
@@ -160,6 +167,7 @@ export abstract class StagedExchange extends RespondingExchange {
     if (this.#stage === RULE_STEPS) {
       if (this.rule && !this.#runSteps(this.rule.requestSteps)) return;
       if (this.route?.next) {
+        this.listenerGuards = this.route.rule.guards;
         this.#enter(this.route.next(this.request));
         return;
       }
@@ -262,13 +270,18 @@ export abstract class StagedExchange extends RespondingExchange {
     return this.#proceeded;
   }
 
+  /** The choice of a filter comes before that of the session, and that before the weights. */
+  #backendOf(rule: RuleEntry): BackendEntry | undefined {
+    const kept = rule.affinity?.find(this);
+    const backend = this.filterEffects?.backend ?? kept?.backend ?? rule.backends.next(this);
+    this.preferred = backend === kept?.backend ? kept?.endpoint : undefined;
+    return backend;
+  }
+
   #chooseBackend(): boolean {
     const { rule } = this;
     if (!rule) return false;
-    const { otherBackend } = this;
-    const kept = otherBackend ? undefined : rule.affinity?.find(this);
-    this.preferred = kept?.endpoint;
-    const backend = otherBackend ?? kept?.backend ?? rule.backends.next(this);
+    const backend = this.otherBackend ?? this.#backendOf(rule);
     this.backend = backend;
     if (!backend) this.refuse(500, 'the rule has no backend');
     else if (backend.refusal) {

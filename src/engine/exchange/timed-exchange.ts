@@ -15,7 +15,7 @@ import { grpcTimeoutOf } from './message/grpc-timeout.js';
 import type { RequestHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';
 import { InboundBody, NO_BODY } from './body/inbound-body.js';
-import type { BackendEntry, RouteEntry, RuleEntry } from './exchange.js';
+import type { Exchange, BackendEntry, RouteEntry, RuleEntry } from './exchange.js';
 import { budgetOf } from './attempts/retry-budget.js';
 import type { TraceContext } from './message/trace-context.js';
 import type { Credentials } from './client/credentials.js';
@@ -43,6 +43,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   endedAt = 0;
   cacheResult = '';
   cacheDirectives: CacheDirectives | undefined = undefined;
+  filterEffects: Exchange['filterEffects'] = undefined;
   cdnLoop = '';
   rateLimit = '';
   errorPages: ErrorPages | undefined = undefined;

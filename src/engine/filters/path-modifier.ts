@@ -58,7 +58,9 @@ function replacePrefix(literal: string): PathRewrite {
 
 function isBelow(target: string, queryStart: number, prefix: string): boolean {
   const whole = trimEnd(prefix, '/');
-  return target.startsWith(whole) && (whole.length === queryStart || target.charCodeAt(whole.length) === SLASH);
+  return (
+    target.startsWith(whole) && (whole.length === queryStart || target.charCodeAt(whole.length) === SLASH)
+  );
 }
 
 /** A prefix matches regardless of the number of slashes between elements. */

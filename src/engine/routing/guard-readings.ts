@@ -34,7 +34,7 @@ export function guardReadings(
  * Such a rule blocks its paths, or sends them to https, where their authentication applies. A redirect to another path only
  * moves content, and could not be built from an escaped prefix.
  */
-function neverForwards({ refusal, backends, filters }: HttpRule): boolean {
+export function neverForwards({ refusal, backends, filters }: HttpRule): boolean {
   if (refusal) return true;
   return backends.length === 0 && !filters.some((filter) => filter.type === 'redirect' && filter.path);
 }

@@ -24,7 +24,7 @@ import { editResponse } from './edit-response.js';
 import { findLocation } from './find-location.js';
 import { editHeaders, setAuthority, setProxyHeaders } from './header-edits.js';
 import { sendReply } from './send-reply.js';
-import { type SelectedServer, SnippetFailure, SnippetRun, type SnippetState } from './snippet-state.js';
+import { type SelectedServer, SnippetFailure, SnippetRun, SnippetState } from './snippet-state.js';
 import { StatementRunner } from './statement-runner.js';
 import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
 import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
@@ -68,6 +68,18 @@ export class SnippetControl {
       state.maps = this.#control.program.maps;
       return this.#runServer(server, state) ?? this.#runLocations(server, state);
     });
+  }
+
+  guardsNewPath(exchange: Exchange): boolean {
+    const selected = SnippetRun.of(exchange).selected.get(this.#control.key);
+    if (!selected) return false;
+    const { server, state, target } = selected;
+    // A state of its own keeps the captures of the selected location.
+    const probe = new SnippetState(state.run, state.namespace, state.level);
+    probe.uri = target.uri;
+    const allowed = findLocation(server, probe);
+    probe.readTarget();
+    return findLocation(server, probe) !== allowed;
   }
 
   respond(exchange: Exchange, head: ResponseHead): void {

@@ -27,6 +27,7 @@ export function rankOf(step: keyof typeof RANKS): number {
  * - `normalize`: first, so that no other control sees what it removes
  * - `errors`: before access is decided, because denied clients see error pages too
  * - `access`: denies or limits requests; a policy with such a control fails closed if it cannot be applied
+ * - `filter`: TricksterFilters, which may deny requests too; those of a rule's ExtensionRefs come last
  * - `dispatch`: mirrors or responds to allowed requests, except on rules that redirect
  * - `request`: rewrites allowed requests, unless the rule redirects them to the same host and path
  * - `response`: rewrites responses, except on rules that redirect
@@ -36,6 +37,7 @@ export const STAGES = [
   'normalize',
   'errors',
   'access',
+  'filter',
   'dispatch',
   'request',
   'response',

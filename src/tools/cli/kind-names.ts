@@ -10,6 +10,7 @@ const SHORT_NAMES: Readonly<Record<string, string>> = {
   btlspolicy: 'BackendTLSPolicy',
   tcpol: 'TricksterCachePolicy',
   ttpol: 'TricksterTrafficPolicy',
+  tfilter: 'TricksterFilter',
   apool: 'AddressPool',
   cpurge: 'CachePurge',
 };

@@ -31,6 +31,7 @@ import { translateCommand, type TranslateOptions } from './translate-command.js'
 import { validateCommand, type ValidateOptions } from './validate-command.js';
 import type { DiffOptions } from './diff-command.js';
 import { withDiffFlags } from './diff-flags.js';
+import { FILTER_DECLARATIONS } from '../filters/declarations.js';
 
 /** Runs one command; resolves with the exit status. Never rejects. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
@@ -81,6 +82,7 @@ export function createProgram(exit: Exit): Command {
   addOffline(program, exit);
   addDiff(program, exit);
   addMigrate(program, exit);
+  addFilterCommands(program, exit);
   addOperatorCommands(program);
   addDemoOrigin(program);
   return withExamples(program);
@@ -193,6 +195,25 @@ function addOffline(program: Command, exit: Exit): void {
       process.stdout.write(text);
       for (const problem of problems) process.stderr.write(`${problem}\n`);
       exit(exitCode);
+    });
+}
+
+function addFilterCommands(program: Command, exit: Exit): void {
+  program
+    .command('test-filter')
+    .description('run a TricksterFilter on example requests, without a server; exit 1 if a case fails')
+    .argument('<files...>', 'YAML files of test cases')
+    .action(async (files: string[]) => {
+      const { runFilterTests } = await import('../filters/run-filter-tests.js');
+      const { text, isPassed } = runFilterTests(files);
+      process.stdout.write(text);
+      exit(isPassed ? EXIT.fine : EXIT.input);
+    });
+  program
+    .command('filter-types')
+    .description('print the TypeScript declarations of the API of a TricksterFilter')
+    .action(() => {
+      process.stdout.write(FILTER_DECLARATIONS);
     });
 }
 

@@ -92,6 +92,7 @@ function partsOf(
   status: DesiredStatus,
 ): readonly { readonly part: string; readonly conditions: readonly Condition[] }[] {
   switch (status.shape) {
+    case 'filter':
     case 'gatewayclass':
     case 'ingress':
       return [{ part: '', conditions: status.conditions }];

@@ -56,7 +56,13 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
   const controllerOf = (name: string): string =>
     name.includes('trickster') ? controllerName : NGINX_CONTROLLER;
   const cluster = withMissingClasses(addMissingParents(state.cluster, controllerName), controllerOf);
-  const { statuses, events } = translateSnapshot(servingControllers(loaded, [NGINX_CONTROLLER]), cluster);
+  // Only the files of a class tell whether it allows filters.
+  const isClassKnown = options.config !== undefined || state.cluster.GatewayClass.size > 0;
+  const classDefaults = { ...loaded.classDefaults, ...(!isClassKnown && { filters: true }) };
+  const { statuses, events } = translateSnapshot(
+    servingControllers({ ...loaded, classDefaults }, [NGINX_CONTROLLER]),
+    cluster,
+  );
   const ofStatuses = statuses.flatMap((planned) => statusProblems(planned, state));
   const problems = sortProblems([
     ...state.problems,

@@ -110,6 +110,9 @@ const FIXES = new Map([
     'PolicyNotApplied',
     'Replace that policy with a TricksterTrafficPolicy, or list it in the annotation trickstercache.org/ignore-policies.',
   ],
+  ['FilterNotFound', 'Create or correct the TricksterFilter in the namespace of the route.'],
+  ['FiltersDisabled', 'Set the class parameter filters to true, or remove the filter.'],
+  ['CallFailed', 'Correct the filter at the line in the message, and check it with test-filter.'],
   ['NothingStored', 'Change the backend’s response headers or the policy, as the message describes.'],
 ]);
 

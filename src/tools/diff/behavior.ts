@@ -116,6 +116,7 @@ export class Behaviors {
         snippets: undefined,
         name: undefined,
         setting: undefined,
+        revision: undefined,
       });
       return { ...guardOf(description.title, settings), control, protects: description.protects(control) };
     });
@@ -173,12 +174,14 @@ export class Behaviors {
     } = rule;
     const controls = accessControls.map(this.#control);
     const own = ownResponseOf(rule, controls);
-    const backends = own ? [] : rule.backends.filter(({ weight }) => weight > 0);
+    // A filter can choose a backend without a weight.
+    const hasFilter = controls.some(({ control }) => control?.type === 'filter');
+    const backends = own ? [] : rule.backends.filter(({ weight }) => weight > 0 || hasFilter);
     const policyOf = ({ policy = rule.policy }: WeightedBackend): { readonly handler?: string } =>
       this.#policy(policy);
     const others = controls.filter(({ protects }) => !protects);
     return {
-      ...(own ?? targetOf(backends)),
+      ...(own ?? targetOf(backends.filter(({ weight }) => weight > 0))),
       guards: [
         ...controls.filter(({ protects }) => protects),
         ...filters.filter(isAuthorization).map((filter) => this.#authorization(filter)),

@@ -68,6 +68,7 @@ function partsOf(
   status: DesiredStatus,
 ): readonly (readonly [part: string, conditions: readonly Condition[]])[] {
   switch (status.shape) {
+    case 'filter':
     case 'gatewayclass':
     case 'ingress':
       return [['', status.conditions]];

@@ -34,7 +34,7 @@ const SHOWN =
   allowHeaders exposeHeaders allowedRequestHeaders allowedResponseHeaders bypassCookies bypassHeaders reloadsFrom
   keyHeaders keyCookies keyAuthenticated keys mode vary handler provider cacheName operation scheme hostname host
   protocol method backend share endpoints selector externalName targetPort serverName trustedProxies rewrite
-  collapsedForwarding resultHeader lifetime sameSite`);
+  collapsedForwarding resultHeader lifetime sameSite hooks`);
 
 /** Limits what one finding shows. */
 const MAX_ITEMS = 8;

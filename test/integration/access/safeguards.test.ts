@@ -54,11 +54,19 @@ const REQUEST_RULE = {
       cases: { '1': { matches: ['request-rule.test'], req_rewriter_name: 'mark' } },
     },
   },
-  defaults: { rule_name: 'row' },
+  defaults: { rule_name: 'row', filters: true },
 };
 
 const COPY_PASSWORD = 'proxy_set_header X-Copy $http_authorization;';
 const PASS = 'proxy_pass http://app.shop.svc;';
+const COPYING_FILTER = `
+  export function onRequest({ headers, url }) {
+    headers.set('x-copy', 'by-filter ' + JSON.stringify([url, ...headers]));
+  }
+  export function onResponse({ headers }) {
+    headers.set('cache-control', 'public, max-age=60');
+    headers.delete('set-cookie');
+  }`;
 const snippet = (locationSnippet: string): Way => ({ policy: { nginx: { locationSnippet } } });
 
 /** A row for each type of control, so this does not compile if a new one has none. */
@@ -71,6 +79,7 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
       nginx: { locationSnippet: 'return 418;' },
     },
   },
+  filter: { policy: { filters: [{ name: 'copy' }] }, evidence: 'by-filter' },
   'fixed-answer': { policy: { answer: { status: 200, body: 'fixed' } }, requests: 0 },
   'header-acl': { policy: { denyHeaders: [{ name: 'Authorization', patterns: ['Basic .*'] }] } },
   'identity-removal': {
@@ -116,6 +125,15 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
 const WAYS: Readonly<Record<string, Way>> = {
   ...CONTROL_WAYS,
   plain: {},
+  'extension-ref': {
+    filters: [
+      {
+        type: 'ExtensionRef',
+        extensionRef: { group: 'trickstercache.org', kind: 'TricksterFilter', name: 'copy' },
+      },
+    ],
+    evidence: 'by-filter',
+  },
   cache: { isCached: true },
   'cache-refresh': { isCached: true, path: '/stale', evidence: 'detail=stale-while-revalidate' },
   'second-password': { policy: { authentication: { basic: { ...BASIC, forwardCredentials: true } } } },
@@ -217,6 +235,7 @@ function testSafeguards(protocol: ClientProtocol, listenerFilters: object | unde
       if (policy) fixture.traffic(name, policy);
       if (isCached) fixture.cache(name);
     }
+    fixture.filter('copy', COPYING_FILTER);
     fixture.route('late');
     fixture.traffic('late', {
       nginx: {

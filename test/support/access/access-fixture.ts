@@ -117,6 +117,10 @@ export class AccessFixture {
     this.#policy('TricksterCachePolicy', target, { handler: 'proxycache', ...spec });
   }
 
+  filter(name: string, source: string, spec: object = {}): void {
+    this.#add(TRICKSTER_API, 'TricksterFilter', name, { spec: { source, ...spec } });
+  }
+
   secret(name: string, stringData: Readonly<Record<string, string>>): void {
     this.#add('v1', 'Secret', name, { stringData });
   }

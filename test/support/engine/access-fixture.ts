@@ -6,6 +6,7 @@ import type { ControlServices } from '../../../src/engine/access/compiled-contro
 import { Signer } from '../../../src/engine/filters/signer.js';
 import { BusNode } from '../../../src/engine/threads/message-bus.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
+import { SandboxPool } from '../../../src/engine/sandbox/sandbox-pool.js';
 
 /** A list that allows only the addresses that it names. */
 export function ipAclOf(rest: Partial<IpAcl> = {}): IpAcl {
@@ -39,6 +40,12 @@ export function controlServices(rest: Partial<ControlServices> = {}): ControlSer
     },
     wafReporter: { allowed: () => undefined, report: () => undefined, setProblem: () => undefined },
     mirror: { send: () => undefined },
+    filters: {
+      pool: new SandboxPool(),
+      tagField: undefined,
+      log: () => undefined,
+      onFailure: () => undefined,
+    },
     onFault: () => undefined,
     onWarning: () => undefined,
     ...rest,

@@ -38,6 +38,7 @@ export class FakeExchange implements Exchange {
   backend: BackendEntry | undefined;
   closed = false;
   isHeldUp = false;
+  filterEffects: Exchange['filterEffects'] = undefined;
   cacheResult = '';
   cdnLoop = '';
   rateLimit = '';
@@ -136,6 +137,10 @@ export class FakeExchange implements Exchange {
 
   isFirstPass(): boolean {
     return true;
+  }
+
+  matchingRule(): undefined {
+    return undefined;
   }
 
   reroute(): boolean {

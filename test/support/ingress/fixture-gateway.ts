@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -105,6 +105,12 @@ export class FixtureGateway {
       throw error;
     }
     return gateway;
+  }
+
+  /** Replaces all objects. The gateway serves them a little later. */
+  replace(manifests: string): void {
+    writeFileSync(join(this.#directory, 'all.part'), manifests);
+    renameSync(join(this.#directory, 'all.part'), join(this.#directory, 'all.yaml'));
   }
 
   get events(): readonly PlannedEvent[] {

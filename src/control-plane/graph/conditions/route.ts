@@ -33,6 +33,9 @@ export const routeConditions = {
   invalidKind: (problem: string): Condition => condition('ResolvedRefs', 'False', 'InvalidKind', problem),
   backendNotFound: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'BackendNotFound', problem),
+  /** The TricksterFilter of an ExtensionRef is missing or not accepted. */
+  filterNotFound: (problem: string): Condition =>
+    condition('ResolvedRefs', 'False', 'FilterNotFound', problem),
   refNotPermitted: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
   /** The backend uses an unsupported protocol, or TLS to it cannot be set up. */

@@ -49,6 +49,13 @@ export const tricksterTrafficConditions = {
   loginConflict: (problem: string): Condition =>
     condition('LoginConflict', 'True', 'ConflictingPolicy', problem),
   effective: (): Condition => condition('Effective', 'True', 'Effective', 'The policy is in effect'),
+  filtersDisabled: (): Condition =>
+    condition(
+      'Effective',
+      'False',
+      'FiltersDisabled',
+      'Requests get 500 at Gateways whose class lacks the parameter filters: true',
+    ),
   closed: (target: string): Condition =>
     condition(
       'Effective',

@@ -11,6 +11,7 @@ import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { ListenerSetNode } from '../nodes/listener-set-node.js';
 import type { ServiceTls } from '../policies/backend-tls-node.js';
 import type { Lookup } from './lookup.js';
+import type { TricksterFilterNode } from '../nodes/trickster-filter-node.js';
 
 /** The tables that computations of the graph look things up in. */
 export interface Rows {
@@ -29,6 +30,7 @@ export interface Rows {
   /** Kinds that the API server does not serve. */
   readonly missingKinds: true;
   readonly backends: XBackendNode;
+  readonly filters: TricksterFilterNode;
   /** Why the patterns of an object exceed the limit of its namespace, by `kind/namespace/name`. */
   readonly patternOverflows: string;
   /** The classes that this controller manages, by name. */

@@ -18,6 +18,8 @@ export interface ParentNode {
   readonly attached: readonly AttachedListener[];
   /** Why Accepted is False. */
   readonly refused?: Condition;
+  /** The class of the Gateway allows TricksterFilters. */
+  readonly allowsFilters?: true;
 }
 
 export interface AttachedListener {
@@ -48,7 +50,11 @@ export function attachRoute(route: AttachingRoute, scope: Scope): readonly Paren
     if (!parent) continue;
     const ref = fillIn(parentRef, route.namespace);
     const found = parent.refused ?? attach(parentRef, route, parent.listeners, scope);
-    parents.push('type' in found ? { ref, attached: [], refused: found } : { ref, attached: found });
+    if ('type' in found) parents.push({ ref, attached: [], refused: found });
+    else {
+      const gateway = scope.lookup.find('gateways', found[0]?.listener.gateway ?? '');
+      parents.push({ ref, attached: found, ...(gateway?.parameters.filters && { allowsFilters: true }) });
+    }
   }
   return toExactLength(parents);
 }

@@ -25,6 +25,8 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   readonly allowMixedRoutes: boolean;
   /** Policies may take requests out of access log and traces. */
   readonly optionalTelemetry: boolean;
+  /** Routes and policies may run TricksterFilters. */
+  readonly filters?: boolean;
   /** HTTPS listeners also offer HTTP/3. */
   readonly http3?: boolean;
   readonly cacheName?: string;
@@ -187,6 +189,14 @@ export const CLASS_PARAMETERS: ReadonlyMap<string, ClassParameter> = new Map<str
       read: flag((http3) => ({ http3 })),
       default: 'false',
       meaning: 'HTTPS listeners also serve [HTTP/3](../guides/http3.md) on the UDP port with their number.',
+    },
+  ],
+  [
+    'filters',
+    {
+      read: flag((filters) => ({ filters })),
+      default: 'false',
+      meaning: 'Lets routes and policies run [filters in TypeScript](../guides/filters.md).',
     },
   ],
   [

@@ -2,6 +2,7 @@ import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HeaderModifier } from '../../apis/gateway/route-filter.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import type { RuleFault } from './http-rule.js';
+import { isTricksterFilterRef } from '../references/filter-ref.js';
 
 /**
  * The filters that may occur several times in a list. The others may occur at most once
@@ -122,10 +123,18 @@ function unsupportedPart(filter: HttpRouteFilter, prefixOnly: boolean): string |
     case 'RequestMirror':
       return mirrorProblem(filter);
     case 'ExtensionRef':
-      return `ExtensionRef ${filter.extensionRef?.kind ?? ''} is not supported`;
+      return extensionProblem(filter);
     default:
       return withoutSettings(filter) ?? responseHeadersProblem(filter.externalAuth);
   }
+}
+
+function extensionProblem(filter: HttpRouteFilter): string | undefined {
+  if (isTricksterFilterRef(filter)) return undefined;
+  const { kind = '' } = filter.extensionRef ?? {};
+  return kind === 'TricksterFilter'
+    ? `ExtensionRef ${kind} needs the group trickstercache.org`
+    : `ExtensionRef ${kind} is not supported`;
 }
 
 function withoutSettings({ type, cors, externalAuth }: HttpRouteFilter): string | undefined {

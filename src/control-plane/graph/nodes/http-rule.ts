@@ -3,6 +3,7 @@ import type { SessionPersistence } from '../../apis/gateway/session-persistence.
 import type { Condition } from '../../apis/meta.js';
 import type { ResolvedBackend } from '../references/resolved-backend.js';
 import type { RetryBudgetSpec } from '../policies/retry-budget-spec.js';
+import type { FilterControl } from '../../../controls/filter/config.js';
 
 /** A rule of an HTTPRoute or GRPCRoute with its references resolved. */
 export interface RuleNode<Match, Options> {
@@ -24,6 +25,8 @@ export interface FilterNode {
   readonly filter: HttpRouteFilter;
   /** The backend of a RequestMirror or ExternalAuth filter. */
   readonly backend?: ResolvedBackend;
+  /** The TricksterFilter of an ExtensionRef, or why it cannot be used. */
+  readonly extension?: FilterControl | Condition;
 }
 
 export interface BackendNode {
@@ -47,6 +50,8 @@ export interface RulesVerdict {
   /** Like `unresolved`, for listeners that terminate TLS. Absent if there is no difference. */
   readonly unresolvedAfterTls?: Condition;
   readonly faults: readonly (RuleFault & { readonly index: number })[];
+  /** Replaces this verdict at Gateways whose class does not allow filters. Absent if no rule has one. */
+  readonly withoutFilters?: RulesVerdict;
   /** Every rule is faulty. */
   readonly nothingLeft: boolean;
 }

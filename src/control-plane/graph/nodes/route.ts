@@ -64,9 +64,13 @@ interface ResolvedParent {
 export function resolveRoute(route: RouteNode, refusals: readonly HostRefusal[]): ResolvedRoute {
   return {
     route,
-    parents: route.parents.map((parent) => resolveParent(parent, route.rules, refusals)),
+    parents: route.parents.map((parent) => resolveParent(parent, verdictAt(parent, route.rules), refusals)),
     refusals,
   };
+}
+
+function verdictAt({ allowsFilters }: ParentNode, rules: RulesVerdict): RulesVerdict {
+  return allowsFilters ? rules : (rules.withoutFilters ?? rules);
 }
 
 function resolveParent(

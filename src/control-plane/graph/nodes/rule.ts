@@ -10,6 +10,9 @@ import { findFilterFault } from './filter-faults.js';
 import type { BackendNode, FilterNode, RuleFault, RulesVerdict } from './http-rule.js';
 import type { RouteKind } from './route-kind.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
+import { routeConditions } from '../conditions/route.js';
+import { FILTERS_DISABLED } from '../conditions/trickster-filter.js';
+import { findFilter, isTricksterFilterRef } from '../references/filter-ref.js';
 
 /** The route that a rule belongs to, and the rule's position. */
 interface RuleOwner {
@@ -31,6 +34,14 @@ export function resolveFilters(
 ): readonly FilterNode[] {
   if (filters.length === 0) return NO_FILTERS;
   return filters.map((filter, index) => {
+    if (isTricksterFilterRef(filter)) {
+      const found = findFilter(`${owner.namespace}/${filter.extensionRef?.name ?? ''}`, scope.lookup);
+      const field = `${owner.field}.filters[${index}].extensionRef`;
+      return {
+        filter,
+        extension: typeof found === 'string' ? routeConditions.filterNotFound(`${field}: ${found}`) : found,
+      };
+    }
     const ref = filter.requestMirror?.backendRef ?? filter.externalAuth?.backendRef;
     if (!ref) return { filter };
     const from = { ...owner, field: `${owner.field}.filters[${index}].backendRef` };
@@ -68,6 +79,10 @@ export function findFiltersFault(
     };
   }
   for (const [index, ref] of backendRefs.entries()) {
+    if (ref.filters?.some(isTricksterFilterRef))
+      return unsupported(
+        `backendRefs[${index}].filters: a TricksterFilter belongs in the filters of the rule`,
+      );
     const fault = findFilterFault(ref.filters ?? [], {
       field: `backendRefs[${index}].filters`,
       prefixOnly,
@@ -114,22 +129,33 @@ interface EvaluatedRule {
 export function evaluateRules(rules: readonly EvaluatedRule[]): RulesVerdict {
   const faults = rules.flatMap(({ index, fault }) => (fault ? [{ index, ...fault }] : []));
   const unresolved = combineProblems(rules.flatMap(referencesOf));
-  return {
+  const verdictOf = (all: RulesVerdict['faults']): RulesVerdict => ({
     ...(unresolved && { unresolved }),
-    faults,
-    nothingLeft: faults.length > 0 && faults.length === rules.length,
-  };
+    faults: all,
+    nothingLeft: all.length > 0 && all.length === rules.length,
+  });
+  const disabled = rules.flatMap(({ index, filters, fault }) =>
+    !fault && filters.some(({ extension }) => extension) ? [{ index, ...unsupported(FILTERS_DISABLED) }] : [],
+  );
+  return disabled.length === 0
+    ? verdictOf(faults)
+    : { ...verdictOf(faults), withoutFilters: verdictOf([...faults, ...disabled]) };
 }
 
-function referencesOf({ filters, backends }: EvaluatedRule): readonly ResolvedBackend[] {
+type Reference = Pick<ResolvedBackend, 'problem'>;
+
+function referencesOf({ filters, backends }: EvaluatedRule): readonly Reference[] {
   return [
+    ...filters.flatMap(({ extension }) =>
+      extension && 'reason' in extension ? [{ problem: extension }] : [],
+    ),
     ...backends.flatMap((one) => [one.backend, ...one.filters.flatMap(({ backend }) => backend ?? [])]),
     ...filters.flatMap(({ backend }) => backend ?? []),
   ];
 }
 
 /** One condition for all references: the reason of the first problem, and what is wrong with each. */
-function combineProblems(references: readonly ResolvedBackend[]): Condition | undefined {
+function combineProblems(references: readonly Reference[]): Condition | undefined {
   const problems = references.flatMap(({ problem }) => problem ?? []);
   const [first] = problems;
   if (!first) return undefined;

@@ -89,6 +89,7 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
   'TricksterCachePolicy',
   'Ingress',
   'TricksterTrafficPolicy',
+  'TricksterFilter',
   'CachePurge',
 ]);
 

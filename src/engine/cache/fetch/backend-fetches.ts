@@ -36,7 +36,7 @@ export class BackendFetches {
     flight?.beLedBy(exchange);
     // If the response will not be stored, keeping the client's conditional headers saves more traffic.
     const conditions = flight || stale ? takeConditions(fields) : new FieldList();
-    if (stale) addValidators(fields, stale.response);
+    if (stale) addValidators(fields, stale.response, exchange);
     const fetch = { request, stale, conditions, flight, reason, isBackground: false };
     exchange.tap = new FetchTap(fetch, this.#services);
     return FETCH;
@@ -57,7 +57,7 @@ export class BackendFetches {
     if (!flight.isLedHere) return true;
     const { exchange } = request;
     const head = unconditionalGet(exchange);
-    addValidators(head.fields, stale.response);
+    addValidators(head.fields, stale.response, exchange);
     const conditions = new FieldList();
     const fetch = { request, stale, conditions, flight, reason: 'stale', isBackground: true };
     const revalidate = (): void => {

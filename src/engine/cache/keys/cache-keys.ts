@@ -107,7 +107,7 @@ export class CacheKeys {
       this.#beginning = this.#beginningOf(exchange);
     }
     const target = withoutParameters(originalPath, this.#isStripped);
-    const isUrlAll = this.#isUrlAll && (exchange.cacheDirectives?.key ?? '') === '';
+    const isUrlAll = this.#isUrlAll && addedKeyOf(exchange) === '';
     return isUrlAll && request.path === target ? this.#keyOfPath(target) : this.#keyOfParts(exchange, target);
   }
 
@@ -144,8 +144,7 @@ export class CacheKeys {
       key += keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, target);
     for (const name of this.#headers) key += headerPart(request.fields, name);
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
-    const directed = exchange.cacheDirectives?.key ?? '';
-    return cacheKeyOf(directed === '' ? key : `${key}s${directed}`);
+    return cacheKeyOf(key + addedKeyOf(exchange));
   }
 
   /** A rewritten query may carry a user or tenant. It adds nothing to the key if the URL alone determines it. */
@@ -208,4 +207,10 @@ function cookiePart(fields: Fields, names: readonly string[]): string {
 /** An absent header and an empty one give different keys. */
 function headerPart(fields: Fields, name: string): string {
   return fields.has(name) ? `h${keyPart(fields.getAll(name).join(','))}` : 'a';
+}
+
+/** What snippets and filters add to the key. */
+function addedKeyOf({ cacheDirectives, filterEffects }: Exchange): string {
+  const directed = cacheDirectives && cacheDirectives.key !== '' ? `s${cacheDirectives.key}` : '';
+  return filterEffects ? `${directed}f${keyPart(filterEffects.cacheKey)}` : directed;
 }

@@ -137,6 +137,6 @@ function claimSlice(
 function sliceRequest({ exchange }: CacheRequest, { slice, stale }: WantedSlice): PlainRequestHead {
   const head = unconditionalGet(exchange);
   head.fields.set('range', `bytes=${slice.first}-${slice.last}`);
-  if (stale) addValidators(head.fields, stale.response);
+  if (stale) addValidators(head.fields, stale.response, exchange);
   return head;
 }

@@ -2,6 +2,7 @@ import type { Exchange, BackendEntry, ResponseStep, RuleEntry } from '../exchang
 import type { ResponseHead } from '../message/heads.js';
 import { CpuLimitExceeded, cpuMeter } from '../../../shared/util/cpu-meter.js';
 import type { Fields } from '../message/fields.js';
+import { StepFailure } from '../contracts/filter-effects.js';
 
 /** An exchange that has been routed. */
 interface RoutedExchange extends Exchange {
@@ -16,17 +17,26 @@ export function changesResponses({ backend, rule, sessionCookies }: RoutedExchan
 }
 
 /**
- * Applies the response changes of the backend, the rule and session persistence, in this order. Returns false if the
- * CPU limit cut them short.
+ * Applies the response changes of the backend, the rule and session persistence, in this order. Returns the failure
+ * that cut them short.
  */
-export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead): boolean {
+export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead): StepFailure | undefined {
   const { backend, rule } = exchange;
-  if (!rule) return true;
-  const isComplete =
-    (!backend || run(backend.responseSteps, exchange, head)) && run(rule.responseSteps, exchange, head);
+  if (!rule) return undefined;
+  const failure =
+    (backend && run(backend.responseSteps, exchange, head)) ?? run(rule.responseSteps, exchange, head);
   if (!exchange.otherBackend) rule.affinity?.remember(exchange, head);
   if (exchange.sessionCookies) writeSessionCookies(exchange.sessionCookies, head.fields);
-  return isComplete;
+  return failure;
+}
+
+/** Runs `onBackendResponse` of the request's filters. */
+export function applyBackendHooks(exchange: Exchange, head: ResponseHead): StepFailure | undefined {
+  for (const hook of exchange.filterEffects?.backendHooks ?? []) {
+    const failure = hook(exchange, head);
+    if (failure) return failure;
+  }
+  return undefined;
 }
 
 /** A header modifier that is meant for content must not make an error cacheable or unreadable. */
@@ -34,37 +44,42 @@ const KEPT_ON_ERRORS = ['cache-control', 'content-encoding', 'content-type', 'ex
 
 /**
  * Applies the steps to a response that the gateway generates. No endpoint served it, so it starts no session. Returns
- * false if the CPU limit cut them short.
+ * the failure that cut them short.
  */
 export function applyOwnResponseSteps(
   exchange: RoutedExchange,
   head: ResponseHead,
   isError: boolean,
-): boolean {
+): StepFailure | undefined {
   const { rule, backend, sessionCookies } = exchange;
   const ofBackend = backend ? backend.ownResponseSteps : rule?.ownResponseSteps;
   const steps = [...(ofBackend ?? []), ...(rule?.responseSteps ?? [])].filter((step) => !step.isForBackends);
   const { fields } = head;
   const kept =
     isError && steps.length > 0 ? KEPT_ON_ERRORS.map((name) => [name, fields.getAll(name)] as const) : [];
-  const isComplete = run(steps, exchange, head);
+  const failure = run(steps, exchange, head);
   for (const [name, values] of kept) {
     fields.remove(name);
     for (const value of values) fields.add(name, value);
   }
   if (sessionCookies) writeSessionCookies(sessionCookies, fields);
-  return isComplete;
+  return failure;
 }
 
 /** Steps may change any header except those that frame the message. */
-function run(steps: readonly ResponseStep[], exchange: Exchange, head: ResponseHead): boolean {
-  if (steps.length === 0) return true;
+function run(
+  steps: readonly ResponseStep[],
+  exchange: Exchange,
+  head: ResponseHead,
+): StepFailure | undefined {
+  if (steps.length === 0) return undefined;
   const outer = cpuMeter.switchTo(exchange);
   try {
     for (const step of steps) step.run(exchange, head);
-    return true;
+    return undefined;
   } catch (error) {
-    if (error instanceof CpuLimitExceeded) return false;
+    if (error instanceof StepFailure) return error;
+    if (error instanceof CpuLimitExceeded) return new StepFailure(503, error.message);
     throw error;
   } finally {
     cpuMeter.switchTo(outer);

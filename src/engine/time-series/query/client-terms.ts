@@ -25,10 +25,11 @@ export function clientTermsOf(exchange: Exchange, plan: CachePlan): ClientTerms 
 
 /** Returns why the request bypasses the store. Otherwise it removes what the policy strips. */
 function bypassOf(
-  { request, cacheDirectives: directives }: Exchange,
+  { request, cacheDirectives: directives, filterEffects }: Exchange,
   { bypass, stripper }: CachePlan,
 ): string | undefined {
   if (bypass?.concerns(request.fields) === true) return 'policy';
+  if (filterEffects?.bypassesCache === true) return 'filter';
   // Series are assembled from several responses, so only the plain policy can apply to them.
   if (directives && (directives.mode !== 'use' || directives.key !== '' || directives.hasConditions))
     return 'snippet';

@@ -15,6 +15,7 @@ const SECTIONS: Readonly<Record<string, readonly string[]>> = {
   BackendTLSPolicy: ['backend-tls-policy'],
   TricksterCachePolicy: ['cache-policy'],
   TricksterTrafficPolicy: ['trickster-traffic-policy'],
+  TricksterFilter: ['trickster-filter'],
   XBackendTrafficPolicy: ['policy'],
   XBackend: ['backend'],
   XTelemetryPolicy: ['telemetry-policy'],

@@ -64,7 +64,7 @@ const TARGETS = ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'Service', 
 export const TRAFFIC_POLICY_TARGETS = groupsOf(TARGETS);
 
 /** Access controls and limits. They apply to client requests, so they cannot target a Service. */
-const accessControls = policySchemas(CONTROLS, ['access']);
+const accessControls = policySchemas(CONTROLS, ['access', 'filter']);
 
 /** How routes handle the requests that they allow. */
 const routeSettings = {

@@ -4,10 +4,9 @@ import {
   type ServiceSpec,
   Unresolved,
 } from '../../../../controls/control-definition.js';
-import { secretsOfPolicy } from '../../../../controls/definitions.js';
+import type { FilterControl } from '../../../../controls/filter/config.js';
 import type { BackendObjectReference } from '../../../apis/gateway/references.js';
 import { TRICKSTER_GROUP } from '../../../apis/groups.js';
-import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import type { Scope } from '../../context.js';
 import { describeAbsent } from '../../references/absence.js';
 import { resolveBackend } from '../../references/backend-ref.js';
@@ -16,8 +15,9 @@ import { decodeBase64 } from '../../references/certificate-secret.js';
 import { serviceNamedBy } from '../../references/destination.js';
 import type { BackendTarget } from '../../references/resolved-backend.js';
 import { resolveUrl } from './url-destination.js';
+import { findFilter } from '../../references/filter-ref.js';
 
-/** The objects that one TricksterTrafficPolicy may refer to, as its controls read them. */
+/** The objects that one TricksterTrafficPolicy or TricksterFilter may refer to. */
 export class PolicyReferences implements References {
   readonly namespace: string;
   /** The last problem that does not stop the policy. */
@@ -27,10 +27,10 @@ export class PolicyReferences implements References {
   readonly #scope: Scope;
   readonly #watchedSecrets: readonly string[];
 
-  constructor({ metadata, spec }: TricksterTrafficPolicy, scope: Scope) {
-    this.namespace = metadata.namespace;
+  constructor(namespace: string, watchedSecrets: readonly string[], scope: Scope) {
+    this.namespace = namespace;
     this.#scope = scope;
-    this.#watchedSecrets = secretsOfPolicy(spec);
+    this.#watchedSecrets = watchedSecrets;
   }
 
   secret(name: string, field: string): Readonly<Record<string, string>> {
@@ -126,6 +126,12 @@ export class PolicyReferences implements References {
 
   reportUnresolved(message: string): void {
     this.missing ??= message;
+  }
+
+  filter(name: string, field: string): FilterControl {
+    const found = findFilter(`${this.namespace}/${name}`, this.#scope.lookup);
+    if (typeof found === 'string') throw new Unresolved(`${field}: ${found}`);
+    return found;
   }
 
   regexProblem(pattern: string): string | undefined {

@@ -1,5 +1,5 @@
 import { type PolicyOf, type SettingsByField, Unresolved } from '../../../../controls/control-definition.js';
-import { controlFieldsOf, type KnownControl } from '../../../../controls/definitions.js';
+import { controlFieldsOf, type KnownControl, secretsOfPolicy } from '../../../../controls/definitions.js';
 import {
   ROUTE_FIELDS,
   type TricksterTrafficPolicy,
@@ -32,7 +32,7 @@ interface TrafficReading {
 
 export function readTrafficSettings(policy: TricksterTrafficPolicy, scope: Scope): TrafficReading {
   const { spec } = policy;
-  const references = new PolicyReferences(policy, scope);
+  const references = new PolicyReferences(policy.metadata.namespace, secretsOfPolicy(spec), scope);
   try {
     const resolved = controlFieldsOf(spec).map(
       ([control, value]) => [control.field, control.resolve?.(value, references) ?? value] as const,

@@ -148,8 +148,28 @@ function applyToRoute(
       );
       if (serving.some(({ port }) => appliesTo(port))) reached.add(key);
     }
+  for (const key of disabledFilterKeys(route, gateway, rules)) reached.add(key);
   const conflicts = rules.flatMap(({ policies }) => loginConflictKeys(policies));
   return reached.size === 0 ? undefined : { rules, reached: [...reached], conflicts };
+}
+
+/** Among the `reached` keys if the policy has filters and applies at a Gateway whose class does not allow them. */
+export function disabledFiltersKey(policy: string): string {
+  return `filters-disabled/${policy}`;
+}
+
+function disabledFilterKeys(
+  { parents }: HttpCarryingRoute,
+  gateway: string,
+  rules: readonly RuleTraffic[],
+): readonly string[] {
+  if (
+    parents.some(({ allowsFilters, attached }) => allowsFilters && attached[0]?.listener.gateway === gateway)
+  )
+    return [];
+  return rules.flatMap(({ policies }) =>
+    policies.flatMap(({ id, settings }) => (settings.filters ? [disabledFiltersKey(id)] : [])),
+  );
 }
 
 export function hasOwnPolicies(listener: ListenerNode, applicable: TricksterTraffic['byTarget']): boolean {

@@ -1,0 +1,8 @@
+export function onBackendResponse({ status, headers, cache }: BackendResponse): void {
+  if (status !== 200) return;
+  const type = headers.get('content-type') ?? '';
+  if (/^(image|font)\//.test(type)) {
+    cache.setTtl(86_400);
+    cache.addTag('assets');
+  } else if (type.startsWith('text/html')) cache.setTtl(60);
+}

@@ -1,0 +1,18 @@
+filter: signed-url.ts
+secrets: { key: test-key }
+cases:
+  - name: forwards a signed URL
+    request:
+      url: /a.pdf?expires=4102444800&signature=52rtSjGNu1g74BWdbtPUVy32eT__DoDDN9xhs-pCqKE
+    expect: { forwarded: true }
+  - name: rejects the signature of another file
+    request:
+      url: /b.pdf?expires=4102444800&signature=52rtSjGNu1g74BWdbtPUVy32eT__DoDDN9xhs-pCqKE
+    expect: { status: 403 }
+  - name: rejects an expired URL
+    request:
+      url: /a.pdf?expires=1000&signature=v6rb7LM5BYxeux7DQgkJwdRgT3QNapouDEEJQvjT-Lk
+    expect: { status: 410 }
+  - name: rejects a URL without a signature
+    request: { url: /a.pdf }
+    expect: { status: 403, forwarded: false }

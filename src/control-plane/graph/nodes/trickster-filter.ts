@@ -1,0 +1,84 @@
+import { Unresolved } from '../../../controls/control-definition.js';
+import type { FilterProgram } from '../../../shared/ir/filter-program.js';
+import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
+import { SecretBytes } from '../../../shared/util/secret-bytes.js';
+import { objectRefOf } from '../../apis/object-ref.js';
+import {
+  MAX_FILTER_SOURCE_LENGTH,
+  secretsOfFilter,
+  type TricksterFilter,
+} from '../../apis/policy/trickster-filter.js';
+import type { Checked } from '../checks/checked.js';
+import type { PolicyCheck } from '../checks/policy-check.js';
+import { checkTricksterFilter } from '../checks/trickster-filter.js';
+import { filterConditions } from '../conditions/trickster-filter.js';
+import type { Scope } from '../context.js';
+import { PolicyReferences } from '../policies/trickster-traffic/policy-references.js';
+import type { TricksterFilterNode } from './trickster-filter-node.js';
+
+/** @param isEnabled whether any class allows filters. Otherwise no code of a user is parsed or run. */
+export function resolveTricksterFilter(
+  filter: Checked<TricksterFilter, PolicyCheck>,
+  isEnabled: boolean,
+  scope: Scope,
+): TricksterFilterNode {
+  const node = { ref: objectRefOf('TricksterFilter', filter), generation: filter.metadata.generation ?? 0 };
+  if (!isEnabled) return { ...node, accepted: filterConditions.disabled() };
+  const { fault } = filter.check ?? checkTricksterFilter(filter);
+  if (fault !== undefined) return { ...node, accepted: filterConditions.invalid(fault) };
+  try {
+    return { ...node, ...compile(filter, readProgram(filter, scope), scope) };
+  } catch (error) {
+    if (error instanceof Unresolved)
+      return { ...node, accepted: filterConditions.refNotFound(error.message) };
+    throw error;
+  }
+}
+
+function readProgram(filter: TricksterFilter, scope: Scope): FilterProgram {
+  const { source = '', sourceFrom, parameters = {}, secrets = {} } = filter.spec;
+  const references = new PolicyReferences(filter.metadata.namespace, secretsOfFilter(filter), scope);
+  return {
+    code: sourceFrom ? references.value('ConfigMap', sourceFrom, 'spec.sourceFrom') : source,
+    parameters: mapSorted(parameters, (value) => value),
+    secrets: mapSorted(secrets, (ref, name) => references.value('Secret', ref, `spec.secrets.${name}`)),
+  };
+}
+
+/** Sorted, because the version of a filter is part of cache keys. */
+function mapSorted<A, B>(
+  values: Readonly<Record<string, A>>,
+  convert: (value: A, name: string) => B,
+): Readonly<Record<string, B>> {
+  const sorted = Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.fromEntries(sorted.map(([name, value]) => [name, convert(value, name)]));
+}
+
+function compile(
+  { metadata: { namespace, name }, spec: { sourceFrom } }: TricksterFilter,
+  program: FilterProgram,
+  { libraries }: Scope,
+): Pick<TricksterFilterNode, 'accepted' | 'control'> {
+  const compiled =
+    program.code.length > MAX_FILTER_SOURCE_LENGTH
+      ? { problem: `the source is longer than ${MAX_FILTER_SOURCE_LENGTH} characters` }
+      : libraries.compileFilter(program, namespace);
+  if ('problem' in compiled) {
+    const where = sourceFrom
+      ? `${sourceFrom.key} in ConfigMap ${namespace}/${sourceFrom.name}`
+      : 'spec.source';
+    return { accepted: filterConditions.invalid(`${where}: ${compiled.problem}`) };
+  }
+  const { parameters } = program;
+  return {
+    accepted: filterConditions.accepted(compiled.hooks),
+    control: {
+      key: `filter/${namespace}/${name}`,
+      type: 'filter',
+      ...compiled,
+      parameters,
+      secrets: mapSorted(program.secrets, (value) => new SecretBytes(value)),
+      revision: fingerprint(JSON.stringify([compiled.code, parameters])),
+    },
+  };
+}

@@ -1,0 +1,188 @@
+/** Runs a TricksterFilter at the three points of an exchange. Every failure closes the request. */
+import { hash } from 'node:crypto';
+
+import type {
+  CompiledControl,
+  ControlServices,
+  ControlStep,
+  PlainControl,
+} from '../../engine/access/compiled-control.js';
+import { StepFailure } from '../../engine/exchange/contracts/filter-effects.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/exchange/exchange.js';
+import { PlainResponseHead } from '../../engine/exchange/message/heads.js';
+import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
+import { audienceOf, effectsOf, FilterCall, type FilterResponse } from '../../engine/sandbox/filter-call.js';
+import { compiledModule, MAX_HEAP_BYTES } from '../../engine/sandbox/quickjs.js';
+import { isStoredApart } from '../../engine/sandbox/response-privacy.js';
+import type { SandboxPool } from '../../engine/sandbox/sandbox-pool.js';
+import { type FilterLog, Sandbox } from '../../engine/sandbox/sandbox.js';
+import type { FilterFailureReport, FilterHook } from '../../shared/ir/filter-program.js';
+import { CPU_LIMIT_EXCEEDED, MAX_CPU_MS } from '../../shared/util/cpu-meter.js';
+import type { FilterControl } from './config.js';
+
+/** For each filter and worker. */
+const LOG_LINES_PER_SECOND = 10;
+const REPORT_INTERVAL_MS = 1000;
+/** 132 bits of the digest. */
+const VERSION_LENGTH = 22;
+
+declare module '../../engine/access/compiled-control.js' {
+  interface ControlServices {
+    readonly filters: FilterServices;
+  }
+}
+
+interface FilterServices {
+  readonly pool: SandboxPool;
+  /** The first header that carries tags where a policy names none. */
+  readonly tagField: string | undefined;
+  readonly log: (filter: string, ...line: Parameters<FilterLog>) => void;
+  readonly onFailure: (failure: FilterFailureReport) => void;
+}
+
+class Filter implements CompiledControl {
+  readonly #control: PlainControl<FilterControl>;
+  readonly #services: FilterServices;
+  readonly #controlOf: ControlServices['control'];
+  /** `namespace/name`. */
+  readonly #id: string;
+  readonly #sandbox: Sandbox;
+  /** Part of the cache key, so that a changed filter gets no entry of its earlier version. */
+  readonly #version: string;
+  /** The exchanges that this filter has failed. Their error does not pass through it again. */
+  readonly #failed = new WeakSet<Exchange>();
+  #heapBytes = 0;
+  #loadedBytes = 0;
+  #reportedAt = -Infinity;
+  #logSecond = 0;
+  #logLines = 0;
+
+  constructor(control: PlainControl<FilterControl>, services: ControlServices) {
+    const { key, code, parameters, secrets } = control;
+    this.#control = control;
+    this.#services = services.filters;
+    this.#controlOf = services.control;
+    this.#id = key.slice(key.indexOf('/') + 1);
+    const content = JSON.stringify([key, code, parameters, secrets]);
+    this.#version = hash('sha256', content, 'base64url').slice(0, VERSION_LENGTH);
+    this.#sandbox = new Sandbox(control, this.#log);
+    compiledModule();
+  }
+
+  admit(exchange: Exchange): StepOutcome {
+    const { hooks } = this.#control;
+    if (hooks[0] === 'onResponse') return CONTINUE;
+    const effects = effectsOf(exchange);
+    effects.cacheKey += this.#version;
+    if (hooks.includes('onBackendResponse')) effects.backendHooks.push(this.#onBackendResponse);
+    if (hooks[0] !== 'onRequest') return CONTINUE;
+    const target = exchange.request.path;
+    const call = new FilterCall('onRequest', exchange);
+    const failure =
+      this.#run('onRequest', call, exchange) ??
+      (call.response || exchange.request.path === target ? undefined : this.#checkGuards(exchange));
+    if (failure) exchange.refuse(failure.status, failure.message);
+    else if (call.response) this.#send(exchange, call.response, call.body);
+    else return CONTINUE;
+    return RESPONDED;
+  }
+
+  respond(exchange: Exchange, head: FilterResponse): void {
+    const { hooks } = this.#control;
+    // The lifetime that `setTtl` gives such a response is for this cache, which knows the caller, and not for a CDN.
+    if (
+      hooks.includes('onBackendResponse') &&
+      exchange.caller &&
+      isStoredApart(head.fields, audienceOf(exchange))
+    )
+      head.fields.remove('cdn-cache-control');
+    if (!hooks.includes('onResponse') || this.#failed.has(exchange)) return;
+    const failure = this.#run('onResponse', new FilterCall('onResponse', exchange, head), exchange);
+    if (failure) throw failure;
+  }
+
+  close(): void {
+    this.#services.pool.remove(this.#sandbox);
+  }
+
+  readonly #onBackendResponse = (exchange: Exchange, head: FilterResponse): StepFailure | undefined => {
+    const tagField = exchange.backend?.policy?.tagHeaders?.[0] ?? this.#services.tagField;
+    return this.#run(
+      'onBackendResponse',
+      new FilterCall('onBackendResponse', exchange, head, tagField),
+      exchange,
+    );
+  };
+
+  #run(hook: FilterHook, call: FilterCall, exchange: Exchange): StepFailure | undefined {
+    if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
+    const failure = this.#sandbox.run(hook, call, exchange);
+    call.finish();
+    if (this.#sandbox.heapBytes !== this.#heapBytes) this.#account();
+    return failure && this.#fail(exchange, failure);
+  }
+
+  #account(): void {
+    const sandbox = this.#sandbox;
+    if (this.#heapBytes === 0) this.#loadedBytes = sandbox.heapBytes;
+    // What earlier calls have left behind must not fail a later one.
+    if (sandbox.heapBytes > (this.#loadedBytes + MAX_HEAP_BYTES) / 2) sandbox.unload();
+    this.#heapBytes = sandbox.heapBytes;
+    this.#services.pool.update(sandbox, this.#id.slice(0, this.#id.indexOf('/')));
+  }
+
+  /** The request stays with its rule, so a new URL must not be one that has other guards. */
+  #checkGuards(exchange: Exchange): StepFailure | undefined {
+    const guard = this.#skippedGuard(exchange);
+    if (guard === undefined) return undefined;
+    const message = `onRequest changed the URL to one that ${guard} guards`;
+    return this.#fail(exchange, { reason: 'Exception', message });
+  }
+
+  #skippedGuard(exchange: Exchange): string | undefined {
+    const passed = exchange.rule?.guards?.names ?? [];
+    const other = exchange.matchingRule();
+    if (other?.guards?.names.some((name) => !passed.includes(name)) === true)
+      return `rule ${other.index} of ${other.route.split('@', 1).join()}`;
+    const isOtherLocation = passed.some((name) => this.#controlOf(name)?.guardsNewPath?.(exchange));
+    return isOtherLocation ? 'another location of a snippet' : undefined;
+  }
+
+  #fail(exchange: Exchange, failure: Pick<FilterFailureReport, 'reason' | 'message'>): StepFailure {
+    const now = performance.now();
+    this.#failed.add(exchange);
+    if (now - this.#reportedAt >= REPORT_INTERVAL_MS) {
+      this.#reportedAt = now;
+      this.#services.onFailure({ ...failure, filter: this.#id, revision: this.#control.revision });
+    }
+    // gRPC clients get the detail, so the filter's own message stays out of it.
+    const detail = `TricksterFilter ${this.#id} failed (${failure.reason})`;
+    return new StepFailure(failure.reason === 'Exception' ? 500 : 503, detail);
+  }
+
+  #send(exchange: Exchange, { status, fields }: FilterResponse, text: string): void {
+    if (status >= 400 && isGrpc(exchange.request)) {
+      exchange.refuse(status, 'a filter denies the request');
+      return;
+    }
+    const body = Buffer.from(text, 'latin1');
+    if (text !== '' && !fields.has('content-type')) fields.add('content-type', 'text/plain; charset=utf-8');
+    // RFC 9110 section 8.6.
+    if (status !== 204 && status !== 304) fields.add('content-length', String(body.length));
+    exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, status >= 400);
+  }
+
+  readonly #log: FilterLog = (level, message) => {
+    const second = Math.floor(Date.now() / 1000);
+    if (second !== this.#logSecond) [this.#logSecond, this.#logLines] = [second, 0];
+    if (++this.#logLines <= LOG_LINES_PER_SECOND) this.#services.log(this.#id, level, message);
+  };
+}
+
+export const filterStep: ControlStep<FilterControl> = {
+  restricts: true,
+  responds: 'always',
+  followsAuthentication: true,
+  compile: (control, services) => new Filter(control, services),
+};

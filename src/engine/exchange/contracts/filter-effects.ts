@@ -1,0 +1,37 @@
+import type { Fields } from '../message/fields.js';
+
+/** A step could not finish. The request fails closed with this status. */
+export class StepFailure extends Error {
+  constructor(
+    readonly status: number,
+    detail: string,
+  ) {
+    super(detail);
+  }
+}
+
+/** What the TricksterFilters of a request have decided about the later stages. */
+export interface FilterEffects<Exchange, Backend> {
+  /** Replaces the choice by weight and by session. */
+  backend: Backend | undefined;
+  /** Added to the cache key: the versions of the filters, and a digest of what they have added. */
+  cacheKey: string;
+  bypassesCache: boolean;
+  /** A filter has changed or removed the client's `Authorization`. */
+  hadAuthorization: boolean;
+  /** A filter has removed what made the backend's response private. */
+  forbidsStoring: boolean;
+  /** They change a backend's response before the cache sees it. Each returns why it has failed. */
+  readonly backendHooks: ((
+    exchange: Exchange,
+    head: { readonly status: number; readonly fields: Fields },
+  ) => StepFailure | undefined)[];
+}
+
+/** What protects the requests of a rule. */
+export interface RuleGuards {
+  /** One name for each access control and ExternalAuth filter. A rule that serves nothing has one that no other has. */
+  readonly names: readonly string[];
+  /** Whether an authenticator of the rule or its host owns this request header. */
+  readonly isIdentityHeader: (name: string) => boolean;
+}

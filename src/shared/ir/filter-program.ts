@@ -1,0 +1,28 @@
+/** The functions that a TricksterFilter may export, in the order in which they run. */
+export const FILTER_HOOKS = ['onRequest', 'onBackendResponse', 'onResponse'] as const;
+export type FilterHook = (typeof FILTER_HOOKS)[number];
+
+/** What a filter is made of. `code` is TypeScript before compilation and JavaScript after it, at the same positions. */
+export interface FilterProgram {
+  readonly code: string;
+  readonly parameters: Readonly<Record<string, string>>;
+  readonly secrets: Readonly<Record<string, string>>;
+}
+
+export type CompiledFilter =
+  { readonly code: string; readonly hooks: readonly FilterHook[] } | { readonly problem: string };
+
+/** Why a call of a filter has failed. */
+export interface FilterFailure {
+  readonly reason: 'Exception' | 'TimeLimit' | 'MemoryLimit';
+  /** Begins with the line and column in the source, if they are known. It contains no value of a Secret. */
+  readonly message: string;
+}
+
+/** A failure as a worker reports it. */
+export interface FilterFailureReport extends FilterFailure {
+  /** `namespace/name`. */
+  readonly filter: string;
+  /** The `revision` of the filter's control. */
+  readonly revision: string;
+}

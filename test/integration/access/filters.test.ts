@@ -1,0 +1,321 @@
+import { readFileSync } from 'node:fs';
+import { createHmac } from 'node:crypto';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
+import { expect } from 'chai';
+
+import {
+  AccessFixture,
+  BASIC,
+  type FixtureRequest,
+  passwordOf,
+} from '../../support/access/access-fixture.js';
+import { describeOverProtocols } from '../../support/client-protocols.js';
+import { until } from '../../support/until.js';
+
+const example = (name: string): string => readFileSync(`examples/filters/${name}.ts`, 'utf8');
+const using = (name: string) => ({
+  type: 'ExtensionRef',
+  extensionRef: { group: 'trickstercache.org', kind: 'TricksterFilter', name },
+});
+const at = (value: string) => ({ matches: [{ path: { value } }] });
+
+interface Echo {
+  readonly serial: number;
+  readonly service: string;
+  readonly url: string;
+  readonly headers: Record<string, string>;
+}
+
+const SOURCES = {
+  device: example('device-class'),
+  lifetime: example('lifetime-by-type'),
+  who: `export function onRequest({ url, client, user, headers }: FilterRequest) {
+    const forged = url.searchParams.get('forge');
+    if (forged) headers.set(forged, 'root');
+    return Response.json({ origin: url.origin, address: client.address, user: user?.name, password: headers.get('authorization') });
+  }`,
+  move: `export function onRequest({ url }: FilterRequest) { url.pathname = url.searchParams.get('to') ?? url.pathname; }`,
+  share: `export function onRequest({ headers, url, cache }) {
+    if (url.searchParams.has('hide')) headers.delete('authorization');
+    if (url.searchParams.has('bypass')) cache.bypass();
+  }
+  export function onBackendResponse({ headers, cache }) {
+    headers.set('cache-control', 'public, max-age=600');
+    for (const name of ['set-cookie', 'vary', 'cdn-cache-control']) headers.delete(name);
+    cache.setTtl(600);
+  }`,
+  refresh: `export function onBackendResponse({ headers }) { headers.set('x-seen', headers.get('content-type')); }`,
+  fail: `const fail = (hook: string, { url }: ForwardedRequest): void => {
+    if (url.pathname === '/' + hook) throw new Error('in ' + hook);
+    if (url.pathname === '/loop') for (;;);
+    if (url.pathname === '/grow') 'a'.repeat(1e8);
+  };
+  export const onRequest = (request) => fail('request', request);
+  export const onBackendResponse = (_response, request) => fail('backend', request);
+  export const onResponse = (_response, request) => fail('response', request);`,
+};
+
+describeOverProtocols('TricksterFilter', function (protocol) {
+  this.timeout(60_000);
+  const fixture = new AccessFixture(protocol);
+  let serial = 0;
+
+  /** Each query parameter whose name starts with `h.` becomes a header of the response. */
+  const echo =
+    (service: string) =>
+    ({ url = '', headers }: IncomingMessage, response: ServerResponse): void => {
+      for (const [name, value] of new URL(url, 'http://a').searchParams)
+        if (name.startsWith('h.')) response.setHeader(name.slice(2), value);
+      response.end(JSON.stringify({ serial: ++serial, service, url, headers }));
+    };
+
+  before(async () => {
+    for (const name of ['app', 'shop', 'shop-next']) fixture.service(name, echo(name));
+    fixture.service('login', ({ headers }, response) => {
+      response.writeHead(headers.authorization ? 200 : 401, { 'x-account': 'ann' }).end();
+    });
+    for (const [name, source] of Object.entries(SOURCES)) fixture.filter(name, source);
+    fixture.filter('signed', example('signed-url'), { secrets: { key: { name: 'signing', key: 'key' } } });
+    fixture.secret('signing', { key: 'k' });
+    fixture.filter('split', example('ab-split'), { parameters: { percent: '100' } });
+    for (const name of ['device', 'lifetime', 'signed', 'share', 'refresh', 'fail']) {
+      fixture.route(name, [{ filters: [using(name)] }]);
+      fixture.cache(name, name === 'signed' ? { strip: { query: ['expires', 'signature'] } } : {});
+    }
+    const backendRefs = [
+      { name: 'shop', port: 80 },
+      { name: 'shop-next', port: 80, weight: 0 },
+    ];
+    fixture.route('split', [{ filters: [using('split')], backendRefs }]);
+    fixture.cache('split');
+    fixture.route('members', [{ filters: [using('share')] }]);
+    fixture.traffic('members', { authentication: { basic: BASIC } });
+    fixture.cache('members');
+    fixture.route('who');
+    fixture.traffic('who', {
+      authentication: { basic: { ...BASIC, userHeader: 'X-User' } },
+      filters: [{ name: 'who' }],
+    });
+    const http = { allowedResponseHeaders: ['x-account'] };
+    const external = {
+      type: 'ExternalAuth',
+      externalAuth: { protocol: 'HTTP', backendRef: { name: 'login', port: 80 }, http },
+    };
+    fixture.route('external', [{ filters: [using('who'), external] }]);
+    fixture.route('move', [
+      { name: 'admin', ...at('/admin') },
+      { ...at('/external'), filters: [external] },
+      { ...at('/blocked'), backendRefs: [] },
+      { ...at('/signed'), filters: [using('signed')] },
+      { ...at('/open') },
+      { filters: [using('move')] },
+    ]);
+    fixture.route('location', [{ filters: [using('move')] }]);
+    fixture.traffic('location', {
+      nginx: { serverSnippets: [{ snippet: 'location /admin { deny all; }' }] },
+    });
+    const path = { type: 'ReplacePrefixMatch', replacePrefixMatch: '/new' };
+    const rewrite = { type: 'URLRewrite', urlRewrite: { path } };
+    fixture.route('prefix', [{ ...at('/old'), filters: [using('move'), rewrite] }]);
+    for (const name of ['per-user', 'nameless']) {
+      fixture.route(name, [{ filters: [using('share'), ...(name === 'nameless' ? [external] : [])] }]);
+      fixture.cache(name, { key: { authenticated: 'PerUser' } });
+    }
+    fixture.traffic('per-user', { authentication: { basic: BASIC } });
+    fixture.route('forced', [{ filters: [using('share')] }]);
+    fixture.cache('forced', { responseHeaders: { 'Cache-Control': 'max-age=60' } });
+    fixture.listenerSet('listener', {
+      requests: [
+        {
+          ...external,
+          externalAuth: { ...external.externalAuth, http: { allowedResponseHeaders: ['x-role'] } },
+        },
+      ],
+    });
+    fixture.traffic('listener', { filters: [{ name: 'who' }] });
+    fixture.traffic('move/admin', { authentication: { basic: BASIC } });
+    await fixture.start(2, { defaults: { filters: true } });
+  });
+
+  after(() => fixture.stop());
+
+  for (const isHttp2 of protocol === 'TCP' ? [false, true] : [false])
+    describe(isHttp2 ? 'HTTP/2' : 'the default version', () => {
+      const send = (name: string, path = '/', rest: Partial<FixtureRequest> = {}) =>
+        fixture.send({
+          host: `${name}.test`,
+          path: `${path}${path.includes('?') ? '&' : '?'}h2=${isHttp2}`,
+          isHttp2,
+          ...rest,
+        });
+      const echoed = async (...request: Parameters<typeof send>): Promise<Echo> => {
+        const { status, body } = await send(...request);
+        expect(status, body).to.equal(200);
+        return JSON.parse(body) as Echo;
+      };
+      const isShared = async (name: string, path: string, first = {}, second = first): Promise<boolean> =>
+        (await echoed(name, path, { headers: first })).serial ===
+        (await echoed(name, path, { headers: second })).serial;
+
+      it('adds to the cache key, and changes the headers of hits', async () => {
+        const path = '/?h.cache-control=max-age=60';
+        expect(
+          await isShared('device', path, { 'user-agent': 'Mobi 1' }, { 'user-agent': 'Mobi 2' }),
+        ).to.equal(true);
+        expect((await echoed('device', path)).headers['x-device']).to.equal('desktop');
+        const { headers } = await send('device', path);
+        expect([headers['cache-status'], headers.vary]).to.match(/hit.*,User-Agent$/);
+      });
+
+      it('sets the lifetime and tags of a response before it is stored', async () => {
+        expect(await isShared('lifetime', '/?h.content-type=image/png')).to.equal(true);
+        expect(await isShared('lifetime', '/?h.content-type=text/plain')).to.equal(false);
+        expect((await send('lifetime', '/?h.content-type=image/png')).headers['cache-tag']).to.equal(
+          'assets',
+        );
+      });
+
+      it('checks a signature before the cache, which shares the file between links', async () => {
+        const link = (expires: number): string =>
+          `/a?h.cache-control=max-age=60&expires=${expires}&signature=${createHmac('sha256', 'k').update(`/a\n${expires}`).digest('base64url')}`;
+        expect((await echoed('signed', link(5e9))).serial).to.equal(
+          (await echoed('signed', link(6e9))).serial,
+        );
+        expect((await send('signed', '/a?h.cache-control=max-age=60')).status).to.equal(403);
+      });
+
+      it('chooses a backend, also one with weight 0', async () => {
+        const path = '/?h.cache-control=max-age=60';
+        expect((await echoed('split', path)).service).to.equal('shop-next');
+        expect((await echoed('split', path, { headers: { cookie: 'variant=a' } })).service).to.equal('shop');
+        expect((await send('split', path)).headers['set-cookie']).to.match(/^variant=b/);
+        expect(
+          (await send('split', path, { headers: { cookie: 'variant=b' } })).headers,
+        ).not.to.have.property('set-cookie');
+      });
+
+      it('reads the user and the forwarded client, but not the password', async () => {
+        const headers = {
+          ...passwordOf('ann'),
+          'x-forwarded-for': '203.0.113.9',
+          'x-forwarded-proto': 'https',
+          'x-forwarded-host': 'who.test',
+        };
+        expect(await echoed('who', '/', { headers })).to.deep.equal({
+          origin: 'https://who.test',
+          address: '203.0.113.9',
+          user: 'ann',
+          password: null,
+        });
+        expect(await echoed('who', '/', { headers, isDirect: true })).to.include({ address: '127.0.0.2' });
+      });
+
+      it('runs after every authenticator, and cannot set their headers', async () => {
+        const headers = passwordOf('ann');
+        for (const [name, header] of [
+          ['who', 'x_user'],
+          ['external', 'X-Account'],
+        ] as const) {
+          expect((await send(name)).status).to.equal(401);
+          expect((await send(name, `/?forge=${header}`, { headers })).status).to.equal(500);
+          expect((await send(name, '/?forge=x-other', { headers })).status).to.equal(200);
+        }
+      });
+
+      if (protocol === 'TCP')
+        it("cannot set a header of the listener's ExternalAuth that the service has left out", async () => {
+          const headers = passwordOf('ann');
+          expect((await send('listener', '/?forge=x-role', { headers })).status).to.equal(500);
+          expect((await send('listener', '/?forge=x-other', { headers })).status).to.equal(200);
+        });
+
+      it('changes the path, but not to one that another rule guards', async () => {
+        expect((await echoed('move', '/?to=/open/a')).url).to.match(/^\/open\/a\?/);
+        for (const to of [
+          '/admin',
+          '/%2561dmin',
+          '//admin',
+          '/admin;a',
+          '/open/..%252fadmin',
+          '/open/%252e%252e/admin',
+          '/external',
+          '/blocked',
+          '/signed',
+        ])
+          expect((await send('move', `/?to=${to}`)).status, to).to.equal(500);
+      });
+
+      it('does not change the path to another location of a snippet', async () => {
+        expect((await echoed('location', '/?to=/open')).url).to.match(/^\/open\?/);
+        expect((await send('location', '/?to=/admin')).status).to.equal(500);
+      });
+
+      it('leaves to a later rewrite only the paths below its prefix', async () => {
+        expect((await echoed('prefix', '/old?to=/old/a')).url).to.match(/^\/new\/a\?/);
+        expect((await echoed('prefix', '/old?to=/old../a')).url).to.match(/^\/old\.\.\/a\?/);
+      });
+
+      it('sets the lifetime of a response that is stored for one user, and keeps it from a CDN', async () => {
+        const [ann, bob] = [passwordOf('ann'), passwordOf('bob')];
+        expect(await isShared('per-user', '/', ann)).to.equal(true);
+        expect(await isShared('per-user', '/', ann, bob)).to.equal(false);
+        const { headers } = await send('per-user', '/', { headers: ann });
+        expect(headers).not.to.have.any.keys('cache-control', 'cdn-cache-control');
+        expect(await isShared('nameless', '/', ann, bob)).to.equal(false);
+      });
+
+      it('guards the other spellings of its path, and follows the guards of theirs', async () => {
+        expect((await send('move', '//signed')).status).to.equal(403);
+        expect((await send('move', '//admin?to=/open')).status).to.equal(401);
+      });
+
+      it('cannot share a private response', async () => {
+        expect(await isShared('share', '/')).to.equal(true);
+        expect(await isShared('share', '/?bypass')).to.equal(false);
+        for (const header of [
+          'cache-control=private',
+          'cache-control=no-store',
+          'cdn-cache-control=no-store',
+          'set-cookie=a=1',
+        ])
+          expect(await isShared('share', `/?h.${header}`), header).to.equal(false);
+        expect(await isShared('share', '/?h.vary=cookie', { cookie: 'a=1' }, { cookie: 'a=2' })).to.equal(
+          false,
+        );
+        for (const path of ['/token', '/token?hide'])
+          expect(await isShared('share', path, { authorization: 'Bearer a' }, {}), path).to.equal(false);
+        expect(await isShared('members', '/', passwordOf('ann'), passwordOf('bob'))).to.equal(false);
+        expect(await isShared('forced', '/')).to.equal(true);
+        expect(await isShared('forced', '/?h.set-cookie=a=1')).to.equal(false);
+        const { headers } = await send('share', '/token?hide', { headers: { authorization: 'Bearer a' } });
+        expect(headers).not.to.have.any.keys('cache-control', 'cdn-cache-control');
+      });
+
+      it('sees the responses that the cache fetches in the background', async () => {
+        const path =
+          '/?h.cache-control=max-age=1,stale-while-revalidate=999&h.age=5&h.etag=%221%22&h.content-type=a/b';
+        const first = await echoed('refresh', path);
+        await until(async () => (await echoed('refresh', path)).serial > first.serial);
+        expect((await echoed('refresh', path)).headers).not.to.have.property('if-none-match');
+        expect((await send('refresh', path)).headers['x-seen']).to.equal('a/b');
+      });
+
+      it('fails one request closed in each function and at each limit', async () => {
+        for (const [path, status] of Object.entries({
+          request: 500,
+          backend: 500,
+          response: 500,
+          loop: 503,
+          grow: 503,
+          fine: 200,
+        })) {
+          const target = `/${path}?h.cache-control=max-age=60`;
+          expect(
+            [(await send('fail', target)).status, (await send('fail', target)).status],
+            path,
+          ).to.deep.equal([status, status]);
+        }
+      });
+    });
+});
