@@ -59,6 +59,22 @@ function mayInterleave({ measure, lanes }: Scenario): boolean {
   return measure === 'cpu' && new Set(lanes.map(({ contender }) => contender)).size === lanes.length;
 }
 
+function programsOf(scenarios: readonly Scenario[]): Set<string> {
+  const contenders = scenarios.flatMap(({ lanes }) => lanes.map(({ contender }) => contender));
+  return new Set([
+      'wrk',
+      'h2load',
+      'openssl',
+      ...scenarios.flatMap(({ traffic }) => NGINX_MODULES[traffic] ?? []),
+      ...(scenarios.some(({ hasScripts }) => hasScripts)
+        ? ['ngx_http_js_module.so', 'ngx_http_lua_module.so']
+        : []),
+      ...(scenarios.some(({ hasHttp3 }) => hasHttp3) ? ['gtlsclient'] : []),
+      ...(scenarios.some(({ tier }) => tier === 'redis') ? ['redis-server'] : []),
+      ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),
+    ]);
+}
+
 async function main(): Promise<void> {
   const scenarios = chosen(process.argv.slice(2));
   const effort = {
@@ -66,18 +82,7 @@ async function main(): Promise<void> {
     seconds: Number(process.env['SECONDS_EACH'] ?? 3),
     warmSeconds: Number(process.env['WARM_SECONDS'] ?? 4),
   };
-  const contenders = scenarios.flatMap(({ lanes }) => lanes.map(({ contender }) => contender));
-  ensurePrograms(
-    new Set([
-      'wrk',
-      'h2load',
-      'openssl',
-      ...scenarios.flatMap(({ traffic }) => NGINX_MODULES[traffic] ?? []),
-      ...(scenarios.some(({ hasHttp3 }) => hasHttp3) ? ['gtlsclient'] : []),
-      ...(scenarios.some(({ tier }) => tier === 'redis') ? ['redis-server'] : []),
-      ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),
-    ]),
-  );
+  ensurePrograms(programsOf(scenarios));
   const measured: Measured[] = [];
   const failures: Failure[] = [];
   for (const scenario of scenarios) {

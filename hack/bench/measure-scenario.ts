@@ -103,6 +103,7 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
       hosts,
       workers,
       hasHttp3,
+      hasScripts: scenario.hasScripts,
       tier: scenario.tier,
     };
     contenders.set(name, await CONTENDERS[name](setup));

@@ -5,11 +5,13 @@ import { BINARIES, BUILD, ENVOY } from './paths.js';
 
 const NATIVE = path.join(import.meta.dirname, 'native');
 
-/** Programs and a module of nginx, and the Debian packages that bring them. */
+/** Programs and modules of nginx, and the Debian packages that bring them. */
 const PACKAGES: Readonly<Record<string, string>> = {
   nginx: 'nginx-light',
   'ngx_stream_module.so': 'libnginx-mod-stream',
   'ngx_http_modsecurity_module.so': 'libnginx-mod-http-modsecurity modsecurity-crs',
+  'ngx_http_js_module.so': 'libnginx-mod-http-js',
+  'ngx_http_lua_module.so': 'libnginx-mod-http-lua',
   haproxy: 'haproxy',
   varnishd: 'varnish',
   caddy: 'caddy',

@@ -36,6 +36,7 @@ export interface Scenario {
   /** Workers of each contender; 1 by default. Several workers run on both cores, beside the load. */
   readonly workers?: number;
   readonly hasHttp3?: boolean;
+  readonly hasScripts?: boolean;
   /** The second tier of a `site` cache. */
   readonly tier?: 'filesystem' | 'redis';
   /** Of the certificate; `ec` unless specified. */

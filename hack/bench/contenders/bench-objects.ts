@@ -121,6 +121,24 @@ export function httpRoutes(): object[] {
   ];
 }
 
+/** `/script/` through a TricksterFilter. */
+export function scriptRoute(): object[] {
+  const metadata = { name: 'script', namespace: NAMESPACE };
+  const source = `export function onRequest({ headers }: FilterRequest): void {
+    headers.set('x-team', headers.get('x-bench') === 'yes' ? 'blue' : 'green');
+  }`;
+  const extensionRef = { group: 'trickstercache.org', kind: 'TricksterFilter', name: 'script' };
+  const rule = {
+    matches: [{ path: { type: 'PathPrefix', value: '/script' } }],
+    filters: [{ type: 'ExtensionRef', extensionRef }],
+    backendRefs: BACKEND,
+  };
+  return [
+    { apiVersion: OWN_API, kind: 'TricksterFilter', metadata, spec: { source } },
+    { apiVersion: GATEWAY_API, kind: 'HTTPRoute', metadata, spec: { parentRefs: PARENT, rules: [rule] } },
+  ];
+}
+
 /** Everything to a Prometheus, through the time series cache. */
 export function seriesRoute(): object[] {
   return [

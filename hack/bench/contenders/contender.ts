@@ -30,6 +30,8 @@ export interface Setup {
   readonly hasHttp3?: boolean;
   /** A `site` cache also has 4 GiB on disk. With `redis`, the product has Redis and little memory instead. */
   readonly tier?: 'filesystem' | 'redis' | undefined;
+  /** `/script/`, or `/njs/` and `/lua/` at nginx, run a script that reads a request header and sets another. */
+  readonly hasScripts?: boolean | undefined;
 }
 
 export interface Contender {

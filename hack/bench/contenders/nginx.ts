@@ -9,10 +9,34 @@ import { hostName, PREFIXES, type Contender, type Setup } from './contender.js';
 /** 10,000 server blocks take nginx several seconds. */
 const START_DEADLINE_MS = 120_000;
 
+const SCRIPT_MODULES = ['ndk_http', 'ngx_http_lua', 'ngx_http_js']
+  .map((name) => `load_module modules/${name}_module.so;`)
+  .join(' ');
+const NJS_SCRIPT = `export default { team: (r) => (r.headersIn['X-Bench'] === 'yes' ? 'blue' : 'green') };`;
+
+/** njs cannot set a request header, so it computes a variable. A `proxy_set_header` hides those of the outer block. */
+function scriptLocations(directory: string): string {
+  return `
+    js_import ${directory}/team.js;
+    js_set $team team.team;
+    location /njs/ {
+      proxy_pass http://origin;
+      proxy_set_header X-Team $team;
+      proxy_set_header Host $host;
+      proxy_set_header Connection $connection_field;
+      proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+    }
+    location /lua/ {
+      proxy_pass http://origin;
+      access_by_lua_block { ngx.req.set_header('X-Team', ngx.var.http_x_bench == 'yes' and 'blue' or 'green') }
+    }`;
+}
+
 /** Its cache stays in the page cache and is sent with sendfile. */
 export async function startNginx(setup: Setup): Promise<Contender> {
   const [http = 0, https = 0] = await freePorts(2);
   const file = path.join(setup.directory, 'nginx.conf');
+  if (setup.hasScripts) writeFileSync(path.join(setup.directory, 'team.js'), NJS_SCRIPT);
   writeFileSync(file, frame(setup, sectionOf(setup, http, https)));
   const process = await PinnedProcess.start({
     name: 'nginx',
@@ -49,10 +73,11 @@ function sectionOf(setup: Setup, http: number, https: number): string {
   }
 }
 
-function frame({ directory, traffic, workers = 1 }: Setup, section: string): string {
+function frame({ directory, traffic, workers = 1, hasScripts }: Setup, section: string): string {
   return `
 ${traffic === 'streams' ? 'load_module modules/ngx_stream_module.so;' : ''}
 ${traffic === 'waf' ? MODSECURITY_MODULES : ''}
+${hasScripts ? SCRIPT_MODULES : ''}
 worker_processes ${workers};
 daemon off;
 user root;
@@ -116,6 +141,7 @@ function httpServers(setup: Setup, http: number, https: number): string {
     listen 127.0.0.1:${http} default_server deferred;
     listen 127.0.0.1:${https} ssl http2 default_server deferred;
     location / { proxy_pass http://origin; }
+    ${setup.hasScripts ? scriptLocations(directory) : ''}
     # With tcp_nopush bodies of this size wait for acknowledgements on the loopback interface.
     location = /c/100k { tcp_nopush off; proxy_pass http://origin; proxy_cache c; proxy_cache_valid 200 1h; }
     location /c/ { proxy_pass http://origin; proxy_cache c; proxy_cache_valid 200 1h; }

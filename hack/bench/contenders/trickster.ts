@@ -11,6 +11,7 @@ import {
   grpcRoute,
   hostRoutes,
   httpRoutes,
+  scriptRoute,
   seriesRoute,
   wafRoutes,
 } from './bench-objects.js';
@@ -66,7 +67,7 @@ async function start(name: 'trickster' | 'baseline', build: string, setup: Setup
     }),
   );
   write(source, 'gateway.yaml', gatewayObjects({ http, https, ...setup }));
-  write(source, 'routes.yaml', ROUTES[setup.traffic]());
+  write(source, 'routes.yaml', routesOf(setup));
   if (setup.hosts > 0) write(source, 'hosts.yaml', hostRoutes(setup.hosts));
   const main = path.join(build, 'src/main.js');
   const child = await PinnedProcess.start({
@@ -114,8 +115,12 @@ function cacheSettings({ directory, traffic, tier }: Setup, redisPort: number): 
   return { caches: { default: { provider: 'filesystem', memory, filesystem } } };
 }
 
-function classDefaults({ hasHttp3 }: Setup): object {
-  return { addressing: 'pool', ...(hasHttp3 && { http3: true }) };
+function routesOf({ traffic, hasScripts }: Setup): object[] {
+  return [...ROUTES[traffic](), ...(hasScripts ? scriptRoute() : [])];
+}
+
+function classDefaults({ hasHttp3, hasScripts }: Setup): object {
+  return { addressing: 'pool', ...(hasHttp3 && { http3: true }), ...(hasScripts && { filters: true }) };
 }
 
 function profiling(): readonly string[] {

@@ -10,6 +10,7 @@ import { latency } from './latency.js';
 import { newConnection } from './new-connection.js';
 import { redisHits } from './redis-hits.js';
 import { relays } from './relays.js';
+import { scripts } from './scripts.js';
 import { series } from './series.js';
 import { site } from './site.js';
 import { tiers } from './tiers.js';
@@ -37,5 +38,6 @@ export const SCENARIOS: readonly Scenario[] = [
   ...latency,
   filters,
   ...waf,
+  scripts,
   ...series,
 ];

@@ -5,6 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { SERIES_RANGE } from './backends.js';
 import { send, type Sending } from './send.js';
 import { Http3Client, requestFrame } from '../../../test/support/engine/http3-client.js';
+import { HOSTILE_FILTERS } from './manifests.js';
 
 const UPLOAD = Buffer.alloc(200_000, 'x');
 const NOISE = Array.from({ length: 1_000 }, (_, i) => ((i * 2654435761) >>> 17).toString(2)).join('');
@@ -53,6 +54,10 @@ export class Attacks {
     this.#repeat(2_000, () =>
       this.#send('slow snippet variables', 'snippets', { path: `/?slow=1${'&a'.repeat(7_000)}` }),
     );
+    for (const route of Object.keys(HOSTILE_FILTERS))
+      this.#repeat(route.includes('hoard') ? 2_000 : 500, () =>
+        this.#send(route.replace(/-\d+$/, ''), route),
+      );
     this.#repeat(20, (n) =>
       this.#send('wrong passwords', 'private', {
         headers: { authorization: `Basic ${btoa(`admin:${n}`)}` },

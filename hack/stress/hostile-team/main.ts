@@ -117,6 +117,9 @@ async function main(): Promise<boolean[]> {
     ),
     reportDefence('requests held over HTTP/3', attacks.http3Requests),
     reportDefence('snippets stopped with 503', attacks.outcomes.get('slow snippet pattern')?.get(503) ?? 0),
+    ...['filter-loop', 'filter-built-in', 'filter-memory'].map((attack) =>
+      reportDefence(`${attack} stopped with 503`, attacks.outcomes.get(attack)?.get(503) ?? 0),
+    ),
     reportDefence('loops ended with 508', attacks.outcomes.get('loop')?.get(508) ?? 0),
   ];
   attacks.stop();

@@ -50,6 +50,13 @@ function team(namespace: string) {
       }),
     users: (auth: string) =>
       object('v1', 'Secret', 'users', { data: { auth: Buffer.from(auth).toString('base64') } }),
+    /** Attaches a filter with this `onRequest` to the route of the same name. */
+    filter: (name: string, body: string) => [
+      object(OURS, 'TricksterFilter', name, {
+        spec: { source: `export function onRequest(request) { ${body} }` },
+      }),
+      policy('TricksterTrafficPolicy')(name, { filters: [{ name }] }),
+    ],
     cache: policy('TricksterCachePolicy'),
     traffic: policy('TricksterTrafficPolicy'),
   };
@@ -58,13 +65,14 @@ function team(namespace: string) {
 const BASIC = { authentication: { basic: { usersFrom: { name: 'users' } } } };
 
 function victimObjects(ports: Ports): object[] {
-  const { service, route, users, cache, traffic } = team('victim');
+  const { service, route, users, cache, traffic, filter } = team('victim');
   const hash = hashSync('right', 4);
   return [
     service('app', ports.victim),
     route('plain'),
     route('cached'),
     cache('cached', { handler: 'proxycache' }),
+    ...filter('cached', `request.cache.addKey(request.headers.get('x-device') ?? 'desktop');`),
     route('mirrored', { filters: [mirrorTo('app')] }),
     route('private'),
     users(Array.from({ length: VICTIM_USERS }, (_, user) => `user${user}:${hash}`).join('\n')),
@@ -72,8 +80,21 @@ function victimObjects(ports: Ports): object[] {
   ];
 }
 
+/** The body of `onRequest`, by route. The hoarding filters stay within their own limit, and together exceed that of the namespace. */
+export const HOSTILE_FILTERS: Readonly<Record<string, string>> = {
+  'filter-loop': 'for (;;) console.log("still here");',
+  'filter-built-in': 'Array.prototype.indexOf.call({ length: 2 ** 53 }, 1);',
+  'filter-memory': 'for (const kept = []; ; ) kept.push(new Uint8Array(1e6).fill(1));',
+  ...Object.fromEntries(
+    Array.from({ length: 16 }, (_, i) => [
+      `filter-hoard-${i}`,
+      'globalThis.kept ??= new Uint8Array(3e6).fill(1);',
+    ]),
+  ),
+};
+
 function hostileObjects(ports: Ports): object[] {
-  const { service, route, users, cache, traffic } = team('hostile');
+  const { service, route, users, cache, traffic, filter } = team('hostile');
   const slowPatterns = Array.from({ length: 16 }, (_, i) => ({
     matches: [{ path: { type: 'RegularExpression', value: `/.*1.{${900 + i}}` } }],
   }));
@@ -97,6 +118,7 @@ function hostileObjects(ports: Ports): object[] {
         locationSnippet: `add_header X-Kind $kind; if ($arg_slow) { ${'set $a $arg_last; '.repeat(5_000)} }`,
       },
     }),
+    ...Object.entries(HOSTILE_FILTERS).flatMap(([name, body]) => [route(name), ...filter(name, body)]),
     route('mirrored', { filters: [mirrorTo('silent')] }),
     route('loop', { backendRefs: to('self') }),
     traffic('loop', { requestRewriter: ['Via', 'CDN-Loop'].map((name) => ['header', 'delete', name]) }),
@@ -153,7 +175,7 @@ export function manifests(ports: Ports): string {
 /** Every size is the default. */
 export function configuration(ports: Ports): string {
   return JSON.stringify({
-    kubernetes: { defaults: { addressing: 'pool' } },
+    kubernetes: { defaults: { addressing: 'pool', filters: true } },
     mgmt: { listen_port: ports.management },
     metrics: { listen_address: '127.0.0.1', listen_port: ports.metrics },
     logging: { log_level: 'warn' },
