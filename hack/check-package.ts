@@ -4,7 +4,7 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -49,6 +49,10 @@ async function responseThrough(directory: string): Promise<string> {
     if (!(await fetch(URL_OF_DASHBOARD)).ok) throw new Error('the package has no dashboard');
     await checkFirewall();
     execFileSync(path.join(bin, 'node'), [path.join(bin, 'kubectl-trickster'), '--version']);
+    const testFilter = [path.join(bin, 'trickster-gateway'), 'test-filter', 'filters/signed-url.test.yaml'];
+    execFileSync(path.join(bin, 'node'), testFilter, { cwd: directory });
+    if (!existsSync(path.join(directory, 'node_modules/trickster-gateway/types/filter.d.ts')))
+      throw new Error('the package has no declarations for filters');
     return response;
   } finally {
     const stopped = ended.catch(() => undefined);

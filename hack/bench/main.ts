@@ -62,17 +62,17 @@ function mayInterleave({ measure, lanes }: Scenario): boolean {
 function programsOf(scenarios: readonly Scenario[]): Set<string> {
   const contenders = scenarios.flatMap(({ lanes }) => lanes.map(({ contender }) => contender));
   return new Set([
-      'wrk',
-      'h2load',
-      'openssl',
-      ...scenarios.flatMap(({ traffic }) => NGINX_MODULES[traffic] ?? []),
-      ...(scenarios.some(({ hasScripts }) => hasScripts)
-        ? ['ngx_http_js_module.so', 'ngx_http_lua_module.so']
-        : []),
-      ...(scenarios.some(({ hasHttp3 }) => hasHttp3) ? ['gtlsclient'] : []),
-      ...(scenarios.some(({ tier }) => tier === 'redis') ? ['redis-server'] : []),
-      ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),
-    ]);
+    'wrk',
+    'h2load',
+    'openssl',
+    ...scenarios.flatMap(({ traffic }) => NGINX_MODULES[traffic] ?? []),
+    ...(scenarios.some(({ hasScripts }) => hasScripts)
+      ? ['ngx_http_js_module.so', 'ngx_http_lua_module.so']
+      : []),
+    ...(scenarios.some(({ hasHttp3 }) => hasHttp3) ? ['gtlsclient'] : []),
+    ...(scenarios.some(({ tier }) => tier === 'redis') ? ['redis-server'] : []),
+    ...contenders.map((name) => (name === 'varnish' ? 'varnishd' : name)),
+  ]);
 }
 
 async function main(): Promise<void> {

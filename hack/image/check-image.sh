@@ -119,13 +119,14 @@ dependencies() {
     const { dependencies } = (await import('/app/package.json', { with: { type: 'json' } })).default;
     for (const name of Object.keys(dependencies)) if (name !== '@kubernetes/client-node') await import(name);"
 }
+filters() { gateway test-filter /examples/filters/signed-url.test.yaml; }
 size() { [ "$megabytes" -le "$MAX_APPLICATION_MB" ]; }
 shutdown() { kill -TERM "$(gateway_pid)" && wait "$started"; }
 
 megabytes=$(du -sm "$root/app" | cut -f1)
 echo "/app takes $megabytes MB"
 passed=0 failed=0
-for name in ready unprivileged cache_hit tls http3 dashboard firewall shutdown kubernetes_client dependencies size; do
+for name in ready unprivileged cache_hit tls http3 dashboard firewall shutdown kubernetes_client filters dependencies size; do
   if "$name" >"$work/output" 2>&1; then
     passed=$((passed + 1)); echo "ok   $name"
   else

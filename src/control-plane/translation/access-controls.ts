@@ -47,7 +47,10 @@ const AUTHENTICATORS = 'authenticators/';
  */
 export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedRules {
   const { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false } = guards;
-  if (ofClass.length + ofPolicies.length === 0 && rules.every((one) => extensionsOf(one, guards).length === 0))
+  if (
+    ofClass.length + ofPolicies.length === 0 &&
+    rules.every((one) => extensionsOf(one, guards).length === 0)
+  )
     return { rules, controls: [], requests: [] };
   const controls: AccessControl[] = [];
   // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.

@@ -6,3 +6,4 @@ commands:
       'update secrets (core)' 'get xbackendtrafficpolicies (gateway.networking.x-k8s.io)'
       'get xbackends (gateway.networking.x-k8s.io)' 'get xtelemetrypolicies (gateway.networking.x-k8s.io)'
       'get cachepurges (trickstercache.org)' 'get trickstertrafficpolicies (trickstercache.org)'
+      'get tricksterfilters (trickstercache.org)'
