@@ -5,6 +5,9 @@ import { isRecord } from '../../shared/util/is-record.js';
 const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute'] as const;
 type RouteKind = (typeof ROUTE_KINDS)[number];
 const CLASS_NAME = 'trickster';
+/** The manifests and the chart install a second class with this suffix and `addressing: service`. */
+const DEDICATED_SUFFIX = '-dedicated';
+const DEDICATED_PARAMETERS = { namespace: 'trickster-gateway', name: 'trickster-dedicated-class' };
 
 /**
  * Invents what lone routes need, so that their translation can be looked at: the Services and Gateways that they name,
@@ -23,11 +26,17 @@ export function addMissingParents(cluster: ClusterSnapshot, controllerName: stri
   for (const [key, listeners] of wantedGateways(cluster))
     if (!gateways.has(key)) add(gateways, key, inventGateway(key, [...listeners.values()]));
   const classes = new Map(cluster.GatewayClass);
+  const configMaps = new Map(cluster.ConfigMap);
   for (const { spec } of gateways.values()) {
     const name = spec.gatewayClassName;
-    if (!classes.has(name)) add(classes, name, inventClass(name, controllerName));
+    if (classes.has(name)) continue;
+    const parameters = name.endsWith(DEDICATED_SUFFIX) ? DEDICATED_PARAMETERS : undefined;
+    add(classes, name, inventClass(name, controllerName, parameters));
+    const key = parameters && `${parameters.namespace}/${parameters.name}`;
+    if (key !== undefined && !configMaps.has(key))
+      add(configMaps, key, parsed('ConfigMap', { metadata: metadataOf(key), data: { addressing: 'service' } }));
   }
-  return { ...cluster, Gateway: gateways, GatewayClass: classes };
+  return { ...cluster, Gateway: gateways, GatewayClass: classes, ConfigMap: configMaps };
 }
 
 function add<T>(objects: Map<string, T>, key: string, object: T | undefined): void {
@@ -130,8 +139,14 @@ function inventService(key: string, ports: ReadonlySet<number>) {
   });
 }
 
-function inventClass(name: string, controllerName: string) {
-  return parsed('GatewayClass', { metadata: { name, ...invented(name) }, spec: { controllerName } });
+function inventClass(name: string, controllerName: string, parameters: object | undefined) {
+  return parsed('GatewayClass', {
+    metadata: { name, ...invented(name) },
+    spec: {
+      controllerName,
+      ...(parameters && { parametersRef: { group: '', kind: 'ConfigMap', ...parameters } }),
+    },
+  });
 }
 
 function metadataOf(key: string) {
@@ -143,7 +158,7 @@ function invented(key: string) {
   return { uid: `invented/${key}`, generation: 1, creationTimestamp: '1970-01-01T00:00:00Z' };
 }
 
-function parsed<K extends 'Gateway' | 'Service' | 'GatewayClass'>(kind: K, raw: object) {
+function parsed<K extends 'Gateway' | 'Service' | 'GatewayClass' | 'ConfigMap'>(kind: K, raw: object) {
   const result = parseObject(kind, raw);
   return 'object' in result ? result.object : undefined;
 }
