@@ -1,5 +1,6 @@
 import { type ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
+import type { GraphSettings } from '../../control-plane/graph/settings.js';
 import { translate } from '../../control-plane/translation/translate.js';
 import type { Translation } from '../../control-plane/translation/translation.js';
 import { readUsableControls } from '../../options/access-controls/read-usable-controls.js';
@@ -8,10 +9,15 @@ import type { Options } from '../../options/options.js';
 import { publishedService } from './published-service.js';
 import { translationSettings } from './translation-settings.js';
 
-/** One pass over a snapshot, without an engine: for `translate` and `validate`. */
-export function translateSnapshot(options: Options, cluster: ClusterSnapshot): Translation {
+/** One pass over a snapshot, without an engine: for `translate`, `validate` and `diff`. */
+export function translateSnapshot(
+  options: Options,
+  cluster: ClusterSnapshot,
+  assumptions: Pick<GraphSettings, 'assumesOwnServices'> = {},
+): Translation {
   const accessControls = readUsableControls(options);
-  return translate({ ...translationSettings(options), compilesAllFilters: true }, createLibraries(Date.now), {
+  const settings = { ...translationSettings(options), compilesAllFilters: true, ...assumptions };
+  return translate(settings, createLibraries(Date.now), {
     cluster,
     ...publishedService(cluster, options.kubernetes.publishedService),
     accessControls,

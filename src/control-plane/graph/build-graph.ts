@@ -63,7 +63,7 @@ export class GraphBuilder {
   constructor(settings: GraphSettings, libraries: Libraries) {
     const context = createContext(settings, libraries);
     this.#tables = this.#caches.keep(new GraphTables(context));
-    this.#addresses = this.#caches.keep(new AddressAssigner(libraries));
+    this.#addresses = this.#caches.keep(new AddressAssigner(libraries, settings.assumesOwnServices));
     this.#routeNodes = new RouteKindsResolver(context);
     this.#policies = this.#caches.keep(new PolicyResolver(context));
   }

@@ -4,6 +4,8 @@ import type { ClassParameters, ConfiguredNames } from './nodes/class-parameters.
 export interface GraphSettings {
   /** Filters are checked although no class allows them. The commands set it, because their files may lack the class. */
   readonly compilesAllFilters?: boolean;
+  /** For `diff`: a Gateway with its own Service is served as it will be once the leader has written that Service. */
+  readonly assumesOwnServices?: boolean;
   /** `spec.controllerName` of the GatewayClasses that are ours. */
   readonly controllerName: string;
   /** Ports the operator itself listens on: no listener gets them. */

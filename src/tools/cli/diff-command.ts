@@ -58,6 +58,7 @@ export function diffClusters(
       options.addMissingResources === true
         ? addMissingResources(cluster, settings.kubernetes.controllerName)
         : cluster,
+      { assumesOwnServices: true },
     );
   const [old, changed] = [translate(before), translate(withAges(after, before, new Date().toISOString()))];
   const diff = diffTranslations(

@@ -34,7 +34,11 @@ export function addMissingParents(cluster: ClusterSnapshot, controllerName: stri
     add(classes, name, inventClass(name, controllerName, parameters));
     const key = parameters && `${parameters.namespace}/${parameters.name}`;
     if (key !== undefined && !configMaps.has(key))
-      add(configMaps, key, parsed('ConfigMap', { metadata: metadataOf(key), data: { addressing: 'service' } }));
+      add(
+        configMaps,
+        key,
+        parsed('ConfigMap', { metadata: metadataOf(key), data: { addressing: 'service' } }),
+      );
   }
   return { ...cluster, Gateway: gateways, GatewayClass: classes, ConfigMap: configMaps };
 }

@@ -1,6 +1,6 @@
 import type { Condition } from '../../control-plane/apis/meta.js';
 import { isBad } from '../../control-plane/planning/condition-state.js';
-import type { DesiredStatus, StatusPlan } from '../../control-plane/planning/status-plan.js';
+import type { DesiredStatus, PlannedStatus, StatusPlan } from '../../control-plane/planning/status-plan.js';
 import type { FindingSet } from './finding-set.js';
 
 /** Limits the objects that the note on unresolved references names. */
@@ -28,12 +28,25 @@ export function compareConditions(before: StatusPlan, after: StatusPlan, finding
       });
     } else if (type === 'ResolvedRefs' || reason === 'InvalidParameters') unresolved.add(subject);
   }
+  for (const { object } of [...after].filter(lacksAddress))
+    findings.addInconclusive(
+      `Gateway ${object.namespace}/${object.name}`,
+      'the Gateway gets no address from these manifests, so its traffic was not compared; add its AddressPool with --common, or run validate',
+    );
   if (unresolved.size === 0) return;
   const names = [...unresolved].slice(0, MAX_NAMED).join(', ');
   const more = unresolved.size > MAX_NAMED ? ` and ${unresolved.size - MAX_NAMED} more` : '';
   findings.addInconclusive(
     names + more,
     'references are unresolved in both inputs, so the traffic that depends on them was not compared; add the missing objects with --common',
+  );
+}
+
+function lacksAddress({ status }: PlannedStatus): boolean {
+  return (
+    status.shape === 'gateway' &&
+    status.conditions.some(({ reason }) => reason === 'AddressNotAssigned') &&
+    status.listeners.every(({ sockets }) => sockets.length === 0)
   );
 }
 

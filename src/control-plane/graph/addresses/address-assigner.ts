@@ -23,12 +23,14 @@ const NOTHING_HELD: readonly { readonly value: string }[] = [];
 /** Assigns addresses to Gateways according to the mode of their class, and remembers the assignments. */
 export class AddressAssigner {
   readonly #libraries: Libraries;
+  readonly #assumesServices: boolean;
   readonly #assigned = new Memo<ReadonlyMap<string, AddressOutcome>>();
   readonly #outcomes = new StableValues<AddressOutcome>();
   #held: HeldAddresses = new Map();
 
-  constructor(libraries: Libraries) {
+  constructor(libraries: Libraries, assumesServices = false) {
     this.#libraries = libraries;
+    this.#assumesServices = assumesServices;
   }
 
   /** By Gateway. */
@@ -61,6 +63,7 @@ export class AddressAssigner {
         services: cluster.Service,
         listenerSets: input.tables.listenerSets.values(),
         published: publishedPorts,
+        assumesServices: this.#assumesServices,
         libraries: this.#libraries,
       });
       const fromPools = assignPoolAddresses(pooled, pools, held, { lookup, libraries: this.#libraries });
@@ -68,6 +71,7 @@ export class AddressAssigner {
         if (!wantsAddress(node))
           return withRoutability(node, { bind: [], addresses: [] }, undefined, this.#libraries);
         const own = fromPools.get(node.id) ?? ownServices.get(node.id);
+        if (own?.isAssumed) return own;
         if (own) {
           const service = own.service && cluster.Service.get(`${own.service.namespace}/${own.service.name}`);
           return withRoutability(node, own, service, this.#libraries);

@@ -16,6 +16,8 @@ export interface AddressOutcome {
   readonly reachable?: PublishedPorts;
   /** Ports of the pod by what clients connect to, `80/TCP`; absent: the same ones. */
   readonly podPorts?: Readonly<Record<string, number>>;
+  /** The Gateway's Service does not exist yet, so its addresses are unknown. Only `diff` serves such a Gateway. */
+  readonly isAssumed?: boolean;
   /** The Gateway's own Service. */
   readonly service?: OwnService;
 }

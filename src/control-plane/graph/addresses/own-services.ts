@@ -31,6 +31,8 @@ export interface OwnServiceInput {
   readonly services: ReadonlyMap<string, Service>;
   readonly listenerSets: Iterable<ListenerSetNode>;
   readonly published: PublishedPorts | undefined;
+  /** Whether missing Services and ports count as written. */
+  readonly assumesServices: boolean;
   readonly libraries: Libraries;
 }
 
@@ -42,29 +44,49 @@ export function assignOwnServices(
   gateways: readonly GatewayNode[],
   input: OwnServiceInput,
 ): ReadonlyMap<string, AddressOutcome> {
-  const { services, published } = input;
+  const { services, published, assumesServices } = input;
   if (gateways.length === 0) return new Map();
+  const sets = [...input.listenerSets];
   const model = published && services.get(published.service);
   const selector = model?.spec.selector;
-  if (!published || !model || !selector) return new Map(gateways.map(({ id }) => [id, WITHOUT_PODS]));
+  if (!published || !model || !selector) {
+    const used = new Set<number>();
+    const outcome = (node: GatewayNode): AddressOutcome =>
+      assumesServices ? assumed(portsOf(listenersOf(node, sets), undefined, used)) : WITHOUT_PODS;
+    return new Map(gateways.map((node) => [node.id, outcome(node)]));
+  }
   const namespace = published.service.slice(0, published.service.indexOf('/'));
   const taken = takenPorts(namespace, services);
-  const sets = [...input.listenerSets];
   return new Map(
     [...gateways].sort(compareAge).map((node) => {
       const name = serviceNameOf(node.id);
       const existing = services.get(`${namespace}/${name}`);
       const template = serviceTemplateOf(node, model, existing);
       if ('problem' in template) return [node.id, withoutAddress(template.problem)];
-      const listeners = [
-        ...node.listeners,
-        ...sets.filter((set) => set.gateway === node.id && set.allowed).flatMap((set) => set.listeners),
-      ];
-      const ports = portsOf(listeners, existing, taken);
+      const ports = portsOf(listenersOf(node, sets), existing, taken);
+      if (assumesServices && !existing) return [node.id, assumed(ports)];
       const isComplete = existing !== undefined && hasPorts(existing, ports);
       const service = { namespace, name, selector, ports, isComplete, ...template };
-      return [node.id, outcomeOf(node, service, existing, input.libraries)];
+      const outcome = outcomeOf(node, service, existing, input.libraries);
+      return [node.id, assumesServices ? { ...outcome, podPorts: podPortsOf(ports) } : outcome];
     }),
+  );
+}
+
+function listenersOf(node: GatewayNode, sets: readonly ListenerSetNode[]): readonly ListenerNode[] {
+  return [
+    ...node.listeners,
+    ...sets.filter((set) => set.gateway === node.id && set.allowed).flatMap((set) => set.listeners),
+  ];
+}
+
+function assumed(ports: readonly OwnPort[]): AddressOutcome {
+  return { bind: ['::'], addresses: [], podPorts: podPortsOf(ports), isAssumed: true };
+}
+
+function podPortsOf(ports: readonly OwnPort[]): Readonly<Record<string, number>> {
+  return Object.fromEntries(
+    ports.map(({ port, protocol, targetPort }) => [`${port}/${protocol}`, targetPort]),
   );
 }
 

@@ -97,6 +97,13 @@ describe('a Gateway that requests another address than the shared one', () => {
     expect(validate({}).text).to.contain('shares its address and port 80/TCP with Gateway infra/external');
     expect(validate({})).to.include({ exitCode: 0 });
   });
+
+  it('passes validate in the installed dedicated class, whose manifest is not among the files', () => {
+    const objects = site({ ...INTERNAL, gatewayClassName: 'trickster-dedicated' });
+    const { text, exitCode } = validateCommand(['-'], { standardInput: Buffer.from(yamlOf(objects)) });
+    expect(text).not.to.match(/AddressNot|shares its address/);
+    expect(exitCode).to.equal(0);
+  });
 });
 
 describe('diff of addresses', () => {
@@ -114,6 +121,36 @@ describe('diff of addresses', () => {
     for (const wider of [site({}), site({ gatewayClassName: 'other' }), site(dedicated, 'infra/external')])
       expect(unprotected(site(dedicated), wider)).to.deep.equal(['HTTPRoute ops/admin']);
     expect(unprotected(site({ addresses: [{ routability: 'Cluster' }] }), site(dedicated))).to.have.length(1);
+  });
+
+  for (const [title, spec] of [
+    ['addressing: service', dedicated],
+    ['routability Cluster', { addresses: [{ routability: 'Cluster' }] }],
+  ] as const)
+    it(`compares the routes of a Gateway with ${title}, whose Service only a cluster has`, () => {
+      const redirect = {
+        rules: [{ filters: [{ type: 'RequestRedirect', requestRedirect: { scheme: 'https' } }] }],
+      };
+      const [old = '', changed = ''] = ['wiki.test', 'docs.test'].map((host) =>
+        yamlOf([
+          ...classWith({ addressing: 'service' }),
+          ...site(spec),
+          routeManifest('ops/wiki', host, ['infra/internal'], redirect),
+        ]),
+      );
+      const { findings, inconclusive } = diffOf(old, changed);
+      expect(findings.map(({ kind, subject }) => `${kind} ${subject}`)).to.deep.equal([
+        'unreachable http://wiki.test',
+        'served http://docs.test',
+      ]);
+      expect(inconclusive).to.deep.equal([]);
+    });
+
+  it('is inconclusive for a Gateway whose AddressPool is missing', () => {
+    const objects = yamlOf([...classWith({ addressing: 'pool' }), ...site({ gatewayClassName: 'other' })]);
+    expect(diffOf(objects, objects).inconclusive.map(({ subject }) => subject)).to.deep.equal([
+      'Gateway infra/internal',
+    ]);
   });
 
   it('does not report a move to a narrower address', () => {
