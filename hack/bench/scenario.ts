@@ -43,7 +43,7 @@ export interface Scenario {
   readonly keyType?: 'ec' | 'rsa';
   /** Where few requests fit into a second, V8 is still compiling after the usual warm-up. For all lanes. */
   readonly leastWarmSeconds?: number;
-  /** With fewer requested, it has so many of one second each. */
+  /** The minimum number of rounds. If fewer are configured, this many run for one second each. */
   readonly leastRounds?: number;
   readonly lanes: readonly Lane[];
   readonly targets: readonly Target[];

@@ -17,7 +17,7 @@ interface Open {
   unsupported: boolean;
 }
 
-// Test binaries put this byte before their own lines when requested machine-readable output.
+// Test binaries put this byte before their own lines when they print machine-readable output.
 const marker = '\u0016';
 const header = /^=== (RUN|NAME|CONT|PAUSE)\s+(\S+)/;
 const verdict = /^\s*--- (PASS|FAIL|SKIP): (\S+) \(([\d.]+)s\)/;

@@ -4,7 +4,7 @@ import type { LoadResult } from './load-result.js';
 import { runProgram } from './run-program.js';
 
 export interface OpenLoopOptions {
-  /** Port of the origin, which is requested it: one program is both, and neither waits for the other. */
+  /** Port of the origin, which the generator also serves: one program is both, and neither waits for the other. */
   readonly origin: number;
   readonly port: number;
   readonly path: string;

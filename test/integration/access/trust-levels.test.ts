@@ -4,7 +4,13 @@ import { join } from 'node:path';
 
 import { expect } from 'chai';
 
-import { AccessFixture, BASIC, PASSWORD, passwordOf } from '../../support/access/access-fixture.js';
+import {
+  AccessFixture,
+  BASIC,
+  PASSWORD,
+  passwordOf,
+  TestIssuer,
+} from '../../support/access/access-fixture.js';
 
 const GROUP = 'gateway.networking.k8s.io';
 const SECRET = btoa('ann:secret');
@@ -124,6 +130,39 @@ describe("the credentials of the Gateway's login", () => {
     expect(having('theme=dark')).to.include('set-filter');
     expect(having('sealed')).not.to.include('set-filter');
   });
+});
+
+describe("the exceptPaths of a Gateway's policy", () => {
+  const issuer = new TestIssuer();
+  const methods = {
+    digest: {
+      settings: { usersFrom: { name: 'digests' }, realm: 'staff' },
+      credential: () => Promise.resolve('Digest username="ann", realm="staff", response="0a1b"'),
+    },
+    jwt: {
+      settings: { keys: issuer.keys, forwardToken: false },
+      credential: async () => `Bearer ${await issuer.sign({ sub: 'ann', exp: 4e9 })}`,
+    },
+  };
+
+  for (const [method, { settings, credential }] of Object.entries(methods))
+    it(`hide the credentials of ${method} from the route`, async () => {
+      const fixture = new AccessFixture();
+      const send = withServices(fixture);
+      fixture.secret('digests', { auth: `ann:staff:${'0'.repeat(32)}\n` });
+      fixture.gatewayTraffic({ authentication: { [method]: settings, exceptPaths: ['/public'] } });
+      fixture.route('team', [{ matches: [{ path: { value: '/public' } }] }]);
+      fixture.traffic('team', { ...authorizedBy('of-route'), ...COPYING });
+      try {
+        await fixture.start();
+        const authorization = await credential();
+        const { status, called, having } = await send('team', '/public', { authorization });
+        expect([status, called]).to.deep.equal([200, ['of-route', 'app']]);
+        expect(having(authorization.slice(0, 7))).to.deep.equal([]);
+      } finally {
+        await fixture.stop();
+      }
+    });
 });
 
 describe("the credentials that the Gateway's authentication service names", () => {

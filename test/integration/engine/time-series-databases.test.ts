@@ -165,7 +165,7 @@ for (const { provider, model, path, parametersOf } of SUBJECTS) {
         const window = { from: to - 1200 * (index + 2), to: to - 1200 * (index + 1), step: 20, fill: '' };
         const right = ownResponse(window);
         if (fault(right) === right) continue;
-        // More than any of them requests one response.
+        // More than any of them needs for one response.
         server.faults.push(fault, fault, fault, fault);
         const wrong = textOf(await sendRequest(window));
         server.faults.length = 0;

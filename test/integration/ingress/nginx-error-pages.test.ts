@@ -4,7 +4,7 @@ import type { FixtureResponse } from '../../support/ingress/send-request.js';
 import { IngressFixture } from '../../support/ingress/ingress-fixture.js';
 import { type Response, FixtureService } from '../../support/ingress/fixture-service.js';
 
-/** Says what it was requested, with a status of its own. */
+/** Echoes the request, with a status of its own. */
 const pages: Response = (request, response) => {
   const { method, url, headers } = request;
   const published = Object.fromEntries(

@@ -85,7 +85,7 @@ describe('readDocument', () => {
     for (let round = 0; round < 2; round++) {
       expect(objects.map(({ lineOf }) => lineOf('spec.description'))).to.deep.equal([8]);
       expect(objects.map(({ lineOf }) => lineOf('metadata.name'))).to.deep.equal([5]);
-      // What a WeakRef was requested stays to the end of the job.
+      // A dereferenced WeakRef keeps its target until the end of the job.
       await new Promise((resolve) => setImmediate(resolve));
       collectGarbage();
     }

@@ -9,7 +9,7 @@ const BUDGET = { maxSizeBytes: 1_500_000, maxObjectBytes: 10_000 };
 const BODY = 'x'.repeat(1_000);
 const KEYS = 10_000;
 const REQUESTS = 24_000;
-/** A crawler comes after so many requests and requests as many pages that nobody else wants. */
+/** A crawler comes after so many requests and fetches as many pages that nobody else wants. */
 const SCAN_EVERY = 8_000;
 const SCANNED = 3_000;
 
