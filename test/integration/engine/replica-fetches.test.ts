@@ -21,7 +21,12 @@ const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false
 
 function respond({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
   const { pathname, searchParams } = new URL(url, 'http://a.test');
-  const cacheable = { 'cache-control': url.includes('private') ? 'no-store' : 'max-age=600', etag: '"1"' };
+  const lifetime = `max-age=600${url.includes('behind') ? ', stale-while-revalidate=600' : ''}`;
+  const cacheable = {
+    'cache-control': url.includes('private') ? 'no-store' : lifetime,
+    etag: '"1"',
+    ...(url.includes('variant') && { vary: 'accept-language' }),
+  };
   const [, first, last] = /^bytes=(\d+)-(\d+)$/.exec(headers.range ?? '') ?? [];
   if (url.includes('invalid')) response.writeHead(400).end('invalid query');
   else if (pathname.startsWith('/api/')) {
@@ -92,6 +97,13 @@ describeWithRedis('replicas that share Redis', function () {
     return body;
   }
 
+  async function expire(path: string): Promise<void> {
+    for (const { pool } of [a, b]) await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
+    // A response from the millisecond of a purge counts as purged.
+    const purgedAtMs = Date.now();
+    await until(() => Date.now() > purgedAtMs + 50);
+  }
+
   before(async () => {
     server = await RedisServer.start();
     redis = new Redis(server.port, '127.0.0.1');
@@ -133,6 +145,7 @@ describeWithRedis('replicas that share Redis', function () {
 
   const kinds = {
     'an object': { path: '/page' },
+    'a variant': { path: '/variant', headers: { 'accept-language': 'de' } },
     'a slice': { path: '/film', headers: { range: 'bytes=10-19' } },
     'a range query': { path: `/api/v1/query_range?query=up&${WINDOW}` },
     'an instant query': { path: `/api/v1/query?query=up&time=${THEN}` },
@@ -158,15 +171,23 @@ describeWithRedis('replicas that share Redis', function () {
     it(`revalidate an expired ${kind} once`, async () => {
       const path = `/expired-${kind.length}`;
       await collapsed(path, { headers });
-      for (const { pool } of [a, b])
-        await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
-      // A response from the millisecond of a purge counts as purged.
-      const purgedAtMs = Date.now();
-      await until(() => Date.now() > purgedAtMs + 50);
+      await expire(path);
       await collapsed(path, { headers });
       expect(fetches).to.equal(1);
     });
   }
+
+  it('revalidate an object once in the background', async () => {
+    const statusAtB = async (): Promise<string> => String((await b.sendRequest('/behind')).headers['cache-status']);
+    await collapsed('/behind');
+    await expire('/behind');
+    const { first, waiting } = await contend('/behind');
+    for (const { headers } of [await first, ...(await waiting)])
+      expect(headers['cache-status']).to.contain('stale-while-revalidate');
+    release();
+    await until(async () => !(await statusAtB()).includes('stale'));
+    expect(fetches).to.equal(1);
+  });
 
   for (const path of [
     '/private',

@@ -9,9 +9,11 @@ const LONGEST_PAUSE_MS = 30_000;
 export class LookupThrottle {
   #late = 0;
   #pausedUntilMs = 0;
+  #lastLookupMs = 0;
 
-  get wasLate(): boolean {
-    return this.#late > 0;
+  /** This expires by itself, because revalidations in the background make no lookup that could end it. */
+  isSlow(nowMs: number): boolean {
+    return this.#late > 0 && nowMs < Math.max(this.#pausedUntilMs, this.#lastLookupMs + FIRST_PAUSE_MS);
   }
 
   mayLookUp(nowMs: number): boolean {
@@ -23,6 +25,7 @@ export class LookupThrottle {
   }
 
   record(isLate: boolean, nowMs: number): void {
+    this.#lastLookupMs = nowMs;
     this.#late = isLate ? this.#late + 1 : 0;
     if (this.#late === MAX_LATE) this.#pause(nowMs);
   }

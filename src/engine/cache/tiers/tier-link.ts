@@ -82,7 +82,7 @@ export class TierLink implements LowerTier {
 
   claim(address: TierAddress, check: () => Promise<boolean>): Promise<EndFetch | 'found'> | undefined {
     const link = this.#link;
-    if (!link || !this.isShared || this.#pace.wasLate) return undefined;
+    if (!link || !this.isShared || this.#pace.isSlow(performance.now())) return undefined;
     // Later callers resume after the first one, and find its fetch in this thread.
     const known = this.#claims.get(address.key);
     if (known) return known.then((end) => (end === 'found' ? end : () => undefined));
