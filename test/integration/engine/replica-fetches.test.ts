@@ -98,7 +98,8 @@ describeWithRedis('replicas that share Redis', function () {
   }
 
   async function expire(path: string): Promise<void> {
-    for (const { pool } of [a, b]) await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
+    for (const { pool } of [a, b])
+      await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
     // A response from the millisecond of a purge counts as purged.
     const purgedAtMs = Date.now();
     await until(() => Date.now() > purgedAtMs + 50);
@@ -178,7 +179,8 @@ describeWithRedis('replicas that share Redis', function () {
   }
 
   it('revalidate an object once in the background', async () => {
-    const statusAtB = async (): Promise<string> => String((await b.sendRequest('/behind')).headers['cache-status']);
+    const statusAtB = async (): Promise<string> =>
+      String((await b.sendRequest('/behind')).headers['cache-status']);
     await collapsed('/behind');
     await expire('/behind');
     const { first, waiting } = await contend('/behind');

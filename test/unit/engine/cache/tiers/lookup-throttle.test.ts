@@ -6,7 +6,11 @@ describe('LookupThrottle', () => {
   it('treats the tier as slow for a second after one late lookup, or until a timely one', () => {
     const throttle = new LookupThrottle();
     throttle.record(true, 0);
-    expect([throttle.mayLookUp(1), throttle.isSlow(999), throttle.isSlow(1_000)]).to.deep.equal([true, true, false]);
+    expect([throttle.mayLookUp(1), throttle.isSlow(999), throttle.isSlow(1_000)]).to.deep.equal([
+      true,
+      true,
+      false,
+    ]);
     throttle.record(false, 500);
     expect(throttle.isSlow(501)).to.equal(false);
   });
