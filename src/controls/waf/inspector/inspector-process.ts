@@ -36,6 +36,7 @@ export class RulesUnusable extends Error {}
 /** One child process. The caller makes one call at a time, and replaces the object once the process has ended. */
 export class InspectorProcess {
   hasEnded = false;
+  isFull = false;
   readonly #files: InspectorFiles;
   readonly #child: ChildProcess;
   readonly #socket: Socket | undefined;
@@ -66,6 +67,10 @@ export class InspectorProcess {
     this.#socket?.unref().on('data', (bytes: Buffer) => {
       this.#receive(bytes);
     });
+  }
+
+  has({ key }: RuleSource): boolean {
+    return this.#loaded.has(key);
   }
 
   /** Rejects with {@link RulesUnusable}, or if the process ends. */
@@ -108,7 +113,9 @@ export class InspectorProcess {
     if (body.length > 0) this.#socket?.write(body);
     this.#socket?.uncork();
     try {
-      return await call.promise;
+      const reply = await call.promise;
+      this.isFull = reply.isFull === true;
+      return reply;
     } finally {
       clearTimeout(deadline);
       this.#call = undefined;

@@ -7,6 +7,7 @@
  */
 import { FairQueue, type Requester } from '../../../shared/util/async/fair-queue.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
+import { messageOf } from '../../../shared/util/errors.js';
 import { InspectorProcess, RulesUnusable } from './inspector-process.js';
 import type { InspectorFiles, RuleSource, Transaction, Verdict } from './protocol.js';
 
@@ -42,15 +43,23 @@ const IDLE_MS = 300_000;
 
 interface Lane {
   readonly queue: FairQueue;
-  /** An inspection that takes longer counts as slow. */
+  /** A job that takes longer counts as slow. */
   readonly slowMs: number;
   process?: InspectorProcess | undefined;
   idle?: NodeJS.Timeout;
 }
 
-/** An inspection that no longer occupies its lane, although it may still be running. */
-interface Started {
-  readonly verdict: Promise<Verdict>;
+/** The loading of a rule set, and what follows it. */
+interface Job<T> {
+  readonly requester: Requester;
+  readonly source: RuleSource;
+  readonly size: 'small' | 'large';
+  readonly work: (process: InspectorProcess) => Promise<T>;
+}
+
+/** A job that no longer occupies its lane, although it may still be running. */
+interface Started<T> {
+  readonly result: Promise<T>;
 }
 
 function isLarge({ transaction: { uri, headers }, body }: Inspection): boolean {
@@ -58,15 +67,14 @@ function isLarge({ transaction: { uri, headers }, body }: Inspection): boolean {
 }
 
 /** By namespace, because it can have any number of rule sets. A slow upload must not delay its small requests. */
-const slownessKey = (inspection: Inspection): string =>
-  `${String(isLarge(inspection))}/${inspection.namespace}`;
+const slownessKey = ({ size, requester }: Job<unknown>): string => `${size}/${requester.namespace}`;
 
 export class Inspectors {
   readonly #options: InspectorOptions;
   readonly #lanes: Readonly<Record<'small' | 'large' | 'slow', Lane>>;
   readonly #slowNamespaces = new ExpiringMap<true>(MAX_REMEMBERED);
   readonly #unusable = new ExpiringMap<RulesUnusable>(MAX_REMEMBERED);
-  /** The process that has left its lane to finish a slow inspection. There is at most one. */
+  /** The process that has left its lane to finish a slow job. There is at most one. */
   #detached: InspectorProcess | undefined;
 
   constructor(options = DEFAULT_INSPECTOR_OPTIONS) {
@@ -82,26 +90,19 @@ export class Inspectors {
 
   /** Loads a rule set before its first request, which also shows early whether it is usable. */
   prepare(source: RuleSource, requester: Requester): Promise<void> {
-    const lane = this.#lanes.small;
-    return lane.queue.run(requester, async () => {
-      await this.#load(lane, source);
-    });
+    return this.#schedule({ requester, source, size: 'small', work: () => Promise.resolve() });
   }
 
   /** Rejects if the queue is full, the deadline passes, the process crashes or the rules are unusable. */
-  async inspect(inspection: Inspection): Promise<Verdict> {
-    this.#assertUsable(inspection.source);
-    const { small, large, slow } = this.#lanes;
-    let started: Started | undefined;
-    if (!this.#isSlow(inspection)) {
-      const lane = isLarge(inspection) ? large : small;
-      // The namespace may turn out to be slow while the request waits.
-      started = await lane.queue.run(inspection, async () =>
-        this.#isSlow(inspection) ? undefined : this.#run(lane, inspection),
-      );
-    }
-    started ??= await slow.queue.run(inspection, () => this.#run(slow, inspection));
-    return started.verdict;
+  inspect(inspection: Inspection): Promise<Verdict> {
+    const { source, transaction, body } = inspection;
+    const timeoutMs = this.#options.timeoutMs * (1 + Math.floor(body.length / BYTES_PER_DEADLINE));
+    return this.#schedule({
+      requester: inspection,
+      source,
+      size: isLarge(inspection) ? 'large' : 'small',
+      work: (process) => process.inspect(source.key, transaction, body, timeoutMs),
+    });
   }
 
   close(): void {
@@ -114,12 +115,25 @@ export class Inspectors {
     }
   }
 
-  #isSlow(inspection: Inspection): boolean {
-    return this.#slowNamespaces.get(slownessKey(inspection), performance.now()) === true;
+  async #schedule<T>(job: Job<T>): Promise<T> {
+    this.#assertUsable(job.source);
+    const { [job.size]: lane, slow } = this.#lanes;
+    let started: Started<T> | undefined;
+    if (!this.#isSlow(job))
+      // The namespace may turn out to be slow while the job waits.
+      started = await lane.queue.run(job.requester, async () =>
+        this.#isSlow(job) ? undefined : this.#run(lane, job),
+      );
+    started ??= await slow.queue.run(job.requester, () => this.#run(slow, job));
+    return started.result;
   }
 
-  #markSlow(inspection: Inspection): void {
-    this.#slowNamespaces.set(slownessKey(inspection), true, performance.now() + SLOW_FOR_MS);
+  #isSlow(job: Job<unknown>): boolean {
+    return this.#slowNamespaces.get(slownessKey(job), performance.now()) === true;
+  }
+
+  #markSlow(job: Job<unknown>): void {
+    this.#slowNamespaces.set(slownessKey(job), true, performance.now() + SLOW_FOR_MS);
   }
 
   #assertUsable({ key }: RuleSource): void {
@@ -127,53 +141,58 @@ export class Inspectors {
     if (known) throw known;
   }
 
-  /** Resolves when the lane can take the next request. */
-  async #run(lane: Lane, inspection: Inspection): Promise<Started> {
-    const { source, transaction, body } = inspection;
-    const process = await this.#load(lane, source);
-    const timeoutMs = this.#options.timeoutMs * (1 + Math.floor(body.length / BYTES_PER_DEADLINE));
-    const verdict = process.inspect(source.key, transaction, body, timeoutMs);
+  /** Resolves when the lane can take the next job. */
+  async #run<T>(lane: Lane, job: Job<T>): Promise<Started<T>> {
+    const { source, work } = job;
+    this.#assertUsable(source);
+    const process = this.#processOf(lane);
+    // Starting the process and parsing the Core Rule Set take time, but that is not the fault of the namespace.
+    if (!process.has(source))
+      await this.#load(process, source, {
+        key: String(source.coreRuleSet),
+        coreRuleSet: source.coreRuleSet,
+        texts: [],
+      });
+    const result = this.#load(process, source).then(() => work(process));
     return new Promise((resolve) => {
       const timer = setTimeout(() => {
-        this.#markSlow(inspection);
+        this.#markSlow(job);
         if (this.#detached || lane === this.#lanes.slow) return;
-        // The requests behind this one get a new process, so they do not wait for the deadline.
+        // The jobs behind this one get a new process, so they do not wait for the deadline.
         this.#detached = process;
         lane.process = undefined;
-        resolve({ verdict });
+        resolve({ result });
       }, lane.slowMs);
       const finish = (): void => {
         clearTimeout(timer);
-        if (process.hasEnded) this.#markSlow(inspection);
-        if (this.#detached === process) {
-          this.#detached = undefined;
-          process.stop('the inspector process was replaced');
-        }
-        resolve({ verdict });
+        if (process.hasEnded || process.isFull) this.#markSlow(job);
+        if (process.isFull || this.#detached === process) process.stop('the inspector process was replaced');
+        if (this.#detached === process) this.#detached = undefined;
+        resolve({ result });
       };
-      verdict.then(finish, finish);
+      result.then(finish, finish);
     });
   }
 
-  async #load(lane: Lane, source: RuleSource): Promise<InspectorProcess> {
-    this.#assertUsable(source);
+  #processOf(lane: Lane): InspectorProcess {
     if (!lane.process || lane.process.hasEnded) lane.process = new InspectorProcess(this.#options);
-    const { process } = lane;
     lane.idle =
       lane.idle?.refresh() ??
       setTimeout(() => {
         lane.process?.stop('the inspector process was idle');
       }, IDLE_MS).unref();
+    return lane.process;
+  }
+
+  /** Loads `part`, without which `source` is unusable. */
+  async #load(process: InspectorProcess, source: RuleSource, part = source): Promise<void> {
     try {
-      await process.load(source);
+      await process.load(part);
     } catch (error) {
       // Rules that crash the parser must not have a new process started for each request either.
-      const unusable = new RulesUnusable(
-        error instanceof Error ? error.message : 'the rules cannot be loaded',
-      );
+      const unusable = new RulesUnusable(messageOf(error));
       this.#unusable.set(source.key, unusable, performance.now() + UNUSABLE_FOR_MS);
       throw unusable;
     }
-    return process;
   }
 }

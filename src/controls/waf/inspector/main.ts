@@ -18,8 +18,10 @@ import {
 } from './protocol.js';
 
 const MIB = 1024 * 1024;
-/** How much the process may grow for one call, and in all. A large body adds to both. */
-const [CALL_BYTES, TOTAL_BYTES] = [128 * MIB, 512 * MIB];
+/** How much the process may grow between two measurements. A large body adds to it. */
+const CALL_BYTES = 128 * MIB;
+/** Once it has grown by so much, its worker replaces it. */
+const FULL_BYTES = 256 * MIB;
 /** ModSecurity holds about so many copies of a body. */
 const BODY_COPIES = 12;
 /** The rule sets, and collections such as `IP`, grow slowly. */
@@ -41,6 +43,7 @@ function attempt(limit: () => void): void {
 const usedBytes = (): number =>
   Number(/^VmData:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]) * 1024;
 
+const memory = { isFull: false };
 let limitMemory: (bodyBytes: number) => void = () => undefined;
 
 function confine(): void {
@@ -49,9 +52,11 @@ function confine(): void {
   const limits = new BigUint64Array(2);
   libc.func('int getrlimit(int, void *)')(RLIMIT_DATA, limits);
   const [, hardLimit = 0n] = limits;
-  const ceiling = usedBytes() + TOTAL_BYTES;
+  const atStart = usedBytes();
   limitMemory = (bodyBytes) => {
-    const wanted = BigInt(Math.min(usedBytes() + CALL_BYTES, ceiling) + BODY_COPIES * bodyBytes);
+    const used = usedBytes();
+    memory.isFull = used - atStart > FULL_BYTES;
+    const wanted = BigInt(used + CALL_BYTES + BODY_COPIES * bodyBytes);
     setLimit(RLIMIT_DATA, [wanted < hardLimit ? wanted : hardLimit, hardLimit]);
   };
   // A core dump would hold the bodies of requests.
@@ -106,17 +111,17 @@ function reply(request: InspectorRequest, body: Buffer): InspectorReply {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
 attempt(confine);
 
-for (let callsLeft = 0; ; callsLeft--) {
+limitMemory(0);
+
+for (let calls = 1; ; calls++) {
   const head = readExactly(FRAME_HEAD_BYTES);
   const [length, bodyBytes] = [head.readUInt32BE(0), head.readUInt32BE(4)];
-  if (callsLeft <= 0 || bodyBytes > MIB) {
-    limitMemory(bodyBytes);
-    callsLeft = bodyBytes > MIB ? 0 : CALLS_PER_MEASUREMENT;
-  }
+  if (bodyBytes > MIB) limitMemory(bodyBytes);
   const content = readExactly(length + bodyBytes);
   // Only `InspectorProcess` writes to the socket.
   const request = JSON.parse(content.toString('utf8', 0, length)) as InspectorRequest;
-  if (request.type === 'load') callsLeft = 0;
-  const frame = frameOf(reply(request, content.subarray(length)));
+  const result = reply(request, content.subarray(length));
+  if (request.type === 'load' || bodyBytes > MIB || calls % CALLS_PER_MEASUREMENT === 0) limitMemory(0);
+  const frame = frameOf(memory.isFull ? { ...result, isFull: true } : result);
   for (let at = 0; at < frame.length;) at += writeSync(CHANNEL_FD, frame, at);
 }

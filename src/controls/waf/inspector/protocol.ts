@@ -56,7 +56,10 @@ export interface Verdict {
 }
 
 export type InspectorRequest = LoadRequest | InspectRequest;
-export type InspectorReply = Verdict | { readonly problem: string };
+export type InspectorReply = (Verdict | { readonly problem: string }) & {
+  /** The process has grown so much that it should be replaced. */
+  readonly isFull?: true;
+};
 
 /** The frame without its body, which follows as it is. */
 export function frameOf(message: InspectorRequest | InspectorReply, bodyBytes = 0): Buffer {

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 
 import { expect } from 'chai';
@@ -110,6 +111,14 @@ describeWithModSecurity('Inspectors', () => {
     for (const uri of ['/?q=bad', '/?q=bad', `/?q=bad${'a'.repeat(10_000)}`])
       expect((await inspectors.inspect(inspection(DENY, uri))).status).to.equal(418);
     expect(ended).to.deep.equal([]);
+  });
+
+  it('serves rule sets that together need more memory than a process may have', async () => {
+    const words = Array.from({ length: 30_000 }, (_, index) => hash('sha1', String(index)).slice(0, 16));
+    for (let id = 10; id < 18; id++) {
+      const rules = `${DENY}SecRule ARGS "@pm ${words.join(' ')}" "id:${id},phase:1,pass"\n`;
+      expect((await inspectors.inspect(inspection(rules, '/?q=bad'))).status).to.equal(418);
+    }
   });
 
   it('agrees with restrictRules on where each rule ends', async () => {
