@@ -2,7 +2,7 @@ import { inject, injectable } from 'inversify';
 
 import type { BackendTrafficPolicy } from '../src/control-plane/apis/gateway/index.js';
 import { checkBackendTrafficPolicy } from '../src/control-plane/graph/checks/backend-traffic-policy.js';
-import type { PolicyCheck } from '../src/control-plane/graph/checks/policy-check.js';
+import type { PolicyCheck } from '../src/control-plane/graph/checks/checked.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';
 import { reconcile, type Reconciled } from './reconcile.js';

@@ -2,7 +2,7 @@ import { inject, injectable } from 'inversify';
 
 import type { Backend } from '../src/control-plane/apis/gateway/backend.js';
 import { checkBackend } from '../src/control-plane/graph/checks/backend.js';
-import type { PolicyCheck } from '../src/control-plane/graph/checks/policy-check.js';
+import type { PolicyCheck } from '../src/control-plane/graph/checks/checked.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';
 import { type Reconciled, reconcile } from './reconcile.js';

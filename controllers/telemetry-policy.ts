@@ -1,7 +1,7 @@
 import { inject, injectable } from 'inversify';
 
 import type { TelemetryPolicy } from '../src/control-plane/apis/gateway/telemetry-policy.js';
-import type { PolicyCheck } from '../src/control-plane/graph/checks/policy-check.js';
+import type { PolicyCheck } from '../src/control-plane/graph/checks/checked.js';
 import { checkTelemetryPolicy } from '../src/control-plane/graph/checks/telemetry-policy.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';

@@ -1,7 +1,7 @@
 import { inject, injectable } from 'inversify';
 
 import type { TricksterFilter } from '../src/control-plane/apis/policy/trickster-filter.js';
-import type { PolicyCheck } from '../src/control-plane/graph/checks/policy-check.js';
+import type { PolicyCheck } from '../src/control-plane/graph/checks/checked.js';
 import { checkTricksterFilter } from '../src/control-plane/graph/checks/trickster-filter.js';
 import type { ResourceSource } from '../src/control-plane/kube/watch/resource-source.js';
 import { TOKENS } from '../src/control-plane/tokens.js';

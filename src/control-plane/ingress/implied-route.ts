@@ -1,4 +1,4 @@
-import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
+import { isBelowPath } from '../../shared/formats/http/paths.js';
 import type { Service } from '../apis/core/index.js';
 import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
@@ -17,7 +17,6 @@ import { joinFilters } from './annotations/join-filters.js';
 import { toBackendRef } from './backend-reference.js';
 import { EVERY_HOST, listenerNameOf } from './implied-listeners.js';
 import { type IngressHost, wildcardKindsOf } from './ingress-hosts.js';
-import { forOneLabel } from './one-label.js';
 import { rewriteOf, toPathMatch } from './path-match.js';
 
 export interface RouteParts {
@@ -307,4 +306,21 @@ function alwaysOrNever(match: (value: string) => HttpHeaderMatch): readonly Choi
     { header: match('always'), isCanary: true },
     { header: match('never'), isCanary: false },
   ];
+}
+
+/**
+ * Narrows the rules of a wildcard host. `*.example.com` covers one label in an Ingress but several in a route, and an
+ * alias may have a pattern of its own. Other names get 404.
+ */
+function forOneLabel(
+  rules: readonly HttpRouteRule[],
+  { host, pattern }: IngressHost,
+): readonly HttpRouteRule[] {
+  if (!host.startsWith('*.')) return rules;
+  const name = pattern === undefined ? `[^.]+${host.slice(1).replaceAll('.', '\\.')}` : `(?i:${pattern})`;
+  const header = { type: 'RegularExpression', name: 'Host', value: `${name}(:[0-9]+)?` } as const;
+  return rules.map((rule) => ({
+    ...rule,
+    matches: rule.matches.map((match) => ({ ...match, headers: [...(match.headers ?? []), header] })),
+  }));
 }

@@ -2,7 +2,7 @@ import type { ObjectRef } from '../apis/object-ref.js';
 import type { EventReason, PlannedEvent } from '../planning/events.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { eventKey } from './event-changes.js';
-import type { EventSink } from './event-sink.js';
+import type { EventSink } from './sinks.js';
 import { sameItems } from '../graph/memory/memo.js';
 
 /**

@@ -3,7 +3,7 @@ import type { ObjectRef } from '../apis/object-ref.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { eventChanges } from './event-changes.js';
-import type { EventSink } from './event-sink.js';
+import type { EventSink } from './sinks.js';
 
 export interface LoggedEvent extends PlannedEvent {
   /** Milliseconds since 1970. */

@@ -4,7 +4,7 @@ import { GATEWAY_EXPERIMENTAL_GROUP } from '../apis/groups.js';
 import { GATEWAY_ANNOTATION } from '../graph/addresses/own-services.js';
 import type { OwnService } from '../graph/addresses/own-service.js';
 import type { PlannedInfrastructure, PlannedSelection } from '../planning/status-plan.js';
-import { trimEnd } from '../../shared/util/text/trim-end.js';
+import { trimEnd } from '../../shared/util/text/cut-text.js';
 
 const GATEWAY_NAME_LABEL = 'gateway.networking.k8s.io/gateway-name';
 

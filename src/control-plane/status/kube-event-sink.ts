@@ -7,7 +7,7 @@ import type { EventRecorder } from '../kube/events/event-recorder.js';
 import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import { eventChanges } from './event-changes.js';
-import type { EventSink } from './event-sink.js';
+import type { EventSink } from './sinks.js';
 
 export interface KubeEventSinkOptions {
   readonly recorder: Pick<EventRecorder, 'record'>;

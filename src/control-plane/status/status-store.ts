@@ -7,7 +7,7 @@ import { Interner } from '../../shared/util/collections/interner.js';
 import { mergeStatus } from './merge-status.js';
 import { NewestPlan } from './newest-plan.js';
 import { textOfObject } from './status-key.js';
-import type { StatusSink } from './status-sink.js';
+import type { StatusSink } from './sinks.js';
 
 export interface HeldStatus {
   readonly object: ObjectRef;

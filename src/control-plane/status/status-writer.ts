@@ -10,7 +10,7 @@ import type { DesiredStatus, PlannedStatus, StatusPlan } from '../planning/statu
 import { mergeStatus } from './merge-status.js';
 import { NewestPlan } from './newest-plan.js';
 import { objectKey } from './status-key.js';
-import type { StatusSink } from './status-sink.js';
+import type { StatusSink } from './sinks.js';
 import { StatusWrite } from './status-write.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
 

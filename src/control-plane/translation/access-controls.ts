@@ -1,7 +1,7 @@
 import { withoutAuthentication, withoutCredentials } from '../../controls/authentication/definition.js';
 import type { ControlDefinition, PolicyContext, ServiceSettings } from '../../controls/control-definition.js';
 import { controlFieldsOf, CONTROLS, descriptionOf } from '../../controls/definitions.js';
-import { isBelowPath } from '../../shared/formats/http/is-below-path.js';
+import { isBelowPath } from '../../shared/formats/http/paths.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { Compression, HttpRule } from '../../shared/ir/http.js';

@@ -3,7 +3,7 @@ import type { HttpPathMatch, HttpRouteMatch } from '../apis/gateway/http-route.j
 import { isUnsupported } from '../apis/unsupported-value.js';
 import { textPrefixOf } from '../../shared/formats/http/text-prefix.js';
 import type { HttpMatch, PathMatch, ValueMatch } from '../../shared/ir/http.js';
-import { trimEnd } from '../../shared/util/text/trim-end.js';
+import { trimEnd } from '../../shared/util/text/cut-text.js';
 
 const EVERYTHING: PathMatch = { type: 'prefix', value: '' };
 

@@ -1,7 +1,9 @@
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
+import { compareText } from '../../shared/util/collections/collections.js';
 import { changedKeys, listDifference } from '../../shared/util/collections/differences.js';
+import { fingerprint } from '../../shared/util/collections/fingerprint.js';
 import { Interner } from '../../shared/util/collections/interner.js';
 import { Links } from '../../shared/util/collections/links.js';
 import type { List } from '../../shared/util/collections/list.js';
@@ -15,6 +17,7 @@ import type {
   BackendCoverage,
   RuleBackendSettings,
 } from '../graph/policies/backends/backend-settings-resolver.js';
+import { type CacheSettings, handlerOf } from '../graph/policies/cache-settings.js';
 import { type CacheSettingsByGateway, servedKey, servedRouteKey } from '../graph/policies/policies.js';
 import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
 import type {
@@ -23,11 +26,64 @@ import type {
 } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
 import { guardRules } from './access-controls.js';
 import type { ConfiguredHealthChecks } from './backend-settings.js';
-import { applyToRules } from './cache-policies.js';
 import type { GatewayFeatures } from './gateway-features.js';
 import { type HttpCarryingRoute, toRules } from './http-rules.js';
 import type { HostWithRoutes } from './http-server-writer.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
+
+const DEFAULTS = {
+  cacheName: 'default',
+  keyHeaders: [],
+  requestHeaders: [],
+  responseHeaders: [],
+  collapsedForwarding: 'basic',
+  resultHeader: 'expose',
+} as const;
+
+/** Heuristic freshness is opt-in. A policy that sets only `heuristicMax` gets the share that RFC 9111 §4.2.2 suggests. */
+const USUAL_HEURISTIC_PERCENT = 10;
+
+/** Converts merged settings to their IR form. */
+export function toCachePolicy(settings: CacheSettings): CachePolicy {
+  const content: Omit<CachePolicy, 'key'> = {
+    ...DEFAULTS,
+    heuristicPercent: settings.heuristicMaxMs === undefined ? 0 : USUAL_HEURISTIC_PERCENT,
+    handler: handlerOf(settings),
+    ...settings,
+    ...(settings.corsHeaders && { corsMode: settings.corsMode ?? 'merge' }),
+  };
+  const text = JSON.stringify(Object.entries(content).sort(([a], [b]) => compareText(a, b)));
+  return { key: `${content.handler}-${fingerprint(text)}`, ...content };
+}
+
+interface AffectedRules {
+  readonly rules: readonly HttpRule[];
+  /** The policies that the rules refer to. One may occur several times. */
+  readonly policies: readonly CachePolicy[];
+}
+
+/** Rules with the keys of the policies that the settings make. */
+function applyToRules(rules: readonly HttpRule[], settings: readonly RuleCacheSettings[]): AffectedRules {
+  const policies: CachePolicy[] = [];
+  const name = (merged: CacheSettings): string => {
+    const policy = toCachePolicy(merged);
+    policies.push(policy);
+    return policy.key;
+  };
+  const byIndex = new Map(settings.map((one) => [one.index, one]));
+  const affected = rules.map((rule): HttpRule => {
+    const own = byIndex.get(rule.index);
+    // A refusal does not come from an origin, so it is not cached.
+    if (!own || rule.refusal) return rule;
+    const keys = new Map(own.backends.map((one) => [one.index, name(one.settings)]));
+    const backends = rule.backends.map((backend, index) => {
+      const policy = keys.get(index);
+      return policy === undefined ? backend : { ...backend, policy };
+    });
+    return { ...rule, backends, ...(own.rule && { policy: name(own.rule) }) };
+  });
+  return { rules: affected, policies };
+}
 
 /** A route as one Gateway serves it, and what it needs. */
 export interface WrittenRoute {

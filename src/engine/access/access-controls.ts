@@ -6,13 +6,15 @@
  * denies every request.
  */
 import { stepOfControl } from '../../controls/steps.js';
+import type { ExternalAuth } from '../../shared/ir/http-filter.js';
+import type { HttpRule } from '../../shared/ir/http.js';
 import { messageOf } from '../../shared/util/errors.js';
+import { CONTINUE } from '../exchange/contracts/step-outcome.js';
 import type { RequestStep, ResponseStep, RuleEntry } from '../exchange/exchange.js';
+import { withHyphens } from '../exchange/message/field-spellings.js';
 import type { CompiledControl, ControlServices, ControlStep, PlainControl } from './compiled-control.js';
 import { memoryOfControl } from './control-memory.js';
 import { ControlSlot } from './control-slot.js';
-import { deferLimits } from './defer-limits.js';
-import type { HttpRule } from '../../shared/ir/http.js';
 import { claimForListener, trustSteps } from './trust-steps.js';
 
 type Controls = ReadonlyMap<string, PlainControl>;
@@ -146,4 +148,46 @@ export class AccessControls {
 function stepOfKey(controls: Controls, key: string): ControlStep | undefined {
   const control = controls.get(key);
   return control && stepOfControl(control);
+}
+
+interface RuleAuthentication {
+  readonly isLimit: (slot: ControlSlot) => boolean;
+  readonly authenticators: readonly ControlSlot[];
+  readonly authorizations: readonly ExternalAuth[];
+}
+
+/**
+ * A limit by address runs before authentication, to slow down guessing. A limit by identity runs after it, because a client
+ * can send any identity header. Keys and headers can change while the rule stays compiled, so each limit gets a step at both
+ * positions and the request decides which one counts.
+ *
+ * @returns `early` has one step for each slot.
+ */
+function deferLimits(
+  slots: readonly ControlSlot[],
+  { isLimit, authenticators, authorizations }: RuleAuthentication,
+): { readonly early: readonly RequestStep[]; readonly late: readonly RequestStep[] } {
+  if (authenticators.length + authorizations.length === 0) return { early: slots, late: [] };
+  const isIdentityHeader = (name: string): boolean =>
+    authenticators.some(({ control }) => control?.identityFields?.has(name)) ||
+    authorizations.some((filter) => maySet(filter, name));
+  const stepOf = (slot: ControlSlot, isLate: boolean): RequestStep => ({
+    run: (exchange) => {
+      const needsIdentity = slot.control?.needsIdentity?.(isIdentityHeader) ?? false;
+      return needsIdentity === isLate ? slot.run(exchange) : CONTINUE;
+    },
+  });
+  return {
+    early: slots.map((slot) => (isLimit(slot) ? stepOf(slot, false) : slot)),
+    late: slots.filter(isLimit).map((slot) => stepOf(slot, true)),
+  };
+}
+
+/** A gRPC service may set any header. */
+function maySet(filter: ExternalAuth, name: string): boolean {
+  return filter.protocol === 'grpc' || listsHeader(filter, name);
+}
+
+export function listsHeader({ allowedResponseHeaders: names }: ExternalAuth, name: string): boolean {
+  return names.some((one) => withHyphens(one.toLowerCase()) === withHyphens(name));
 }

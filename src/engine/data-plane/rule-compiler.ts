@@ -17,7 +17,7 @@ import type { SessionTable } from '../upstream/session-table.js';
 import { TableAffinity } from '../upstream/table-affinity.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 import type { ExternalAuth } from '../../shared/ir/http-filter.js';
-import { listsHeader } from '../access/defer-limits.js';
+import { listsHeader } from '../access/access-controls.js';
 import { neverForwards } from '../routing/guard-readings.js';
 
 /** The default time in ms that a backend has to start its response. */

@@ -8,29 +8,28 @@
  * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
  * backend checks → attempts → tap → response steps (backend's, then rule's) → client.
  */
-import type { ContentCoding, Compression, RetryPolicy } from '../../shared/ir/http.js';
+import type { Compression, ContentCoding, RetryPolicy } from '../../shared/ir/http.js';
+import type { Refusal } from '../../shared/ir/upstream.js';
+import type { CpuAccount } from '../../shared/util/cpu-meter.js';
 import type { FileSpan, WriteOutcome } from '../transport/transport.js';
 import type { BackendCheck } from './backend-checks.js';
+import type { BodyChunk } from './body/body-chunk.js';
 import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
+import type { Credentials } from './client/credentials.js';
+import type { CacheDirectives } from './contracts/cache-directives.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
-import type { ErrorPages } from './responses/error-pages.js';
+import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
+import type { PathCaptures } from './contracts/path-captures.js';
+import type { NO_ROUTE } from './contracts/router.js';
+import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
+import type { StepOutcome, TapVerdict } from './contracts/step-outcome.js';
+import type { BalancingSubject } from './contracts/upstream.js';
 import type { ExchangeRecord } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
-import type { BodyChunk } from './body/body-chunk.js';
 import type { TraceContext } from './message/trace-context.js';
-import type { Refusal } from '../../shared/ir/upstream.js';
-import type { BalancingSubject } from './contracts/upstream.js';
-import type { RuleInfo, BackendInfo } from './contracts/rule-info.js';
-import type { StepOutcome } from './contracts/step-outcome.js';
-import type { PathCaptures } from './contracts/path-captures.js';
-import type { NO_ROUTE } from './contracts/route-status.js';
-import type { TapVerdict } from './contracts/tap-verdict.js';
-import type { Credentials } from './client/credentials.js';
-import type { CpuAccount } from '../../shared/util/cpu-meter.js';
-import type { CacheDirectives } from './contracts/cache-directives.js';
-import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
+import type { ErrorPages } from './responses/error-pages.js';
 
 /** The operations that steps, the cache and other layers may perform on an exchange. */
 export interface Exchange extends ExchangeRecord, CpuAccount {

@@ -26,7 +26,7 @@ import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from '.
 import { addResponseFields, dateNow } from './message/own-fields.js';
 import { PacedStream } from './body/paced-stream.js';
 import { BodyChunk } from './body/body-chunk.js';
-import { SWALLOW } from './contracts/tap-verdict.js';
+import { SWALLOW } from './contracts/step-outcome.js';
 import { applyOwnResponseSteps, applyResponseSteps, changesResponses } from './responses/response-steps.js';
 import type { UpstreamFailure } from './contracts/upstream.js';
 import { failureStatus, PROXY_STATUS, type RefusalCause, refusalStatus } from './responses/proxy-status.js';

@@ -1,7 +1,7 @@
 import type { PathModifier } from '../../shared/ir/http-filter.js';
-import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
+import { mergeSlashes } from '../../shared/formats/http/paths.js';
 import { toPathLiteral, toQueryLiteral } from './literal.js';
-import { trimEnd } from '../../shared/util/text/trim-end.js';
+import { trimEnd } from '../../shared/util/text/cut-text.js';
 
 /**
  * Rewrites a path with its query. The replacement is literal. The original query is kept after the replacement's own,

@@ -1,4 +1,4 @@
-import { resolveDotSegments } from '../../shared/formats/http/resolve-dot-segments.js';
+import { resolveDotSegments } from '../../shared/formats/http/paths.js';
 import { HEX, UNRESERVED } from './characters.js';
 
 /**

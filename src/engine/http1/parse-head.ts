@@ -5,10 +5,62 @@
  * It reads a buffer that holds the start of a message, and writes numbers to a head. Anything that two
  * servers could interpret differently is rejected, never repaired (sections 2.2, 3, 5, 6.3, 11.2).
  */
+import { isAuthority } from '../http/authority.js';
 import { TARGET, TOKEN, VALUE } from '../http/characters.js';
+import { normalisePath } from '../http/normalise-path.js';
 import { FieldParser, INCOMPLETE } from './field-parser.js';
 import { MAX_HEAD_BYTES, type RawRequestHead, type RawResponseHead } from './raw-heads.js';
-import { resolveTarget } from './request-target.js';
+
+const SLASH = 0x2f;
+/** Marks of the character table: a percent sign, a dot. */
+const NEEDS_NORMALISING = 2 | 4;
+
+/** The last authority that passed validation. Most requests of a worker arrive in runs for one host. */
+let lastGood = '';
+
+/**
+ * Normalises the target and `Host` (RFC 9112 section 3.2). Returns 0, or the error status with `head.problem`
+ * set.
+ */
+function resolveTarget(head: RawRequestHead, marks: number, hasHost: boolean): number {
+  if (hasHost) {
+    const { authority } = head;
+    if (authority !== lastGood) {
+      if (!isAuthority(authority)) return fault(head, 400, 'Host is malformed');
+      lastGood = authority;
+    }
+  }
+  if (head.method === 'CONNECT') return fault(head, 400, 'CONNECT is not supported');
+  if (head.buffer[head.targetStart] !== SLASH) return resolveOtherForm(head);
+  return (marks & NEEDS_NORMALISING) === 0 ? 0 : normalise(head, head.path);
+}
+
+function normalise(head: RawRequestHead, target: string): number {
+  if (!target.includes('%') && !target.includes('/.')) return 0;
+  const result = normalisePath(target);
+  if ('problem' in result) return fault(head, 400, result.problem);
+  if (result.path !== head.path) head.path = result.path;
+  return 0;
+}
+
+function resolveOtherForm(head: RawRequestHead): number {
+  const target = head.path;
+  if (target === '*')
+    return head.method === 'OPTIONS' ? 0 : fault(head, 400, 'the target * is for OPTIONS only');
+  const absolute = /^(https?):\/\/([^/?]*)([/?].*)?$/i.exec(target);
+  if (!absolute) return fault(head, 400, 'the request target is malformed');
+  const [, scheme = '', authority = '', rest = ''] = absolute;
+  if (!isAuthority(authority)) return fault(head, 400, 'the authority of the target is malformed');
+  // RFC 9110 section 7.4: such a request must not be served on a connection that was not secured for it.
+  if (scheme.toLowerCase() === 'https' && head.scheme !== 'https') {
+    head.problem = 'the request target is https on a cleartext connection';
+    return 421;
+  }
+  // RFC 9112 section 3.2.2: the target's authority overrides Host, and a new Host header is generated from it.
+  head.authority = authority;
+  head.path = rest.startsWith('/') ? rest : `/${rest}`;
+  return normalise(head, head.path);
+}
 
 const CR = 13;
 const LF = 10;

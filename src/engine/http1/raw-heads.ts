@@ -1,8 +1,34 @@
 import { hostnameOf, type RequestHead, type ResponseHead } from '../exchange/message/heads.js';
-import { RawFields } from './raw-fields.js';
-import { TargetTexts } from './target-texts.js';
+import { KNOWN_BYTES_SPARE } from '../text/known-bytes.js';
+import { latin1Slice } from '../text/latin1.js';
+import { TextPool } from '../text/text-pool.js';
+import { viewOf } from '../text/view-of.js';
 import { copyBytes } from '../transport/copy-bytes.js';
 import { Lease, poison, Pool, type Pooled } from '../transport/pool.js';
+import { RawFields } from './raw-fields.js';
+
+/**
+ * Interns request targets. A repeated target is the same string object, so a map lookup finds it already
+ * hashed and compares one pointer.
+ */
+export class TargetTexts {
+  readonly #pool = new TextPool();
+  /** Usually the read buffer that all connections share. */
+  #buffer: Buffer = EMPTY;
+  #view = viewOf(EMPTY);
+
+  /** The text of `buffer[start, end)`, one character per byte. */
+  of(buffer: Buffer, start: number, end: number): string {
+    if (end + KNOWN_BYTES_SPARE > buffer.length) return latin1Slice(buffer, start, end);
+    if (buffer !== this.#buffer) {
+      this.#buffer = buffer;
+      this.#view = viewOf(buffer);
+    }
+    return this.#pool.find(buffer, this.#view, start, end)?.text ?? latin1Slice(buffer, start, end);
+  }
+}
+
+const EMPTY = Buffer.alloc(0);
 
 /** The maximum size of a request head, in bytes. */
 export const MAX_HEAD_BYTES = 64 * 1024;
@@ -228,6 +254,5 @@ export class RawResponseHead implements ResponseHead {
   }
 }
 
-const EMPTY = Buffer.alloc(0);
 /** Shared by all requests of the thread. */
 const TARGETS = new TargetTexts();

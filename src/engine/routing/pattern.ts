@@ -4,7 +4,7 @@ import {
   compileWholeTextSet,
 } from '../../shared/formats/regex/metered-regex.js';
 import type { Captures, PathCaptures } from '../exchange/contracts/path-captures.js';
-import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
+import { mergeSlashes } from '../../shared/formats/http/paths.js';
 
 /** A pattern of the Gateway API (RE2, linear time) that has to match the whole text. */
 export interface Pattern {

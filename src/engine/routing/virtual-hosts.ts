@@ -1,4 +1,4 @@
-import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
+import { mergeSlashes } from '../../shared/formats/http/paths.js';
 import { readingsOf } from '../../shared/formats/http/path-readings.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
 import type { Candidate } from './candidate.js';

@@ -5,7 +5,7 @@ import { selectorsOf } from '../cache/keys/vary.js';
 import { initialAge } from '../cache/semantics/lifetime.js';
 import { assess, isShared, type Storability, type StoringRules } from '../cache/semantics/storability.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
-import { RELAY, type TapVerdict } from '../exchange/contracts/tap-verdict.js';
+import { RELAY, type TapVerdict } from '../exchange/contracts/step-outcome.js';
 import type { Exchange, ResponseTap } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';

@@ -1,5 +1,4 @@
-import { mergeSlashes } from '../../shared/formats/http/merge-slashes.js';
-import { resolveDotSegments } from '../../shared/formats/http/resolve-dot-segments.js';
+import { mergeSlashes, resolveDotSegments } from '../../shared/formats/http/paths.js';
 
 /** nginx's `$uri`: the path decoded once, with slashes merged and dot segments resolved. */
 export function decodeUri(path: string): string {

@@ -1,4 +1,4 @@
-import type { TracerOptions } from '../../shared/telemetry/tracing/tracer-options.js';
+import type { TracerOptions } from '../../shared/telemetry/tracing/span.js';
 import { list, named, section, value } from '../../shared/formats/options/fields.js';
 import {
   oneOf,

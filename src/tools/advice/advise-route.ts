@@ -3,17 +3,74 @@
  *
  * In: samples of live traffic. Out: a prediction, the obstacles, and a policy. Pure.
  */
+import { safeForm } from '../../shared/ir/cache-sharing.js';
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
+import type { Steps } from '../../shared/util/async/steps.js';
 import type { Obstacle, RouteAdvice, Savings } from '../management/api/advice.js';
 import { percentText } from '../management/api/format.js';
-import type { Steps } from '../../shared/util/async/steps.js';
 import { canListHeaders, objectPolicy, seriesPolicy } from './policy-text.js';
-import { predict } from './predict.js';
-import { REFUSALS, REMEDIES, type Remedy } from './remedies.js';
 import type { RouteTraffic } from './sample-store.js';
-import { refusalUnder, type Scenario } from './scenario.js';
+import { keyUnder, lifetimeUnder, refusalUnder, type Scenario } from './scenario.js';
 import { sharingRisk } from './sharing-risk.js';
-import { safeForm } from '../../shared/ir/cache-sharing.js';
+import { SimulatedCache } from './simulated-cache.js';
+
+/** Something that lowers the hit ratio, and the policy setting that overcomes it. */
+interface Remedy {
+  readonly obstacle: string;
+  readonly remedy: string;
+  readonly isAffected: (sample: TrafficSample) => boolean;
+  readonly change: Scenario;
+  /** What traffic cannot prove. */
+  readonly confirm: string;
+}
+
+const REMEDIES: readonly Remedy[] = [
+  {
+    obstacle: 'Responses have no lifetime',
+    remedy: 'freshness.defaultTTL',
+    isAffected: ({ lifetimeMs }) => lifetimeMs === undefined,
+    change: { hasDefaultTtl: true },
+    confirm: 'Responses without Cache-Control may be up to a minute old, and are the same for every client.',
+  },
+  {
+    obstacle: 'Static files have Set-Cookie',
+    remedy: 'bypass.setCookie: Ignore',
+    isAffected: ({ setsCookie, isStatic }) => setsCookie && isStatic,
+    change: { ignoresSetCookie: true },
+    confirm: 'No cacheable response has to set a cookie. Hits are sent without Set-Cookie.',
+  },
+  {
+    obstacle: 'URLs have tracking parameters',
+    remedy: 'strip.query',
+    isAffected: ({ tracking }) => tracking !== 0,
+    change: { ignoresTracking: true },
+    confirm: 'The backend does not need the tracking parameters. They are removed from cacheable requests.',
+  },
+  {
+    obstacle: 'Responses have Vary: User-Agent',
+    remedy: 'key.vary: Ignore',
+    isAffected: ({ varyNames }) => varyNames.includes('user-agent'),
+    change: { ignoresVary: true },
+    confirm:
+      'Every browser may get the same response, and no response varies by another header than Accept-Encoding.',
+  },
+];
+
+/** What no suggested policy overcomes, by the refusal of a sample. */
+export const REFUSALS: Readonly<Record<string, string>> = {
+  method: 'Requests are not GET',
+  request: 'Requests ask for a range or say no-store',
+  status: 'Responses are errors or temporary redirects',
+  private: 'Responses are private',
+  'no-store': 'Responses say no-store',
+  'no-cache': 'Responses have no-cache or max-age=0, and no ETag or Last-Modified',
+  vary: 'Responses have Vary: *',
+  stream: 'Responses are event streams',
+  authenticated: 'Requests are authenticated',
+  cookie: 'Requests have cookies, and may get personal responses',
+  'set-cookie': 'Responses set cookies',
+  'too-large': 'Responses are larger than 8 MiB',
+};
 
 const MIB = 1024 * 1024;
 const CACHE_SIZES = [4, 16, 64, 256, 1024, 4096].map((size) => size * MIB);
@@ -181,4 +238,60 @@ function remainingObstacles(traffic: RouteTraffic, scenario: Scenario): readonly
       share: shareOf(traffic, (sample) => refusalUnder(scenario, sample) === refusal),
     }))
     .filter(({ share }) => share >= MIN_SHARE);
+}
+
+/**
+ * What a cache that was empty at the start would have saved: the cacheable requests minus their misses.
+ *
+ * A few hot URLs carry most requests, so it would be chance whether the URL sample has them. But each has few misses.
+ * So the requests are estimated from the random sample, and only the misses from the URL sample.
+ *
+ * As in the `cache` command and the dashboard, a successful revalidation is a hit. It saves bytes, but no request.
+ */
+export function predict(traffic: RouteTraffic, scenario: Scenario, capacityBytes: number): Savings {
+  const isCacheable = (sample: TrafficSample): boolean => refusalUnder(scenario, sample) === '';
+  const cacheable = traffic.atRandom.filter((sample) => isCacheable(sample) && !sample.isReload);
+  const { misses, revalidations } = simulate(
+    traffic.byUrl.filter(isCacheable),
+    scenario,
+    capacityBytes * traffic.urlRate,
+  );
+  const saved = (amountOf: (sample: TrafficSample) => number, lost: readonly TrafficSample[]): number => {
+    const sum = (samples: readonly TrafficSample[]): number =>
+      samples.reduce((total, sample) => total + amountOf(sample), 0);
+    return Math.max(
+      0,
+      (sum(cacheable) * traffic.requests) / traffic.atRandom.length - sum(lost) / traffic.urlRate,
+    );
+  };
+  const fetches = [...misses, ...revalidations];
+  const hasLifetime = (sample: TrafficSample): boolean => lifetimeUnder(scenario, sample) > 0;
+  return {
+    hitRatio: saved(() => 1, misses) / traffic.requests,
+    requests: Math.round(saved((sample) => Number(hasLifetime(sample)), fetches)),
+    bytes: Math.round(saved(({ bytes }) => bytes, misses)),
+    backendMs: Math.round(saved((sample) => (hasLifetime(sample) ? sample.backendMs : 0), fetches)),
+  };
+}
+
+function simulate(
+  samples: readonly TrafficSample[],
+  scenario: Scenario,
+  capacityBytes: number,
+): Record<'misses' | 'revalidations', readonly TrafficSample[]> {
+  const cache = new SimulatedCache(capacityBytes);
+  const misses: TrafficSample[] = [];
+  const revalidations: TrafficSample[] = [];
+  const digests = new Map<string, number>();
+  for (const sample of samples) {
+    const { atMs, isReload, hasValidator, digest } = sample;
+    const key = keyUnder(scenario, sample);
+    if (cache.lookUp(key, atMs) && !isReload) continue;
+    const isUnchanged = hasValidator && cache.has(key) && (digest === 0 || digests.get(key) === digest);
+    cache.store(key, sample.bytes, atMs + lifetimeUnder(scenario, sample));
+    if (digest !== 0) digests.set(key, digest);
+    // Reloads are not among the cacheable requests either.
+    if (!isReload) (isUnchanged ? revalidations : misses).push(sample);
+  }
+  return { misses, revalidations };
 }

@@ -1,17 +1,22 @@
-import { lowerControlPriority } from '../../app/process/control-priority.js';
+import type { EventEmitter } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
+import { filter, fromEvent, type Observable } from 'rxjs';
+
 import { GatewayProcess } from '../../app/gateway-process.js';
+import { lowerControlPriority } from '../../app/process/control-priority.js';
+import { trimAllocator } from '../../app/process/trim-allocator.js';
+import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { optionReloads } from '../../options/option-reloads.js';
 import type { OptionValues } from '../../options/option-values.js';
 import { OptionsFile } from '../../options/options-file.js';
 import type { Options } from '../../options/options.js';
 import type { Input } from '../../options/run-options.js';
-import { trimAllocator } from '../../app/process/trim-allocator.js';
-import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
+import { standardOutputLost } from '../../shared/telemetry/standard-output.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { compactHeap } from '../../shared/util/process/heap.js';
 import { productVersion } from '../../shared/util/version.js';
+import { leaveSignals } from './early-signals.js';
 import { EXIT, exitCodeOf } from './exit-codes.js';
-import { listenToSignals } from './signals.js';
 import { welcome } from './welcome.js';
 
 export interface RunFlags {
@@ -104,4 +109,56 @@ function sayWelcome(banner: string): void {
   process.stdout.write(banner);
   // Only writing shows that a reader such as `head` has left, and it may be long until there is something to log.
   if (!process.stdout.isTTY) setTimeout(() => process.stdout.write('\n'), 1_000).unref();
+}
+
+/** The signals that a running gateway handles. */
+export interface Signals {
+  /**
+   * Resolves when it is time to drain: on SIGTERM or SIGINT, or when the terminal is closed or no longer
+   * read.
+   */
+  readonly stop: Promise<void>;
+  /** The same once more: to end at once. */
+  readonly stopNow: AbortSignal;
+  /** SIGHUP: to read the configuration file again. */
+  readonly reload$: Observable<unknown>;
+}
+
+type SignalSource = Pick<EventEmitter, 'on' | 'addListener' | 'removeListener'>;
+
+export function listenToSignals(source: SignalSource = process): Signals {
+  const hadTerminal = hasTerminal();
+  const isClosed = (): boolean => hadTerminal && !hasTerminal();
+  const stopNow = new AbortController();
+  const stop = new Promise<void>((resolve) => {
+    let requested = false;
+    const onStop = (): void => {
+      if (requested) stopNow.abort();
+      requested = true;
+      resolve();
+    };
+    source.on('SIGTERM', onStop);
+    source.on('SIGINT', onStop);
+    leaveSignals();
+    // `| head` has seen enough. Without a terminal it is the log that is in trouble, and clients keep being served.
+    if (hadTerminal) standardOutputLost.addEventListener('abort', onStop);
+    source.on('SIGHUP', () => {
+      if (isClosed()) onStop();
+    });
+  });
+  return {
+    stop,
+    stopNow: stopNow.signal,
+    reload$: fromEvent(source, 'SIGHUP').pipe(filter(() => !isClosed())),
+  };
+}
+
+/** The kernel sends SIGHUP as well when a terminal is closed, and takes it away from the process before. */
+function hasTerminal(): boolean {
+  try {
+    closeSync(openSync('/dev/tty', 'r'));
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -1,31 +1,36 @@
+import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { ingressSettings } from '../../app/translation/translation-settings.js';
 import { describeForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
+import { externalAuthWarnings } from '../../control-plane/files/external-auth-warnings.js';
+import {
+  type FileProblem,
+  formatProblem,
+  problemNameOf,
+  sortProblems,
+} from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { missingParents } from '../../control-plane/files/missing-parents.js';
+import { readFiles } from '../../control-plane/files/read-files.js';
+import { lineOf } from '../../control-plane/files/tracked-object.js';
 import {
   foreignAttachments,
   ignoresPolicy,
 } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
-import { loadOptions } from '../../options/load-options.js';
-import { translateSnapshot } from '../../app/translation/translate-files.js';
-import { externalAuthWarnings } from '../../control-plane/files/external-auth-warnings.js';
-import {
-  formatProblem,
-  sortProblems,
-  type FileProblem,
-  problemNameOf,
-} from '../../control-plane/files/file-problem.js';
-import type { FilesState } from '../../control-plane/files/files-state.js';
-import { readFiles } from '../../control-plane/files/read-files.js';
-import { lineOf } from '../../control-plane/files/tracked-object.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
-import { authenticatorWarnings } from './authenticator-warnings.js';
-import { likelyMistakes } from './likely-mistakes.js';
+import { loadOptions } from '../../options/load-options.js';
+import type { Options } from '../../options/options.js';
+import {
+  acceptsAllTenants,
+  toRequirements,
+  unrestrictedClaims,
+} from '../../shared/formats/credentials/claim-checks.js';
 import { EXIT } from './exit-codes.js';
 import { servingControllers } from './ingress-faults.js';
 import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
 import { count, leftAlone } from './left-alone.js';
-import { missingParents } from '../../control-plane/files/missing-parents.js';
+import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
 
@@ -146,4 +151,27 @@ function lostHostnames(
           },
         ];
   });
+}
+
+/** Authenticators of the configuration file that admit more clients than they appear to. */
+function authenticatorWarnings({ authenticators }: Options, file = ''): readonly FileProblem[] {
+  return Object.entries(authenticators).flatMap(([name, options]) => {
+    const path = `authenticators.${name}.${options.provider}`;
+    return Array.from(
+      messagesOf(options),
+      (message) => ({ severity: 'warning', file, path, message }) as const,
+    );
+  });
+}
+
+function* messagesOf({ provider, jwt, oidc }: Options['authenticators'][string]): Generator<string> {
+  if (provider !== 'jwt' && provider !== 'oidc') return;
+  const required = toRequirements((provider === 'jwt' ? jwt : oidc)?.required_claims);
+  for (const claim of unrestrictedClaims(required))
+    yield `lists no values for the required claim ${claim}; almost every account has such a claim`;
+  if (provider !== 'jwt' || !jwt) return;
+  if (required.length === 0 && (jwt.audiences ?? []).length === 0)
+    yield 'checks neither audiences nor required_claims, so it accepts tokens that were issued for other applications';
+  if (acceptsAllTenants({ issuer: jwt.issuer, keysUrl: jwt.keys_url }, required))
+    yield 'checks neither the issuer nor the claim tid, so it accepts the tokens of every Entra ID tenant';
 }

@@ -1,12 +1,13 @@
+import type { OperatorPorts } from '../../app/gateway-process.js';
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import type { Options } from '../../options/options.js';
-import type { HttpRoute } from '../../shared/ir/http.js';
+import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
-import type { OperatorPorts } from '../../app/gateway-process.js';
-import { listenerName } from '../diagnostics/object-ids.js';
-import { DASHBOARD_PATH } from '../management/dashboard-files.js';
-import { servedRules } from './served-rules.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { List } from '../../shared/util/collections/list.js';
+import { listenerName, routeId } from '../diagnostics/object-ids.js';
+import { labelOf } from '../management/api/format.js';
+import { DASHBOARD_PATH } from '../management/dashboard-files.js';
 
 /** The start-up banner of the standalone mode: the addresses that are bound, and what they serve. */
 export function welcome(
@@ -95,4 +96,35 @@ function scopeOf(address: string): string {
 function hostOf(address: string): string {
   if (address === '') return '[::]';
   return address.includes(':') ? `[${address}]` : address;
+}
+
+type Served = Pick<ProxyConfiguration, 'routes' | 'virtualHosts' | 'policies'>;
+
+/** One line per rule: where it is served, its route, and whether its responses are cached. */
+export function servedRules({ routes, virtualHosts, policies }: Served): readonly string[] {
+  const hosts = new Map<string, Set<string>>();
+  for (const { hostname, routes: keys } of virtualHosts)
+    for (const key of keys) hosts.set(key, (hosts.get(key) ?? new Set()).add(hostname));
+  const caching = new Set(policies.filter(({ handler }) => handler === 'proxycache').map(({ key }) => key));
+  return routes.flatMap((route) =>
+    route.rules.map((rule) => {
+      const where = `${hostText([...(hosts.get(route.key) ?? [])])}${pathsOf(rule)}`;
+      const isCached = [rule, ...rule.backends].some(({ policy = '' }) => caching.has(policy));
+      return `${where.padEnd(16)} ${ruleText(route, rule)}${isCached ? ', cached' : ''}`;
+    }),
+  );
+}
+
+/** Nothing when any host is served. */
+function hostText([first = '', ...others]: readonly string[]): string {
+  return others.length === 0 ? first : `${first} and ${String(others.length)} more `;
+}
+
+function pathsOf({ matches }: HttpRule): string {
+  return matches.map(({ path }) => (path.type === 'prefix' ? `${path.value}/*` : path.value)).join(' ');
+}
+
+function ruleText({ key }: HttpRoute, { refusal, name: ruleName }: HttpRule): string {
+  const what = refusal ? `${String(refusal.status)} ${refusal.reason}` : labelOf(routeId(key));
+  return ruleName === undefined ? what : `${what} (${ruleName})`;
 }

@@ -10,7 +10,7 @@ import {
   type ResponseCache,
 } from '../../../src/engine/exchange/contracts/response-cache.js';
 import type { ResponseTap } from '../../../src/engine/exchange/exchange.js';
-import { RELAY, SWALLOW } from '../../../src/engine/exchange/contracts/tap-verdict.js';
+import { RELAY, SWALLOW } from '../../../src/engine/exchange/contracts/step-outcome.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';

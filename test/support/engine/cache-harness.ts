@@ -6,7 +6,7 @@ import type { ResponseSource, ResponseTap, BackendEntry } from '../../../src/eng
 import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import { type BackgroundFetcher, FETCH } from '../../../src/engine/exchange/contracts/response-cache.js';
-import { RELAY } from '../../../src/engine/exchange/contracts/tap-verdict.js';
+import { RELAY } from '../../../src/engine/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';

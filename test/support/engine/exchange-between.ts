@@ -6,7 +6,7 @@ import { PlainRequestHead, type ResponseHead } from '../../../src/engine/exchang
 import { HttpExchange } from '../../../src/engine/exchange/http-exchange.js';
 import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
 import type { ResponseTap, BackendEntry, RuleEntry } from '../../../src/engine/exchange/exchange.js';
-import { RELAY, type SWALLOW } from '../../../src/engine/exchange/contracts/tap-verdict.js';
+import { RELAY, type SWALLOW } from '../../../src/engine/exchange/contracts/step-outcome.js';
 import { DeadlineTimers } from '../../../src/engine/time/deadlines.js';
 import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
 import type {

@@ -1,7 +1,7 @@
 import { Type } from '@sinclair/typebox';
 
-import { atomicList, subdomain, type Described } from '../schema.js';
-import { BackendRefSchema } from './references.js';
+import { atomicList, type Described, hostname, namespaced, subdomain } from '../schema.js';
+import { BackendRefSchema, commonRouteSpec } from './references.js';
 
 /** The rule of TLSRoute, TCPRoute and UDPRoute. */
 export const StreamRouteRuleSchema = Type.Object({
@@ -10,4 +10,24 @@ export const StreamRouteRuleSchema = Type.Object({
 });
 export type StreamRouteRule = Described<typeof StreamRouteRuleSchema>;
 
-export const streamRouteRules = () => atomicList(StreamRouteRuleSchema, { minItems: 1, maxItems: 1 });
+const streamRouteRules = () => atomicList(StreamRouteRuleSchema, { minItems: 1, maxItems: 1 });
+
+export const UdpRouteSchema = namespaced('UDPRoute', 'gateway.networking.k8s.io/v1', {
+  spec: Type.Object({ ...commonRouteSpec, rules: streamRouteRules() }),
+});
+export type UdpRoute = Described<typeof UdpRouteSchema>;
+
+/** Before it was v1 host names were optional: none at all may come, for all those of the listener. */
+export const TlsRouteSchema = namespaced('TLSRoute', 'gateway.networking.k8s.io/v1', {
+  spec: Type.Object({
+    ...commonRouteSpec,
+    hostnames: atomicList(hostname(), { minItems: 1, maxItems: 1024, absent: [], requiredSince: 'v1' }),
+    rules: streamRouteRules(),
+  }),
+});
+export type TlsRoute = Described<typeof TlsRouteSchema>;
+
+export const TcpRouteSchema = namespaced('TCPRoute', 'gateway.networking.k8s.io/v1', {
+  spec: Type.Object({ ...commonRouteSpec, rules: streamRouteRules() }),
+});
+export type TcpRoute = Described<typeof TcpRouteSchema>;

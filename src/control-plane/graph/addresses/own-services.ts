@@ -11,7 +11,7 @@ import type { AddressOutcome, PublishedPorts } from './address-outcome.js';
 import { serviceAddresses } from './service-addresses.js';
 import { serviceTemplateOf } from './service-template.js';
 import { portKeyOf } from './socket.js';
-import { trimEnd } from '../../../shared/util/text/trim-end.js';
+import { trimEnd } from '../../../shared/util/text/cut-text.js';
 import type { OwnService, OwnPort } from './own-service.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import { describeUnsupported, narrowingFields } from '../nodes/unsupported-fields.js';
-import type { PolicyCheck } from './policy-check.js';
+import type { PolicyCheck } from './checked.js';
 
 export function checkBackendTlsPolicy(policy: BackendTlsPolicy): PolicyCheck {
   return { fault: findFault(policy) };

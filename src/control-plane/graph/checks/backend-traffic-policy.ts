@@ -1,6 +1,6 @@
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
 import { findSessionFault } from '../nodes/session-fault.js';
-import type { PolicyCheck } from './policy-check.js';
+import type { PolicyCheck } from './checked.js';
 
 export function checkBackendTrafficPolicy(policy: BackendTrafficPolicy): PolicyCheck {
   return { fault: findFault(policy) };

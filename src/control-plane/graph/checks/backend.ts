@@ -2,7 +2,7 @@ import type { Backend } from '../../apis/gateway/backend.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import { findSessionFault } from '../nodes/session-fault.js';
 import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
-import type { PolicyCheck } from './policy-check.js';
+import type { PolicyCheck } from './checked.js';
 
 export function checkBackend(backend: Backend): PolicyCheck {
   const { spec } = backend;

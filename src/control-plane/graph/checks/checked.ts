@@ -6,6 +6,11 @@
  * and `translate`, and the objects that an Ingress implies.
  */
 
+export interface PolicyCheck {
+  /** The message of Accepted=False with reason Invalid; undefined when the policy is valid. */
+  readonly fault: string | undefined;
+}
+
 /** An object that may carry the result of its kind's check. */
 export type Checked<T, Result> = T & { readonly check?: Result };
 

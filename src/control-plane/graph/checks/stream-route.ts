@@ -1,6 +1,4 @@
-import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
-import type { TlsRoute } from '../../apis/gateway/tls-route.js';
-import type { UdpRoute } from '../../apis/gateway/udp-route.js';
+import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
 import { findUnsupportedField } from '../nodes/rule.js';
 import { type RuleFaults, ruleFaults } from './rule-faults.js';
 

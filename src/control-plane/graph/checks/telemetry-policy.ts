@@ -1,6 +1,6 @@
 import type { TelemetryPolicy, TracingSpec } from '../../apis/gateway/telemetry-policy.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
-import type { PolicyCheck } from './policy-check.js';
+import type { PolicyCheck } from './checked.js';
 
 const FIELD_OF_SOURCE = { Header: 'headerName', Literal: 'literalValue', Attribute: 'attributeKey' } as const;
 

@@ -2,7 +2,7 @@ import { CACHE_POLICY_TARGETS, type TricksterCachePolicy } from '../../apis/poli
 import { backendFieldProblem } from '../policies/backends/backend-settings.js';
 import { parseCacheSettings, type ReadSettings } from '../policies/parse-cache-settings.js';
 import { policyTargetsOf, type PolicyTarget } from '../policies/policy-target.js';
-import type { PolicyCheck } from './policy-check.js';
+import type { PolicyCheck } from './checked.js';
 
 export interface TricksterCacheCheck extends PolicyCheck {
   readonly targets: readonly PolicyTarget[];

@@ -1,7 +1,7 @@
 import { notExactlyOne } from '../../../controls/schema-parts.js';
 import { FILTER_SOURCE_FIELDS, type TricksterFilter } from '../../apis/policy/trickster-filter.js';
 import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
-import type { PolicyCheck } from './policy-check.js';
+import type { PolicyCheck } from './checked.js';
 
 export function checkTricksterFilter(filter: TricksterFilter): PolicyCheck {
   const unknown = unknownFields(filter);

@@ -8,7 +8,7 @@ import { trafficPolicyProblems } from '../../apis/rules/trickster-traffic-policy
 import type { Libraries } from '../libraries.js';
 import { describeUnsupported, unknownFields } from '../nodes/unsupported-fields.js';
 import { type PolicyTarget, policyTargetsOf } from '../policies/policy-target.js';
-import type { PolicyCheck } from './policy-check.js';
+import type { PolicyCheck } from './checked.js';
 
 export interface TricksterTrafficCheck extends PolicyCheck {
   readonly targets: readonly PolicyTarget[];

@@ -1,7 +1,10 @@
-import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
+import { Links } from '../../../shared/util/collections/links.js';
+import type { List } from '../../../shared/util/collections/list.js';
+import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import { hostnameChain } from '../references/hostname.js';
 import {
   HTTP_PORT,
   HTTPS_PORT,
@@ -11,8 +14,39 @@ import {
 } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
-import type { List } from '../../../shared/util/collections/list.js';
-import { Isolation } from './isolation.js';
+
+/** The listeners of each Gateway and port. Only the most specific one serves a host. */
+class Isolation {
+  /** Their keys by Gateway, port and hostname. */
+  readonly #listeners = new Links();
+
+  add(listener: ListenerNode): void {
+    this.#listeners.add(portKeyOf(listener), listener.key);
+  }
+
+  remove(listener: ListenerNode): void {
+    this.#listeners.remove(portKeyOf(listener), listener.key);
+  }
+
+  /** Whether the listener serves some host of `hostname`, rather than being fully shadowed by another. */
+  serves(listener: ListenerNode, hostname: string): boolean {
+    return (
+      hostnameChain(hostname).find((one) => this.#listeners.has(portKeyOf(listener, one))) ===
+      listener.hostname
+    );
+  }
+
+  /** The keys of the listeners that it may shadow. */
+  above(listener: ListenerNode): readonly string[] {
+    return hostnameChain(listener.hostname).flatMap((one) => [
+      ...this.#listeners.of(portKeyOf(listener, one)),
+    ]);
+  }
+}
+
+function portKeyOf(listener: ListenerNode, hostname = listener.hostname): string {
+  return `${listener.gateway}:${listener.port}:${hostname}`;
+}
 
 /**
  * A listener that takes part in host ownership: one served on the shared address, or on an address that all

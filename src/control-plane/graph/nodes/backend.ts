@@ -1,19 +1,18 @@
+import { parseIp } from '../../../shared/formats/network/ip-range.js';
+import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import type { Backend } from '../../apis/gateway/backend.js';
 import { GATEWAY_EXPERIMENTAL_GROUP } from '../../apis/groups.js';
 import { objectRefOf } from '../../apis/object-ref.js';
-import { parseIp } from '../../../shared/formats/network/ip-range.js';
-import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import { checkBackend } from '../checks/backend.js';
-import type { Checked } from '../checks/checked.js';
-import type { PolicyCheck } from '../checks/policy-check.js';
+import type { Checked, PolicyCheck } from '../checks/checked.js';
 import { backendConditions } from '../conditions/backend.js';
 import type { Scope } from '../context.js';
-import { resolveBackendTlsPolicy } from '../policies/backend-tls-policy.js';
 import type { BackendTlsSettings } from '../policies/backend-tls-node.js';
-import type { BackendTarget } from '../references/resolved-backend.js';
-import { resolveCertificates } from '../references/certificate.js';
+import { resolveBackendTlsPolicy } from '../policies/backend-tls-policy.js';
 import type { CertificateNode } from '../references/certificate-node.js';
+import { resolveCertificates } from '../references/certificate.js';
 import { findDestinationFault, namedEndpoint, serviceNamedBy } from '../references/destination.js';
+import type { BackendTarget } from '../references/resolved-backend.js';
 import type { XBackendNode } from './backend-node.js';
 
 const PORT_NAME = 'backend';

@@ -1,25 +1,23 @@
-import type { GrpcRoute } from '../../apis/gateway/grpc-route.js';
-import type { HttpRoute } from '../../apis/gateway/http-route.js';
-import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
-import type { TlsRoute } from '../../apis/gateway/tls-route.js';
-import type { UdpRoute } from '../../apis/gateway/udp-route.js';
-import { SOLVER_NAMESPACES, type WithWildcardKinds } from '../../apis/ingress/implied-names.js';
-import { objectRefOf } from '../../apis/object-ref.js';
-import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
 import { changedKeys } from '../../../shared/util/collections/differences.js';
 import { Interner } from '../../../shared/util/collections/interner.js';
+import type { List } from '../../../shared/util/collections/list.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
+import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
+import type { GrpcRoute } from '../../apis/gateway/grpc-route.js';
+import type { HttpRoute } from '../../apis/gateway/http-route.js';
+import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
+import { SOLVER_NAMESPACES, type WithWildcardKinds } from '../../apis/ingress/implied-names.js';
+import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import type { GraphContext, Scope } from '../context.js';
 import { Dependents } from '../memory/dependents.js';
-import { renew, type Recorded, type Tables } from '../memory/lookup.js';
+import { type Recorded, renew, type Tables } from '../memory/lookup.js';
 import type { Rows } from '../memory/rows.js';
 import { attachRoute, type ParentNode } from './attachment.js';
 import type { RulesVerdict } from './http-rule.js';
 import type { RouteKind } from './route-kind.js';
 import type { RouteBase, RouteNode } from './route.js';
 import { ignoredFieldsOf } from './unsupported-fields.js';
-import type { List } from '../../../shared/util/collections/list.js';
 
 export type AnyRoute = HttpRoute | GrpcRoute | TlsRoute | TcpRoute | UdpRoute;
 

@@ -1,16 +1,14 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { GrpcRoute } from '../../apis/gateway/grpc-route.js';
 import type { HttpRoute } from '../../apis/gateway/http-route.js';
-import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
-import type { TlsRoute } from '../../apis/gateway/tls-route.js';
-import type { UdpRoute } from '../../apis/gateway/udp-route.js';
+import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
 import type { GraphContext } from '../context.js';
 import { JoinedLists } from '../memory/joined-lists.js';
 import type { Tables } from '../memory/lookup.js';
 import type { Rows } from '../memory/rows.js';
-import { resolveGrpcRules, type GrpcRulesNode } from './grpc-route.js';
-import { resolveHttpRules, type HttpRulesNode } from './http-route.js';
-import { type AnyRoute, type RouteNodes, KindResolver } from './kind-resolver.js';
+import { type GrpcRulesNode, resolveGrpcRules } from './grpc-route.js';
+import { type HttpRulesNode, resolveHttpRules } from './http-route.js';
+import { type AnyRoute, KindResolver, type RouteNodes } from './kind-resolver.js';
 import type { RouteNode } from './route.js';
 import { resolveStreamRules, type StreamRulesNode } from './stream-route.js';
 

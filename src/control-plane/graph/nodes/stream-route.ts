@@ -1,12 +1,10 @@
-import type { TcpRoute } from '../../apis/gateway/tcp-route.js';
-import type { TlsRoute } from '../../apis/gateway/tls-route.js';
-import type { UdpRoute } from '../../apis/gateway/udp-route.js';
-import type { Scope } from '../context.js';
-import type { BackendNode, RulesVerdict } from './http-rule.js';
-import { evaluateRules, resolveBackends } from './rule.js';
+import type { TcpRoute, TlsRoute, UdpRoute } from '../../apis/gateway/stream-route.js';
 import type { Checked } from '../checks/checked.js';
 import type { RuleFaults } from '../checks/rule-faults.js';
 import { checkStreamRoute } from '../checks/stream-route.js';
+import type { Scope } from '../context.js';
+import type { BackendNode, RulesVerdict } from './http-rule.js';
+import { evaluateRules, resolveBackends } from './rule.js';
 
 /** The rules of a TLSRoute, TCPRoute or UDPRoute: there is exactly one, and it only has backends. */
 export interface StreamRulesNode extends RulesVerdict {

@@ -8,8 +8,7 @@ import {
   secretsOfFilter,
   type TricksterFilter,
 } from '../../apis/policy/trickster-filter.js';
-import type { Checked } from '../checks/checked.js';
-import type { PolicyCheck } from '../checks/policy-check.js';
+import type { Checked, PolicyCheck } from '../checks/checked.js';
 import { checkTricksterFilter } from '../checks/trickster-filter.js';
 import { filterConditions } from '../conditions/trickster-filter.js';
 import type { Scope } from '../context.js';

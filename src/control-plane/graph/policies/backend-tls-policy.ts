@@ -1,18 +1,17 @@
-import { readCaBundle } from '../references/ca-bundle.js';
 import type { BackendTlsPolicy } from '../../apis/gateway/backend-tls-policy.js';
 import type { LocalObjectReference } from '../../apis/gateway/references.js';
 import type { Condition } from '../../apis/meta.js';
+import { objectRefOf } from '../../apis/object-ref.js';
+import { checkBackendTlsPolicy } from '../checks/backend-tls-policy.js';
+import type { Checked, PolicyCheck } from '../checks/checked.js';
 import { backendTlsConditions } from '../conditions/backend-tls-policy.js';
 import { cutMessage } from '../conditions/condition.js';
-import type { Scope } from '../context.js';
-import { objectRefOf } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
-import { readTlsOptions } from './backend-tls-options.js';
+import type { Scope } from '../context.js';
 import { ignoredFieldsOf } from '../nodes/unsupported-fields.js';
-import type { Checked } from '../checks/checked.js';
-import { checkBackendTlsPolicy } from '../checks/backend-tls-policy.js';
-import type { PolicyCheck } from '../checks/policy-check.js';
+import { readCaBundle } from '../references/ca-bundle.js';
 import type { BackendTlsNode, BackendTlsTarget, SubjectAltNameSetting } from './backend-tls-node.js';
+import { readTlsOptions } from './backend-tls-options.js';
 
 export function resolveBackendTlsPolicy(
   policy: Checked<BackendTlsPolicy, PolicyCheck>,

@@ -1,12 +1,11 @@
+import { parseDuration } from '../../../shared/util/text/duration.js';
 import type { BackendTrafficPolicy } from '../../apis/gateway/backend-traffic-policy.js';
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
-import { parseDuration } from '../../../shared/util/text/duration.js';
+import { checkBackendTrafficPolicy } from '../checks/backend-traffic-policy.js';
+import type { Checked, PolicyCheck } from '../checks/checked.js';
+import { compareAge, createdAtOf } from '../conflicts/precedence.js';
 import type { Scope } from '../context.js';
 import type { BackendNode } from '../nodes/http-rule.js';
-import { createdAtOf, compareAge } from '../conflicts/precedence.js';
-import type { Checked } from '../checks/checked.js';
-import { checkBackendTrafficPolicy } from '../checks/backend-traffic-policy.js';
-import type { PolicyCheck } from '../checks/policy-check.js';
 import type { RetryBudgetSpec } from './retry-budget-spec.js';
 
 interface TrafficSettings {

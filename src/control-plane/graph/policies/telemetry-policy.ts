@@ -1,18 +1,17 @@
+import { sortedBy } from '../../../shared/util/collections/collections.js';
 import type { BackendObjectReference } from '../../apis/gateway/references.js';
 import type { TelemetryPolicy, TracingSpec } from '../../apis/gateway/telemetry-policy.js';
 import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP } from '../../apis/groups.js';
-import { type ObjectRef, objectRefOf } from '../../apis/object-ref.js';
 import type { Condition } from '../../apis/meta.js';
-import { sortedBy } from '../../../shared/util/collections/collections.js';
-import type { Checked } from '../checks/checked.js';
-import type { PolicyCheck } from '../checks/policy-check.js';
+import { type ObjectRef, objectRefOf } from '../../apis/object-ref.js';
+import type { Checked, PolicyCheck } from '../checks/checked.js';
 import { checkTelemetryPolicy } from '../checks/telemetry-policy.js';
 import { telemetryPolicyConditions } from '../conditions/telemetry-policy.js';
-import { compareAge, createdAtOf } from '../conflicts/precedence.js';
 import type { Aged } from '../conflicts/aged.js';
+import { compareAge, createdAtOf } from '../conflicts/precedence.js';
 import type { Scope } from '../context.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
-import { type WithIgnoredFields, ignoredFieldsOf } from '../nodes/unsupported-fields.js';
+import { ignoredFieldsOf, type WithIgnoredFields } from '../nodes/unsupported-fields.js';
 import { resolveBackend } from '../references/backend-ref.js';
 import type { BackendTarget } from '../references/resolved-backend.js';
 

@@ -2,15 +2,18 @@
  * Converts Ingresses to Gateway API objects that can be applied: the implied objects that serve them anyway, under
  * valid names.
  */
+import { chunksOf, groupBy } from '../../../shared/util/collections/collections.js';
+import { isRecord } from '../../../shared/util/is-record.js';
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import type { HttpPathMatch, HttpRoute } from '../../apis/gateway/http-route.js';
+import type { ListenerSet } from '../../apis/gateway/index.js';
 import { ingressOfRoute } from '../../apis/ingress/implied-names.js';
 import type { Ingress } from '../../apis/ingress/index.js';
 import { type Kind, KINDS } from '../../apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
+import { selectedTargets } from '../../graph/policies/selected-targets.js';
 import type { PlannedEvent } from '../../planning/events.js';
 import type { RegexCheck } from '../../snippets/vocabulary.js';
-import { isRecord } from '../../../shared/util/is-record.js';
-import { chunksOf, groupBy } from '../../../shared/util/collections/collections.js';
 import type { ClaimedIngress } from '../claimed-ingresses.js';
 import { IngressExpander } from '../expand-ingresses.js';
 import { certificatesOf, hostsWithout } from '../implied-listeners.js';
@@ -18,15 +21,55 @@ import type { ImpliedObject } from '../implied-objects.js';
 import type { ServedIngress } from '../served-ingress.js';
 import type { IngressSettings } from '../settings.js';
 import { assessIngress } from './assess-ingress.js';
-import type { Finding } from './finding.js';
-import { issuersFor } from './certificate-issuers.js';
 import { withMissingClasses } from './classes-in-files.js';
-import { lostPolicies } from './lost-policies.js';
+import type { Finding } from './finding.js';
 import { MissingAuthorities } from './missing-authorities.js';
 import { withPlainCors } from './plain-cors.js';
-import { PlainNames, type Destination } from './plain-names.js';
-import { withPlainPaths } from './plain-paths.js';
+import { type Destination, PlainNames } from './plain-names.js';
 import { atParts, joinHosts, partListeners } from './within-bounds.js';
+
+/** An HTTPRoute allows fewer characters in an exact or prefix path than an Ingress does. */
+const REFUSED = /[^-\w/.~!$&'()*+,;=:@%]|%(?![\da-f]{2})|%2f|\/\//i;
+
+/** A route whose paths the API server accepts. The others become regular expressions for the same requests. */
+function withPlainPaths(route: HttpRoute): HttpRoute {
+  const rules = route.spec.rules.map((rule) => ({
+    ...rule,
+    matches: rule.matches.map((match) => ({ ...match, path: toPlainPath(match.path) })),
+  }));
+  return { ...route, spec: { ...route.spec, rules } };
+}
+
+function toPlainPath(path: HttpPathMatch): HttpPathMatch {
+  const { type, value } = path;
+  if (type === 'RegularExpression' || !REFUSED.test(value)) return path;
+  const literal = value.replace(/[\\^$.|?*+()[\]{}]/g, '\\$&');
+  return {
+    type: 'RegularExpression',
+    value: type === 'Exact' ? literal : `${literal.replace(/\/$/, '')}(/.*)?`,
+  };
+}
+
+const PREFIX = 'cert-manager.io/';
+
+/**
+ * The cert-manager annotations of the Ingresses, so that it renews the certificates of the ListenerSet. If they
+ * differ, the first Ingress by name wins.
+ */
+function issuersFor(
+  { metadata }: ListenerSet,
+  ingresses: readonly ServedIngress[],
+): { readonly annotations?: Readonly<Record<string, string>> } {
+  const given = ingresses
+    .filter(
+      ({ ingress }) => ingress.metadata.namespace === metadata.namespace && ingress.spec.tls !== undefined,
+    )
+    .map(({ ingress }) =>
+      Object.entries(ingress.metadata.annotations ?? {}).filter(([name]) => name.startsWith(PREFIX)),
+    )
+    .find((annotations) => annotations.length > 0);
+  return given ? { annotations: Object.fromEntries(given) } : {};
+}
 
 export interface Migration {
   /** In the order in which to apply them. */
@@ -175,4 +218,28 @@ function* namesIn(cluster: ClusterSnapshot): Iterable<string> {
 function notServed({ Ingress }: ClusterSnapshot, served: readonly ServedIngress[]): readonly Ingress[] {
   const known = new Set(served.map(({ ingress }) => ingress));
   return [...Ingress.values()].filter((ingress) => !known.has(ingress));
+}
+
+/** Users' policies that target an Ingress must also name the routes that replace it. */
+function lostPolicies(
+  { metadata: { namespace, name } }: Ingress,
+  routes: readonly string[],
+  cluster: ClusterSnapshot,
+): readonly Finding[] {
+  const { TricksterCachePolicy, TricksterTrafficPolicy } = cluster;
+  const policies = [...TricksterCachePolicy.values(), ...TricksterTrafficPolicy.values()];
+  return policies
+    .filter(
+      ({ metadata, spec }) =>
+        metadata.namespace === namespace &&
+        [...(spec.targetRefs ?? []), ...selectedTargets({ metadata, spec }, cluster)].some(
+          (target) => target.kind === 'Ingress' && target.name === name,
+        ),
+    )
+    .map((policy) => ({
+      what: `${policy.kind} ${policy.metadata.name}`,
+      message: `targets this Ingress: add to its spec.targetRefs ${routes.map((route) => `{ kind: HTTPRoute, name: ${route} }`).join(', ')}`,
+      effect: 'different',
+      isOfMigration: true,
+    }));
 }

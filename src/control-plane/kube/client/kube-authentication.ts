@@ -6,7 +6,7 @@ import { HttpMethod, RequestContext } from '@kubernetes/client-node/dist/gen/htt
 import { Agent, buildConnector, type Dispatcher } from 'undici';
 
 import type { Clock } from '../../../shared/util/async/clock.js';
-import { trimEnd } from '../../../shared/util/text/trim-end.js';
+import { trimEnd } from '../../../shared/util/text/cut-text.js';
 
 /** What a request to the API server needs. */
 export interface ApiAccess {

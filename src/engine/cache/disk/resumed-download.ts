@@ -1,6 +1,6 @@
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
-import { SWALLOW, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
+import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
 import type { Exchange, ResponseSource, ResponseTap } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import { PENDING } from '../../transport/transport.js';

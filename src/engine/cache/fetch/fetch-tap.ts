@@ -2,7 +2,7 @@ import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { RELAY, SWALLOW, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
+import { RELAY, SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
 import type { FileFill } from '../disk/file-fill.js';

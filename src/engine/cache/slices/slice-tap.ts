@@ -2,7 +2,7 @@ import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { SWALLOW, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
+import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { type CacheRequest, storabilityOf } from '../cache-request.js';
 import { describeResponse } from '../admin/describe-response.js';

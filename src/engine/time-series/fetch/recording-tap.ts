@@ -1,7 +1,7 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { ResponseTap, Exchange } from '../../exchange/exchange.js';
-import { RELAY, type TapVerdict } from '../../exchange/contracts/tap-verdict.js';
+import { RELAY, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import { type BackendResponse, decodeBody } from './backend-response.js';

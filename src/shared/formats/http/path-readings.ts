@@ -1,5 +1,4 @@
-import { mergeSlashes } from './merge-slashes.js';
-import { resolveDotSegments } from './resolve-dot-segments.js';
+import { mergeSlashes, resolveDotSegments } from './paths.js';
 
 /** Whether backends may read a normalised request target as another path than the one that is matched. */
 export function isAmbiguous(target: string, queryStart: number): boolean {

@@ -4,7 +4,7 @@ import { gzip } from 'node:zlib';
 
 import { messageOf } from '../../util/errors.js';
 import { isRecord } from '../../util/is-record.js';
-import type { TracerOptions } from './tracer-options.js';
+import type { TracerOptions } from './span.js';
 
 const compress = promisify(gzip);
 

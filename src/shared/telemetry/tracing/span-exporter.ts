@@ -4,8 +4,7 @@ import { doubledMs } from '../../util/async/backoff.js';
 import type { Logger } from '../logger.js';
 import { type ExportOutcome, postSpans } from './otlp-client.js';
 import { toOtlpJson } from './otlp-json.js';
-import type { Span } from './span.js';
-import type { TracerOptions } from './tracer-options.js';
+import type { Span, TracerOptions } from './span.js';
 
 /** While the collector is unavailable, further spans are dropped. */
 const MAX_QUEUED = 8_192;

@@ -1,6 +1,5 @@
-import type { Span } from './span.js';
 import { SpanExporter, type SpanExporterContext } from './span-exporter.js';
-import type { Tracers } from './tracer-options.js';
+import type { Span, Tracers } from './span.js';
 
 /** Where finished spans go, by tracer. */
 export interface SpanSink {

@@ -1,7 +1,18 @@
-import type { AddressReport } from '../../../shared/ir/cache-survey.js';
+import { Readable, type Writable } from 'node:stream';
+
+import type { AddressReport, StoredAddress, StoredSum } from '../../../shared/ir/cache-survey.js';
 import type { WafEvent } from '../../../shared/ir/waf-finding.js';
-import type { CacheReport } from '../../management/api/cache.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import { type CacheReport, sumBy, sumMisses, sumRouteHits } from '../../management/api/cache.js';
+import { bySeverity, MAX_PROBLEMS, type Overview, type Problem } from '../../management/api/overview.js';
 import type { RouteDetail, RouteSummary } from '../../management/api/routes.js';
+import {
+  combineTotals,
+  plus,
+  sumById,
+  type TrafficReport,
+  type TrafficSample,
+} from '../../management/api/traffic.js';
 import { dashboardFiles } from '../../management/dashboard-files.js';
 import {
   compactJson,
@@ -9,12 +20,8 @@ import {
   ManagementServer,
   type Reply,
 } from '../../management/management-server.js';
-import { messageOf } from '../../../shared/util/errors.js';
-import { ManagementRefusal, queryManagement } from '../query-management.js';
-import { fromFirstReplica } from './first-replica.js';
-import { mergeAddressReports, mergeCacheReports } from './merge-cache.js';
+import { ManagementRefusal, queryManagement, requestManagement } from '../query-management.js';
 import { mergeCertificates, mergeExplanations, mergeRouteDetails, mergeStatuses } from './merge-objects.js';
-import { mergeOverviews, mergeTraffic } from './merge-overviews.js';
 import { mergedTail } from './merged-tail.js';
 import type { Replicas } from './pod-forwards.js';
 import type { Failure, Responses } from './replica-responses.js';
@@ -99,4 +106,147 @@ function failureReply(failures: readonly Failure[]): Reply {
     status: 503,
     body: `No replica responds. ${failures.map(({ name, error }) => `${name}: ${error}`).join('\n')}\n`,
   };
+}
+
+/** Streams the response of one replica. Each replica has a cache of its own, so advice is not added up. */
+async function fromFirstReplica(replicas: Replicas, { pathname, search }: URL): Promise<Reply> {
+  const replica = replicas.list().find((one) => 'mgmt' in one);
+  if (!replica) return { status: 503, body: 'No replica responds.\n' };
+  const closed = new AbortController();
+  try {
+    const { body } = await requestManagement(replica, pathname + search, { signal: closed.signal });
+    const stream = (output: Writable): void => {
+      output.once('close', () => {
+        closed.abort();
+      });
+      Readable.from(body ?? [])
+        .once('error', () => output.destroy())
+        .pipe(output);
+    };
+    return { status: 200, contentType: 'application/json', body: '\n', stream };
+  } catch (error) {
+    return error instanceof ManagementRefusal
+      ? { status: error.status, body: `${error.reason}\n` }
+      : { status: 503, body: `${messageOf(error)}\n` };
+  }
+}
+
+/** Totals count each replica's copy. A listed object has the size of one copy and the hits of all. */
+function mergeCacheReports(responses: Responses<CacheReport>, most: number): CacheReport {
+  const reports = responses.map(({ value }) => value);
+  // An object may be in either list of a replica, and counts once for that replica.
+  const listed = reports.flatMap(({ largest, hottest }) =>
+    sumBy([...largest, ...hottest], objectKey, (first) => first),
+  );
+  const objects = sumBy(listed, objectKey, (a, b) => ({
+    ...a,
+    bytes: Math.max(a.bytes, b.bytes),
+    hits: a.hits + b.hits,
+  }));
+  const top = <T>(items: readonly T[], rank: (item: T) => number): T[] =>
+    items
+      .filter((item) => rank(item) > 0)
+      .sort((a, b) => rank(b) - rank(a))
+      .slice(0, most);
+  return {
+    total: reports.map(({ total }) => total).reduce(addSums),
+    hosts: top(
+      sumBy(
+        reports.flatMap(({ hosts }) => hosts),
+        ({ host }) => host,
+        addSums,
+      ),
+      ({ bytes }) => bytes,
+    ),
+    largest: top(objects, ({ bytes }) => bytes),
+    hottest: top(objects, ({ hits }) => hits),
+    routes: sumRouteHits(reports.flatMap(({ routes }) => routes)).slice(0, most),
+    misses: sumMisses(reports.flatMap(({ misses }) => misses)),
+    tiers: responses.flatMap(({ name, value }) => value.tiers.map((tier) => ({ ...tier, replica: name }))),
+  };
+}
+
+function mergeAddressReports(responses: Responses<AddressReport>): AddressReport {
+  const series = responses.flatMap(({ value }) => value.series ?? []);
+  const [last] = responses.flatMap(({ value }) => value.last ?? []).sort((a, b) => b.atMs - a.atMs);
+  return {
+    ...responses[0].value,
+    stored: responses.flatMap(({ name, value }) =>
+      value.stored.map((variant) => ({ ...variant, replica: name })),
+    ),
+    ...(series.length > 0 && {
+      series: series.reduce((a, b) => ({ objects: a.objects + b.objects, bytes: a.bytes + b.bytes })),
+    }),
+    ...(last && { last }),
+  };
+}
+
+function objectKey({ namespace, address, query }: StoredAddress): string {
+  return JSON.stringify([namespace, address, query]);
+}
+
+function addSums<T extends StoredSum>(a: T, b: T): T {
+  return { ...a, objects: a.objects + b.objects, bytes: a.bytes + b.bytes, hits: a.hits + b.hits };
+}
+
+export function mergeOverviews(responses: Responses<Overview>, failures: readonly Failure[]): Overview {
+  const overviews = responses.map(({ value }) => value);
+  const problems = [...failures.map(unreachable), ...mergeProblems(responses)].sort(bySeverity);
+  const omitted = Math.max(...overviews.map((each) => each.problemCount - each.problems.length));
+  return {
+    scope: 'replicas',
+    replicas: [
+      ...responses.map(({ name, value }) => ({ ...value.replicas[0], name })),
+      ...failures.map(({ name, error }) => ({ name, error })),
+    ],
+    revision: overviews.map(({ revision }) => revision).join(' '),
+    problems: problems.slice(0, MAX_PROBLEMS),
+    problemCount: problems.length + omitted,
+    samples: mergeSamples(overviews),
+  };
+}
+
+function mergeTraffic(responses: Responses<TrafficReport>): TrafficReport {
+  return {
+    atMs: Date.now(),
+    routes: sumById(responses.flatMap(({ value }) => value.routes)),
+    backends: sumById(responses.flatMap(({ value }) => value.backends)),
+  };
+}
+
+function unreachable({ name, error }: Failure): Problem {
+  return {
+    severity: 'warning',
+    subject: `Replica ${name}`,
+    cause: `Its data is missing: ${error}`,
+    fix: 'Check the pod with "kubectl describe pod". This is expected while a pod starts or stops.',
+  };
+}
+
+function mergeProblems(responses: Responses<Overview>): readonly Problem[] {
+  const reports = responses.flatMap(({ name, value }) =>
+    value.problems.map((problem) => ({ problem, names: [name] })),
+  );
+  const merged = sumBy(
+    reports,
+    ({ problem }) => `${problem.subject}\n${problem.cause}`,
+    (a, b) => ({
+      problem: (b.problem.atMs ?? 0) > (a.problem.atMs ?? 0) ? b.problem : a.problem,
+      names: [...a.names, ...b.names],
+    }),
+  );
+  return merged.map(({ problem, names }) =>
+    names.length < responses.length ? { ...problem, replicas: names } : problem,
+  );
+}
+
+/** Stops at the newest sample that every replica has taken. A later one would show a part of the traffic as a drop. */
+function mergeSamples(overviews: readonly Overview[]): readonly TrafficSample[] {
+  const completeUntil = Math.min(...overviews.map(({ samples }) => samples.at(-1)?.atMs ?? 0));
+  const samples = overviews.flatMap((each) => each.samples).filter(({ atMs }) => atMs <= completeUntil);
+  return sumBy(
+    samples,
+    ({ atMs }) => String(atMs),
+    (a, b) => ({ atMs: a.atMs, ...combineTotals(a, b, plus) }),
+  ).sort((a, b) => a.atMs - b.atMs);
 }

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
-import { SWALLOW } from '../../../../src/engine/exchange/contracts/tap-verdict.js';
+import { SWALLOW } from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import { CacheHarness, type PendingFetch } from '../../../support/engine/cache-harness.js';
 
 describe('ObjectCache: progressive collapsed forwarding', () => {

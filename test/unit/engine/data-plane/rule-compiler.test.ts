@@ -4,7 +4,7 @@ import { CONTINUE } from '../../../../src/engine/exchange/contracts/step-outcome
 import { NO_FILTERS } from '../../../../src/engine/filters/compile-filters.js';
 import { SessionTokens } from '../../../../src/engine/filters/session-token.js';
 import { SessionTable } from '../../../../src/engine/upstream/session-table.js';
-import { toCachePolicy } from '../../../../src/control-plane/translation/cache-policies.js';
+import { toCachePolicy } from '../../../../src/control-plane/translation/routes.js';
 import type { HttpRule, WeightedBackend } from '../../../../src/shared/ir/http.js';
 import { matchOf, routeOf, ruleOf } from '../../../support/engine/routing-fixture.js';
 

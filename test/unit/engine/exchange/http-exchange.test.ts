@@ -5,7 +5,7 @@ import { PlainRequestHead, PlainResponseHead } from '../../../../src/engine/exch
 import type { HttpExchange } from '../../../../src/engine/exchange/http-exchange.js';
 import { HttpExchangeRunner } from '../../../../src/engine/exchange/http-exchange-runner.js';
 import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
-import { SWALLOW } from '../../../../src/engine/exchange/contracts/tap-verdict.js';
+import { SWALLOW } from '../../../../src/engine/exchange/contracts/step-outcome.js';
 import type { Unavailable, UpstreamFailure } from '../../../../src/engine/exchange/contracts/upstream.js';
 import { FAILED, PENDING, WRITTEN } from '../../../../src/engine/transport/transport.js';
 import { exchangeBetween as setUp, Tap } from '../../../support/engine/exchange-between.js';

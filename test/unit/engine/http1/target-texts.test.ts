@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
-import { TargetTexts } from '../../../../src/engine/http1/target-texts.js';
+import { TargetTexts } from '../../../../src/engine/http1/raw-heads.js';
 
 describe('TargetTexts', () => {
   it('makes the same texts as Node, in one buffer after another, whatever came before and stands behind', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { predict } from '../../../../src/tools/advice/predict.js';
+import { predict } from '../../../../src/tools/advice/advise-route.js';
 import { SampleStore } from '../../../../src/tools/advice/sample-store.js';
 import { sharingRisk } from '../../../../src/tools/advice/sharing-risk.js';
 import { hashText } from '../../../../src/shared/util/hash.js';

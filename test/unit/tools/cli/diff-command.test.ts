@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { samplesOf } from '../../../../src/tools/diff/regex-samples.js';
+import { samplesOf } from '../../../../src/tools/diff/probes.js';
 import { compilePattern } from '../../../../src/engine/routing/pattern.js';
 import { selfSigned } from '../../../support/certificates.js';
 import { diffOf, runDiff, yamlOf } from '../../../support/diff.js';

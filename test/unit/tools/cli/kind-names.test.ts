@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { kindNamed } from '../../../../src/tools/cli/kind-names.js';
+import { kindNamed } from '../../../../src/tools/cli/status-command.js';
 
 describe('names of kinds', () => {
   it('may be those that kubectl takes', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { servedRules } from '../../../../src/tools/cli/served-rules.js';
+import { servedRules } from '../../../../src/tools/cli/welcome.js';
 import { CACHING_POLICY } from '../../../support/engine/cache-harness.js';
 import { simpleConfiguration } from '../../../support/engine/simple-configuration.js';
 

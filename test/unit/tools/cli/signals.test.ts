@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 
 import { expect } from 'chai';
 
-import { listenToSignals } from '../../../../src/tools/cli/signals.js';
+import { listenToSignals } from '../../../../src/tools/cli/run-command.js';
 
 describe('listenToSignals', () => {
   it('stops at the first SIGTERM or SIGINT, and at once at the second', async () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { mergeOverviews } from '../../../../src/tools/cli/plugin/merge-overviews.js';
+import { mergeOverviews } from '../../../../src/tools/cli/plugin/merged-server.js';
 import { TrafficHistory } from '../../../../src/tools/diagnostics/traffic-history.js';
 import { trafficTotals } from '../../../../src/tools/diagnostics/traffic-report.js';
 import type { Overview } from '../../../../src/tools/management/api/overview.js';

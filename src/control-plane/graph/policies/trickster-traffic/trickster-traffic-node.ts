@@ -1,20 +1,25 @@
+import {
+  acceptsAllTenants,
+  unrestrictedClaims,
+} from '../../../../shared/formats/credentials/claim-checks.js';
+import { parseSize } from '../../../../shared/util/text/size.js';
+import { isImplied } from '../../../apis/ingress/implied-names.js';
 import type { Condition } from '../../../apis/meta.js';
-import { objectRefOf, type ObjectRef } from '../../../apis/object-ref.js';
+import { type ObjectRef, objectRefOf } from '../../../apis/object-ref.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
-import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-policy.js';
-import { createdAtOf } from '../../conflicts/precedence.js';
-import type { Aged } from '../../conflicts/aged.js';
-import type { Scope } from '../../context.js';
-import type { PolicyTarget } from '../policy-target.js';
-import { type BodyCap, findBodyCaps } from './body-limit-warnings.js';
-import { authenticationWarnings } from './authentication-warnings.js';
-import { readTrafficSettings, type TrafficSettings } from './traffic-settings.js';
 import type { Checked } from '../../checks/checked.js';
 import {
   checkTricksterTrafficPolicy,
   type TricksterTrafficCheck,
 } from '../../checks/trickster-traffic-policy.js';
+import { tricksterTrafficConditions } from '../../conditions/trickster-traffic-policy.js';
+import type { Aged } from '../../conflicts/aged.js';
 import { patternKeyOf } from '../../conflicts/namespace-patterns.js';
+import { createdAtOf } from '../../conflicts/precedence.js';
+import type { Scope } from '../../context.js';
+import type { GraphSettings } from '../../settings.js';
+import type { PolicyTarget } from '../policy-target.js';
+import { readTrafficSettings, type TrafficSettings } from './traffic-settings.js';
 
 /** A TricksterTrafficPolicy with its references resolved, before it is compared with others. */
 export interface TricksterTrafficNode extends Aged {
@@ -66,4 +71,66 @@ export function resolveTricksterTraffic(
     warnings: authenticationWarnings(policy.spec),
     closes: restricts && fault !== undefined,
   };
+}
+
+type Spec = TricksterTrafficPolicy['spec'];
+
+/** Warns of settings that admit more clients than they appear to. */
+function authenticationWarnings(spec: Spec): readonly Condition[] {
+  const { jwt, oidc } = spec.authentication ?? {};
+  const claims = Object.entries({ jwt, oidc }).flatMap(([method, given]) =>
+    unrestrictedClaims(given?.requiredClaims).map((claim) => ({
+      field: `spec.authentication.${method}.requiredClaims`,
+      claim,
+    })),
+  );
+  const isOpen = jwt && acceptsAllTenants({ issuer: jwt.issuer, keysUrl: jwt.keys.url }, jwt.requiredClaims);
+  return [
+    ...audienceWarnings(spec),
+    ...(claims.length > 0 ? [tricksterTrafficConditions.unrestrictedClaim(claims)] : []),
+    ...(isOpen === true ? [tricksterTrafficConditions.unrestrictedTenant()] : []),
+  ];
+}
+
+/** Warns of an issuer whose tokens are accepted whichever application they are for. */
+function audienceWarnings({ authentication }: Spec): readonly Condition[] {
+  const jwt = authentication?.jwt;
+  if (!jwt || (jwt.requiredClaims ?? []).length > 0) return [];
+  const field = 'spec.authentication.jwt';
+  const { audiences: usual = [], additionalIssuers = [] } = jwt;
+  if (usual.length === 0) return [tricksterTrafficConditions.unrestrictedAudience(field)];
+  const index = additionalIssuers.findIndex(({ audiences }) => audiences?.length === 0);
+  return index < 0
+    ? []
+    : [tricksterTrafficConditions.unrestrictedAudience(`${field}.additionalIssuers[${index}]`)];
+}
+
+// The operator's `max_request_body_size_bytes` is a hard cap. A policy that allows more gets a warning, but only if
+// one of its routes is served on a port with such a cap.
+
+/** An entry of the `listeners` section whose limit is lower than that of a policy. */
+interface BodyCap {
+  /** The policy is capped if this key is among the reached ones. */
+  readonly key: string;
+  readonly appliesTo: (port: number) => boolean;
+  readonly warning: Condition;
+}
+
+function findBodyCaps(
+  { metadata, spec }: TricksterTrafficPolicy,
+  { bodyLimits }: GraphSettings,
+): readonly BodyCap[] {
+  const wanted = parseSize(spec.requestBody?.maxSize ?? '');
+  // An Ingress gets an Event about its annotation instead.
+  if (wanted === undefined || !bodyLimits || isImplied(metadata)) return [];
+  return [...bodyLimits]
+    .filter(([, bytes]) => bytes >= 0 && bytes < wanted)
+    .map(([entry, bytes]) => ({
+      key: `body-cap/${metadata.namespace}/${metadata.name}/${entry}`,
+      appliesTo: (port) => entry === (bodyLimits.has(String(port)) ? String(port) : 'default'),
+      warning: tricksterTrafficConditions.bodyLimitCapped(
+        `listeners.${entry}.max_request_body_size_bytes`,
+        bytes,
+      ),
+    }));
 }

@@ -3,6 +3,54 @@ import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
 import { requestKeyOf, variablesIn } from './request-variables.js';
 
+type SessionCookie = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['sessionCookie']>;
+
+const TOKEN = /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/;
+const SAME_SITES = ['None', 'Lax', 'Strict'] as const;
+
+/** `affinity: cookie` and the attributes of its cookie. */
+export function readAffinity(annotations: AnnotationReader): IngressFeatures {
+  const isOn = annotations.oneOf('affinity', ['cookie']) !== undefined;
+  // A client stays on its endpoint until that endpoint is gone.
+  annotations.ignore('affinity-mode', 'session-cookie-change-on-failure');
+  const name =
+    annotations.matching('session-cookie-name', { form: TOKEN, what: 'cookie name' }) ?? 'INGRESSCOOKIE';
+  const expires = annotations.integer('session-cookie-expires');
+  const seconds = annotations.integer('session-cookie-max-age') ?? expires;
+  const sessionCookie = readAttributes(annotations);
+  if (!isOn) return {};
+  return {
+    cache: {
+      sticky: 'cookie',
+      stickyKey: name,
+      ...(seconds !== undefined && seconds > 0 && { stickyTTL: `${seconds}s` }),
+    },
+    traffic: { backends: { sessionCookie } },
+  };
+}
+
+function readAttributes(annotations: AnnotationReader): SessionCookie {
+  const path = annotations.matching('session-cookie-path', { form: /^\/[!-:<-~]*$/, what: 'path' });
+  const domain = annotations.matching('session-cookie-domain', {
+    form: /^\.?[A-Za-z0-9.-]+$/,
+    what: 'domain',
+  });
+  const secure = annotations.flag('session-cookie-secure');
+  const sameSite = annotations.text('session-cookie-samesite');
+  const known = SAME_SITES.find((one) => one.toLowerCase() === sameSite?.toLowerCase());
+  if (sameSite !== undefined && !known)
+    annotations.refuse('session-cookie-samesite', `must be None, Lax or Strict, not "${sameSite}"`);
+  return {
+    sameSite: known ?? 'Unset',
+    ...(annotations.flag('session-cookie-conditional-samesite-none') === true && {
+      conditionalSameSite: true,
+    }),
+    ...(path !== undefined && { path }),
+    ...(domain !== undefined && { domain }),
+    ...(secure !== undefined && { secure }),
+  };
+}
+
 type Balancing = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['backends']>['balancing']>;
 
 /** `upstream-hash-by`, else `load-balance`; and `service-upstream`. */

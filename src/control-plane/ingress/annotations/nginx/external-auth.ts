@@ -1,16 +1,80 @@
-import type { Ingress } from '../../../apis/ingress/ingress.js';
+import type { Ingress } from '../../../apis/ingress/index.js';
 import type { TricksterTrafficPolicy } from '../../../apis/policy/traffic/trickster-traffic-policy.js';
 import { overwrittenHeaders } from '../../../snippets/directive-kinds.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures, SnippetPart } from '../ingress-features.js';
-import { readAuthCache } from './auth-cache.js';
-import { type AuthUrl, readAuthUrl } from './auth-url.js';
 import { readConfigMapData } from './references.js';
+import { requestKeyOf, variablesIn } from './request-variables.js';
 import { readSnippet } from './snippets.js';
 
 type Service = NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentication']>['service']>;
+
+interface AuthUrl {
+  readonly address: Pick<Service, 'backendRef' | 'path' | 'url' | 'insecureSkipVerify'>;
+  /** The path, if the URL is on the host of the request. */
+  readonly authPath?: string;
+  /** The `Host` header, where the address does not imply it. */
+  readonly host?: string;
+  /** The path and query, if they have variables. */
+  readonly target?: string;
+  readonly grantedAuthService?: string;
+}
+
+const PARTS = /^(https?|\$scheme):\/\/(\$(?:best_http_|http_)?host|[^\s/?#$@]+)([/?$]\S*)?$/;
+
+/** `auth-url`. Variables may stand for the whole host, and anywhere in the path and query. */
+function readAuthUrl(annotations: AnnotationReader, context: ReadingContext): AuthUrl | undefined {
+  const text = annotations.text('auth-url');
+  if (text === undefined) return undefined;
+  const [, scheme, host = '', rest = '/'] = PARTS.exec(text) ?? [];
+  const { path, ...target } = splitTarget(rest);
+  if (host.startsWith('$')) return { address: {}, authPath: path, host: '$host', ...target };
+  // `$scheme` counts as https, so that a client cannot make the gateway send credentials unencrypted.
+  const url = URL.parse(`${scheme === 'http' ? 'http' : 'https'}://${host}${path}`);
+  if (url && host !== '')
+    return { ...toAddress(url, context), ...target, ...grantOf(url, annotations, context) };
+  annotations.refuse(
+    'auth-url',
+    `"${text}" is not a supported URL: use http:// or https:// with a fixed host or $host`,
+    { isGuard: true },
+  );
+  return undefined;
+}
+
+/** The path up to the first variable, and the whole target if there is one. */
+function splitTarget(text: string): { readonly path: string; readonly target?: string } {
+  const [literal = ''] = text.split('$', 1);
+  const path = literal.startsWith('/') ? literal : `/${literal}`;
+  return text.includes('$') ? { path, target: text.startsWith('?') ? `/${text}` : text } : { path };
+}
+
+/** `global-auth-url` is the operator's own choice, so it needs no ReferenceGrant. */
+function grantOf(
+  { hostname }: URL,
+  annotations: AnnotationReader,
+  context: ReadingContext,
+): Pick<AuthUrl, 'grantedAuthService'> {
+  const [name = '', namespace = context.namespace, zone = 'svc'] = hostname.split('.');
+  if (zone !== 'svc' || namespace === context.namespace) return {};
+  const isGranted =
+    annotations.own('auth-url') === undefined || context.mayReference({ kind: 'Service', namespace, name });
+  return isGranted ? { grantedAuthService: `${namespace}/${name}` } : {};
+}
+
+/** A Service of the same namespace is reached through its endpoints, without DNS. */
+function toAddress(url: URL, { namespace, settings }: ReadingContext): AuthUrl {
+  const { protocol, hostname, port, pathname, search, href } = url;
+  if (protocol === 'https:')
+    return {
+      address: { url: href, ...(settings.verifiesAuthUrl === false && { insecureSkipVerify: true }) },
+    };
+  const [name = '', serviceNamespace, zone = 'svc'] = hostname.split('.');
+  if (zone !== 'svc' || serviceNamespace !== namespace) return { address: { url: href } };
+  const backendRef = { group: '', kind: 'Service', name, port: Number(port) || 80 };
+  return { address: { backendRef, path: pathname + search }, host: hostname };
+}
 
 export interface ExternalAuth {
   readonly service: Service;
@@ -122,4 +186,55 @@ function readSignIn(
     `"${text}" is not a supported URL: use no variables but $host, $scheme, $request_method and $escaped_request_uri`,
   );
   return undefined;
+}
+
+type Cache = NonNullable<
+  NonNullable<NonNullable<TricksterTrafficPolicy['spec']['authentication']>['service']>['cache']
+>;
+
+/** `auth-cache-key` and `auth-cache-duration`. If either is invalid, no decision is cached. */
+function readAuthCache(annotations: AnnotationReader, ingress: Ingress): Cache | undefined {
+  const key = readKey(annotations);
+  const durations = readDurations(annotations);
+  if (!key || durations === 'unread') return undefined;
+  // ingress-nginx caches decisions separately for each path of an Ingress.
+  const paths = new Set(
+    (ingress.spec.rules ?? []).flatMap(({ http }) => http?.paths.map(({ path }) => path)),
+  );
+  return {
+    key: [...new Set(['host', ...(paths.size > 1 ? ['path'] : []), ...key])],
+    ...(durations && { durations }),
+  };
+}
+
+function readKey(annotations: AnnotationReader): readonly string[] | undefined {
+  const text = annotations.text('auth-cache-key');
+  const variables = variablesIn(text ?? '');
+  if (variables.length === 0) return undefined;
+  const unknown = variables.find((variable) => partOf(variable) === undefined);
+  if (unknown === undefined) return variables.flatMap((variable) => partOf(variable) ?? []);
+  annotations.unsupported(
+    'auth-cache-key',
+    `has $${unknown}, which is not supported in a key, so decisions are not cached`,
+  );
+  return undefined;
+}
+
+function partOf(variable: string): string | undefined {
+  if (variable === 'remote_user') return 'header:Authorization';
+  return variable === 'request_method' ? 'method' : requestKeyOf(variable);
+}
+
+/** Such as `200 202 10m, 401 5m`. */
+function readDurations(annotations: AnnotationReader): Cache['durations'] | 'unread' {
+  const parts = annotations.list('auth-cache-duration')?.map((part) => {
+    const [, statuses = '', duration = ''] = /^((?:[2-4]\d\d\s+)+)(\d+[smh])$/.exec(part) ?? [];
+    return { statuses: (statuses.match(/\d+/g) ?? []).map(Number), duration };
+  });
+  if (parts?.every(({ duration }) => duration !== '') ?? true) return parts;
+  annotations.refuse(
+    'auth-cache-duration',
+    'must be like "200 202 10m, 401 5m", so decisions are not cached',
+  );
+  return 'unread';
 }

@@ -1,8 +1,66 @@
+import type { Cors, HttpMethod } from '../../../apis/gateway/http-filter.js';
 import type { Ingress } from '../../../apis/ingress/index.js';
 import type { AnnotationReader } from '../annotation-reader.js';
-import type { IngressFeatures } from '../ingress-features.js';
 import type { ReadingContext } from '../dialect.js';
+import type { IngressFeatures } from '../ingress-features.js';
 import { readConfigMapData } from './references.js';
+
+const BLOCKED_HEADERS = { 'block-user-agents': 'User-Agent', 'block-referers': 'Referer' };
+
+/** `block-user-agents` and `block-referers` of the ConfigMap. */
+export function readBlockedHeaders(annotations: AnnotationReader): IngressFeatures {
+  const denyHeaders = Object.entries(BLOCKED_HEADERS).flatMap(([setting, name]) => {
+    const keys = (annotations.setting(setting) ?? '').split(',').filter((key) => key.trim() !== '');
+    return keys.length === 0 ? [] : [{ name, patterns: keys.map(toPattern) }];
+  });
+  return denyHeaders.length > 0 ? { traffic: { denyHeaders } } : {};
+}
+
+/** A key of an nginx `map` is a case-insensitive text, or an unanchored regular expression after `~` or `~*`. */
+function toPattern(key: string): string {
+  const text = key.trim().replace(/^(["'])(.*)\1$/, '$2');
+  if (text.startsWith('~*')) return `.*(?i:${text.slice(2)}).*`;
+  return text.startsWith('~')
+    ? `.*(?:${text.slice(1)}).*`
+    : `(?i:${text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')})`;
+}
+
+const METHODS = 'GET, PUT, POST, DELETE, PATCH, OPTIONS';
+const CORS_HEADERS =
+  'DNT, Keep-Alive, User-Agent, X-Requested-With, If-Modified-Since, Cache-Control, Content-Type, Range, Authorization';
+const MAX_AGE = 1_728_000;
+
+const ORIGIN = /^([a-z]+:\/\/(\*\.)?[A-Za-z0-9.-]+(:\d+)?|\*)$/;
+const CORS_NAME = /^[A-Za-z0-9_-]+$|^\*$/;
+
+/** `enable-cors` and `cors-…`. */
+export function readCors(annotations: AnnotationReader): IngressFeatures {
+  const isOn = annotations.flag('enable-cors') ?? false;
+  const origins = listOf(annotations, 'cors-allow-origin', ORIGIN, '*');
+  const isForAll = origins.length === 0 || origins.includes('*');
+  const wantsCredentials = annotations.flag('cors-allow-credentials') ?? true;
+  const exposeHeaders = listOf(annotations, 'cors-expose-headers', CORS_NAME, '');
+  const cors: Cors = {
+    allowOrigins: isForAll ? ['*'] : origins,
+    // Browsers send no credentials to `*`. Echoing every origin instead would give them to any site.
+    allowCredentials: wantsCredentials && !isForAll,
+    allowMethods: listOf(annotations, 'cors-allow-methods', /^[A-Za-z]+$/, METHODS).map(
+      (method) => method.toUpperCase() as HttpMethod,
+    ),
+    allowHeaders: listOf(annotations, 'cors-allow-headers', CORS_NAME, CORS_HEADERS),
+    ...(exposeHeaders.length > 0 && { exposeHeaders }),
+    maxAge: annotations.integer('cors-max-age', { min: 1 }) ?? MAX_AGE,
+  };
+  return isOn ? { filters: [{ type: 'CORS', cors }], traffic: { nginx: { cors: true } } } : {};
+}
+
+function listOf(annotations: AnnotationReader, name: string, form: RegExp, usual: string): readonly string[] {
+  const given = annotations.list(name);
+  const bad = given?.find((one) => !form.test(one));
+  if (bad !== undefined) annotations.refuse(name, `"${bad}" is not a valid value and is left out`);
+  const good = given?.filter((one) => form.test(one)) ?? [];
+  return good.length > 0 || usual === '' ? good : usual.split(', ');
+}
 
 const NAME = /^[A-Za-z0-9_-]+$/;
 const VALUE = /^[\t\u0020-\u007e]+$/;

@@ -1,5 +1,34 @@
+import type { Ingress } from '../../../apis/ingress/ingress.js';
 import type { AnnotationReader } from '../annotation-reader.js';
+import type { ReadingContext } from '../dialect.js';
 import type { HostAlias, IngressFeatures } from '../ingress-features.js';
+
+/** The annotations that protect requests. The gateway cannot read the requests of a connection that it passes through. */
+const GUARDS = [
+  'allowlist-source-range',
+  'auth-secret',
+  'auth-tls-secret',
+  'auth-url',
+  'configuration-snippet',
+  'denylist-source-range',
+  'global-rate-limit',
+  'limit-connections',
+  'limit-rpm',
+  'limit-rps',
+  'server-snippet',
+  'whitelist-source-range',
+];
+
+/** `ssl-passthrough`. */
+export function readTlsPassthrough(annotations: AnnotationReader): IngressFeatures {
+  if (annotations.flag('ssl-passthrough') !== true) return {};
+  for (const name of GUARDS.filter((one) => annotations.own(one) !== undefined))
+    annotations.unsupported(
+      name,
+      'applies only to plain HTTP, because ssl-passthrough hands TLS connections to the backend',
+    );
+  return { passesTls: true };
+}
 
 const NAME = /^(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/;
 
@@ -36,4 +65,38 @@ function literalDomainOf(pattern: string): string {
   }
   const labels = pattern.toLowerCase().split(/\\?\./).slice(1);
   return labels.slice(labels.findLastIndex((label) => !/^[a-z0-9-]+$/.test(label)) + 1).join('.');
+}
+
+/** `default-backend`, which stands in for Services without endpoints, and `custom-http-errors`. */
+export function readDefaultBackend(
+  annotations: AnnotationReader,
+  _ingress: Ingress,
+  { namespace, settings: { defaultBackendService } }: ReadingContext,
+): IngressFeatures {
+  const name = annotations.matching('default-backend', {
+    form: /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/,
+    what: 'Service name',
+  });
+  const replacesBackends = annotations.flag('disable-proxy-intercept-errors') !== true;
+  const statuses = readStatuses(annotations);
+  if (name !== undefined)
+    return {
+      errorService: { key: `${namespace}/${name}`, statuses: ['unavailable', ...statuses], replacesBackends },
+    };
+  if (statuses.length === 0) return {};
+  if (defaultBackendService !== undefined)
+    return { errorService: { key: defaultBackendService, statuses, replacesBackends } };
+  annotations.unsupported(
+    'custom-http-errors',
+    'has no Service for the error pages: add the default-backend annotation, or set kubernetes.ingress.default_backend_service',
+  );
+  return {};
+}
+
+function readStatuses(annotations: AnnotationReader): readonly string[] {
+  const statuses = annotations.list('custom-http-errors') ?? [];
+  const invalid = statuses.find((status) => !/^[45][0-9]{2}$/.test(status));
+  if (invalid === undefined) return [...new Set(statuses)];
+  annotations.refuse('custom-http-errors', `"${invalid}" is not a status from 400 to 599`);
+  return [];
 }

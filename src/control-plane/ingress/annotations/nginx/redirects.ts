@@ -1,7 +1,9 @@
 import type { RequestRedirect } from '../../../apis/gateway/http-filter.js';
+import type { Ingress } from '../../../apis/ingress/index.js';
 import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { IngressFeatures } from '../ingress-features.js';
+import { exemptPaths } from './exempt-paths.js';
 import { readLocation } from './location.js';
 
 export const REDIRECT_CODES = [301, 302, 303, 307, 308] as const;
@@ -65,4 +67,14 @@ function redirectOf(
 function withoutQuery(path: string): string {
   const [, target = '', fragment = ''] = /^([^#]*)(#.*)?$/.exec(path) ?? [];
   return `${target}?${fragment}`;
+}
+
+/** `ssl-redirect`, which is on by default, and `force-ssl-redirect`. */
+export function readHttpsRedirect(annotations: AnnotationReader, ingress: Ingress): IngressFeatures {
+  const redirects = annotations.flag('ssl-redirect') ?? true;
+  const always = annotations.flag('force-ssl-redirect') ?? false;
+  const code = Number(annotations.setting('http-redirect-code') ?? 308);
+  const statusCode = REDIRECT_CODES.find((one) => one === code) ?? 308;
+  const exceptPaths = exemptPaths(annotations, 'no-tls-redirect-locations', ingress);
+  return redirects || always ? { httpsRedirect: { statusCode, always, exceptPaths } } : {};
 }

@@ -3,7 +3,48 @@ import { compareSync } from 'bcryptjs';
 
 import { passwordFormatOf } from '../../../../shared/formats/credentials/htpasswd.js';
 import { crypt64, repeated } from './crypt64.js';
-import { SHA256, SHA512, shaCrypt } from './sha-crypt.js';
+
+interface Variant {
+  readonly algorithm: 'sha256' | 'sha512';
+  readonly groups: readonly (readonly number[])[];
+}
+
+/** Groups three bytes that are a third of the digest apart, rotated by one position from group to group. */
+function groupsOf(third: number, turn: 1 | 2): number[][] {
+  return Array.from({ length: third }, (_, at) => {
+    const group = [at, at + third, at + 2 * third];
+    const start = (at * turn) % 3;
+    return [...group.slice(start), ...group.slice(0, start)];
+  });
+}
+
+export const SHA256: Variant = { algorithm: 'sha256', groups: [...groupsOf(10, 2), [31, 30]] };
+const SHA512: Variant = { algorithm: 'sha512', groups: [...groupsOf(21, 1), [63]] };
+
+/** The digest of `$5$…` and `$6$…`: https://www.akkadia.org/drepper/SHA-crypt.txt */
+function shaCrypt(password: Buffer, salt: Buffer, { algorithm, groups }: Variant, rounds: number): string {
+  const digestOf = (parts: readonly Buffer[]): Buffer => hash(algorithm, Buffer.concat(parts), 'buffer');
+  const { length } = password;
+  let digest = digestOf(shaCryptInput(password, salt, digestOf([password, salt, password])));
+  const passwords = repeated(digestOf(Array.from({ length }, () => password)), length);
+  const salts = repeated(digestOf(Array.from({ length: 16 + (digest[0] ?? 0) }, () => salt)), salt.length);
+  for (let round = 0; round < rounds; round++) {
+    const isOdd = round % 2 === 1;
+    digest = digestOf([
+      isOdd ? passwords : digest,
+      ...(round % 3 === 0 ? [] : [salts]),
+      ...(round % 7 === 0 ? [] : [passwords]),
+      isOdd ? digest : passwords,
+    ]);
+  }
+  return crypt64(digest, groups);
+}
+
+function shaCryptInput(password: Buffer, salt: Buffer, inner: Buffer): readonly Buffer[] {
+  const parts = [password, salt, repeated(inner, password.length)];
+  for (let bits = password.length; bits > 0; bits >>= 1) parts.push(bits % 2 === 1 ? inner : password);
+  return parts;
+}
 
 /** The minimum and maximum number of rounds that `crypt(3)` accepts. */
 const LEAST_ROUNDS = 1_000;
@@ -59,7 +100,7 @@ const GROUPS = [[0, 6, 12], [1, 7, 13], [2, 8, 14], [3, 9, 15], [4, 10, 5], [11]
 
 /** The digest of `$apr1$salt$…` (Apache) and `$1$salt$…`, which differ in that word alone. */
 function md5Crypt(password: Buffer, salt: Buffer, magic: '$apr1$' | '$1$'): string {
-  let digest = md5(first(password, salt, magic));
+  let digest = md5(md5CryptInput(password, salt, magic));
   for (let round = 0; round < ROUNDS; round++) {
     const isOdd = round % 2 === 1;
     digest = md5([
@@ -72,7 +113,7 @@ function md5Crypt(password: Buffer, salt: Buffer, magic: '$apr1$' | '$1$'): stri
   return crypt64(digest, GROUPS);
 }
 
-function first(password: Buffer, salt: Buffer, magic: string): readonly Buffer[] {
+function md5CryptInput(password: Buffer, salt: Buffer, magic: string): readonly Buffer[] {
   const parts = [password, Buffer.from(magic), salt];
   if (password.length > 0) parts.push(repeated(md5([password, salt, password]), password.length));
   // Appends a zero byte for each set bit, and the first byte of the password for each clear bit.

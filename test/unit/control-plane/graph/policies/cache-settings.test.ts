@@ -7,7 +7,7 @@ import {
 } from '../../../../../src/control-plane/graph/policies/cache-settings.js';
 import type { HeaderEdit } from '../../../../../src/control-plane/graph/policies/header-edits.js';
 import { parseCacheSettings } from '../../../../../src/control-plane/graph/policies/parse-cache-settings.js';
-import { toCachePolicy } from '../../../../../src/control-plane/translation/cache-policies.js';
+import { toCachePolicy } from '../../../../../src/control-plane/translation/routes.js';
 import { objectOf } from '../../../../support/apis.js';
 
 const parse = (yaml: string): CacheSettings => {

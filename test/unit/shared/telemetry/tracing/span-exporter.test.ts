@@ -1,14 +1,12 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-
 import { expect } from 'chai';
 
 import { createLogger } from '../../../../../src/shared/telemetry/logger.js';
 import { postSpans } from '../../../../../src/shared/telemetry/tracing/otlp-client.js';
 import { SpanExporter } from '../../../../../src/shared/telemetry/tracing/span-exporter.js';
-import type { Span } from '../../../../../src/shared/telemetry/tracing/span.js';
-import type { TracerOptions } from '../../../../../src/shared/telemetry/tracing/tracer-options.js';
+import type { Span, TracerOptions } from '../../../../../src/shared/telemetry/tracing/span.js';
 import { freePort } from '../../../../support/free-port.js';
 import { until } from '../../../../support/until.js';
 

@@ -1,5 +1,6 @@
-import type { PlannedEvent } from '../planning/events.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import type { PlannedEvent } from '../planning/events.js';
+import type { StatusPlan } from '../planning/status-plan.js';
 
 /**
  * Receives all Events that currently apply. It compares them with the previous set to find new and resolved
@@ -8,4 +9,11 @@ import type { ObjectRef } from '../apis/object-ref.js';
 export interface EventSink {
   /** `exists` checks that an object still exists, so that no recovery is reported for a deleted object. */
   publish(events: readonly PlannedEvent[], exists: (object: ObjectRef) => boolean): void;
+}
+
+/**
+ * Receives the planned statuses. A plan is state: it replaces the previous one, which may never be processed.
+ */
+export interface StatusSink {
+  publish(plan: StatusPlan): void;
 }

@@ -42,3 +42,29 @@ function readConditions(annotations: AnnotationReader): readonly string[] | unde
   );
   return undefined;
 }
+
+/** `proxy-connect-timeout`, `proxy-send-timeout` and `proxy-read-timeout`, in seconds without a unit. */
+export function readTimeouts(annotations: AnnotationReader): IngressFeatures {
+  const connect = annotations.integer('proxy-connect-timeout', { min: 1 });
+  const read = annotations.integer('proxy-read-timeout');
+  const send = annotations.integer('proxy-send-timeout');
+  const backends = {
+    ...(connect !== undefined && { connectTimeout: `${connect}s` }),
+    ...(send !== undefined && { sendTimeout: `${send}s` }),
+  };
+  return {
+    ...(Object.keys(backends).length > 0 && { traffic: { backends } }),
+    ...(read !== undefined && { cache: { timeout: `${read}s` } }),
+  };
+}
+
+/**
+ * `connection-proxy-header` and `proxy-http-version`. Both are used for backends that serve one request per
+ * connection.
+ */
+export function readKeepAlive(annotations: AnnotationReader): IngressFeatures {
+  const connection = annotations.text('connection-proxy-header')?.toLowerCase();
+  const isOld = annotations.oneOf('proxy-http-version', ['1.0', '1.1']) === '1.0';
+  const closes = connection === undefined ? isOld : connection === 'close';
+  return closes ? { traffic: { backends: { keepAlive: false } } } : {};
+}

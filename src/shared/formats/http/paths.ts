@@ -1,0 +1,30 @@
+import { textPrefixOf } from './text-prefix.js';
+
+/** RFC 3986 section 5.2.4 for a path that begins with `/`. */
+export function resolveDotSegments(path: string): string {
+  const segments = path.split('/');
+  const kept: string[] = [];
+  const last = segments.length - 1;
+  for (let i = 1; i <= last; i++) {
+    const segment = segments[i] ?? '';
+    if (segment === '..') kept.pop();
+    else if (segment !== '.') kept.push(segment);
+    // A dot segment at the end leaves the slash before it.
+    if (i === last && (segment === '..' || segment === '.')) kept.push('');
+  }
+  return `/${kept.join('/')}`;
+}
+
+/** Merges repeated slashes in a path without its query. */
+export function mergeSlashes(path: string): string {
+  return path.replace(/\/{2,}/g, '/');
+}
+
+/**
+ * Whether the value of a path match equals this path or is below it. A regular expression qualifies only if
+ * it has no alternatives.
+ */
+export function isBelowPath(match: string, path: string): boolean {
+  const written = textPrefixOf(match) ?? /^\(\?i:(.*)\)\.\*$/.exec(match)?.[1] ?? match;
+  return !written.includes('|') && `${written}/`.startsWith(path.endsWith('/') ? path : `${path}/`);
+}
