@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { DEFINITIONS, KINDS, type Kind } from '../../src/control-plane/apis/kinds.js';
 import { propertyOf } from '../../src/control-plane/apis/validation/schema-node.js';
 import { toOpenApi, type OpenApiSchema } from './open-api.js';
-import { conditions, policyStatus, purgeStatus } from './policy-status.js';
+import { conditions, observedGeneration, policyStatus, purgeStatus } from './policy-status.js';
 
 interface OwnKind {
   readonly kind: Kind;
@@ -68,7 +68,7 @@ const OWN_KINDS: readonly OwnKind[] = [
     shortNames: ['tfilter'],
     labels: {},
     description: 'A TypeScript module that changes requests and responses.',
-    status: { type: 'object', properties: { conditions } },
+    status: { type: 'object', properties: { conditions, observedGeneration } },
     columns: [
       ...['Accepted', 'Healthy'].map((name) => ({
         name,

@@ -6,6 +6,8 @@ const text = (maxLength: number, extra: OpenApiSchema = {}): OpenApiSchema => ({
   ...extra,
 });
 
+export const observedGeneration: OpenApiSchema = { type: 'integer', format: 'int64', minimum: 0 };
+
 /** meta/v1 Condition. */
 const condition: OpenApiSchema = {
   type: 'object',
@@ -13,7 +15,7 @@ const condition: OpenApiSchema = {
   properties: {
     type: text(316),
     status: { type: 'string', enum: ['True', 'False', 'Unknown'] },
-    observedGeneration: { type: 'integer', format: 'int64', minimum: 0 },
+    observedGeneration,
     lastTransitionTime: { type: 'string', format: 'date-time' },
     reason: text(1024, { minLength: 1, pattern: '^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$' }),
     message: text(32768),
@@ -34,7 +36,7 @@ export const policyStatus: OpenApiSchema = {
   required: ['ancestors'],
   properties: {
     conditions,
-    observedGeneration: { type: 'integer', format: 'int64', minimum: 0 },
+    observedGeneration,
     ancestors: {
       type: 'array',
       maxItems: 16,

@@ -140,3 +140,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                observedGeneration:
+                  type: integer
+                  format: int64
+                  minimum: 0

@@ -125,6 +125,7 @@ function filterFields(before: JsonObject, { conditions }: FilterStatus, time: Me
     .map(({ reason, message }) => condition('Stalled', 'True', reason, message));
   return {
     conditions: mergeConditions(listAt(before, 'conditions'), [...conditions, ...stalled], 'all', time),
+    observedGeneration: time.generation,
   };
 }
 

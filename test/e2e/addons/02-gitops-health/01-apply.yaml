@@ -36,3 +36,8 @@ metadata: { name: unmatched }
 spec:
   targetSelectors: [{ kind: HTTPRoute, matchLabels: { cache: 'on' } }]
   handler: proxycache
+---
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterFilter
+metadata: { name: broken }
+spec: { source: 'const limit: number = ;' }

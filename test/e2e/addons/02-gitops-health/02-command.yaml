@@ -23,6 +23,14 @@ commands:
       . ./health.sh
       k patch trickstercachepolicy valid --type merge -p '{"spec": {"handler": "proxy"}}' --dry-run=server -o json | health
     expect: ['Flux: InProgress', 'Argo CD: Progressing']
+  # A failure that belongs to the previous generation must not fail the change that corrects it.
+  - run: . ./health.sh; health_of tricksterfilter/broken
+    expect: ['Flux: Failed', 'Argo CD: Degraded']
+    retry: true
+  - run: |
+      . ./health.sh
+      k patch tricksterfilter broken --type merge -p '{"spec": {"source": "const limit = 1;"}}' --dry-run=server -o json | health
+    expect: ['Flux: InProgress', 'Argo CD: Progressing']
   - run: k create secret generic users --from-literal=auth="alice:$(openssl passwd -apr1 secret)"
   - run: . ./health.sh; health_of trickstertrafficpolicy/broken
     expect: ['Flux: Current', 'Argo CD: Healthy']
