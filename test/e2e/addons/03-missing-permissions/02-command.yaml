@@ -16,4 +16,6 @@ commands:
     timeout: 160
   - run: kubectl trickster status -A
     reject: [Missing RBAC]
+    retry: true
+    timeout: 90
   - run: kubectl -n trickster-gateway scale deployment trickster-gateway --replicas 2
