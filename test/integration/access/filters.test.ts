@@ -123,6 +123,16 @@ describeOverProtocols('TricksterFilter', function (protocol) {
       fixture.cache(name, { key: { authenticated: 'PerUser' } });
     }
     fixture.traffic('per-user', { authentication: { basic: BASIC } });
+    fixture.service('prometheus', ({ url = '', headers }, response) => {
+      const end = Number(new URL(url, 'http://a').searchParams.get('end'));
+      const result = [{ metric: { device: headers['x-device'] }, values: [[end, '1']] }];
+      response.setHeader('content-type', 'application/json');
+      response.end(JSON.stringify({ status: 'success', data: { resultType: 'matrix', result } }));
+    });
+    fixture.route('series', [
+      { filters: [using('device')], backendRefs: [{ name: 'prometheus', port: 80 }] },
+    ]);
+    fixture.cache('series', { provider: 'prometheus' });
     fixture.route('forced', [{ filters: [using('share')] }]);
     fixture.cache('forced', { responseHeaders: { 'Cache-Control': 'max-age=60' } });
     fixture.listenerSet('listener', {
@@ -139,6 +149,21 @@ describeOverProtocols('TricksterFilter', function (protocol) {
   });
 
   after(() => fixture.stop());
+
+  if (protocol === 'TCP') {
+    it('is named by explain', async () => {
+      const url = encodeURIComponent(`http://device.test:${fixture.httpPort}/`);
+      const response = await fetch(`http://127.0.0.1:${fixture.managementPort}/trickster/explain?url=${url}`);
+      expect(await response.text()).to.contain('TricksterFilter shop/device');
+    });
+
+    it('denies and fails gRPC calls with a gRPC status', async () => {
+      const call = { isHttp2: true, method: 'POST', headers: { 'content-type': 'application/grpc' } };
+      const denied = await fixture.send({ ...call, host: 'signed.test' });
+      const failed = await fixture.send({ ...call, host: 'fail.test', path: '/loop' });
+      expect([denied.headers['grpc-status'], failed.headers['grpc-status']]).to.deep.equal(['7', '14']);
+    });
+  }
 
   for (const isHttp2 of protocol === 'TCP' ? [false, true] : [false])
     describe(isHttp2 ? 'HTTP/2' : 'the default version', () => {
@@ -166,6 +191,24 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect((await echoed('device', path)).headers['x-device']).to.equal('desktop');
         const { headers } = await send('device', path);
         expect([headers['cache-status'], headers.vary]).to.match(/hit.*,User-Agent$/);
+      });
+
+      it('adds to the key of a time series', async () => {
+        const end = Math.floor(Date.now() / 60_000) * 60 - 3600;
+        const path = `/api/v1/query_range?query=up&start=${end - 600}&end=${end}&step=60`;
+        // Each of the two workers remembers the queries that it has seen.
+        for (const agent of ['Mobi', 'Mobi', 'Mobi', 'iPad', 'iPad', 'Mobi']) {
+          const { body } = await send('series', path, { headers: { 'user-agent': agent } });
+          expect(body).to.contain(agent === 'Mobi' ? 'mobile' : 'tablet');
+        }
+      });
+
+      it('removes the entries of all its keys after an unsafe request', async () => {
+        const path = '/changed?h.cache-control=max-age=60';
+        const phone = { headers: { 'user-agent': 'Mobi' } };
+        const { serial: stored } = await echoed('device', path, phone);
+        await echoed('device', path, { method: 'POST', body: 'a' });
+        expect((await echoed('device', path, phone)).serial).to.be.above(stored);
       });
 
       it('sets the lifetime and tags of a response before it is stored', async () => {

@@ -53,6 +53,7 @@ export class KnownQueries {
       request.method,
       request.path,
       tenant,
+      exchange.filterEffects?.cacheKey ?? '',
       textOf(exchange, body),
     ].join('\n');
     const known = queries.get(text, read);
