@@ -28,6 +28,8 @@ export interface ControlDefinition {
 export interface ControlDescription<C = AccessControl> {
   /** The name that users know it by, such as "IP ACL". */
   readonly title: string;
+  /** Replaces `title` for a control that is an object of its own. */
+  nameOf?(control: C): string;
   /** Whether removing it lets requests through that it denies now. */
   protects(control: C): boolean;
   /** It is no step of a rule, but holds what several other controls refer to by its key. */

@@ -89,3 +89,9 @@ export function secretsOfPolicy(spec: object): readonly string[] {
 export function patternsOfControls(spec: object): readonly (readonly [path: string, pattern: string])[] {
   return controlFieldsOf(spec).flatMap(([field, value]) => field.patterns?.(value) ?? []);
 }
+
+/** What `explain` and `diff` call a control. */
+export function titleOf(control: AccessControl): string {
+  const description = descriptionOf(control);
+  return description.nameOf?.(control) ?? description.title;
+}

@@ -16,7 +16,13 @@ const policySchema = Type.Optional(
 export const filter = defineControl({
   stage: 'filter',
   // A filter may deny requests, and its code does not tell whether it does.
-  types: { filter: { title: 'filter', protects: ({ hooks }) => hooks.includes('onRequest') } },
+  types: {
+    filter: {
+      title: 'filter',
+      nameOf: ({ key }) => key.replace('filter/', 'TricksterFilter '),
+      protects: ({ hooks }) => hooks.includes('onRequest'),
+    },
+  },
   policy: resolvedField({
     field: 'filters',
     schema: policySchema,

@@ -4,7 +4,7 @@
  * the host when the fuel is used up. The encoding is that of the WebAssembly specification, chapter 5.
  */
 
-/** Loop iterations between two calls of the host: about 50 µs. */
+/** Loop iterations between two calls of the host: about 100 µs. */
 export const FUEL = 20_000;
 /** Copying or filling 2^5 bytes costs as much as one iteration. */
 const BYTES_PER_FUEL_LOG2 = 5;

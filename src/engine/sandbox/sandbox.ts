@@ -15,9 +15,9 @@ import { OPERATION, PRELUDE } from './prelude.js';
 import { type Handle, type Host, MAX_HEAP_BYTES, QuickJs, ScriptException } from './quickjs.js';
 
 const MAX_CALL_MS = 20;
-/** Loading is limited by fuel, so that a filter that the control plane has accepted loads on every worker. About 30 ms. */
-const MAX_LOAD_REFUELS = 600;
-const MS_PER_REFUEL = 0.05;
+/** Loading is limited by fuel, so that a filter that the control plane has accepted loads on every worker. */
+const MAX_LOAD_REFUELS = 400;
+const MS_PER_REFUEL = 0.1;
 /** How long an interrupted filter may take to reach a point where it can stop with a stack trace. */
 const GRACE_REFUELS = 250;
 /** A call of the host costs as much as this many steps of the CPU meter, plus one for each byte. */

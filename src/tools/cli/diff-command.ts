@@ -52,9 +52,11 @@ export function diffClusters(
   settings: Options,
   options: DiffOptions,
 ): DiffReport {
+  // The configuration file may allow filters. Assuming that it does not would hide every change to their rules.
+  const classDefaults = { ...settings.classDefaults, ...(options.config === undefined && { filters: true }) };
   const translate = (cluster: ClusterSnapshot) =>
     translateSnapshot(
-      settings,
+      { ...settings, classDefaults },
       options.addMissingResources === true
         ? addMissingResources(cluster, settings.kubernetes.controllerName)
         : cluster,

@@ -1,4 +1,4 @@
-import { descriptionOf } from '../../controls/definitions.js';
+import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
@@ -51,7 +51,7 @@ export class RouteIndex {
     this.#policies = policies;
     this.#closedControls = new Set(configuration.accessControls.filter(isClosed).map(({ key }) => key));
     this.#controlTitles = new Map(
-      configuration.accessControls.map((control) => [control.key, descriptionOf(control).title] as const),
+      configuration.accessControls.map((control) => [control.key, titleOf(control)] as const),
     );
     this.#configuration = configuration;
     this.#routes = Map.groupBy(routes, ({ key }) => routeId(key));

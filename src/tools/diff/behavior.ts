@@ -5,7 +5,7 @@
  * that do not matter are listed.
  */
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
-import { descriptionOf } from '../../controls/definitions.js';
+import { descriptionOf, titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { HttpRule, WeightedBackend } from '../../shared/ir/http.js';
@@ -118,7 +118,7 @@ export class Behaviors {
         setting: undefined,
         revision: undefined,
       });
-      return { ...guardOf(description.title, settings), control, protects: description.protects(control) };
+      return { ...guardOf(titleOf(control), settings), control, protects: description.protects(control) };
     });
     this.#policy = (key) => {
       const policy = policyOf.get(key ?? '');

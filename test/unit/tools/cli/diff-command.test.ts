@@ -62,6 +62,19 @@ function summary(before: readonly object[], after: readonly object[]): readonly 
 }
 
 describe('diff', () => {
+  it('names a TricksterFilter that is removed or changed', () => {
+    const filtered = (source: string): readonly object[] => [
+      WEB,
+      object(OURS, 'TricksterFilter', 'shop/signed', { spec: { source } }),
+      policy('TricksterTrafficPolicy', 'signed', 'web', { filters: [{ name: 'signed' }] }),
+    ];
+    const denying = filtered('export const onRequest = () => new Response("", { status: 403 });');
+    expect(summary(denying, [WEB]).join()).to.match(/^unprotected .*TricksterFilter shop\/signed/);
+    expect(summary(denying, filtered('export function onRequest() {}')).join()).to.match(
+      /changes TricksterFilter shop\/signed.*inconclusive/,
+    );
+  });
+
   it('finds nothing in a refactoring', () => {
     const both = route('shop/both', [
       rule('/', 'a'),
