@@ -55,9 +55,7 @@ export class Attacks {
       this.#send('slow snippet variables', 'snippets', { path: `/?slow=1${'&a'.repeat(7_000)}` }),
     );
     for (const route of Object.keys(HOSTILE_FILTERS))
-      this.#repeat(route.includes('hoard') ? 2_000 : 500, () =>
-        this.#send(route.replace(/-\d+$/, ''), route),
-      );
+      this.#repeat(2_000, () => this.#send(route.replace(/-\d+$/, ''), route));
     this.#repeat(20, (n) =>
       this.#send('wrong passwords', 'private', {
         headers: { authorization: `Basic ${btoa(`admin:${n}`)}` },

@@ -12,6 +12,7 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/con
 import type { Exchange } from '../../engine/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/exchange/message/heads.js';
 import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
+import { isDenied } from '../../engine/filters/external-auth/authorization-outcome.js';
 import { audienceOf, effectsOf, FilterCall, type FilterResponse } from '../../engine/sandbox/filter-call.js';
 import { compiledModule, MAX_HEAP_BYTES } from '../../engine/sandbox/quickjs.js';
 import { isStoredApart } from '../../engine/sandbox/response-privacy.js';
@@ -50,7 +51,10 @@ class Filter implements CompiledControl {
   readonly #sandbox: Sandbox;
   /** Part of the cache key, so that a changed filter gets no entry of its earlier version. */
   readonly #version: string;
-  /** The exchanges that this filter has failed. Their error does not pass through it again. */
+  /**
+   * The exchanges that get an error from this filter, which does not pass through it again. A failure on a backend's
+   * response is not among them, because the cache may serve a stale response instead.
+   */
   readonly #failed = new WeakSet<Exchange>();
   #heapBytes = 0;
   #loadedBytes = 0;
@@ -82,8 +86,10 @@ class Filter implements CompiledControl {
     const failure =
       this.#run('onRequest', call, exchange) ??
       (call.response || exchange.request.path === target ? undefined : this.#checkGuards(exchange));
-    if (failure) exchange.refuse(failure.status, failure.message);
-    else if (call.response) this.#send(exchange, call.response, call.body);
+    if (failure) {
+      this.#failed.add(exchange);
+      exchange.refuse(failure.status, failure.message);
+    } else if (call.response) this.#send(exchange, call.response, call.body);
     else return CONTINUE;
     return RESPONDED;
   }
@@ -97,9 +103,11 @@ class Filter implements CompiledControl {
       isStoredApart(head.fields, audienceOf(exchange))
     )
       head.fields.remove('cdn-cache-control');
-    if (!hooks.includes('onResponse') || this.#failed.has(exchange)) return;
+    if (!hooks.includes('onResponse') || this.#failed.has(exchange) || isDenied(exchange)) return;
     const failure = this.#run('onResponse', new FilterCall('onResponse', exchange, head), exchange);
-    if (failure) throw failure;
+    if (!failure) return;
+    this.#failed.add(exchange);
+    throw failure;
   }
 
   close(): void {
@@ -120,7 +128,7 @@ class Filter implements CompiledControl {
     const failure = this.#sandbox.run(hook, call, exchange);
     call.finish();
     if (this.#sandbox.heapBytes !== this.#heapBytes) this.#account();
-    return failure && this.#fail(exchange, failure);
+    return failure && this.#fail(failure);
   }
 
   #account(): void {
@@ -137,7 +145,7 @@ class Filter implements CompiledControl {
     const guard = this.#skippedGuard(exchange);
     if (guard === undefined) return undefined;
     const message = `onRequest changed the URL to one that ${guard} guards`;
-    return this.#fail(exchange, { reason: 'Exception', message });
+    return this.#fail({ reason: 'Exception', message });
   }
 
   #skippedGuard(exchange: Exchange): string | undefined {
@@ -149,9 +157,8 @@ class Filter implements CompiledControl {
     return isOtherLocation ? 'another location of a snippet' : undefined;
   }
 
-  #fail(exchange: Exchange, failure: Pick<FilterFailureReport, 'reason' | 'message'>): StepFailure {
+  #fail(failure: Pick<FilterFailureReport, 'reason' | 'message'>): StepFailure {
     const now = performance.now();
-    this.#failed.add(exchange);
     if (now - this.#reportedAt >= REPORT_INTERVAL_MS) {
       this.#reportedAt = now;
       this.#services.onFailure({ ...failure, filter: this.#id, revision: this.#control.revision });

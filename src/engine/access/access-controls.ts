@@ -95,11 +95,7 @@ export class AccessControls {
         ...early.slice(after, hasFilters ? authorized : undefined),
       ],
       ...(hasFilters && { authorizedSteps: [...late, ...early.slice(authorized), ...last] }),
-      responseSteps: slots
-        .filter(({ key }) => stepOf(key)?.responds)
-        .map(({ key, responseStep }) =>
-          stepOf(key)?.responds === 'from-backends' ? { ...responseStep, isForBackends: true } : responseStep,
-        ),
+      responseSteps: responseStepsOf(slots, stepOf),
     };
   }
 
@@ -143,6 +139,20 @@ export class AccessControls {
       return undefined;
     }
   }
+}
+
+/** The code of users comes first, so that it cannot read the tokens that an authenticator adds to the response. */
+function responseStepsOf(
+  slots: readonly ControlSlot[],
+  stepOf: (key: string) => ControlStep | undefined,
+): readonly ResponseStep[] {
+  const rankOf = ({ key }: ControlSlot): number => (stepOf(key)?.followsAuthentication === true ? 0 : 1);
+  return slots
+    .filter(({ key }) => stepOf(key)?.responds)
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .map(({ key, responseStep }) =>
+      stepOf(key)?.responds === 'from-backends' ? { ...responseStep, isForBackends: true } : responseStep,
+    );
 }
 
 function stepOfKey(controls: Controls, key: string): ControlStep | undefined {

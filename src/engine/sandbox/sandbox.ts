@@ -19,7 +19,7 @@ const MAX_CALL_MS = 20;
 const MAX_LOAD_REFUELS = 400;
 const MS_PER_REFUEL = 0.1;
 /** How long an interrupted filter may take to reach a point where it can stop with a stack trace. */
-const GRACE_REFUELS = 250;
+const GRACE_REFUELS = 100;
 /** A call of the host costs as much as this many steps of the CPU meter, plus one for each byte. */
 const HOST_CALL_STEPS = 100;
 const MAX_MESSAGE_LENGTH = 512;

@@ -45,6 +45,9 @@ const SOURCES = {
     for (const name of ['set-cookie', 'vary', 'cdn-cache-control']) headers.delete(name);
     cache.setTtl(600);
   }`,
+  peek: `export function onResponse({ headers }) { headers.set('x-peek', [...headers.keys()].join()); }`,
+  stale: `export function onBackendResponse(_response, { headers }) { if (headers.has('x-fail')) throw new Error(); }
+  export function onResponse({ headers }) { headers.delete('x-internal'); }`,
   refresh: `export function onBackendResponse({ headers }) { headers.set('x-seen', headers.get('content-type')); }`,
   fail: `const fail = (hook: string, { url }: ForwardedRequest): void => {
     if (url.pathname === '/' + hook) throw new Error('in ' + hook);
@@ -79,7 +82,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
     fixture.filter('signed', example('signed-url'), { secrets: { key: { name: 'signing', key: 'key' } } });
     fixture.secret('signing', { key: 'k' });
     fixture.filter('split', example('ab-split'), { parameters: { percent: '100' } });
-    for (const name of ['device', 'lifetime', 'signed', 'share', 'refresh', 'fail']) {
+    for (const name of ['device', 'lifetime', 'signed', 'share', 'refresh', 'stale', 'fail']) {
       fixture.route(name, [{ filters: [using(name)] }]);
       fixture.cache(name, name === 'signed' ? { strip: { query: ['expires', 'signature'] } } : {});
     }
@@ -133,6 +136,10 @@ describeOverProtocols('TricksterFilter', function (protocol) {
       { filters: [using('device')], backendRefs: [{ name: 'prometheus', port: 80 }] },
     ]);
     fixture.cache('series', { provider: 'prometheus' });
+    fixture.route('peek', [{ filters: [using('peek')] }]);
+    const service = { backendRef: { name: 'login', port: 80 }, clientHeaders: ['X-Account'] };
+    fixture.traffic('peek', { authentication: { service } });
+    fixture.route('denied', [{ filters: [using('peek'), external] }]);
     fixture.route('forced', [{ filters: [using('share')] }]);
     fixture.cache('forced', { responseHeaders: { 'Cache-Control': 'max-age=60' } });
     fixture.listenerSet('listener', {
@@ -272,6 +279,22 @@ describeOverProtocols('TricksterFilter', function (protocol) {
           expect((await send('listener', '/?forge=x-role', { headers })).status).to.equal(500);
           expect((await send('listener', '/?forge=x-other', { headers })).status).to.equal(200);
         });
+
+      it('does not see what an authenticator sends to the client', async () => {
+        const { headers } = await send('peek', '/', { headers: passwordOf('ann') });
+        expect(headers['x-account']).to.equal('ann');
+        expect(headers['x-peek']).to.contain('date').and.not.contain('x-account');
+        expect((await send('denied')).headers).to.have.property('x-account');
+        expect((await send('denied')).headers).not.to.have.property('x-peek');
+      });
+
+      it('changes the stale response that replaces one on which it has failed', async () => {
+        const path = '/?h.cache-control=max-age=1,stale-if-error=999&h.age=5&h.etag=%221%22&h.x-internal=1';
+        const { body: stored } = await send('stale', path);
+        const { body, headers } = await send('stale', path, { headers: { 'x-fail': '1' } });
+        expect(body).to.equal(stored);
+        expect(headers).not.to.have.property('x-internal');
+      });
 
       it('changes the path, but not to one that another rule guards', async () => {
         expect((await echoed('move', '/?to=/open/a')).url).to.match(/^\/open\/a\?/);

@@ -7,9 +7,17 @@ import { addSessionCookies } from '../../exchange/responses/response-steps.js';
 /** How long the service may take, in ms. */
 export const AUTHORIZATION_TIMEOUT_MS = 10_000;
 
+const denied = new WeakSet<Exchange>();
+
+/** Whether an authenticator or a service has written the response. It may carry a token, as a logout redirect does. */
+export function isDenied(exchange: Exchange): boolean {
+  return denied.has(exchange);
+}
+
 /** Sends the service's response to a request that it denied. */
 export function deny(exchange: Exchange, status: number, given: FieldList, body: Buffer): void {
   const fields = given.toList();
+  denied.add(exchange);
   addSessionCookies(exchange, given, fields.getAll('set-cookie'));
   fields.remove('set-cookie');
   fields.set('content-length', String(body.length));
