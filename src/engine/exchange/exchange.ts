@@ -21,7 +21,7 @@ import type { CacheDirectives } from './contracts/cache-directives.js';
 import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
 import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
 import type { PathCaptures } from './contracts/path-captures.js';
-import type { NO_ROUTE } from './contracts/router.js';
+import type { NO_ROUTE } from './contracts/route-status.js';
 import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
 import type { StepOutcome, TapVerdict } from './contracts/step-outcome.js';
 import type { BalancingSubject } from './contracts/upstream.js';

@@ -4,7 +4,8 @@ import {
   type ForwardedForm,
 } from '../../../src/engine/exchange/contracts/connection-context.js';
 import type { ResponseCache } from '../../../src/engine/exchange/contracts/response-cache.js';
-import { NO_ROUTE, type Router } from '../../../src/engine/exchange/contracts/router.js';
+import { NO_ROUTE } from '../../../src/engine/exchange/contracts/route-status.js';
+import type { Router } from '../../../src/engine/exchange/contracts/router.js';
 import type {
   ExchangeObserver,
   ExchangeRecord,
