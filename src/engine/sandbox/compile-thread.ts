@@ -9,6 +9,7 @@ import { Sandbox } from './sandbox.js';
 
 function compile(program: FilterProgram): CompiledFilter {
   const code = stripTypeScriptTypes(program.code.replace(/^\uFEFF/, ''));
+  if (program.isIncomplete === true) return { code, hooks: [] };
   const sandbox = new Sandbox({ ...program, code }, () => undefined);
   const failure = sandbox.load();
   if (failure) return { problem: failure.message };

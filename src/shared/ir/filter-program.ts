@@ -7,6 +7,8 @@ export interface FilterProgram {
   readonly code: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly secrets: Readonly<Record<string, string>>;
+  /** Only the syntax is checked, because the top level may need values that are missing. */
+  readonly isIncomplete?: boolean;
 }
 
 export type CompiledFilter =

@@ -52,6 +52,10 @@ metadata: {name: no-secret, namespace: shop}
 spec: {sourceFrom: {name: source}, secrets: {key: {name: signing, key: other}}}
 ---
 kind: TricksterFilter
+metadata: {name: syntax-and-no-secret, namespace: shop}
+spec: {source: "let a = ;", secrets: {key: {name: absent, key: key}}}
+---
+kind: TricksterFilter
 metadata: {name: no-source, namespace: shop}
 spec: {}
 ---

@@ -300,6 +300,11 @@ statuses:
     shape: filter
     conditions:
       - "Accepted False Invalid: spec.source: line 2, column 19: Expression expected"
+  - object: TricksterFilter shop/syntax-and-no-secret
+    generation: 1
+    shape: filter
+    conditions:
+      - "Accepted False Invalid: spec.source: line 1, column 9: Expression expected"
   - object: TricksterTrafficPolicy shop/broken
     generation: 1
     shape: policy

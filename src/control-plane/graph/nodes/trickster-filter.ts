@@ -25,23 +25,30 @@ export function resolveTricksterFilter(
   if (!isEnabled) return { ...node, accepted: filterConditions.disabled() };
   const { fault } = filter.check ?? checkTricksterFilter(filter);
   if (fault !== undefined) return { ...node, accepted: filterConditions.invalid(fault) };
-  try {
-    return { ...node, ...compile(filter, readProgram(filter, scope), scope) };
-  } catch (error) {
-    if (error instanceof Unresolved)
-      return { ...node, accepted: filterConditions.refNotFound(error.message) };
-    throw error;
-  }
+  const { program, missing } = readProgram(filter, scope);
+  // Files under review rarely include their Secrets, and `validate` must still find a syntax error.
+  const compiled = program && compile(filter, program, scope);
+  if (compiled && (missing === undefined || !compiled.control)) return { ...node, ...compiled };
+  return { ...node, accepted: filterConditions.refNotFound(missing ?? '') };
 }
 
-function readProgram(filter: TricksterFilter, scope: Scope): FilterProgram {
+/** `missing` is the first reference that cannot be resolved. There is a program unless that is the source. */
+function readProgram(
+  filter: TricksterFilter,
+  scope: Scope,
+): { readonly program?: FilterProgram; readonly missing?: string } {
   const { source = '', sourceFrom, parameters = {}, secrets = {} } = filter.spec;
   const references = new PolicyReferences(filter.metadata.namespace, secretsOfFilter(filter), scope);
-  return {
-    code: sourceFrom ? references.value('ConfigMap', sourceFrom, 'spec.sourceFrom') : source,
-    parameters: mapSorted(parameters, (value) => value),
-    secrets: mapSorted(secrets, (ref, name) => references.value('Secret', ref, `spec.secrets.${name}`)),
-  };
+  let program: FilterProgram | undefined;
+  try {
+    const code = sourceFrom ? references.value('ConfigMap', sourceFrom, 'spec.sourceFrom') : source;
+    program = { code, parameters: mapSorted(parameters, (value) => value), secrets: {} };
+    const values = mapSorted(secrets, (ref, name) => references.value('Secret', ref, `spec.secrets.${name}`));
+    return { program: { ...program, secrets: values } };
+  } catch (error) {
+    if (!(error instanceof Unresolved)) throw error;
+    return { missing: error.message, ...(program && { program: { ...program, isIncomplete: true } }) };
+  }
 }
 
 /** Sorted, because the version of a filter is part of cache keys. */
