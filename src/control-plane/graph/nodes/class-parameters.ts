@@ -26,7 +26,7 @@ export interface ClassParameters extends ClassControls, ClassBackendSettings, Se
   /** Policies may take requests out of access log and traces. */
   readonly optionalTelemetry: boolean;
   /** Routes and policies may run TricksterFilters. */
-  readonly filters?: boolean;
+  readonly filters: boolean;
   /** HTTPS listeners also offer HTTP/3. */
   readonly http3?: boolean;
   readonly cacheName?: string;
@@ -48,6 +48,7 @@ export const DEFAULT_CLASS_PARAMETERS: ClassParameters = {
   allowMixedRoutes: false,
   optionalTelemetry: false,
   http3: false,
+  filters: false,
   timeoutMs: 60_000,
 };
 

@@ -60,7 +60,7 @@ describe('class parameters', () => {
       crossNamespacePaths: true,
       allowMixedRoutes: true,
       optionalTelemetry: false,
-      filters: false,
+      filters: true,
       timeoutMs: 1,
     };
     expect(parseClassParameters(Object.fromEntries(written), other, names)).to.deep.equal({
