@@ -72,12 +72,8 @@ describe('a control that is defined once', () => {
 
   it('is a class parameter, ordered by its stage', () => {
     const parameters = classControlsOf(controls).map(({ parameter }) => parameter);
-    expect(parameters.slice(-4)).to.deep.equal([
-      'authenticator_name',
-      'quota_name',
-      'req_rewriter_name',
-      'rule_name',
-    ]);
+    const ordered = ['authenticator_name', 'waf_name', 'quota_name', 'req_rewriter_name', 'rule_name'];
+    expect(parameters.slice(-ordered.length)).to.deep.equal(ordered);
   });
 });
 

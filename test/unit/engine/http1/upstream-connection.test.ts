@@ -176,9 +176,10 @@ describe('Http1UpstreamConnection', () => {
 
     it('by a head that is larger than allowed', () => {
       const { socket, handler } = setUp();
-      socket.receive(`${OK}x-a: ${'x'.repeat(60_000)}`);
-      socket.receive('x'.repeat(5_000));
-      socket.receive('x'.repeat(5_000));
+      socket.receive(`${OK}x-a: `);
+      for (let kib = 0; kib < 127; kib++) socket.receive('x'.repeat(1024));
+      expect(handler.received).to.deep.equal([]);
+      socket.receive('x'.repeat(2048));
       expect(handler.received).to.have.length(1);
       expect(handler.received[0]).to.match(/^failure protocol: .*(large|long)/);
     });
