@@ -58,6 +58,8 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     { cookieDomain: 'corp.test', redirectURL: 'http://a.corp.test/oauth2/callback' },
     { hosts: ['a.corp.test', 'b.corp.test'] },
   );
+  const locationSnippet = 'more_set_headers "X-Copy: [$sent_http_location]";';
+  fixture.application('copying', {}, { policy: { nginx: { locationSnippet } } });
   fixture.application('wrong-secret', { clientSecret: { name: 'client', key: 'wrong' } });
   fixture.application('wrong-issuer', { issuer: 'http://elsewhere.test' });
   fixture.application('no-secret', { clientSecret: { name: 'missing' } });
@@ -314,6 +316,13 @@ describeOverProtocols('single sign-on with OpenID Connect', function (protocol) 
     ]);
     expect(bob.cookiesFor('app.test', '/oauth2/logout').join()).to.match(/^trickster-oidc-\w+-logout=\d+$/);
     expect((await bob.send(location.href)).status).to.equal(200);
+  });
+
+  it('hides the ID token of the logout redirect from snippets', async () => {
+    const ann = await signedIn('http://copying.test/');
+    const { headers } = await ann.open('http://copying.test/oauth2/logout');
+    expect(headers.location).to.contain('id_token_hint=');
+    expect(headers['x-copy']).to.equal('[]');
   });
 
   for (const [name, status, advice] of [

@@ -55,8 +55,7 @@ export function applyOwnResponseSteps(
   const ofBackend = backend ? backend.ownResponseSteps : rule?.ownResponseSteps;
   const steps = [...(ofBackend ?? []), ...(rule?.responseSteps ?? [])].filter((step) => !step.isForBackends);
   const { fields } = head;
-  const kept =
-    isError && steps.length > 0 ? KEPT_ON_ERRORS.map((name) => [name, fields.getAll(name)] as const) : [];
+  const kept = isError && steps.length > 0 ? protectHeaders(fields) : [];
   const failure = run(steps, exchange, head);
   for (const [name, values] of kept) {
     fields.remove(name);
@@ -64,6 +63,14 @@ export function applyOwnResponseSteps(
   }
   if (sessionCookies) writeSessionCookies(sessionCookies, fields);
   return failure;
+}
+
+/** Returns the headers to restore after the steps. The ID token in a logout redirect is a credential, so they do not see it. */
+function protectHeaders(fields: Fields): readonly (readonly [name: string, values: readonly string[]])[] {
+  const hidden = fields.get('location')?.includes('id_token_hint=') === true ? ['location'] : [];
+  const kept = [...KEPT_ON_ERRORS, ...hidden].map((name) => [name, fields.getAll(name)] as const);
+  for (const name of hidden) fields.remove(name);
+  return kept;
 }
 
 /** Steps may change any header except those that frame the message. */
