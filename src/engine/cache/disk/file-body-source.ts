@@ -222,7 +222,7 @@ export class FileBodySource implements ResponseSource {
     const { reference } = this.#body;
     const nowMs = performance.now();
     if (at >= this.#cachedEnd || nowMs - this.#cachedAtMs > CACHED_MS) {
-      this.#cachedEnd = at + file.cachedBytes(reference.offset + at, limit - at);
+      this.#cachedEnd = at + file.cachedBytes(reference.offset + at, limit - at, nowMs);
       this.#cachedAtMs = nowMs;
     }
     return Math.min(this.#cachedEnd, limit) - at;

@@ -9,6 +9,15 @@ export const WINDOW_BYTES = 4 * 1024 * 1024;
 /** The thread pool also compresses and resolves names, so a worker's reads from a slow disk must not fill it. */
 const MAX_DISK_READS = 2;
 const MIN_MAPPED_BYTES = 64 * 1024 * 1024;
+/**
+ * Pages that are found in the page cache are sent next, which makes them the last that the kernel evicts. For this long, only
+ * the last page of such a range is checked again. That reveals a truncated file, and one that was dropped from the cache.
+ */
+const CONFIRMED_MS = 1_000;
+const CONFIRMATION_BITS = 15;
+/** A confirmation consists of the file's serial number, the offset, the length and the time. */
+const CONFIRMATION_CELLS = 4;
+const GOLDEN_RATIO = 0x9e3779b1;
 const PROT_NONE = 0;
 const MAP_SHARED = 1;
 
@@ -23,6 +32,8 @@ interface PageCache {
   /** One byte for each page of a window, which `mincore` fills. */
   readonly pages: Buffer;
   readonly pagesAddress: number;
+  /** Ranges that were recently found to be cached, by a hash of where they start. */
+  readonly confirmations: Float64Array;
 }
 
 let pageCache: PageCache | null | undefined;
@@ -43,18 +54,21 @@ function loadPageCache(): PageCache | null {
       pageBytes,
       pages,
       pagesAddress: Number(koffi.address(pages)),
+      confirmations: new Float64Array(CONFIRMATION_CELLS << CONFIRMATION_BITS),
     };
   } catch {
     return null;
   }
 }
 
+let openedFiles = 0;
 let diskReads = 0;
 /** At most one entry for each response. */
 const waitingReads: (() => void)[] = [];
 
 export class OpenFile {
   readonly fd: number;
+  readonly #serial = ++openedFiles;
   #address = 0;
   #mapped = 0;
 
@@ -63,11 +77,29 @@ export class OpenFile {
   }
 
   /** The number of bytes from `offset` on, up to `length` and {@link WINDOW_BYTES}, that can be read without the disk. */
-  cachedBytes(offset: number, length: number): number {
+  cachedBytes(offset: number, length: number, nowMs: number): number {
     if (pageCache === undefined) pageCache = loadPageCache();
     const wanted = Math.min(length, WINDOW_BYTES);
     if (!pageCache || !this.#map(pageCache, offset + wanted)) return 0;
-    const { mincore, pageBytes, pages, pagesAddress } = pageCache;
+    const known = pageCache.confirmations;
+    const hash = Math.imul(offset + Math.imul(this.#serial, GOLDEN_RATIO), GOLDEN_RATIO);
+    const at = (hash >>> (32 - CONFIRMATION_BITS)) * CONFIRMATION_CELLS;
+    const isSame = known[at] === this.#serial && known[at + 1] === offset && known[at + 2] === wanted;
+    const isRecent = isSame && nowMs - (known[at + 3] ?? 0) < CONFIRMED_MS;
+    if (isRecent && this.#countCached(pageCache, offset + wanted - 1, 1) === 1) return wanted;
+    const cached = this.#countCached(pageCache, offset, wanted);
+    known[at] = this.#serial;
+    known[at + 1] = offset;
+    known[at + 2] = cached;
+    known[at + 3] = nowMs;
+    return cached;
+  }
+
+  #countCached(
+    { mincore, pageBytes, pages, pagesAddress }: PageCache,
+    offset: number,
+    wanted: number,
+  ): number {
     const before = offset % pageBytes;
     if (mincore(this.#address + offset - before, before + wanted, pagesAddress) !== 0) return 0;
     let cached = 0;

@@ -41,8 +41,8 @@ const FIRST_BYTES = 16 * 1024;
 const MAX_BY_TAG = 16_384;
 /** The number of keys in each generation of recent lookups. */
 const MEMORY_VIEWS = 8192;
-/** Objects on disk are many and rarely hot. Decoding one again is cheaper than keeping it until it reaches the old generation. */
-const DISK_VIEWS = 64;
+/** Objects on disk are many and rarely hot, so the view of one is kept only if its key recurs within about this many lookups. */
+const DISK_HASHES = 16;
 const NOTHING: readonly SharedObject[] = [];
 
 /** Stores responses in memory that all threads of the process share. Each thread has its own instance. */
@@ -53,7 +53,7 @@ export class SharedStore implements CacheStore {
   readonly #index: GuardedIndex;
   readonly #purges: PurgeLog;
   readonly #views = new RecentViews(MEMORY_VIEWS);
-  readonly #diskViews = new RecentViews(DISK_VIEWS);
+  readonly #diskHashes = new Int32Array(DISK_HASHES);
   /** The number of leases that this thread currently holds on each slot. */
   readonly #readers: Uint32Array;
   /**
@@ -102,7 +102,7 @@ export class SharedStore implements CacheStore {
     const { keyHeads, buckets, versions } = this.#memory;
     const bucket = key.hash & (buckets - 1);
     if (keyHeads.get(bucket) === 0) return NOTHING;
-    const view = this.#views.get(key.text) ?? this.#diskViews.get(key.text);
+    const view = this.#views.get(key.text);
     if (view && versions.load(bucket) === view.version) return view.objects;
     return this.#look(key, bucket, view?.objects ?? NOTHING);
   }
@@ -311,11 +311,18 @@ export class SharedStore implements CacheStore {
       }
       return versions.get(bucket);
     });
-    if (known.length > 0) for (const views of [this.#views, this.#diskViews]) views.delete(key.text);
-    const [first] = objects;
-    if (first)
-      (first.placement === 'disk' ? this.#diskViews : this.#views).set(key.text, { version, objects });
+    if (known.length > 0) this.#views.delete(key.text);
+    const first = objects[0];
+    if (first && (first.placement !== 'disk' || this.#recurs(key)))
+      this.#views.set(key.text, { version, objects });
     return objects;
+  }
+
+  #recurs({ hash }: CacheKey): boolean {
+    const at = hash & (DISK_HASHES - 1);
+    const before = this.#diskHashes[at];
+    this.#diskHashes[at] = hash;
+    return before === (hash | 0);
   }
 
   /** Returns undefined if the slot belongs to another key with the same hash. */
