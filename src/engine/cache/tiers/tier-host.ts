@@ -39,6 +39,8 @@ const MAX_CLOSING_MS = 5_000;
 
 /** The body, its record, and the command that carries the record. */
 const COPIES_PER_WRITE = 3;
+/** A new buffer for each body would cause several full garbage collections a second. */
+const SCRATCH_BYTES = 1024 * 1024;
 
 export interface TierHostOptions {
   readonly memory: SharedStore;
@@ -58,6 +60,7 @@ export class TierHost {
   /** Resolves when the pending writes of a URI have ended. */
   readonly #writes = new Map<string, Promise<unknown>>();
   readonly #files: FileHost | undefined;
+  readonly #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
 
   constructor({ memory, open, now = Date.now }: TierHostOptions) {
     this.#memory = memory;
@@ -190,7 +193,8 @@ export class TierHost {
   }
 
   async #writeObject(address: TierAddress, object: StoredObject | undefined): Promise<void> {
-    const body = object && this.#memory.copy(object);
+    // The copy is written or encoded before the first `await`.
+    const body = object && this.#memory.copy(object, this.#scratch);
     if (!body) {
       // Evicted already, or over the memory budget. The backing may hold an older version than clients have seen.
       await this.#counted('del', this.backing.remove(address));

@@ -52,10 +52,10 @@ export class Database {
   }
 
   transaction(work: () => void): void {
-    this.exec('BEGIN');
+    this.run('BEGIN');
     try {
       work();
-      this.exec('COMMIT');
+      this.run('COMMIT');
     } catch (error) {
       if (this.#database.isTransaction) this.exec('ROLLBACK');
       throw error;
