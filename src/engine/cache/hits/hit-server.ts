@@ -72,8 +72,9 @@ export class HitServer {
   }
 
   #whole(hit: Hit, method: string): FileLayout {
-    const { response, key } = hit.stored;
-    const head = (key && this.#heads.shared(response, hit, key.hash)) ?? this.wholeHead(hit);
+    const { response, key, isTransient } = hit.stored;
+    const shared = isTransient === true ? undefined : key && this.#heads.shared(response, hit, key.hash);
+    const head = shared ?? this.wholeHead(hit);
     return method === 'HEAD' ? { head, parts: [] } : { head };
   }
 

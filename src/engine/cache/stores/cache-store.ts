@@ -18,6 +18,8 @@ export interface StoredObject {
   readonly key?: CacheKey;
   readonly response: StoredResponse;
   readonly placement?: Placement;
+  /** The next lookup returns another instance, so nothing should be cached for this one. */
+  readonly isTransient?: boolean;
 }
 
 /**

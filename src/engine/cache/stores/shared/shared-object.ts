@@ -18,6 +18,7 @@ export class SharedObject implements StoredObject {
   readonly stamp: number;
   /** A view of the body, created by the first lease. */
   body: Buffer | undefined = undefined;
+  isTransient = false;
 
   constructor(key: CacheKey, { response, placement }: Description, slot: number, stamp: number) {
     this.key = key;

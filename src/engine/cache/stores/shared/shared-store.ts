@@ -115,10 +115,11 @@ export class SharedStore implements CacheStore {
     return this.#bodyOf(object);
   }
 
-  /** A copy of the body, which does not count as a use. */
-  copy(object: StoredObject): Buffer | undefined {
+  /** A copy of the body, in `room` if it fits. It does not count as a use. */
+  copy(object: StoredObject, room?: Buffer): Buffer | undefined {
     if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
-    const body = Buffer.allocUnsafe(bytesOf(object));
+    const bytes = bytesOf(object);
+    const body = room && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
     copyBytes(this.#bodyOf(object), body, 0);
     this.release(object);
     return body;
@@ -313,8 +314,9 @@ export class SharedStore implements CacheStore {
     });
     if (known.length > 0) this.#views.delete(key.text);
     const first = objects[0];
-    if (first && (first.placement !== 'disk' || this.#recurs(key)))
-      this.#views.set(key.text, { version, objects });
+    if (!first) return objects;
+    first.isTransient = first.placement === 'disk' && !this.#recurs(key);
+    if (!first.isTransient) this.#views.set(key.text, { version, objects });
     return objects;
   }
 
