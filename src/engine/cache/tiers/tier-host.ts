@@ -194,7 +194,7 @@ export class TierHost {
 
   async #writeObject(address: TierAddress, object: StoredObject | undefined): Promise<void> {
     // The copy is written or encoded before the first `await`.
-    const body = object && this.#memory.copy(object, this.#scratch);
+    const body = object && this.#memory.copyBody(object, this.#scratch);
     if (!body) {
       // Evicted already, or over the memory budget. The backing may hold an older version than clients have seen.
       await this.#counted('del', this.backing.remove(address));

@@ -116,7 +116,7 @@ export class SharedStore implements CacheStore {
   }
 
   /** A copy of the body, in `room` if it fits. It does not count as a use. */
-  copy(object: StoredObject, room?: Buffer): Buffer | undefined {
+  copyBody(object: StoredObject, room?: Buffer): Buffer | undefined {
     if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
     const bytes = bytesOf(object);
     const body = room && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
