@@ -228,9 +228,15 @@ export class FilterCall implements MessageHost {
     return undefined;
   }
 
+  #charge(bytes: number): string | undefined {
+    return (this.#addedBytes += bytes + FIELD_OVERHEAD) > MAX_ADDED_BYTES
+      ? `a call can add at most ${MAX_ADDED_BYTES} bytes of headers, keys and tags`
+      : undefined;
+  }
+
   #fieldProblem(name: string, value: string): string | undefined {
-    if ((this.#addedBytes += name.length + value.length + FIELD_OVERHEAD) > MAX_ADDED_BYTES)
-      return `a call can add at most ${MAX_ADDED_BYTES} bytes of headers, keys and tags`;
+    const excess = this.#charge(name.length + value.length);
+    if (excess !== undefined) return excess;
     if (!HEADER_NAME.test(name)) return 'the header name is invalid';
     if (FRAMING.has(withHyphens(name))) return `a filter cannot change ${name}`;
     return HEADER_VALUE.test(value) ? undefined : `the value of ${name} contains a control character`;
@@ -243,14 +249,19 @@ export class FilterCall implements MessageHost {
       case OPERATION.setBackend:
         return this.#setBackend(first);
       case OPERATION.addKey:
-        (this.keyParts ??= []).push(first.slice(0, MAX_ADDED_BYTES));
-        return this.#fieldProblem('key', ' '.repeat(first.length));
+        return this.#addKey(first);
       case OPERATION.bypass:
         effectsOf(this.#subject).bypassesCache = true;
         return undefined;
       default:
         return this.#respond(Number(first), second);
     }
+  }
+
+  #addKey(part: string): string | undefined {
+    const problem = this.#charge(part.length);
+    if (problem === undefined) (this.keyParts ??= []).push(part);
+    return problem;
   }
 
   #setTarget(path: string, search: string): string | undefined {

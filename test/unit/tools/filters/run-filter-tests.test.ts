@@ -66,6 +66,14 @@ describe('test-filter', function () {
     return runFilterTests([file]).text.replaceAll(directory.path + path.sep, '');
   }
 
+  it('keeps no key part beyond the limit, also if the filter catches the error', () => {
+    const source = `export function onRequest(r) {
+      r.cache.addKey('a');
+      try { r.cache.addKey('b'.repeat(20000)); } catch {}
+    }`;
+    expect(run(source, [{ expect: { cacheKey: ['a'] } }])).to.contain('1 passed, 0 failed');
+  });
+
   it('names each difference, and shows the log', () => {
     const source =
       'export function onRequest(r) { console.log(r.user.claim("role")); r.headers.set("a", parameters.a); }';
