@@ -6,7 +6,7 @@ import { cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
-import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
+import { type CacheKey, cacheKeyOf, RecentKeys } from '../stores/cache-key.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
 
 /** The number of hosts whose key prefixes are cached. */
@@ -18,18 +18,7 @@ const KEPT_HOSTS = 1024;
 const KEPT_PATHS = 1024;
 const LONGEST_KEPT_PATH = 256;
 
-/**
- * Hashes of the most recent keys. A key is cached only if it recurs soon, so that rarely requested URLs create no
- * old-generation garbage.
- */
-const recentHashes = new Uint32Array(256);
-
-function isRepeated({ hash }: CacheKey): boolean {
-  const at = hash & (recentHashes.length - 1);
-  const before = recentHashes[at];
-  recentHashes[at] = hash;
-  return before === hash;
-}
+const recentKeys = new RecentKeys(256);
 
 const urlDerivedTargets = new WeakMap<Exchange, string>();
 
@@ -130,7 +119,7 @@ export class CacheKeys {
     const known = this.#known.get(path);
     if (known?.beginning === this.#beginning) return known.key;
     const key = cacheKeyOf(this.#beginning + keyPart(path));
-    if (path.length > LONGEST_KEPT_PATH || !isRepeated(key)) return key;
+    if (path.length > LONGEST_KEPT_PATH || !recentKeys.isRepeated(key)) return key;
     if (this.#known.size >= KEPT_PATHS) this.#known.clear();
     this.#known.set(path, { beginning: this.#beginning, key });
     return key;

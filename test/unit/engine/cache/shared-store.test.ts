@@ -333,6 +333,14 @@ describe('a body that moves to disk', () => {
     ]);
   });
 
+  it('is kept on the heap only once its key recurs', () => {
+    move();
+    expect(worker.lookup(KEY)[0]?.isTransient).to.equal(true);
+    const kept = worker.lookup(KEY);
+    expect(kept[0]?.isTransient).to.equal(false);
+    expect(worker.lookup(KEY)).to.equal(kept);
+  });
+
   it('is still found by a purge of its tag', async () => {
     move();
     expect(await worker.purge({ by: 'tag', value: 't', isSoft: false, atMs: 1 })).to.equal(1);

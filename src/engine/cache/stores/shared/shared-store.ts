@@ -2,7 +2,7 @@ import { fnv1a } from '../../../../shared/util/hash.js';
 import type { StoredResponse } from '../../stored-response.js';
 import { inBatches, runsOf } from '../batches.js';
 import { REFERENCE_BYTES } from '../../tiers/files/body-reference.js';
-import type { CacheKey } from '../cache-key.js';
+import { type CacheKey, RecentKeys } from '../cache-key.js';
 import type {
   BodyWriter,
   CacheStore,
@@ -22,7 +22,7 @@ import {
   expiryPositionOf,
 } from './description-codec.js';
 import { GuardedIndex } from './guarded-index.js';
-import { type Description, SharedObject } from './shared-object.js';
+import { type Description, RecentViews, SharedObject } from './shared-object.js';
 import { type PendingBody, SharedWriter, type WriterHost } from './shared-writer.js';
 import type { StoreIndex } from './store-index.js';
 import { EVICTIONS, LIVE, OBJECTS, StoreMemory, UNIT, UNUSED_SLOT, USED_UNITS } from './store-memory.js';
@@ -39,10 +39,8 @@ export interface SharedStoreOptions {
 const FIRST_BYTES = 16 * 1024;
 /** If more objects than this have a tag, scanning all objects is as fast as using the tag index. */
 const MAX_BY_TAG = 16_384;
-/** The number of keys in each generation of recent lookups. */
-const MEMORY_VIEWS = 8192;
 /** Objects on disk are many and rarely hot, so the view of one is kept only if its key recurs within about this many lookups. */
-const DISK_HASHES = 16;
+const DISK_KEYS = 16;
 const NOTHING: readonly SharedObject[] = [];
 
 /** Stores responses in memory that all threads of the process share. Each thread has its own instance. */
@@ -52,8 +50,8 @@ export class SharedStore implements CacheStore {
   readonly #memory: StoreMemory;
   readonly #index: GuardedIndex;
   readonly #purges: PurgeLog;
-  readonly #views = new RecentViews(MEMORY_VIEWS);
-  readonly #diskHashes = new Int32Array(DISK_HASHES);
+  readonly #views = new RecentViews();
+  readonly #diskKeys = new RecentKeys(DISK_KEYS);
   /** The number of leases that this thread currently holds on each slot. */
   readonly #readers: Uint32Array;
   /**
@@ -315,16 +313,9 @@ export class SharedStore implements CacheStore {
     if (known.length > 0) this.#views.delete(key.text);
     const first = objects[0];
     if (!first) return objects;
-    first.isTransient = first.placement === 'disk' && !this.#recurs(key);
+    first.isTransient = first.placement === 'disk' && !this.#diskKeys.isRepeated(key);
     if (!first.isTransient) this.#views.set(key.text, { version, objects });
     return objects;
-  }
-
-  #recurs({ hash }: CacheKey): boolean {
-    const at = hash & (DISK_HASHES - 1);
-    const before = this.#diskHashes[at];
-    this.#diskHashes[at] = hash;
-    return before === (hash | 0);
   }
 
   /** Returns undefined if the slot belongs to another key with the same hash. */
@@ -377,42 +368,4 @@ function expire(
   if (memory.floats[at] !== 0) return false;
   index.alter(slot, () => (memory.floats[at] = atMs));
   return true;
-}
-
-/** The objects that a thread found under a key, and the version at the time of that lookup. */
-interface KeyView {
-  readonly version: number;
-  readonly objects: readonly SharedObject[];
-}
-
-/** Caches a thread's recent lookups in a shared store, so that they need not be decoded again. */
-class RecentViews {
-  readonly #generationSize: number;
-  #recent = new Map<string, KeyView>();
-  #before = new Map<string, KeyView>();
-
-  constructor(generationSize: number) {
-    this.#generationSize = generationSize;
-  }
-
-  get(key: string): KeyView | undefined {
-    const view = this.#recent.get(key);
-    if (view) return view;
-    const old = this.#before.get(key);
-    if (old) this.set(key, old);
-    return old;
-  }
-
-  set(key: string, view: KeyView): void {
-    if (this.#recent.size >= this.#generationSize) {
-      this.#before = this.#recent;
-      this.#recent = new Map();
-    }
-    this.#recent.set(key, view);
-  }
-
-  delete(key: string): void {
-    this.#recent.delete(key);
-    this.#before.delete(key);
-  }
 }
