@@ -123,6 +123,8 @@ async function main(): Promise<boolean[]> {
     reportDefence('loops ended with 508', attacks.outcomes.get('loop')?.get(508) ?? 0),
   ];
   attacks.stop();
+  const shed = await metric('engine_descriptor_limit_closed_total{connection="new"');
+  console.log(`new connections closed at the limit of open files: ${shed}`);
   console.log(
     `p99 of the other team: ${calm.p99Ms.toFixed(1)} ms before, ${attacked.p99Ms.toFixed(1)} ms during the attack`,
   );

@@ -13,6 +13,7 @@ import {
   BROKEN_BODY,
   CLOSED,
   DISCARDED,
+  DISCARDING,
   ENDLESS,
   HEAD_BEGUN,
   LINGERING,
@@ -88,7 +89,10 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
 
   get evictableAfterMs(): number {
     const { phase, buffer } = this.#requests;
-    if (phase !== AWAITING_HEAD || this.#response.pending) return Infinity;
+    if (this.#response.pending) return Infinity;
+    // The rest of a refused upload counts for no namespace, and its client has had time to read the response.
+    if (phase === DISCARDING) return OPENING_GRACE_MS;
+    if (phase !== AWAITING_HEAD) return Infinity;
     return buffer.ahead ? OPENING_GRACE_MS : IDLE_GRACE_MS;
   }
 

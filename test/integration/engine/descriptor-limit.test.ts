@@ -5,6 +5,7 @@ import { expect } from 'chai';
 import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
 import { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
 import { BusNode } from '../../../src/engine/threads/message-bus.js';
+import { OPENING_GRACE_MS } from '../../../src/engine/time/idle-connections.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
@@ -101,6 +102,15 @@ for (const name of TRANSPORT_NAMES) {
         expect((await (await open()).get('/')).status).to.equal(200);
       await first.closed();
       expect(clients.at(-1)?.ended).to.equal(false);
+    });
+
+    it('closes a connection whose upload has stalled after its response', async () => {
+      const stalled = (await open()).send('PUT / HTTP/1.1\r\nHost: app.test\r\nContent-Length: 9\r\n\r\nx');
+      expect((await stalled.response()).status).to.equal(200);
+      await new Promise((resolve) => setTimeout(resolve, OPENING_GRACE_MS + 400));
+      expect(stalled.ended).to.equal(false);
+      while (counters.read('connectionsEvicted') === 0) await (await open()).get('/');
+      await stalled.closed();
     });
 
     it('closes new TCP connections of the namespace that holds the descriptors, and serves the other', async () => {
