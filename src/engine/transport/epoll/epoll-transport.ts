@@ -5,7 +5,7 @@ import { loadBindings } from '../handle/handle-bindings.js';
 import { HandleTransport } from '../handle/handle-transport.js';
 import { loadOpenSsl } from '../openssl/library.js';
 import { OpenSslContext } from '../openssl/openssl-context.js';
-import { CHUNK_BYTES, RecordQueues } from '../openssl/record-queues.js';
+import { RECORD_BYTES, RecordQueues } from '../openssl/record-queues.js';
 import type { ServerContext, ServerContextOptions } from '../tls/server-context.js';
 import { NO_HANDLER } from '../transport-faults.js';
 import type {
@@ -55,7 +55,7 @@ export class EpollTransport implements Transport {
       reactor: this.#reactor,
       openssl,
       queues: new RecordQueues(openssl),
-      readBuffer: Buffer.allocUnsafeSlow(CHUNK_BYTES),
+      readBuffer: Buffer.allocUnsafeSlow(4 * RECORD_BYTES),
     };
   }
 

@@ -2,8 +2,8 @@ import type { OpenSsl } from './library.js';
 
 /** The maximum plaintext size of one record (RFC 8446 section 5.1). */
 export const RECORD_BYTES = 16 * 1024;
-/** The amount of plaintext that is encrypted at a time. */
-export const CHUNK_BYTES = 4 * RECORD_BYTES;
+/** The amount of plaintext that is encrypted at a time. Each chunk is one system call, which may wake the peer. */
+export const CHUNK_BYTES = 8 * RECORD_BYTES;
 const OUTPUT_BYTES = CHUNK_BYTES + 1024;
 
 /**
