@@ -4,7 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLog } from '../../shared/telemetry/logger.js';
 import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
-import { compactHeap } from '../../shared/util/process/heap.js';
+import { collectWhenIdle, compactHeap } from '../../shared/util/process/heap.js';
 import { endAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
 import { EndpointTable, joinRows } from '../upstream/endpoint-table.js';
@@ -92,7 +92,10 @@ channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endp
 let hasServed = false;
 channel.respond(COMMIT, (revision) => {
   // The worker's sockets are not open yet.
-  if (!hasServed) compactHeap();
+  if (!hasServed) {
+    compactHeap();
+    collectWhenIdle();
+  }
   hasServed = true;
   return dataPlane.commit(revision);
 });

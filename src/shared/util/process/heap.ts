@@ -15,10 +15,16 @@ export const HEAP_FLAGS = [
   // The little that is copied is done before a helper thread wakes up, and a helper without a free core would delay the
   // collection.
   '--no-parallel-scavenge',
+  // V8 shrinks an idle heap after each full collection. No request is alive then, so that frees the hidden classes of a
+  // request's objects, and with them all compiled code of the request path. Workers use `collectWhenIdle` instead.
+  '--no-memory-reducer',
 ];
 
-/** In a smaller heap, the garbage from startup is not worth a pause. */
+/** Less garbage than this is not worth a pause. */
 const LARGE_BYTES = 32e6;
+const IDLE_CHECK_MS = 10_000;
+/** The share of a core below which a thread counts as idle. */
+const IDLE_SHARE = 0.01;
 
 /** Applies the settings to all threads from now on. */
 export function limitHeaps(): void {
@@ -32,7 +38,34 @@ export function limitHeaps(): void {
  */
 export function compactHeap(): void {
   if (getHeapStatistics().used_heap_size < LARGE_BYTES) return;
+  collect('last-resort');
+}
+
+/** Frees the garbage of a burst once the thread is idle, if there is enough of it to be worth compiling the code again. */
+export function collectWhenIdle(checkMs = IDLE_CHECK_MS): void {
+  let leastBytes = heapBytes();
+  let cpuMs = threadCpuMs();
+  let hasWorked = false;
+  setInterval(() => {
+    const isIdle = threadCpuMs() - cpuMs < IDLE_SHARE * checkMs;
+    leastBytes = Math.min(leastBytes, heapBytes());
+    if (isIdle && hasWorked && heapBytes() > leastBytes + LARGE_BYTES) collect('regular');
+    hasWorked = !isIdle;
+    cpuMs = threadCpuMs();
+  }, checkMs).unref();
+}
+
+function heapBytes(): number {
+  const { used_heap_size: used, external_memory: external } = getHeapStatistics();
+  return used + external;
+}
+
+function threadCpuMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1000;
+}
+
+function collect(flavor: 'regular' | 'last-resort'): void {
   setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as NodeJS.GCFunction;
-  collect({ type: 'major', flavor: 'last-resort' });
+  (runInNewContext('gc') as NodeJS.GCFunction)({ type: 'major', flavor });
 }

@@ -6,7 +6,7 @@ import { HEAP_FLAGS } from '../../../../../src/shared/util/process/heap.js';
 function megabytes(program: string): number[] {
   const whole = `
     import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
-    import { compactHeap, limitHeaps } from './src/shared/util/process/heap.ts';
+    import { collectWhenIdle, compactHeap, limitHeaps } from './src/shared/util/process/heap.ts';
     const many = () => Array.from({ length: 2e6 }, (_, n) => ({ n }));
     const young = () => getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space').space_size;
     ${program}`;
@@ -28,6 +28,19 @@ describe('heaps', () => {
     );
     expect(after).to.be.at.most(2 * before);
     expect(megabytes('many(); console.log(young());')[0]).to.be.above(4 * before);
+  });
+
+  it('lose the garbage of a burst once the thread is idle', () => {
+    const [before = 0, after] = megabytes(`
+      const used = () => getHeapStatistics().used_heap_size;
+      collectWhenIdle(200);
+      globalThis.all = many();
+      const was = used();
+      globalThis.all = undefined;
+      // V8's own collection of an idle heap would begin after 8 s.
+      for (let waited = 0; waited < 6 && used() > was / 3; waited++) await new Promise((done) => setTimeout(done, 1000));
+      console.log(was, used());`);
+    expect(after).to.be.below(before / 3);
   });
 
   it('are given back as far as they hold garbage', () => {
