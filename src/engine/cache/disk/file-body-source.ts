@@ -109,8 +109,10 @@ export class FileBodySource implements ResponseSource {
     const file = await this.#acquire().opened;
     if (!file) return false;
     if (this.isReady(offset)) return true;
+    const { reference } = this.#body;
     const buffer = takeBuffer();
-    const length = await file.read(buffer, this.#body.reference.offset + offset, buffer.length);
+    const wanted = Math.min(buffer.length, reference.available - offset);
+    const length = await file.read(buffer, reference.offset + offset, wanted);
     recycle(buffer);
     return length > 0;
   }

@@ -1,5 +1,5 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import { FieldBlock, FieldList } from '../../exchange/message/fields.js';
+import { FieldBlock, fieldLinesOf, FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead, SharedResponseHead } from '../../exchange/message/heads.js';
 import { addResponseFields } from '../../exchange/message/own-fields.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
@@ -42,9 +42,15 @@ export class HitHeads {
   /** Hits in this second, by the hash of their key. */
   readonly #hits = new Uint8Array(COUNTERS);
 
-  /** Builds the head of a complete response. */
-  full(stored: StoredResponse, terms: HitTerms): PlainResponseHead {
-    return new PlainResponseHead(stored.status, new FieldList(wholeFields(stored, terms)), stored.length);
+  /** Builds the head of a complete response. `lines` are the stored fields in their HTTP/1.1 form. */
+  full(stored: StoredResponse, terms: HitTerms, lines?: string): PlainResponseHead {
+    const added = addedFields(stored, terms);
+    if (stored.length >= 0) added.push('content-length', String(stored.length));
+    const flat = stored.fields.concat(added);
+    // Of the added fields, only an explanation can contain text from a request.
+    const isEncoded = lines !== undefined && terms.explanation === '';
+    const fields = isEncoded ? FieldList.encoded(flat, lines + fieldLinesOf(added)) : new FieldList(flat);
+    return new PlainResponseHead(stored.status, fields, stored.length);
   }
 
   /** Returns the head prepared for an earlier plain hit, or undefined if this request needs the full evaluation. */
@@ -137,12 +143,6 @@ export class HitHeads {
     const own = ['content-range', `bytes */${stored.length}`, 'content-length', '0'];
     return new PlainResponseHead(416, new FieldList([...addedFields(stored, terms), ...own]), 0);
   }
-}
-
-function wholeFields(stored: StoredResponse, terms: HitTerms): string[] {
-  const fields = [...stored.fields, ...addedFields(stored, terms)];
-  if (stored.length >= 0) fields.push('content-length', String(stored.length));
-  return fields;
 }
 
 function addedFields(stored: StoredResponse, terms: HitTerms): string[] {

@@ -68,7 +68,7 @@ export class HitServer {
   }
 
   wholeHead(hit: Hit): ResponseHead {
-    return this.#heads.full(hit.stored.response, hit);
+    return this.#heads.full(hit.stored.response, hit, hit.stored.fieldLines);
   }
 
   #whole(hit: Hit, method: string): FileLayout {

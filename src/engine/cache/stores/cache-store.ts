@@ -18,6 +18,8 @@ export interface StoredObject {
   readonly key?: CacheKey;
   readonly response: StoredResponse;
   readonly placement?: Placement;
+  /** `response.fields` in their HTTP/1.1 form, if the store has that at hand. */
+  readonly fieldLines?: string | undefined;
   /** The next lookup returns another instance, so nothing should be cached for this one. */
   readonly isTransient?: boolean;
 }

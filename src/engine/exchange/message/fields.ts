@@ -1,3 +1,4 @@
+import { latin1Write } from '../../text/latin1.js';
 import { checkRoom } from '../../transport/copy-bytes.js';
 
 /**
@@ -123,6 +124,9 @@ export class FieldList implements Fields {
   #base: FieldBlock | undefined;
   readonly #flat: string[];
   #tail: FieldBlock[] | undefined = undefined;
+  /** The HTTP/1.1 form of the first `#encoded` strings of `#flat`, while they are untouched. */
+  #lines = '';
+  #encoded = 0;
   /** Names whose values no HTTP/2 hop may index (RFC 7541 section 6.2.3). */
   neverIndexed: readonly string[] | undefined;
 
@@ -130,6 +134,14 @@ export class FieldList implements Fields {
   constructor(flat: string[] = [], base?: FieldBlock) {
     this.#flat = flat;
     this.#base = base;
+  }
+
+  /** `lines` must be what {@link fieldLinesOf} returns for `flat`. Writing them is several times as fast as writing each string. */
+  static encoded(flat: string[], lines: string): FieldList {
+    const list = new FieldList(flat);
+    list.#lines = lines;
+    list.#encoded = flat.length;
+    return list;
   }
 
   /** The prepared beginning, while it is untouched. */
@@ -193,7 +205,10 @@ export class FieldList implements Fields {
     const flat = this.#flat;
     let kept = 0;
     for (let i = 0; i + 1 < flat.length; i += 2) {
-      if (flat[i] === name) continue;
+      if (flat[i] === name) {
+        if (i < this.#encoded) this.#encoded = 0;
+        continue;
+      }
       if (kept !== i) {
         flat[kept] = flat[i] ?? '';
         flat[kept + 1] = flat[i + 1] ?? '';
@@ -205,6 +220,7 @@ export class FieldList implements Fields {
 
   removeUnderscored(): void {
     const flat = this.#flat;
+    this.#encoded = 0;
     for (let i = flat.length - 2; i >= 0; i -= 2) if (flat[i]?.includes('_') === true) flat.splice(i, 2);
   }
 
@@ -241,8 +257,12 @@ export class FieldList implements Fields {
       at = this.#base.writeHttp1(target, at);
       if (at < 0) return -1;
     }
+    if (this.#encoded > 0) {
+      if (at + this.#lines.length > target.length) return -1;
+      at = latin1Write(target, this.#lines, at);
+    }
     const flat = this.#flat;
-    for (let i = 0; i + 1 < flat.length; i += 2) {
+    for (let i = this.#encoded; i + 1 < flat.length; i += 2) {
       at = writeFieldLine(target, at, flat[i] ?? '', flat[i + 1] ?? '');
       if (at < 0) return -1;
     }
@@ -273,6 +293,22 @@ export class FieldList implements Fields {
     this.#base = undefined;
     if (base) this.#flat.unshift(...base.flat);
   }
+}
+
+/** What {@link writeLatin1} replaces. */
+// oxlint-disable-next-line no-control-regex -- NUL is one of them.
+const UNWRITABLE = /[\0\r\n\u0100-\uffff]/;
+
+/** Whether the fields can be written as they are, so that {@link fieldLinesOf} may be used. */
+export function areWritable(flat: readonly string[]): boolean {
+  return !UNWRITABLE.test(flat.join(''));
+}
+
+/** Returns `name: value\r\n` for each field. It checks nothing: see {@link areWritable}. */
+export function fieldLinesOf(flat: readonly string[]): string {
+  let lines = '';
+  for (let i = 0; i + 1 < flat.length; i += 2) lines += `${flat[i] ?? ''}: ${flat[i + 1] ?? ''}\r\n`;
+  return lines;
 }
 
 /** Writes `name: value\r\n`. Returns the offset after it, or -1 if it does not fit. */

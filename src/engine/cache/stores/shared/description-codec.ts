@@ -5,9 +5,10 @@
  *   purge.
  * 2. The numbers, as 64-bit floats. NaN stands for undefined.
  * 3. The length of each string, as a 32-bit integer. -1 stands for undefined.
- * 4. All strings, concatenated, in UTF-8.
+ * 4. All strings, concatenated, in UTF-8. The fields come last, in their HTTP/1.1 form, so that a hit can write them at once.
  */
 import { fnv1a } from '../../../../shared/util/hash.js';
+import { areWritable, fieldLinesOf } from '../../../exchange/message/fields.js';
 import type { Selector, StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';
 import type { Placement } from '../cache-store.js';
@@ -44,6 +45,10 @@ const PLACEMENTS: readonly Placement[] = ['memory', 'either', 'disk'];
 const ALWAYS_VALIDATE = 1;
 const MUST_REVALIDATE = 2;
 const NEGATIVE = 4;
+const WRITABLE = 8;
+
+/** The length of what follows a name and a value in a field line. */
+const SEPARATOR_LENGTH = 2;
 
 /** A description that is ready to be written. It is prepared before the lock is taken. */
 export class EncodedDescription {
@@ -59,13 +64,13 @@ export class EncodedDescription {
   readonly #textAt: number;
 
   constructor(key: CacheKey, response: StoredResponse, placement: Placement) {
-    const { uri, tags, selectors } = response;
+    const { uri, tags, selectors, fields } = response;
     const strings = stringsOf(key, response);
     this.#response = response;
     this.#placement = placement;
     this.#strings = strings;
-    this.#text = strings.join('');
-    this.#textAt = textOffsetOf(tags.length, strings.length);
+    this.#text = strings.join('') + fieldLinesOf(fields);
+    this.#textAt = textOffsetOf(tags.length, strings.length + fields.length);
     this.bytes = this.#textAt + Buffer.byteLength(this.#text);
     this.key = key.hash | 0;
     this.variant = variantHashOf(selectors);
@@ -75,10 +80,10 @@ export class EncodedDescription {
   /** The slot must have room for {@link bytes}. */
   writeTo(memory: StoreMemory, slot: number): void {
     const { words, floats } = memory;
-    const { tags } = this.#response;
+    const { tags, fields } = this.#response;
     const start = memory.textNodeOf(slot) * NODE_CELLS;
     words.set(start, tags.length);
-    words.set(start + 1, this.#strings.length);
+    words.set(start + 1, this.#strings.length + fields.length);
     floats[start / 2 + EXPIRED_AT] = 0;
     let at = start + NODE_CELLS;
     for (const tag of tags) {
@@ -89,6 +94,7 @@ export class EncodedDescription {
     floats[at / 2 + PLACEMENT] = PLACEMENTS.indexOf(this.#placement);
     at += 2 * NUMBERS;
     for (const text of this.#strings) words.set(at++, text === undefined ? -1 : text.length);
+    for (const text of fields) words.set(at++, text.length);
     memory.viewOf(start * CELL_BYTES + this.#textAt, this.bytes - this.#textAt).write(this.#text);
   }
 }
@@ -96,16 +102,17 @@ export class EncodedDescription {
 /** The size of an encoded description. It is exact for ASCII; a description that turns out larger is stored apart from its body. */
 export function descriptionBytesOf(key: CacheKey, response: Omit<StoredResponse, 'length'>): number {
   const strings = stringsOf(key, response);
-  let bytes = textOffsetOf(response.tags.length, strings.length);
+  let bytes = textOffsetOf(response.tags.length, strings.length + response.fields.length);
+  for (const text of response.fields) bytes += text.length + SEPARATOR_LENGTH;
   for (const text of strings) bytes += text?.length ?? 0;
   return bytes;
 }
 
+/** All strings but the fields. */
 function stringsOf(key: CacheKey, response: Omit<StoredResponse, 'length'>): readonly (string | undefined)[] {
   const strings: (string | undefined)[] = [response.namespace, response.uri];
   for (const tag of response.tags) strings.push(tag);
   strings.push(key.text, response.etag, response.lastModified);
-  for (const text of response.fields) strings.push(text);
   for (const { name, value, line } of response.selectors) strings.push(name, value, line);
   for (const name of response.terms.withheld) strings.push(name);
   return strings;
@@ -135,7 +142,8 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
   floats[at + FLAGS] =
     (terms.alwaysValidate ? ALWAYS_VALIDATE : 0) |
     (terms.mustRevalidate ? MUST_REVALIDATE : 0) |
-    (terms.negative ? NEGATIVE : 0);
+    (terms.negative ? NEGATIVE : 0) |
+    (areWritable(response.fields) ? WRITABLE : 0);
   floats[at + FIELDS] = response.fields.length;
   floats[at + SELECTORS] = response.selectors.length;
 }
@@ -144,11 +152,14 @@ const NONE: readonly never[] = [];
 
 /** Reads the description of one slot from start to end, once. The caller holds the lock. */
 export class DescriptionReader {
+  /** Set by {@link response}, unless a field has characters that must not be written. */
+  fieldLines: string | undefined = undefined;
   readonly #memory: StoreMemory;
   readonly #start: number;
   readonly #numbersAt: number;
   readonly #text: string;
-  readonly #lengthsEnd: number;
+  /** The position of the first field's length. */
+  readonly #fieldsAt: number;
   #lengthAt: number;
   #offset = 0;
 
@@ -160,7 +171,7 @@ export class DescriptionReader {
     this.#start = start;
     this.#numbersAt = (start + NODE_CELLS * (1 + tags)) / 2;
     this.#lengthAt = 2 * (this.#numbersAt + NUMBERS);
-    this.#lengthsEnd = this.#lengthAt + strings;
+    this.#fieldsAt = this.#lengthAt + strings - this.#number(FIELDS);
     const at = start * CELL_BYTES;
     this.#text = memory.slab.toString('utf8', at + textAt, at + memory.textLength.get(slot));
   }
@@ -182,7 +193,8 @@ export class DescriptionReader {
 
   /** Call after {@link facts}. Returns undefined unless the slot holds a record of the time series cache. */
   seriesQuery(): string | undefined {
-    const [, , , name, value] = this.#strings(Math.min(5, this.#lengthsEnd - this.#lengthAt));
+    this.#strings(this.#fieldsAt - this.#lengthAt);
+    const [name, value] = this.#fields();
     return name === QUERY_FIELD ? value : undefined;
   }
 
@@ -192,13 +204,14 @@ export class DescriptionReader {
     const ownKey = this.#string();
     if (key !== undefined && key !== ownKey) return undefined;
     const [etag, lastModified] = [this.#string(), this.#string()];
-    const fields = this.#strings(this.#number(FIELDS));
     const selectors = this.#selectors();
+    const terms = this.#terms();
+    if ((this.#number(FLAGS) & WRITABLE) !== 0) this.fieldLines = this.#text.slice(this.#offset);
     const response: StoredResponse = {
       uri,
       status: this.#number(STATUS) | 0,
-      terms: this.#terms(),
-      fields,
+      terms,
+      fields: this.#fields(),
       ageAtArrivalMs: this.#number(AGE),
       arrivedAtMs,
       dateMs: this.#number(DATE),
@@ -219,7 +232,7 @@ export class DescriptionReader {
       lifetimeMs: this.#number(LIFETIME),
       alwaysValidate: (flags & ALWAYS_VALIDATE) !== 0,
       negative: (flags & NEGATIVE) !== 0,
-      withheld: this.#strings(this.#lengthsEnd - this.#lengthAt),
+      withheld: this.#strings(this.#fieldsAt - this.#lengthAt),
       mustRevalidate: (flags & MUST_REVALIDATE) !== 0,
       staleWhileRevalidateMs: this.#optionalNumber(WHILE_REVALIDATE),
       staleIfErrorMs: this.#optionalNumber(IF_ERROR),
@@ -235,6 +248,15 @@ export class DescriptionReader {
       selectors.push(line === undefined ? { name, value } : { name, value, line });
     }
     return selectors;
+  }
+
+  #fields(): readonly string[] {
+    const fields: string[] = [];
+    for (let left = this.#number(FIELDS); left > 0; left--) {
+      fields.push(this.#string() ?? '');
+      this.#offset += SEPARATOR_LENGTH;
+    }
+    return fields;
   }
 
   #number(position: number): number {

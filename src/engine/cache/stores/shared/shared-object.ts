@@ -5,12 +5,14 @@ import type { Placement, StoredObject } from '../cache-store.js';
 export interface Description {
   readonly response: StoredResponse;
   readonly placement: Placement;
+  readonly fieldLines?: string | undefined;
 }
 
 /** One thread's view of an object in a shared store. */
 export class SharedObject implements StoredObject {
   readonly key: CacheKey;
   readonly response: StoredResponse;
+  readonly fieldLines: string | undefined;
   /** Changes from `either` to `disk` when this thread finds that the body has moved. It cannot move under a lease. */
   placement: Placement;
   readonly slot: number;
@@ -20,9 +22,10 @@ export class SharedObject implements StoredObject {
   body: Buffer | undefined = undefined;
   isTransient = false;
 
-  constructor(key: CacheKey, { response, placement }: Description, slot: number, stamp: number) {
+  constructor(key: CacheKey, { response, placement, fieldLines }: Description, slot: number, stamp: number) {
     this.key = key;
     this.response = response;
+    this.fieldLines = fieldLines;
     this.placement = placement;
     this.slot = slot;
     this.stamp = stamp;

@@ -1,7 +1,9 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import {
+  areWritable,
   FieldBlock,
+  fieldLinesOf,
   FieldList,
   FieldNames,
   type Fields,
@@ -24,6 +26,7 @@ function raw(flat: readonly string[]): Fields {
 const HOLDERS: Record<string, (flat: string[]) => Fields> = {
   received: raw,
   listed: (flat) => new FieldList(flat),
+  'with their lines': (flat) => FieldList.encoded(flat, fieldLinesOf(flat)),
   'on a block': (flat) => new FieldList([], new FieldBlock(flat)),
   'added to received ones': (flat) => {
     const fields = raw([]);
@@ -88,6 +91,38 @@ for (const [how, make] of Object.entries(HOLDERS)) {
     });
   });
 }
+
+describe('fields with their lines', () => {
+  const name = fc.constantFrom('a', 'b', 'c_d');
+  const field = fc.tuple(name, fc.string({ unit: fc.constantFrom('x', ' ', 'é', 'ÿ'), maxLength: 40 }));
+
+  it('are written like a plain list after any change, or not at all without room', () => {
+    const change = fc.tuple(fc.constantFrom('add', 'set', 'remove', 'removeUnderscored', 'addBlock'), field);
+    fc.assert(
+      fc.property(fc.array(field), fc.array(change), fc.nat(400), (pairs, changes, room) => {
+        const flat = pairs.flat();
+        const written = [FieldList.encoded([...flat], fieldLinesOf(flat)), new FieldList(flat)].map(
+          (fields) => {
+            for (const [method, pair] of changes) {
+              if (method === 'addBlock') fields.addBlock(new FieldBlock(pair));
+              else fields[method](...pair);
+            }
+            const target = Buffer.alloc(room + 3);
+            const end = fields.writeHttp1(target, 3);
+            return end < 0 ? undefined : target.toString('latin1', 3, end);
+          },
+        );
+        expect(written[0]).to.equal(written[1]);
+      }),
+    );
+  });
+
+  it('exist only for fields in which no character has to be replaced', () => {
+    expect(areWritable(['a', 'é\t ÿ'])).to.equal(true);
+    for (const value of ['\r', 'x\ny', '\0', '\u010a'])
+      expect(areWritable(['a', value]), value).to.equal(false);
+  });
+});
 
 describe('received fields', () => {
   it('are compared without making text of them', () => {
