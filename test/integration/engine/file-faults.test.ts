@@ -97,14 +97,14 @@ describe('files below memory that cannot be used', () => {
     const other = { key: 'other', uri: 'http://a.test/other' };
     await expectInUse(first);
     await first.write(other, { bytes: BYTES, usefulMs: 60_000 });
-    const original = Object.getOwnPropertyDescriptor(DiskStore.prototype, 'write')!;
-    DiskStore.prototype.write = () => {
+    const original = Object.getOwnPropertyDescriptor(DiskStore.prototype, 'writeAll')!;
+    DiskStore.prototype.writeAll = () => {
       throw Object.assign(new Error('database or disk is full'), { errcode: 13 });
     };
     const failure: unknown = await first
       .write(ADDRESS, { bytes: Buffer.from('newer'), usefulMs: 60_000 })
       .catch((error: unknown) => error);
-    Object.defineProperty(DiskStore.prototype, 'write', original);
+    Object.defineProperty(DiskStore.prototype, 'writeAll', original);
     expect(failure).to.be.an('error');
     expect(first.problem).to.contain('no space left');
     await first.close();

@@ -9,7 +9,7 @@ import type { Purge } from '../../../src/engine/cache/stores/purge.js';
 import { FilesTier } from '../../../src/engine/cache/tiers/files/files-tier.js';
 import { FileVerifier } from '../../../src/engine/cache/tiers/files/checksums.js';
 import { FILE_VERSION } from '../../../src/engine/cache/tiers/files/disk-index.js';
-import { DiskStore } from '../../../src/engine/cache/tiers/files/disk-store.js';
+import { DiskStore, type FileObject } from '../../../src/engine/cache/tiers/files/disk-store.js';
 import { REDIS_VERSION } from '../../../src/engine/cache/tiers/redis/redis-keys.js';
 import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
 import type { BackingEvents } from '../../../src/engine/cache/tiers/tier-backing.js';
@@ -113,12 +113,13 @@ describe('stored data (whoever changes it raises the version, and names the comm
       const store = new DiskStore({ base: folder.at('default'), maxBytes: 64 * 1024 * 1024, users });
       expect(store.start()).to.deep.equal([PURGE]);
       expect(store.read(ADDRESS)).to.deep.equal(RECORD);
+      const find = (key: string) => store.find({ ...ADDRESS, key }) as FileObject | undefined;
       for (const key of ['in segment', 'own file']) {
-        const found = store.find({ ...ADDRESS, key });
+        const found = find(key);
         expect(found?.response, key).to.deep.equal(SAMPLE_RESPONSE);
         expect(found && String(store.files.read(found.location, 4)), key).to.equal('body');
       }
-      const unverified = store.find({ ...ADDRESS, key: 'own file' })?.unverified;
+      const unverified = find('own file')?.unverified;
       expect(unverified && (await new FileVerifier().verify(unverified, () => undefined))).to.equal(true);
       store.close();
     });

@@ -45,6 +45,7 @@ export class PurgeList {
   /** Applies the purges to a response. Returns undefined if it was purged, or a stale copy after a soft purge. */
   apply(response: StoredResponse): StoredResponse | undefined {
     if (response.arrivedAtMs <= this.#forgottenMs) return undefined;
+    if (this.#uris.size + this.#others.size === 0) return response;
     let left = response;
     for (const purge of this.#candidates(response)) {
       if (!isMeant(response, purge)) continue;

@@ -21,7 +21,7 @@ export interface StoredRecord {
 
 export function encodeRecord(key: string, { response, body }: StoredRecord): Buffer {
   const description = Buffer.from(JSON.stringify(describe(response)));
-  const record = Buffer.allocUnsafeSlow(DESCRIPTION_AT + description.length + body.length);
+  const record = Buffer.allocUnsafe(DESCRIPTION_AT + description.length + body.length);
   record.writeUInt32LE(RECORD_VERSION);
   record.writeUInt32LE(description.length, LENGTH_AT);
   copyBytes(body, record, copyBytes(description, record, DESCRIPTION_AT));

@@ -37,10 +37,11 @@ import { OperationCounts } from './tier-state.js';
 /** A successor may be waiting for the files. */
 const MAX_CLOSING_MS = 5_000;
 
-/** The body, its record, and the command that carries the record. */
-const COPIES_PER_WRITE = 3;
-/** A new buffer for each body would cause several full garbage collections a second. */
-const SCRATCH_BYTES = 1024 * 1024;
+/** The record, and the command that carries it. */
+const COPIES_PER_WRITE = 2;
+/** The disk tier combines concurrent writes. Those to Redis would merely queue there. */
+const MAX_DISK_WRITES = 256;
+const MAX_REDIS_WRITES = 8;
 
 export interface TierHostOptions {
   readonly memory: SharedStore;
@@ -60,12 +61,10 @@ export class TierHost {
   /** Resolves when the pending writes of a URI have ended. */
   readonly #writes = new Map<string, Promise<unknown>>();
   readonly #files: FileHost | undefined;
-  readonly #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
 
   constructor({ memory, open, now = Date.now }: TierHostOptions) {
     this.#memory = memory;
     this.#now = now;
-    this.#queue = new WriteQueue((address) => this.#write(address));
     this.backing = open({
       purged: (purge, mayBeInMemory) => {
         this.#purges.add(purge);
@@ -73,9 +72,11 @@ export class TierHost {
         if (mayBeInMemory) void memory.purge({ ...purge, atMs: Math.max(purge.atMs, this.#now()) });
       },
       missedPurges: () => void memory.purge({ by: 'everything', isSoft: false, atMs: this.#now() }),
-      isInMemory: (key) => memory.lookup(cacheKeyOf(key)).some((object) => memory.hitsOf(object) > 0),
+      isInMemory: (key) => memory.peek(cacheKeyOf(key)).some((object) => memory.hitsOf(object) > 0),
     });
     this.#files = this.backing.hostFiles?.({ memory, keep: (address) => this.keep(address) });
+    const maxWrites = this.#files ? MAX_DISK_WRITES : MAX_REDIS_WRITES;
+    this.#queue = new WriteQueue((address) => this.#write(address), maxWrites);
   }
 
   attach({ port, counts: memory }: TierConnection): void {
@@ -115,7 +116,7 @@ export class TierHost {
     const response = found && this.#purges.apply(found.response);
     if (!response) return false;
     const key = cacheKeyOf(address.key);
-    const [known] = this.#memory.lookup(key);
+    const [known] = this.#memory.peek(key);
     if (known && !replaces(address, response, known.response)) return false;
     if ('location' in found) return this.#files?.load(key, { ...found, response }, since) ?? false;
     const { body } = found;
@@ -129,6 +130,7 @@ export class TierHost {
     const written = new Promise<void>((resolve) => {
       this.#queue.add(address, resolve);
     });
+    if (!this.backing.locks) return written;
     const all = Promise.all([this.#writes.get(uri), written]).then(() => {
       if (this.#writes.get(uri) === all) this.#writes.delete(uri);
     });
@@ -161,14 +163,13 @@ export class TierHost {
 
   async #read(address: TierAddress): Promise<StoredRecord | FileObject | undefined> {
     try {
-      const inFile = this.#files && (await this.#files.find(address));
-      if (inFile) {
-        this.operations.count('get', 'hit', inFile.response.length);
-        return inFile;
+      const found = await (this.#files ? this.#files.find(address) : this.backing.read(address));
+      if (found && !Buffer.isBuffer(found)) {
+        this.operations.count('get', 'hit', found.response.length);
+        return found;
       }
-      const bytes = await this.backing.read(address);
-      const record = bytes && decodeRecord(address.key, bytes);
-      this.operations.count('get', record ? 'hit' : 'miss', record && bytes.length);
+      const record = found && decodeRecord(address.key, found);
+      this.operations.count('get', record ? 'hit' : 'miss', record && found.length);
       return record;
     } catch {
       this.operations.count('get', 'error');
@@ -177,43 +178,49 @@ export class TierHost {
   }
 
   async #write(address: TierAddress): Promise<void> {
-    const [object] = this.#memory.lookup(cacheKeyOf(address.key));
-    if (object?.placement === 'disk' && this.#files) {
-      const response = this.#purges.apply(object.response);
-      if (response) await this.#counted('set', this.#files.link(address, object, response));
-      return;
-    }
-    const lease = new MemoryLease('cache-tier', object?.response.namespace);
+    const [object] = this.#memory.peek(cacheKeyOf(address.key));
+    if (!object) return this.#drop(address);
+    // A purge may be known here before memory has carried it out.
+    const response = this.#purges.apply(object.response);
+    if (!response) return;
+    if (object.placement === 'disk' && this.#files)
+      return this.#counted('set', this.#files.link(address, object, response));
+    const usefulMs = usefulMsOf(address, response, this.#now());
+    if (usefulMs <= 0) return this.#counted('set', this.backing.remove(address));
+    if (this.#files?.servesFromFile(object) !== true)
+      return this.#writeRecord(address, object, { response, usefulMs });
+    const writing = this.#files.writeBody(address, object, response);
+    return writing ? this.#counted('set', writing, response.length) : this.#drop(address);
+  }
+
+  async #writeRecord(
+    address: TierAddress,
+    object: StoredObject,
+    { response, usefulMs }: { readonly response: StoredResponse; readonly usefulMs: number },
+  ): Promise<void> {
+    const lease = new MemoryLease('cache-tier', response.namespace);
     try {
-      const isAffordable = object && lease.grow(COPIES_PER_WRITE * object.response.length);
-      await this.#writeObject(address, isAffordable ? object : undefined);
+      const bytes = lease.grow(COPIES_PER_WRITE * response.length) && this.#encode(address, object, response);
+      if (bytes) await this.#counted('set', this.backing.write(address, { bytes, usefulMs }), bytes.length);
+      else await this.#drop(address);
     } finally {
       lease.release();
     }
   }
 
-  async #writeObject(address: TierAddress, object: StoredObject | undefined): Promise<void> {
-    // The copy is written or encoded before the first `await`.
-    const body = object && this.#memory.copyBody(object, this.#scratch);
-    if (!body) {
-      // Evicted already, or over the memory budget. The backing may hold an older version than clients have seen.
-      await this.#counted('del', this.backing.remove(address));
-      return;
+  #encode({ key }: TierAddress, object: StoredObject, response: StoredResponse): Buffer | undefined {
+    const body = this.#memory.hold(object);
+    if (!body) return undefined;
+    try {
+      return encodeRecord(key, { response, body });
+    } finally {
+      this.#memory.release(object);
     }
-    // A purge may be known here before memory has carried it out.
-    const response = this.#purges.apply(object.response);
-    if (!response) return;
-    const usefulMs = usefulMsOf(address, response, this.#now());
-    if (usefulMs > 0 && this.#files?.servesFromFile(object) === true) {
-      await this.#counted('set', this.#files.writeBody(address, object, { response, body }), body.length);
-      return;
-    }
-    const bytes = encodeRecord(address.key, { response, body });
-    await this.#counted(
-      'set',
-      usefulMs > 0 ? this.backing.write(address, { bytes, usefulMs }) : this.backing.remove(address),
-      bytes.length,
-    );
+  }
+
+  /** For an object that is evicted already, or over the memory budget. The backing may hold an older version than clients have seen. */
+  #drop(address: TierAddress): Promise<void> {
+    return this.#counted('del', this.backing.remove(address));
   }
 
   /** The backing reports its own failures. */

@@ -341,6 +341,20 @@ describe('a body that moves to disk', () => {
     expect(worker.lookup(KEY)).to.equal(kept);
   });
 
+  it('has its fields as lines, unless one of them could split a response', () => {
+    for (const [value, lines] of [
+      ['é', 'x-a: é\r\nx-empty: \r\n'],
+      ['1\r\nset-cookie: a=b', undefined],
+    ] as const) {
+      const fields = ['x-a', value, 'x-empty', ''];
+      const terms = { ...object.response.terms, withheld: ['x-secret'] };
+      const response = { ...object.response, fields, terms, selectors: [{ name: 'x-b', value: 'ü' }] };
+      object = worker.replace(object, response, 0)!;
+      const [found] = tier.peek(KEY);
+      expect([found?.response, found?.fieldLines]).to.deep.equal([response, lines]);
+    }
+  });
+
   it('is still found by a purge of its tag', async () => {
     move();
     expect(await worker.purge({ by: 'tag', value: 't', isSoft: false, atMs: 1 })).to.equal(1);

@@ -14,7 +14,6 @@ import type {
 import { MAX_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
 import { isMeant, type Purge } from '../purge.js';
-import { copyBytes } from '../../../transport/copy-bytes.js';
 import {
   descriptionBytesOf,
   DescriptionReader,
@@ -105,22 +104,19 @@ export class SharedStore implements CacheStore {
     return this.#look(key, bucket, view?.objects ?? NOTHING);
   }
 
+  /** Like `lookup`, for a key that this thread is unlikely to look up again. It leaves nothing on the heap. */
+  peek(key: CacheKey): readonly StoredObject[] {
+    const { keyHeads, buckets } = this.#memory;
+    if (keyHeads.get(key.hash & (buckets - 1)) === 0) return NOTHING;
+    return this.#index.change((index) => this.#objectsOf(index, key, NOTHING));
+  }
+
   lease(object: StoredObject): Buffer | undefined {
     if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
     const uses = this.#memory.uses.get(object.slot);
     if (uses < MAX_USES) this.#memory.uses.set(object.slot, uses + 1);
     this.#memory.hits.add(object.slot, 1);
     return this.#bodyOf(object);
-  }
-
-  /** A copy of the body, in `room` if it fits. It does not count as a use. */
-  copyBody(object: StoredObject, room?: Buffer): Buffer | undefined {
-    if (!(object instanceof SharedObject) || !this.#hold(object)) return undefined;
-    const bytes = bytesOf(object);
-    const body = room && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
-    copyBytes(this.#bodyOf(object), body, 0);
-    this.release(object);
-    return body;
   }
 
   /** Like `lease`, but does not count as a use. */
@@ -301,20 +297,25 @@ export class SharedStore implements CacheStore {
   }
 
   #look(key: CacheKey, bucket: number, known: readonly SharedObject[]): readonly SharedObject[] {
-    const { versions, keyHash } = this.#memory;
-    const objects: SharedObject[] = [];
+    let objects = NOTHING;
     const version = this.#index.change((index) => {
-      for (const slot of index.keys.inBucket(key.hash)) {
-        const object = keyHash.get(slot) === (key.hash | 0) && this.#objectAt(slot, key, known);
-        if (object) objects.push(object);
-      }
-      return versions.get(bucket);
+      objects = this.#objectsOf(index, key, known);
+      return this.#memory.versions.get(bucket);
     });
     if (known.length > 0) this.#views.delete(key.text);
     const first = objects[0];
     if (!first) return objects;
     first.isTransient = first.placement === 'disk' && !this.#diskKeys.isRepeated(key);
     if (!first.isTransient) this.#views.set(key.text, { version, objects });
+    return objects;
+  }
+
+  #objectsOf(index: StoreIndex, key: CacheKey, known: readonly SharedObject[]): readonly SharedObject[] {
+    const objects: SharedObject[] = [];
+    for (const slot of index.keys.inBucket(key.hash)) {
+      const object = this.#memory.keyHash.get(slot) === (key.hash | 0) && this.#objectAt(slot, key, known);
+      if (object) objects.push(object);
+    }
     return objects;
   }
 
@@ -328,7 +329,8 @@ export class SharedStore implements CacheStore {
       return this.#followMove(last);
     const reader = new DescriptionReader(this.#memory, slot);
     const response = reader.response(key.text);
-    return response && new SharedObject(key, { response, placement: reader.placement }, slot, stamp);
+    const { placement, fieldLines } = reader;
+    return response && new SharedObject(key, { response, placement, fieldLines }, slot, stamp);
   }
 }
 

@@ -6,7 +6,7 @@
  * worker has it open.
  */
 import { randomInt } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readSync, rmSync, statfsSync, statSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync, rmSync, statfsSync, statSync, writevSync } from 'node:fs';
 import { opendir } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -82,30 +82,36 @@ export class DataFiles {
     return join(this.#options.folder, file.toString(16));
   }
 
-  /** Returns undefined if there is no room now. `rowBytes` is the size of the object's key and head. */
-  append(bytes: Buffer, rowBytes: number): BodyLocation | undefined {
-    const segment = this.makeRoom(rowBytes + ROW_BYTES) ? this.#segmentFor(bytes.length) : undefined;
+  /**
+   * Appends one object after the other, and returns where the first begins, or undefined if there is no room now. `rowBytes` is
+   * the size of their keys and heads.
+   */
+  append(objects: readonly Buffer[], rowBytes: number): BodyLocation | undefined {
+    const length = objects.reduce((sum, bytes) => sum + bytes.length, 0);
+    const hasRoom = this.makeRoom(rowBytes + objects.length * ROW_BYTES);
+    const segment = hasRoom ? this.#segmentFor(length, objects.length) : undefined;
     if (!segment) return undefined;
     const offset = segment.length;
     try {
-      while (segment.length < offset + bytes.length) {
-        const done = segment.length - offset;
-        segment.length += writeSync(segment.fd, bytes, done, bytes.length - done, segment.length);
+      for (let done = 0; done < length; done = segment.length - offset) {
+        const rest = done === 0 ? objects : remainderOf(objects, done);
+        segment.length += writevSync(segment.fd, rest, segment.length);
       }
     } finally {
       segment.stamp = fstatSync(segment.fd).mtimeMs;
     }
-    segment.objects++;
+    segment.objects += objects.length;
     return { file: segment.file, offset };
   }
 
-  /** Returns undefined if the file is gone or too short. */
-  read({ file, offset }: BodyLocation, length: number): Buffer | undefined {
+  /** Reads into `scratch` if the bytes fit. Returns undefined if the file is gone or too short. */
+  read({ file, offset }: BodyLocation, length: number, scratch?: Buffer): Buffer | undefined {
     if (offset < 0 || length < 0 || offset + length > (this.#index.file(file)?.bytes ?? -1)) return undefined;
     let fd: number | undefined;
     try {
       fd = openSync(this.pathOf(file), 'r');
-      const bytes = Buffer.allocUnsafe(length);
+      const bytes =
+        scratch && length <= scratch.length ? scratch.subarray(0, length) : Buffer.allocUnsafe(length);
       return readSync(fd, bytes, 0, length, offset) === length ? bytes : undefined;
     } catch (error) {
       if (isUnreadable(error)) return undefined;
@@ -222,9 +228,10 @@ export class DataFiles {
     return filling <= wholePages(this.#maxBytes * MAX_FILL_SHARE) && filling + pinned <= this.#maxBytes;
   }
 
-  #segmentFor(length: number): Segment | undefined {
+  #segmentFor(length: number, objects: number): Segment | undefined {
     const current = this.#segment;
-    if (current && current.length + length <= current.capacity && current.objects < MAX_SEGMENT_OBJECTS) {
+    const isFitting = current && current.length + length <= current.capacity;
+    if (isFitting && current.objects + objects <= MAX_SEGMENT_OBJECTS) {
       const { mtimeMs, nlink } = fstatSync(current.fd);
       if (mtimeMs === current.stamp && nlink > 0) return current;
     }
@@ -287,6 +294,16 @@ export class DataFiles {
       0,
     );
   }
+}
+
+/** What is left of the buffers after their first `bytes`. */
+function remainderOf(buffers: readonly Buffer[], bytes: number): readonly Buffer[] {
+  let end = 0;
+  return buffers.flatMap((buffer) => {
+    const start = Math.max(0, bytes - end);
+    end += buffer.length;
+    return start < buffer.length ? [buffer.subarray(start)] : [];
+  });
 }
 
 function newFileId(): number {

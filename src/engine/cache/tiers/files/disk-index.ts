@@ -16,8 +16,12 @@ import { blobOf, Database, type Row } from './database.js';
 export const FILE_VERSION = 2;
 
 export const PAGE_BYTES = 4096;
-/** The size of the write-ahead log at which it is moved into the file, unless 1/32 of the size limit is smaller. */
-const MAX_LOG_PAGES = 1_000;
+/**
+ * The sizes of the write-ahead log at which it is moved into the file. That syncs both, which can take a second on a busy
+ * disk, so a large tier has a long log.
+ */
+const USUAL_LOG_PAGES = 1_000;
+const MAX_LOG_PAGES = 8_000;
 const MAX_PURGES = 20_000;
 /** Larger transactions would let the log outgrow its share of the size limit. */
 const ROWS_AT_ONCE = 32;
@@ -72,7 +76,7 @@ export class DiskIndex {
 
   /** Throws if the file cannot be opened. */
   constructor(path: string, maxBytes: number) {
-    const logPages = Math.min(MAX_LOG_PAGES, Math.floor(maxBytes / PAGE_BYTES / 32));
+    const logPages = logPagesOf(maxBytes / PAGE_BYTES);
     this.#path = path;
     // The log passes its threshold by one transaction.
     this.#logBytes = 3 * logPages * PAGE_BYTES;
@@ -129,14 +133,16 @@ export class DiskIndex {
     return row && objectOf(row);
   }
 
-  put({ key, uriHash, file, offset, length, head }: IndexedObject): void {
+  put(objects: readonly IndexedObject[]): void {
+    const sql = 'INSERT INTO objects (key, uri, file, at, length, head) VALUES (?, ?, ?, ?, ?, ?)';
     let replaced = 0;
     this.#database.transaction(() => {
-      replaced = this.#database.run('DELETE FROM objects WHERE key = ?', key);
-      const sql = 'INSERT INTO objects (key, uri, file, at, length, head) VALUES (?, ?, ?, ?, ?, ?)';
-      this.#database.run(sql, key, uriHash, file, offset, length, head ?? null);
+      for (const { key, uriHash, file, offset, length, head } of objects) {
+        replaced += this.#database.run('DELETE FROM objects WHERE key = ?', key);
+        this.#database.run(sql, key, uriHash, file, offset, length, head ?? null);
+      }
     });
-    this.objects += 1 - replaced;
+    this.objects += objects.length - replaced;
   }
 
   remove(key: string): void {
@@ -244,6 +250,11 @@ export class DiskIndex {
       this.#database.addPurge({ by: 'everything', isSoft: false, atMs });
     });
   }
+}
+
+function logPagesOf(tierPages: number): number {
+  const wanted = Math.min(MAX_LOG_PAGES, Math.max(USUAL_LOG_PAGES, tierPages / 256));
+  return Math.floor(Math.min(wanted, tierPages / 32));
 }
 
 function objectOf({ key, uri, file, at, length, head }: Row): IndexedObject {

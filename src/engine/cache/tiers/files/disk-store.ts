@@ -6,15 +6,17 @@ import type { StoredResponse } from '../../stored-response.js';
 import { fnv1a } from '../../../../shared/util/hash.js';
 import { expiredAt, isMeant, type Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
-import { decodeRecord, encodeRecord, type StoredRecord } from '../record.js';
+import { decodeRecord, encodeRecord } from '../record.js';
 import type { BodyLocation } from './body-reference.js';
 import type { UnverifiedFile } from './checksums.js';
-import { DataFiles, type FileUsers } from './data-files.js';
+import { DataFiles, type FileUsers, type SparedObject } from './data-files.js';
 import { makeFolder } from './database.js';
 import { DiskIndex, FILE_VERSION, type IndexedObject } from './disk-index.js';
 import { Format1File } from './format-1.js';
 
 const INDEX = 'index.db';
+/** A new buffer for each body that is verified would cause several full garbage collections a second. */
+const SCRATCH_BYTES = 1024 * 1024;
 
 export interface DiskStoreOptions {
   /** The path of the cache without its version: `/var/cache/default`. */
@@ -31,6 +33,18 @@ export interface FileObject {
   readonly unverified?: UnverifiedFile;
 }
 
+/** A whole record, or with `response`, a body that is stored by itself so that workers can send it from the file. */
+export interface NewObject {
+  readonly address: TierAddress;
+  readonly bytes: Buffer;
+  readonly response?: StoredResponse;
+  /** Called before anything else can evict the object. */
+  readonly onWritten?: (location: BodyLocation) => void;
+}
+
+/** An object before it has a place in a segment. */
+type UnplacedObject = Pick<SparedObject, 'key' | 'uriHash' | 'head' | 'bytes'>;
+
 export function folderOf(base: string): string {
   return `${base}.v${FILE_VERSION}`;
 }
@@ -44,6 +58,7 @@ export class DiskStore {
   readonly files: DataFiles;
   readonly #maxBytes: number;
   readonly #oldPath: string;
+  readonly #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   #old: Format1File | undefined;
   /** The size of the records that have left the old file since its free pages were released. */
   #movedBytes = 0;
@@ -110,35 +125,41 @@ export class DiskStore {
   }
 
   /** Returns a whole record. */
-  read({ key }: TierAddress): Buffer | undefined {
-    const object = this.index.find(key);
-    if (!object) return this.#old?.read(key);
-    return object.head ? undefined : this.files.read(object, object.length);
+  read(address: TierAddress): Buffer | undefined {
+    const found = this.find(address);
+    return Buffer.isBuffer(found) ? found : undefined;
   }
 
-  /** Returns an object that was stored by `writeBody` or `link`. A body in a segment is verified here. */
-  find({ key }: TierAddress): FileObject | undefined {
+  /** Returns a whole record, or an object whose body is stored by itself. Such a body in a segment is verified here. */
+  find({ key }: TierAddress): FileObject | Buffer | undefined {
     const object = this.index.find(key);
-    if (!object?.head) return undefined;
+    if (!object) return this.#old?.read(key);
+    if (!object.head) return this.files.read(object, object.length);
     this.files.inspect(object.file);
     const found = this.#verified(object);
-    if (found) this.index.use(object.file);
-    else this.index.remove(key);
+    if (!found) this.index.remove(key);
     return found;
   }
 
   write(address: TierAddress, record: Buffer): void {
-    this.#append({ key: address.key, uriHash: fnv1a(address.uri) }, record, undefined);
-    this.#changed(address);
+    this.writeAll([{ address, bytes: record }]);
   }
 
-  /** Stores the body by itself, so that workers can send it from the file. */
-  writeBody(address: TierAddress, record: StoredRecord): BodyLocation | undefined {
-    const head = encodeHead(address.key, record.response, crc32(record.body));
-    this.#append({ key: address.key, uriHash: fnv1a(address.uri) }, record.body, head);
-    this.#changed(address);
-    // Making room may have evicted it again.
-    return this.index.find(address.key);
+  /** Stores the objects with one write and one transaction. */
+  writeAll(objects: readonly NewObject[]): void {
+    const placed = this.#append(
+      objects.map(({ address: { key, uri }, bytes, response }) => {
+        const head = response && encodeHead(key, response, crc32(bytes));
+        return { key, uriHash: fnv1a(uri), head, bytes };
+      }),
+    );
+    const isMakingRoom = this.files.spared.length > 0;
+    this.#changed(objects.map(({ address }) => address));
+    placed.forEach((object, position) => {
+      // Making room for the spared objects may have evicted it again.
+      const location = isMakingRoom ? this.index.find(object.key) : object;
+      if (location) objects[position]?.onWritten?.(location);
+    });
   }
 
   /** Stores a description for a body that is on disk. If that body is unfinished or gone, the key is removed instead. */
@@ -149,10 +170,10 @@ export class DiskStore {
     const isLinkable = before !== undefined || this.index.file(file)?.isWhole === true;
     const head = encodeHead(key, response, before?.checksum ?? file % 2 ** 32);
     if (isLinkable && response.length >= 0) {
-      this.index.put({ key, uriHash: fnv1a(uri), file, offset, length: response.length, head });
+      this.index.put([{ key, uriHash: fnv1a(uri), file, offset, length: response.length, head }]);
       this.files.makeRoom(0);
     } else this.index.remove(key);
-    this.#changed(address);
+    this.#changed([address]);
   }
 
   remove(address: TierAddress): void {
@@ -227,10 +248,11 @@ export class DiskStore {
     if (!known || head?.response.length !== length) return undefined;
     const found = { response: head.response, location: { file, offset } };
     if (!known.isWhole) {
-      const body = this.files.read(object, length);
+      const body = this.files.read(object, length, this.#scratch);
       return body && crc32(body) === head.checksum ? found : undefined;
     }
     if (offset !== 0 || head.checksum !== file % 2 ** 32) return undefined;
+    this.index.use(file);
     const checksums = known.verifier === this.files.verifier ? undefined : this.index.checksumsOf(file);
     return checksums ? { ...found, unverified: { path: this.files.pathOf(file), length, checksums } } : found;
   }
@@ -241,33 +263,40 @@ export class DiskStore {
     if (head && !isMeant(head.response, purge)) return;
     if (head && purge.isSoft) {
       const response = expiredAt(head.response, purge.atMs) ?? head.response;
-      this.index.put({ ...object, head: encodeHead(object.key, response, head.checksum) });
+      this.index.put([{ ...object, head: encodeHead(object.key, response, head.checksum) }]);
     } else this.index.remove(object.key);
   }
 
-  /** Without room, the older version is removed, because clients have seen the newer one. */
-  #append(
-    { key, uriHash }: Pick<IndexedObject, 'key' | 'uriHash'>,
-    bytes: Buffer,
-    head: Buffer | undefined,
-  ): void {
-    const rowBytes = 2 * key.length + (head?.length ?? 0);
-    const location = bytes.length <= this.#maxBytes / 4 ? this.files.append(bytes, rowBytes) : undefined;
-    if (location) this.index.put({ key, uriHash, ...location, length: bytes.length, head });
-    else this.index.remove(key);
+  /** Without room, the older versions are removed, because clients have seen the newer ones. */
+  #append(objects: readonly UnplacedObject[]): readonly IndexedObject[] {
+    const rowBytes = objects.reduce((sum, { key, head }) => sum + 2 * key.length + (head?.length ?? 0), 0);
+    const contents = objects.map(({ bytes }) => bytes);
+    const isTooLarge = contents.some(({ length }) => length > this.#maxBytes / 4);
+    const start = isTooLarge ? undefined : this.files.append(contents, rowBytes);
+    if (!start) {
+      for (const { key } of objects) this.index.remove(key);
+      return [];
+    }
+    let end = start.offset;
+    const placed = objects.map(({ key, uriHash, head, bytes: { length } }) => {
+      end += length;
+      return { key, uriHash, file: start.file, offset: end - length, length, head };
+    });
+    this.index.put(placed);
+    return placed;
   }
 
-  #changed(address: TierAddress): void {
-    this.#old?.remove(address);
-    this.appendSpared(address.key);
+  #changed(addresses: readonly TierAddress[]): void {
+    for (const address of addresses) this.#old?.remove(address);
+    this.appendSpared(addresses);
   }
 
-  /** Call after making room. `changed` has a newer version. Objects that are spared while this makes room are evicted after all. */
-  appendSpared(changed?: string): void {
+  /** Call after making room. `changed` have newer versions. Objects that are spared while this makes room are evicted after all. */
+  appendSpared(changed: readonly TierAddress[] = []): void {
     const { spared } = this.files;
     try {
       for (const object of [...spared])
-        if (object.key !== changed) this.#append(object, object.bytes, object.head);
+        if (!changed.some(({ key }) => key === object.key)) this.#append([object]);
     } finally {
       spared.length = 0;
     }
@@ -276,7 +305,7 @@ export class DiskStore {
 
 /** A head is a record whose body ties it to the real one: the CRC-32 of a body in a segment, or the number of its own file. */
 function encodeHead(key: string, response: StoredResponse, checksum: number): Buffer {
-  const body = Buffer.alloc(4);
+  const body = Buffer.allocUnsafe(4);
   body.writeUInt32LE(checksum);
   return encodeRecord(key, { response, body });
 }

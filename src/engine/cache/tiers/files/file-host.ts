@@ -6,7 +6,6 @@ import { type CacheKey, cacheKeyOf } from '../../stores/cache-key.js';
 import type { StoredObject } from '../../stores/cache-store.js';
 import type { SharedStore } from '../../stores/shared/shared-store.js';
 import type { TierAddress } from '../lower-tier.js';
-import type { StoredRecord } from '../record.js';
 import {
   CLOSE_FILE,
   type ConnectionCounts,
@@ -26,7 +25,7 @@ import {
 } from './body-reference.js';
 import { FileVerifier, isUnreadable, type UnverifiedFile } from './checksums.js';
 import type { FileUsers } from './data-files.js';
-import type { DiskStore, FileObject } from './disk-store.js';
+import type { DiskStore, FileObject, NewObject } from './disk-store.js';
 
 /** Smaller bodies are cheaper to send from memory. */
 const MIN_FILE_BODY_BYTES = 32 * 1024;
@@ -49,7 +48,8 @@ interface GuardedStore {
   users: Omit<FileUsers, 'isInUse'>;
   readonly isOpen: boolean;
   use<T>(work: (store: DiskStore) => T): Promise<T | undefined>;
-  change(address: TierAddress, work: (store: DiskStore) => void): Promise<void>;
+  append(object: NewObject): Promise<void>;
+  change(addresses: readonly TierAddress[], work: (store: DiskStore) => void): Promise<void>;
 }
 
 export interface FileHostOptions {
@@ -68,6 +68,8 @@ export class FileHost {
   readonly #keep: FileHostOptions['keep'];
   readonly #workers = new Set<Worker>();
   readonly #verifier = new FileVerifier();
+  /** Filled for each reference that is copied into memory. */
+  readonly #reference = new BodyReference();
   readonly #timer = setInterval(() => {
     this.#check();
   }, CHECK_MS).unref();
@@ -117,17 +119,15 @@ export class FileHost {
     for (const { counts } of this.#workers) counts.hasFiles = false;
   }
 
-  find(address: TierAddress): Promise<FileObject | undefined> {
+  find(address: TierAddress): Promise<FileObject | Buffer | undefined> {
     return this.#tier.use((store) => store.find(address));
   }
 
   /** Puts a reference to the body into memory. Returns whether there was room. */
   load(key: CacheKey, { response, location, unverified }: FileObject, since: number): boolean {
-    const reference = BodyReference.of(
-      location,
-      unverified ? 0 : response.length,
-      unverified ? GROWING : COMPLETE,
-    );
+    const reference = this.#reference;
+    reference.locate(location);
+    reference.update(unverified ? 0 : response.length, unverified ? GROWING : COMPLETE);
     const writer = this.#memory.begin(key, {
       length: REFERENCE_BYTES,
       since,
@@ -144,19 +144,31 @@ export class FileHost {
     return placement === 'either' && response.length >= MIN_FILE_BODY_BYTES;
   }
 
-  /** The page cache has the body afterwards, so memory keeps only a reference to it. */
-  writeBody(address: TierAddress, object: StoredObject, record: StoredRecord): Promise<void> {
-    return this.#tier.change(address, (store) => {
-      const location = store.writeBody(address, record);
-      if (location)
-        this.#memory.moveToDisk(object, BodyReference.of(location, record.body.length, COMPLETE).bytes);
-    });
+  /**
+   * The page cache has the body afterwards, so memory keeps only a reference to it. Returns undefined if the object is evicted
+   * already.
+   */
+  writeBody(address: TierAddress, object: StoredObject, response: StoredResponse): Promise<void> | undefined {
+    const bytes = this.#memory.hold(object);
+    if (!bytes) return undefined;
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) this.#memory.release(object);
+      isHeld = false;
+    };
+    const onWritten = (location: BodyLocation): void => {
+      release();
+      this.#reference.locate(location);
+      this.#reference.update(bytes.length, COMPLETE);
+      this.#memory.moveToDisk(object, this.#reference.bytes);
+    };
+    return this.#tier.append({ address, bytes, response, onWritten }).finally(release);
   }
 
   /** Persists the description of an object whose body is on disk already. */
   link(address: TierAddress, object: StoredObject, response: StoredResponse): Promise<void> {
     const location = this.#locationOf(object);
-    return this.#tier.change(address, (store) => {
+    return this.#tier.change([address], (store) => {
       if (location) store.link(address, response, location);
       else store.remove(address);
     });
@@ -204,7 +216,7 @@ export class FileHost {
 
   #withdraw(file: number, keys: readonly string[]): void {
     for (const key of keys) {
-      const [object] = this.#memory.lookup(cacheKeyOf(key));
+      const [object] = this.#memory.peek(cacheKeyOf(key));
       if (object && this.#locationOf(object)?.file === file) this.#memory.remove(object);
     }
     for (const { channel, open } of this.#workers)

@@ -13,8 +13,9 @@ import type { BackingEvents, TierBacking, TierRecord } from '../tier-backing.js'
 import type { TierUsage } from '../tier-state.js';
 import type { FileUsers } from './data-files.js';
 import { DamagedPurges } from './database.js';
-import { DiskStore, folderOf } from './disk-store.js';
+import { DiskStore, folderOf, type NewObject } from './disk-store.js';
 import { FileHost, type FileHostOptions } from './file-host.js';
+import { WriteGroup } from './write-group.js';
 
 export interface FilesTierOptions {
   readonly folder: string;
@@ -52,6 +53,7 @@ export class FilesTier implements TierBacking {
   /** The purges that arrived while the file was closed. */
   readonly #missed = new MissedPurges();
   readonly #outdated = new OutdatedRecords();
+  readonly #group: WriteGroup;
   #file: DiskStore | undefined;
   #evictions = 0;
 
@@ -60,6 +62,7 @@ export class FilesTier implements TierBacking {
     this.#events = events;
     this.#base = join(options.folder, encodeURIComponent(options.cache));
     this.#log = new ProblemLog(options.logger.child({ file: folderOf(this.#base) }));
+    this.#group = new WriteGroup(options.maxSizeBytes, (objects) => this.#writeAll(objects));
     this.#open();
     this.#timer = setInterval(() => {
       this.#check();
@@ -92,19 +95,29 @@ export class FilesTier implements TierBacking {
   }
 
   write(address: TierAddress, { bytes }: TierRecord): Promise<void> {
-    return this.change(address, (file) => {
-      file.write(address, bytes);
-    });
+    return this.append({ address, bytes });
   }
 
-  /** Stores a new version of an object. Clients have seen it, so the old one is removed if that fails. */
-  async change(address: TierAddress, work: (file: DiskStore) => void): Promise<void> {
-    if (!this.#file) return this.remove(address);
-    await this.use(work, () => void this.remove(address));
+  /** Stores the object together with the others of the current task. Any other operation first stores those that wait. */
+  append(object: NewObject): Promise<void> {
+    return this.#group.add(object);
+  }
+
+  /** Stores new versions of objects. Clients have seen them, so the old ones are removed if that fails. */
+  async change(addresses: readonly TierAddress[], work: (file: DiskStore) => void): Promise<void> {
+    const removeAll = (): void => {
+      for (const address of addresses) void this.remove(address);
+    };
+    if (!this.#file) {
+      removeAll();
+      return;
+    }
+    await this.use(work, removeAll);
     this.#log.settle('the cache file accepts new objects again', QUIET_MS);
   }
 
   remove(address: TierAddress): Promise<void> {
+    this.#group.flush();
     if (!this.#file && !this.#outdated.add(address)) this.#invalidateAll();
     return this.#erase((file) => {
       file.remove(address);
@@ -112,6 +125,7 @@ export class FilesTier implements TierBacking {
   }
 
   purge(purge: Purge): Promise<void> {
+    this.#group.flush();
     if (!this.#file) this.#missed.add(purge);
     return this.#erase((file) => {
       file.purge(purge);
@@ -120,12 +134,14 @@ export class FilesTier implements TierBacking {
 
   close(): Promise<void> {
     clearInterval(this.#timer);
+    this.#group.flush();
     this.#close();
     return Promise.resolve();
   }
 
   /** Runs the work at once, and handles a failure of the disk. Resolves with undefined while the folder cannot be used. */
   use<T>(work: (file: DiskStore) => T, onFailure?: () => void): Promise<T | undefined> {
+    this.#group.flush();
     try {
       return Promise.resolve(this.#file && work(this.#file));
     } catch (error) {
@@ -144,6 +160,13 @@ export class FilesTier implements TierBacking {
       onFailure?.();
       return Promise.reject(error instanceof Error ? error : new Error(String(error)));
     }
+  }
+
+  #writeAll(objects: readonly NewObject[]): Promise<void> {
+    const addresses = objects.map(({ address }) => address);
+    return this.change(addresses, (file) => {
+      file.writeAll(objects);
+    });
   }
 
   /** If the records cannot be deleted from the file, the whole file is deleted. */
