@@ -3,6 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 
 import { createLogger, type Logger, type LogLevel } from '../../../shared/telemetry/logger.js';
 import { type BudgetShare, memoryBudget } from '../../../shared/util/memory-budget.js';
+import { collectWhenIdle } from '../../../shared/util/process/heap.js';
 import { ThreadChannel } from '../../threads/thread-channel.js';
 import { SharedStore } from '../stores/shared/shared-store.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';
@@ -47,6 +48,7 @@ process.on('uncaughtException', (error) => {
   logger.error({ err: error }, 'unexpected error in a cache tier thread');
 });
 
+collectWhenIdle();
 const channel = new ThreadChannel(parentPort);
 const host = new TierHost({ memory: new SharedStore(start), open: await backingOf(start, logger) });
 channel.respond(ATTACH, (connection) => {

@@ -16,7 +16,8 @@ export const HEAP_FLAGS = [
   // collection.
   '--no-parallel-scavenge',
   // V8 shrinks an idle heap after each full collection. No request is alive then, so that frees the hidden classes of a
-  // request's objects, and with them all compiled code of the request path. Workers use `collectWhenIdle` instead.
+  // request's objects, and with them all compiled code of the request path. Threads that start later use
+  // `collectWhenIdle` instead.
   '--no-memory-reducer',
 ];
 
