@@ -141,12 +141,10 @@ export class ObjectCache implements ResponseCache {
   #sendResponse(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
     const { exchange } = request;
     const nowMs = this.#now();
-    // Slices and revalidation replace headers, so a request that signs them gets a fresh, whole response or none.
+    const selected = selectedOf(request, found);
+    if (selected && this.#serveSelected(request, selected, nowMs)) return TAKEN;
     const isSigned = signsConditions(exchange);
-    const stored = isSigned ? wholeOnly(selectedOf(request, found)) : selectedOf(request, found);
-    const usability = stored && usabilityOf(stored.response, freshnessContext(request, nowMs));
-    const isUsable = usability !== undefined && !(isSigned && usability === 'revalidate-behind');
-    if (stored && isUsable && this.#serveStored(request, stored, { usability, nowMs })) return TAKEN;
+    const stored = isSigned ? wholeOnly(selected) : selected;
     if (this.#findElsewhere(request, stored)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
@@ -154,6 +152,14 @@ export class ObjectCache implements ResponseCache {
       return TAKEN;
     }
     return this.#fetch(request, stored, isSigned);
+  }
+
+  #serveSelected(request: CacheRequest, stored: StoredObject, nowMs: number): boolean {
+    const usability = usabilityOf(stored.response, freshnessContext(request, nowMs));
+    // Slices and revalidation replace headers, so a request that signs them gets a fresh, whole response or none.
+    const mayFetch = usability === 'revalidate-behind' || isSliced(stored);
+    if (mayFetch && signsConditions(request.exchange)) return false;
+    return this.#serveStored(request, stored, { usability, nowMs });
   }
 
   #fetch(request: CacheRequest, stored: StoredObject | undefined, isSigned: boolean): CacheVerdict {

@@ -1,10 +1,17 @@
+const FNV_BASIS = 0x811c9dc5;
+
 /** FNV-1a, 32 bits. It is not secure. Session names and keys of upstreams depend on its values. */
 export function fnv1a(text: string, seed = 0): number {
-  let value = 0x811c9dc5 ^ seed;
+  let value = FNV_BASIS ^ seed;
   for (let index = 0; index < text.length; index++) {
     value = Math.imul(value ^ text.charCodeAt(index), 0x01000193);
   }
   return value >>> 0;
+}
+
+/** Returns `fnv1a(before + text)`, given `fnv1a(before)`. */
+export function fnv1aAfter(hash: number, text: string): number {
+  return fnv1a(text, hash ^ FNV_BASIS);
 }
 
 /** {@link fnv1a}, then mixed: every bit of the result depends on every character. */

@@ -7,6 +7,7 @@ import type { Fields } from '../../exchange/message/fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
 import { type CacheKey, cacheKeyOf, RecentKeys } from '../stores/cache-key.js';
+import { fnv1a, fnv1aAfter } from '../../../shared/util/hash.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
 
 /** The number of hosts whose key prefixes are cached. */
@@ -65,6 +66,7 @@ export class CacheKeys {
   #forwardedOrigin = '';
   /** The key prefix for the most recent listener and host. */
   #beginning = '';
+  #beginningHash: number | undefined = undefined;
 
   constructor(
     owner: string,
@@ -94,6 +96,7 @@ export class CacheKeys {
       this.#listener = context.listener;
       this.#authority = originalAuthority;
       this.#beginning = this.#beginningOf(exchange);
+      this.#beginningHash = undefined;
     }
     const target = withoutParameters(originalPath, this.#isStripped);
     const isUrlAll = this.#isUrlAll && addedKeyOf(exchange) === '';
@@ -118,7 +121,9 @@ export class CacheKeys {
   #keyOfPath(path: string): CacheKey {
     const known = this.#known.get(path);
     if (known?.beginning === this.#beginning) return known.key;
-    const key = cacheKeyOf(this.#beginning + keyPart(path));
+    const part = keyPart(path);
+    const hash = fnv1aAfter((this.#beginningHash ??= fnv1a(this.#beginning)), part);
+    const key: CacheKey = { text: this.#beginning + part, hash };
     if (path.length > LONGEST_KEPT_PATH || !recentKeys.isRepeated(key)) return key;
     if (this.#known.size >= KEPT_PATHS) this.#known.clear();
     this.#known.set(path, { beginning: this.#beginning, key });

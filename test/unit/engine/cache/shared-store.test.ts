@@ -341,6 +341,13 @@ describe('a body that moves to disk', () => {
     expect(worker.lookup(KEY)).to.equal(kept);
   });
 
+  it('is not mistaken for an object whose key has the same hash', () => {
+    const other = { text: 'other', hash: KEY.hash };
+    expect(worker.lookup(KEY)).to.deep.equal([object]);
+    expect([worker.lookup(other), tier.peek(other)]).to.deep.equal([[], []]);
+    expect(worker.lookup(KEY)).to.deep.equal([object]);
+  });
+
   it('has its fields as lines, unless one of them could split a response', () => {
     for (const [value, lines] of [
       ['é', 'x-a: é\r\nx-empty: \r\n'],

@@ -37,33 +37,37 @@ const GENERATION_KEYS = 8192;
 
 /** The objects that a thread found under a key, and the version at the time of that lookup. */
 interface KeyView {
+  readonly key: string;
   readonly version: number;
   readonly objects: readonly SharedObject[];
 }
 
-/** Caches a thread's recent lookups in a shared store, so that they need not be decoded again. */
+/**
+ * Caches a thread's recent lookups in a shared store, so that they need not be decoded again. They are found by the hash that a
+ * key has already, and keys with the same hash replace each other.
+ */
 export class RecentViews {
-  #recent = new Map<string, KeyView>();
-  #before = new Map<string, KeyView>();
+  #recent = new Map<number, KeyView>();
+  #before = new Map<number, KeyView>();
 
-  get(key: string): KeyView | undefined {
-    const view = this.#recent.get(key);
-    if (view) return view;
-    const old = this.#before.get(key);
-    if (old) this.set(key, old);
-    return old;
+  get(key: CacheKey): KeyView | undefined {
+    const recent = this.#recent.get(key.hash | 0);
+    const view = recent ?? this.#before.get(key.hash | 0);
+    if (view?.key !== key.text) return undefined;
+    if (!recent) this.set(key, view);
+    return view;
   }
 
-  set(key: string, view: KeyView): void {
+  set({ hash }: CacheKey, view: KeyView): void {
     if (this.#recent.size >= GENERATION_KEYS) {
       this.#before = this.#recent;
       this.#recent = new Map();
     }
-    this.#recent.set(key, view);
+    this.#recent.set(hash | 0, view);
   }
 
-  delete(key: string): void {
-    this.#recent.delete(key);
-    this.#before.delete(key);
+  delete({ hash }: CacheKey): void {
+    this.#recent.delete(hash | 0);
+    this.#before.delete(hash | 0);
   }
 }

@@ -99,7 +99,7 @@ export class SharedStore implements CacheStore {
     const { keyHeads, buckets, versions } = this.#memory;
     const bucket = key.hash & (buckets - 1);
     if (keyHeads.get(bucket) === 0) return NOTHING;
-    const view = this.#views.get(key.text);
+    const view = this.#views.get(key);
     if (view && versions.load(bucket) === view.version) return view.objects;
     return this.#look(key, bucket, view?.objects ?? NOTHING);
   }
@@ -302,11 +302,11 @@ export class SharedStore implements CacheStore {
       objects = this.#objectsOf(index, key, known);
       return this.#memory.versions.get(bucket);
     });
-    if (known.length > 0) this.#views.delete(key.text);
+    if (known.length > 0) this.#views.delete(key);
     const first = objects[0];
     if (!first) return objects;
     first.isTransient = first.placement === 'disk' && !this.#diskKeys.isRepeated(key);
-    if (!first.isTransient) this.#views.set(key.text, { version, objects });
+    if (!first.isTransient) this.#views.set(key, { key: key.text, version, objects });
     return objects;
   }
 

@@ -7,6 +7,10 @@ export interface BodyLocation {
   readonly offset: number;
 }
 
+interface FinalReference extends BodyLocation {
+  readonly available: number;
+}
+
 export const COMPLETE = 0;
 /** The file is still being written or verified. */
 export const GROWING = 1;
@@ -41,7 +45,8 @@ export class BodyReference implements BodyLocation {
   /** Creating the views is slow. A complete body needs none, because its reference no longer changes. */
   #doubles: Float64Array | undefined;
   #integers: Int32Array | undefined;
-  #wasComplete = false;
+  /** A copy of a complete reference. */
+  #final: FinalReference | undefined;
 
   /** `bytes` must be aligned to 8 bytes, as all bodies in shared memory are. */
   constructor(bytes: Buffer = Buffer.from(new SharedArrayBuffer(REFERENCE_BYTES))) {
@@ -56,20 +61,20 @@ export class BodyReference implements BodyLocation {
   }
 
   get file(): number {
-    return this.#read(FILE);
+    return this.#complete()?.file ?? this.#floats[FILE] ?? 0;
   }
 
   get offset(): number {
-    return this.#read(OFFSET);
+    return this.#complete()?.offset ?? this.#floats[OFFSET] ?? 0;
   }
 
   /** The number of bytes that may be read. It is final if `state` was not `GROWING` before it is read. */
   get available(): number {
-    return this.#read(AVAILABLE);
+    return this.#complete()?.available ?? this.#floats[AVAILABLE] ?? 0;
   }
 
   get state(): BodyState {
-    if (this.#isComplete()) return COMPLETE;
+    if (this.#complete()) return COMPLETE;
     const state = Atomics.load(this.#cells, STATE);
     if (state === COMPLETE) return COMPLETE;
     const isAlive = Date.now() - (this.#floats[HEARTBEAT] ?? 0) < MAX_SILENCE_MS;
@@ -77,13 +82,14 @@ export class BodyReference implements BodyLocation {
   }
 
   locate({ file, offset }: BodyLocation): void {
+    this.#final = undefined;
     this.#floats[FILE] = file;
     this.#floats[OFFSET] = offset;
   }
 
   /** Also counts as a heartbeat. */
   update(available: number, state: BodyState): void {
-    this.#wasComplete = false;
+    this.#final = undefined;
     this.#floats[AVAILABLE] = available;
     this.#floats[HEARTBEAT] = Date.now();
     Atomics.store(this.#cells, STATE, state);
@@ -98,14 +104,14 @@ export class BodyReference implements BodyLocation {
     await Atomics.waitAsync(this.#cells, CHANGES, changes, HEARTBEAT_MS).value;
   }
 
-  #isComplete(): boolean {
-    return (this.#wasComplete ||= IS_LITTLE_ENDIAN && Atomics.load(this.bytes, STATE * 4) === COMPLETE);
-  }
-
-  #read(position: number): number {
-    return this.#isComplete()
-      ? this.bytes.readDoubleLE(position * FLOAT_BYTES)
-      : (this.#floats[position] ?? 0);
+  #complete(): FinalReference | undefined {
+    const { bytes } = this;
+    if (this.#final || !IS_LITTLE_ENDIAN || Atomics.load(bytes, STATE * 4) !== COMPLETE) return this.#final;
+    return (this.#final = {
+      file: bytes.readDoubleLE(FILE * FLOAT_BYTES),
+      offset: bytes.readDoubleLE(OFFSET * FLOAT_BYTES),
+      available: bytes.readDoubleLE(AVAILABLE * FLOAT_BYTES),
+    });
   }
 
   get #floats(): Float64Array {

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { CacheKeys } from '../../../../../src/engine/cache/keys/cache-keys.js';
+import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 const WHOLE_URL = { keyHeaders: [] };
@@ -19,7 +20,8 @@ describe('CacheKeys', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(authority, path), { maxLength: 12 }), (requests) => {
         for (const [host, target] of requests) {
-          const key = keys.of(exchangeOf(host, target)).text;
+          const { text: key, hash } = keys.of(exchangeOf(host, target));
+          expect(hash).to.equal(cacheKeyOf(key).hash);
           expect(key).to.equal(new CacheKeys('owner', WHOLE_URL).of(exchangeOf(host, target)).text);
           const uri = `${host.toLowerCase()}${target}`;
           expect(owners.get(key) ?? uri).to.equal(uri);
