@@ -83,6 +83,23 @@ export class FileBodySource implements ResponseSource {
     return within(files.readTimeoutMs, probe).catch(() => false);
   }
 
+  /**
+   * Sends a body of one part that fits the buffer together with its head, through `respond`. Returns false, and sends nothing,
+   * for any other body, or if its pages are not cached.
+   */
+  sendWithHead(respond: (body: BodyChunk) => WriteOutcome): boolean {
+    const [part] = this.#parts;
+    const file = this.#use?.file;
+    if (!file || !part || Buffer.isBuffer(part) || this.#parts.length > 1) return false;
+    const length = part.last + 1 - part.first;
+    if (length > MAX_VIEW_BYTES || this.#cachedBytes(file, part.first, part.last + 1) < length) return false;
+    const buffer = takeBuffer();
+    if (file.readCached(buffer, this.#body.reference.offset + part.first, length) < length) return false;
+    this.cancel();
+    this.#lend(buffer, respond(chunk.set(buffer, 0, length, true)));
+    return true;
+  }
+
   /** Continues after the head was sent with this outcome. */
   proceed(outcome: WriteOutcome): void {
     if (outcome === FAILED) this.cancel();
@@ -183,7 +200,11 @@ export class FileBodySource implements ResponseSource {
   #sendRead(buffer: Buffer, length: number): boolean {
     if (length === 0) return this.#break();
     this.#at += length;
-    const outcome = this.#send(buffer, length);
+    return this.#lend(buffer, this.#send(buffer, length));
+  }
+
+  /** Returns whether the buffer was written at once. */
+  #lend(buffer: Buffer, outcome: WriteOutcome): boolean {
     if (outcome === PENDING) this.#lent = buffer;
     else if (outcome === WRITTEN) recycle(buffer);
     return outcome === WRITTEN;

@@ -3,7 +3,7 @@ import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
 import type { Exchange, ResponseSource, StoredBody } from '../../exchange/exchange.js';
 import { type ResponseHead, SharedResponseHead } from '../../exchange/message/heads.js';
-import { FAILED, WRITTEN } from '../../transport/transport.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { EncodedVariants } from '../encodings/encoded-variants.js';
 import type { BodyPart } from '../hits/conditional-response.js';
 import { type Lease, StoredBodySource } from '../hits/stored-body-source.js';
@@ -130,10 +130,14 @@ export class FileHit implements FileBody, ResponseSource, StoredBody {
 
   #respond(head: ResponseHead): void {
     const exchange = this.#exchange;
-    const outcome =
+    const respond = (body: BodyChunk): WriteOutcome =>
       head instanceof SharedResponseHead
-        ? exchange.respondShared(head, this.firstChunk(), this)
-        : exchange.respondHead(head, this.firstChunk(), this);
+        ? exchange.respondShared(head, body, this)
+        : exchange.respondHead(head, body, this);
+    // TLS cannot use `sendfile`, and one write is cheaper than two. Compression may choose another body after the head.
+    const isRead = this.#isComplete && exchange.context.secure && !exchange.rule?.compression;
+    if (isRead && this.#file.sendWithHead(respond)) return;
+    const outcome = respond(this.firstChunk());
     if (this.#variant) this.#variant.proceed(outcome);
     else if (outcome === FAILED || this.#parts.length === 0) this.cancel();
     else if (outcome === WRITTEN) this.resume();
