@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 set -eu
-commit=2aa8afb1c808a5bd5ba7791ce68372a6756d71db # 0.3.0
+commit=50a869d597a65c928854927af4a1f1e67150df5a # 0.4.0
 cd "$(dirname "$0")/../../.."
 out=build/previous-release
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
