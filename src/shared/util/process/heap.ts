@@ -50,7 +50,11 @@ export function collectWhenIdle(checkMs = IDLE_CHECK_MS): void {
   setInterval(() => {
     const isIdle = threadCpuMs() - cpuMs < IDLE_SHARE * checkMs;
     leastBytes = Math.min(leastBytes, heapBytes());
-    if (isIdle && hasWorked && heapBytes() > leastBytes + LARGE_BYTES) collect('regular');
+    if (isIdle && hasWorked && heapBytes() > leastBytes + LARGE_BYTES) {
+      collect('regular');
+      // What is left is in use, such as a configuration that has grown, and is no reason to collect again.
+      leastBytes = heapBytes();
+    }
     hasWorked = !isIdle;
     cpuMs = threadCpuMs();
   }, checkMs).unref();
