@@ -13,6 +13,7 @@ import {
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { setTimeout as pause } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
 
 import { expect } from 'chai';
@@ -145,6 +146,42 @@ describe('the disk tier at its limits', function () {
     await write('later');
     expect(await tier.read(addressOf('hot'))).to.equal(undefined);
     await tier.close();
+  });
+
+  it('sends the whole download to its first client although the file is deleted before the first byte', async () => {
+    const body = 'a download '.repeat(300_000);
+    const mayContinue = Promise.withResolvers<undefined>();
+    const pool = new CachingPool({
+      workers: 1,
+      tier: {
+        provider: 'filesystem',
+        folder: folder.at('cache'),
+        maxSizeBytes: 64 * MIB,
+        readTimeoutMs: 5_000,
+      },
+      origin: (_, response) => {
+        response
+          .writeHead(200, { 'cache-control': 'max-age=600', 'content-length': body.length })
+          .flushHeaders();
+        void mayContinue.promise.then(() => response.end(body));
+      },
+    });
+    await pool.start();
+    try {
+      await until(() => pool.pool.caches().some(({ provider }) => provider === 'filesystem'));
+      const download = pool.sendRequest('/download');
+      const directory = folder.at('cache/default.v2');
+      const fileOf = (): string | undefined =>
+        readdirSync(directory).find((name) => !name.startsWith('index.db'));
+      await until(() => fileOf() !== undefined);
+      // The body must arrive whenever the file is deleted. The pause lets the worker open it for writing first.
+      await pause(200);
+      rmSync(join(directory, fileOf()!));
+      mayContinue.resolve(undefined);
+      expect((await download).body === body).to.equal(true);
+    } finally {
+      await pool.close();
+    }
   });
 
   /** Opening a named pipe blocks until its other end is opened, like an operation on a disk that hangs. */

@@ -180,7 +180,8 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     const mounted = ['-rm', 'sh', '-c', 'mount -t tmpfs -o size=8m none "$0" && exec "$@"', path];
     // Not every system lets a user create a mount namespace.
     if (spawnSync('unshare', [...mounted, 'true']).status !== 0) this.skip();
-    const command = [...mounted, process.execPath, ...argumentsOf(CACHING_PROCESS), diskAt(path)];
+    // A client that reads along when the disk fills up gets the rest from the backend, which must still have that version.
+    const command = [...mounted, process.execPath, ...argumentsOf(CACHING_PROCESS), diskAt(path), 'steady'];
     const child = spawn('unshare', command, { stdio: ['ignore', 'pipe', 'inherit'] });
     const clients = new Clients();
     await clients.runUntilKilled(child, (port) => clients.untilStoring(port));

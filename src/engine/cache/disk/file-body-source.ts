@@ -69,6 +69,11 @@ export class FileBodySource implements ResponseSource {
     return file !== undefined && this.#cachedBytes(file, offset, this.#body.reference.available) > 0;
   }
 
+  /** Opens the file before it has any bytes. Resolves with false if that fails although the response still needs it. */
+  async open(): Promise<boolean> {
+    return this.#isOver || (await this.#acquire().opened) !== undefined;
+  }
+
   /** Resolves with whether the byte at `offset` could be read, so that a lost file is noticed before the head is sent. */
   async prepare(offset: number): Promise<boolean> {
     const { reference, files } = this.#body;

@@ -156,6 +156,8 @@ export class FileFill {
       const { file, path } = reserved;
       handle = await open(path, 'r+');
       this.#own.locate({ file, offset: 0 });
+      // Written bytes leave the queue, so the client must have the file open before a failure can delete it.
+      if ((await this.#client?.open()) === false) throw new Error('the file is gone');
       this.#share();
       const checksums = await this.#writeAll(handle, file);
       if (!this.isStoring) return;
