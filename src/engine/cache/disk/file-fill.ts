@@ -156,8 +156,7 @@ export class FileFill {
       const { file, path } = reserved;
       handle = await open(path, 'r+');
       this.#own.locate({ file, offset: 0 });
-      // Written bytes leave the queue, so the client must have the file open before a failure can delete it.
-      if ((await this.#client?.open()) === false) throw new Error('the file is gone');
+      await this.#openForClient();
       this.#share();
       const checksums = await this.#writeAll(handle, file);
       if (!this.isStoring) return;
@@ -170,6 +169,11 @@ export class FileFill {
       await handle?.close().catch(() => undefined);
       if (reserved) await channel?.call(CLOSE_FILE, reserved.file).catch(() => undefined);
     }
+  }
+
+  /** Written bytes leave the queue, so the client must have the file open before a failure can delete it. */
+  async #openForClient(): Promise<void> {
+    if ((await this.#client?.open()) === false) throw new Error('the file is gone');
   }
 
   #share(): void {
