@@ -18,6 +18,7 @@ import {
 import {
   type BodyLocation,
   BodyReference,
+  type BodyState,
   BROKEN,
   COMPLETE,
   GROWING,
@@ -68,7 +69,6 @@ export class FileHost {
   readonly #keep: FileHostOptions['keep'];
   readonly #workers = new Set<Worker>();
   readonly #verifier = new FileVerifier();
-  /** Filled for each reference that is copied into memory. */
   readonly #reference = new BodyReference();
   readonly #timer = setInterval(() => {
     this.#check();
@@ -125,16 +125,16 @@ export class FileHost {
 
   /** Puts a reference to the body into memory. Returns whether there was room. */
   load(key: CacheKey, { response, location, unverified }: FileObject, since: number): boolean {
-    const reference = this.#reference;
-    reference.locate(location);
-    reference.update(unverified ? 0 : response.length, unverified ? GROWING : COMPLETE);
+    const reference = unverified
+      ? this.#referenceTo(location, 0, GROWING)
+      : this.#referenceTo(location, response.length, COMPLETE);
     const writer = this.#memory.begin(key, {
       length: REFERENCE_BYTES,
       since,
       placement: 'disk',
       isCold: true,
     });
-    const object = writer?.write(reference.bytes) === true ? writer.commit(response) : undefined;
+    const object = writer?.write(reference) === true ? writer.commit(response) : undefined;
     if (object && unverified) void this.#verify(object, unverified);
     return object !== undefined;
   }
@@ -158,9 +158,7 @@ export class FileHost {
     };
     const onWritten = (location: BodyLocation): void => {
       release();
-      this.#reference.locate(location);
-      this.#reference.update(bytes.length, COMPLETE);
-      this.#memory.moveToDisk(object, this.#reference.bytes);
+      this.#memory.moveToDisk(object, this.#referenceTo(location, bytes.length, COMPLETE));
     };
     return this.#tier.append({ address, bytes, response, onWritten }).finally(release);
   }
@@ -172,6 +170,13 @@ export class FileHost {
       if (location) store.link(address, response, location);
       else store.remove(address);
     });
+  }
+
+  /** The bytes are reused by the next call, so the caller copies them at once. */
+  #referenceTo(location: BodyLocation, available: number, state: BodyState): Buffer {
+    this.#reference.locate(location);
+    this.#reference.update(available, state);
+    return this.#reference.bytes;
   }
 
   async #reserve(

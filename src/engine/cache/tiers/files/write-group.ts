@@ -11,7 +11,7 @@ type WriteAll = (objects: readonly NewObject[]) => Promise<void>;
 
 /**
  * Combines the objects that are added within one task. One system call and one transaction for all of them cost a fraction of
- * one for each, and the page cache keeps a long write in larger pages, which are cheaper to send.
+ * one for each.
  */
 export class WriteGroup {
   readonly #writeAll: WriteAll;
