@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createInterface } from 'node:readline';
@@ -57,6 +58,19 @@ describeWithRedis('replicas that share Redis', function () {
   let held: (() => void)[] = [];
   /** How often a replica has found a lock taken, and has looked at it. */
   let polls = 0;
+  let lastEcho = '';
+
+  /** Redis reports commands to the monitor in order, but possibly after it has replied to them. */
+  async function syncMonitor(): Promise<void> {
+    const marker = randomUUID();
+    await redis.echo(marker);
+    await until(() => lastEcho === marker);
+  }
+
+  async function resetPolls(): Promise<void> {
+    await syncMonitor();
+    polls = 0;
+  }
 
   function origin(request: IncomingMessage, response: ServerResponse): void {
     fetches++;
@@ -80,7 +94,8 @@ describeWithRedis('replicas that share Redis', function () {
   async function contend(
     ...request: Parameters<CachingPool['sendRequest']>
   ): Promise<{ first: Promise<Response>; waiting: Promise<Response[]> }> {
-    [toHold, fetches, polls] = [1, 0, 0];
+    await resetPolls();
+    [toHold, fetches] = [1, 0];
     const first = a.sendRequest(...request);
     await until(() => held.length === 1);
     const waiting = b.requestAll(6, ...request);
@@ -109,8 +124,9 @@ describeWithRedis('replicas that share Redis', function () {
     server = await RedisServer.start();
     redis = new Redis(server.port, '127.0.0.1');
     monitor = await redis.monitor();
-    monitor.on('monitor', (_time: string, [command, key]: readonly string[]) => {
-      if (command === 'get' && key?.includes(':fetch:') === true) polls++;
+    monitor.on('monitor', (_time: string, [command, argument = '']: readonly string[]) => {
+      if (command === 'get' && argument.includes(':fetch:')) polls++;
+      else if (command === 'echo') lastEcho = argument;
     });
     tier = {
       provider: 'redis',
@@ -199,9 +215,11 @@ describeWithRedis('replicas that share Redis', function () {
     it(`do not wait for a response that was uncacheable before (${path.split('?')[0]})`, async () => {
       await a.sendRequest(path);
       await until(async () => (await locks()).includes('uncacheable'));
-      [toHold, polls] = [2, 0];
+      await resetPolls();
+      toHold = 2;
       const responses = Promise.all([a, b].map((pool) => pool.sendRequest(path)));
       await until(() => held.length === 2);
+      await syncMonitor();
       expect(polls, 'one look for each replica').to.be.at.most(2);
       release();
       await responses;
@@ -235,7 +253,7 @@ describeWithRedis('replicas that share Redis', function () {
           () => false,
         );
       });
-      polls = 0;
+      await resetPolls();
       const waiting = Promise.all([a, b].map((pool) => pool.requestAll(3, path)));
       await until(() => polls > 2);
       child.kill('SIGKILL');
