@@ -13,6 +13,7 @@ import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
 import type { AccessControl } from '../../../src/shared/ir/access-control.js';
 import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import type { Compression } from '../../../src/shared/ir/http.js';
+import type { Certificate } from '../../../src/shared/ir/tls.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { freePort } from '../free-port.js';
@@ -46,6 +47,8 @@ interface CachingPoolOptions {
   readonly tier?: TierOptions;
   /** Before every request. */
   readonly accessControls?: readonly AccessControl[];
+  /** Makes the listener terminate TLS. `sendRequest` cannot be used then. */
+  readonly certificate?: Certificate;
 }
 
 /** The engine on worker threads with a cache between clients and one origin. */
@@ -94,9 +97,20 @@ export class CachingPool {
     this.port = await freePort();
     const configuration = simpleConfiguration({ port: this.port, origins: [address] });
     const policy = { ...CACHING_POLICY, ...this.#options.policy };
-    const { accessControls = [], compression } = this.#options;
+    const { accessControls = [], compression, certificate } = this.#options;
     await this.pool.apply({
       ...configuration,
+      ...(certificate && {
+        certificates: [certificate],
+        listeners: configuration.listeners.map((listener) => ({
+          ...listener,
+          protocol: 'tls',
+          servers: listener.servers.map((server) => ({
+            ...server,
+            tls: { certificates: [certificate.key] },
+          })),
+        })),
+      }),
       policies: [policy],
       accessControls,
       routes: configuration.routes.map((route) => ({
