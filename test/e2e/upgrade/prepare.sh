@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 set -eu
-commit=50a869d597a65c928854927af4a1f1e67150df5a # 0.4.0
+commit=e9c3d6f101f6091b942af92e9e884e81c957af7c # 0.4.1
 cd "$(dirname "$0")/../../.."
 out=build/previous-release
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
