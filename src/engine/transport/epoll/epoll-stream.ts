@@ -72,6 +72,8 @@ export abstract class EpollStream
   #queue: Buffer[] | undefined = undefined;
   /** Bytes of a file follow the batched writes at once, and may share a segment with them. */
   #isFileNext = false;
+  /** The bytes of files that the kernel has accepted since it last had no room. */
+  #burstBytes = 0;
   #isEnding = false;
   #hasPeerEnded = false;
   #isDeferred = false;
@@ -301,10 +303,14 @@ export abstract class EpollStream
     this.#isFileNext = false;
     if (this.isClosed || this.#isEnding) return FAILED;
     if (this.#isFree()) {
+      const { length } = span;
       const status = sendSpan(this.reactor.system, this.fd, span);
+      this.#burstBytes += length - span.length;
       if (status !== 0) this.fail(status);
       if (status !== 0 || span.length === 0) return status === 0 ? WRITTEN : FAILED;
       this.#awaitRoom([]);
+      this.reactor.marks.set(this, this.#burstBytes);
+      this.#burstBytes = 0;
     }
     this.#owesDrain = true;
     return PENDING;
@@ -386,6 +392,7 @@ export abstract class EpollStream
 
   #drain(): void {
     if (this.writeFault) return;
+    this.reactor.marks.clear(this);
     if (this.#queue !== undefined) this.#sendAll(this.#queue);
     if (this.#queue !== undefined || this.isClosed) return;
     if (this.#owesDrain) {

@@ -5,6 +5,7 @@ import type { DescriptorSet } from './descriptor-set.js';
 import { JointSends } from './joint-sends.js';
 import type { LibuvLoop } from './libuv-loop.js';
 import { GuestDriver, HostDriver, type LoopDriver } from './loop-driver.js';
+import { LowWaterMarks } from './low-water-marks.js';
 import { MIN_READERS, ReadAhead } from './read-ahead.js';
 import { EVENT_WORDS, type Pinned, type SystemCalls } from './system-calls.js';
 import { MAX_TRANSFERS, Transfers } from './transfers.js';
@@ -116,6 +117,7 @@ export class Reactor {
   readonly batch: WriteBatch;
   readonly report: FaultReport;
   readonly sends: JointSends;
+  readonly marks: LowWaterMarks;
   readonly #ahead: ReadAhead;
   readonly #loop: LibuvLoop;
   readonly #bindings: HandleBindings;
@@ -147,6 +149,7 @@ export class Reactor {
     this.#descriptors = descriptors;
     const transfers = new Transfers(system, descriptors);
     this.sends = batch.joint = new JointSends(transfers);
+    this.marks = new LowWaterMarks(system);
     this.#ahead = new ReadAhead(transfers);
     batch.steady = this.#ahead.readBuffer;
   }

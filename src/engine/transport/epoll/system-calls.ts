@@ -32,6 +32,7 @@ const OPTIONS = {
   TCP_KEEPINTVL: [6, 5],
   TCP_KEEPCNT: [6, 6],
   TCP_DEFER_ACCEPT: [6, 9],
+  TCP_NOTSENT_LOWAT: [6, 25],
   UDP_SEGMENT: [17, 103],
   IPV6_V6ONLY: [41, 26],
 } as const;
