@@ -72,7 +72,7 @@ const PROTOTYPES = {
   accept: 'int accept4(int, uintptr_t, uintptr_t, int)',
   connect: 'int connect(int, void *, uint32_t)',
   getsockname: 'int getsockname(int, void *, void *)',
-  setsockopt: 'int setsockopt(int, int, int, void *, uint32_t)',
+  setsockopt: 'int setsockopt(int, int, int, uintptr_t, uint32_t)',
   getsockopt: 'int getsockopt(int, int, int, void *, void *)',
   // Linux moves less than 2 GiB in a call, so the counts fit.
   recv: 'int recv(int, void *, size_t, int)',
@@ -130,7 +130,7 @@ export class SystemCalls {
   readonly #c: Library;
   readonly #length: Pinned<Uint32Array>;
   /** The second word stays 0: it is the time of `SO_LINGER`, and other options do not read it. */
-  readonly #option = new Int32Array(2);
+  readonly #option: Pinned<Int32Array>;
   readonly #event: Pinned<Int32Array>;
   /** A 64-bit file offset, low word first. */
   readonly #offset: Pinned<Uint32Array>;
@@ -144,6 +144,7 @@ export class SystemCalls {
     this.#koffi = koffi;
     this.#c = { ...(Object.fromEntries(functions) as Library) };
     this.#length = this.pin(new Uint32Array(1));
+    this.#option = this.pin(new Int32Array(2));
     this.#offset = this.pin(new Uint32Array(2));
     this.#event = this.pin(new Int32Array(EVENT_WORDS));
   }
@@ -180,13 +181,14 @@ export class SystemCalls {
 
   setOption(fd: number, option: keyof typeof OPTIONS, value: number): number {
     const [level, name] = OPTIONS[option];
-    this.#option[0] = value;
-    return this.#result(this.#c.setsockopt(fd, level, name, this.#option, this.#option.byteLength));
+    const { view, address } = this.#option;
+    view[0] = value;
+    return this.#result(this.#c.setsockopt(fd, level, name, address, view.byteLength));
   }
 
   /** Returns the reason why connecting failed, or 0. */
   takeError(fd: number): number {
-    const value = this.#option;
+    const value = this.#option.view;
     const status = this.#c.getsockopt(fd, ...OPTIONS.SO_ERROR, value, this.#lengthOf(value));
     return this.#result(status) || 0 - (value[0] ?? 0);
   }
