@@ -78,6 +78,8 @@ export const tiers: readonly Scenario[] = [
     ...disk,
     name: 'disk-50m',
     title: 'download of 50 MB from disk',
+    // About thirty fit into a second.
+    leastWarmSeconds: 30,
     prepare: fill(1, '/image/50000000/'),
     lanes: lanes(CACHES, spread(1, '/image/50000000/', { connections: 4 })),
     targets: [{ against: 'nginx', must: 0.8, stretch: 1.1 }],
