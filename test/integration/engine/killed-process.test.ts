@@ -1,8 +1,10 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
 import { expect } from 'chai';
@@ -42,22 +44,41 @@ function diskAt(folder: string): string {
   });
 }
 
+/** Truncates a third of the files and writes zeros into another third. Their modification times stay. */
+function damage(directory: string, isIntact: (name: string) => boolean): void {
+  const first = Math.floor(Math.random() * 3);
+  const paths = readdirSync(directory).flatMap((name) => (isIntact(name) ? [] : join(directory, name)));
+  for (const [index, path] of paths.entries()) {
+    const bytes = readFileSync(path);
+    const at = Math.floor(Math.random() * bytes.length);
+    const { atime, mtime } = statSync(path);
+    if ((first + index) % 3 === 0) truncateSync(path, at);
+    if ((first + index) % 3 === 1)
+      writeFileSync(path, bytes.fill(0, at, Math.min(bytes.length, at + 65_536)));
+    utimesSync(path, atime, mtime);
+  }
+}
+
 /** Clients of a caching process that compare every byte. */
 class Clients {
   readonly wrong: string[] = [];
   /** The responses that were cut off before the process was killed. */
   readonly failures: string[] = [];
-  fromFiles = 0;
+  /** The number of responses whose version an earlier process fetched. */
+  fromEarlierProcess = 0;
+  #firstVersion = 0;
 
   /** Returns `Cache-Status`. */
   async send(port: number, path: string): Promise<string> {
-    const response = await fetch(`http://127.0.0.1:${String(port)}${path}`);
-    const body = Buffer.from(await response.arrayBuffer());
-    const version = Number(response.headers.get('etag')?.slice(1, -1));
-    const status = response.headers.get('cache-status') ?? '';
-    if (response.status !== 200 || !body.equals(versionedBody(path, version))) this.wrong.push(path);
-    if (status.includes('detail=filesystem')) this.fromFiles++;
-    return status;
+    // Each process has another port, and the port in the default Host header would be part of the cache key.
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      get({ host: '127.0.0.1', port, path, headers: { host: 'a.test' } }, resolve).on('error', reject);
+    });
+    const body = await buffer(response);
+    const version = Number(response.headers.etag?.slice(1, -1));
+    if (response.statusCode !== 200 || !body.equals(versionedBody(path, version))) this.wrong.push(path);
+    if (version < this.#firstVersion) this.fromEarlierProcess++;
+    return String(response.headers['cache-status']);
   }
 
   /** Resolves once a body that only the disk can hold is a hit. */
@@ -67,6 +88,12 @@ class Clients {
       await this.send(port, path);
       return (await this.send(port, path)).includes('; hit');
     });
+  }
+
+  /** Starts a process whose versions are above those of all earlier rounds, and kills it amid requests. */
+  runRound(folder: string, round: number): Promise<void> {
+    this.#firstVersion = round * VERSIONS;
+    return this.runUntilKilled(start(CACHING_PROCESS, diskAt(folder), String(this.#firstVersion)));
   }
 
   /** The process is killed amid requests, after `finish`. */
@@ -140,39 +167,25 @@ describe(`a process with stored files that is killed ${String(KILLS)} times`, fu
     expect(found).to.be.greaterThan(0);
   });
 
-  it('serves no wrong byte, before and after', async () => {
+  it('serves what earlier processes stored, and no wrong byte', async () => {
     const clients = new Clients();
-    for (let round = 1; round <= KILLS; round++)
-      await clients.runUntilKilled(
-        start(CACHING_PROCESS, diskAt(folder.at('served')), String(round * VERSIONS)),
-      );
-    expect(clients.wrong).to.deep.equal([]);
-    expect(clients.fromFiles).to.be.greaterThan(0);
+    for (let round = 1; round <= KILLS; round++) await clients.runRound(folder.at('served'), round);
+    expect([clients.wrong, clients.failures]).to.deep.equal([[], []]);
+    expect(clients.fromEarlierProcess).to.be.greaterThan(0);
   });
 
   it('serves no wrong byte after a power loss has cut off files or left zeros in them', async () => {
     const clients = new Clients();
-    const directory = folder.at('power/default.v2');
     for (let round = 1; round <= KILLS; round++) {
-      await clients.runUntilKilled(
-        start(CACHING_PROCESS, diskAt(folder.at('power')), String(round * VERSIONS)),
-      );
-      // SQLite syncs its own file, but not the log.
-      for (const [index, name] of readdirSync(directory)
-        .filter((each) => each !== 'index.db')
-        .entries()) {
-        const path = join(directory, name);
-        const bytes = readFileSync(path);
-        const at = Math.floor(Math.random() * bytes.length);
-        const { atime, mtime } = statSync(path);
-        if ((index + round) % 3 === 0) truncateSync(path, at);
-        if ((index + round) % 3 === 1)
-          writeFileSync(path, bytes.fill(0, at, Math.min(bytes.length, at + 65_536)));
-        utimesSync(path, atime, mtime);
-      }
+      // SQLite syncs its own file, but not the log. A damaged log can lose every row, so that no damaged body would be read.
+      const isIntact = (name: string): boolean =>
+        name === 'index.db' || (round % 2 === 0 && name.startsWith('index.db'));
+      if (round > 1) damage(folder.at('power/default.v2'), isIntact);
+      await clients.runRound(folder.at('power'), round);
     }
     expect(clients.wrong).to.deep.equal([]);
     expect(clients.failures, 'a damaged body is a miss, not a broken response').to.deep.equal([]);
+    expect(clients.fromEarlierProcess, 'intact bodies stay hits').to.be.greaterThan(0);
   });
 
   it('serves every response on a disk that is smaller than the size limit, and keeps storing', async function () {
