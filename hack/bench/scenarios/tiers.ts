@@ -78,7 +78,7 @@ export const tiers: readonly Scenario[] = [
     ...disk,
     name: 'disk-50m',
     title: 'download of 50 MB from disk',
-    // About thirty fit into a second.
+    // At about 30 requests per second, V8 needs this long to optimize the request path.
     leastWarmSeconds: 30,
     prepare: fill(1, '/image/50000000/'),
     lanes: lanes(CACHES, spread(1, '/image/50000000/', { connections: 4 })),
