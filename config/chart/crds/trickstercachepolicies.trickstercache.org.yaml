@@ -431,6 +431,14 @@ spec:
                         maxLength: 256
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
+                    requestCookies:
+                      description: "Whether the response to a request with cookies is stored: like any other (Allow, the default),
+                        or only if it says public (RequirePublic). The request can get a cache hit either
+                        way."
+                      type: string
+                      enum:
+                        - Allow
+                        - RequirePublic
                     setCookie:
                       description: Honor (default) does not cache responses that set a cookie. Ignore caches them without the
                         cookie, which only the original client receives.

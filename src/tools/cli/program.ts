@@ -136,6 +136,10 @@ function addProxy(program: Command, exit: Exit): void {
     .option('--tls-cert <file>', 'serve HTTPS with this PEM certificate chain; reloaded when it changes')
     .option('--tls-key <file>', 'the private key of --tls-cert')
     .option('--cache', 'cache responses as their Cache-Control allows')
+    .option(
+      '--cache-with-cookies',
+      'also store responses to requests with cookies that are not marked public; implies --cache',
+    )
     .option('--cache-dir <dir>', 'also keep the cache on disk; implies --cache')
     .addOption(
       new Option('--provider <name>', 'cache the time series of this database; implies --cache').choices([

@@ -28,6 +28,7 @@ export interface ProxyFlags {
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly cache?: boolean;
+  readonly cacheWithCookies?: boolean;
   readonly cacheDir?: string;
   readonly provider?: string;
   readonly print?: 'standalone' | 'cluster';
@@ -76,6 +77,7 @@ function settingsOf({
   tlsCert,
   tlsKey,
   cache,
+  cacheWithCookies,
   cacheDir,
   provider,
   config,
@@ -88,7 +90,8 @@ function settingsOf({
     port: port ?? (hasTls ? 8443 : 8080),
     hostname: hostname?.toLowerCase(),
     hasTls,
-    isCached: (cache ?? cacheDir ?? provider) !== undefined,
+    isCached: (cache ?? cacheWithCookies ?? cacheDir ?? provider) !== undefined,
+    cookiesRequirePublic: cacheWithCookies !== true,
     provider,
     controllerName: loadOptions(config).options.kubernetes.controllerName,
   };

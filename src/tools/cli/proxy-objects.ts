@@ -11,6 +11,7 @@ export interface ProxySettings {
   readonly hostname?: string | undefined;
   readonly hasTls: boolean;
   readonly isCached: boolean;
+  readonly cookiesRequirePublic: boolean;
   readonly provider?: string | undefined;
   readonly controllerName: string;
 }
@@ -63,7 +64,7 @@ export function clusterObjects(settings: ProxySettings): readonly object[] {
 }
 
 function routingObjects(
-  { to, port, hostname, hasTls, isCached, provider }: ProxySettings,
+  { to, port, hostname, hasTls, isCached, cookiesRequirePublic, provider }: ProxySettings,
   service: { readonly name: string; readonly port: number },
   namespace: string | undefined,
 ): readonly object[] {
@@ -80,7 +81,12 @@ function routingObjects(
     targetRefs: [{ group: '', kind: 'Service', name: service.name }],
     validation: { hostname: to.hostname, wellKnownCACertificates: 'System' },
   };
-  const caching = { targetRefs: [{ kind: 'HTTPRoute', name: PROXY_NAME }], handler: 'proxycache', provider };
+  const caching = {
+    targetRefs: [{ kind: 'HTTPRoute', name: PROXY_NAME }],
+    handler: 'proxycache',
+    provider,
+    bypass: cookiesRequirePublic ? { requestCookies: 'RequirePublic' } : undefined,
+  };
   return [
     object(API, 'Gateway', { gatewayClassName: 'trickster', listeners: [{ ...protocol, port, hostname }] }),
     object(API, 'HTTPRoute', {

@@ -17,7 +17,7 @@ const PUBLIC_FIELDS: readonly RegExp[] = [
   /^(handler|provider|cacheName|negativeCacheName|maxTTL|timeout|collapsedForwarding|stepAlignment)$/,
   /^(cacheKeyParams|cacheKeyHeaders|healthMode|loadBalancing|sticky|stickyTTL|stickyIdle|resultHeader|explain)$/,
   /^(key|strip|freshness|stale|collapse|limits|timeSeries)\./,
-  /^bypass\.(requestCacheControl|allowFrom|cookies|exceptCookies|setCookie)$/,
+  /^bypass\.(requestCacheControl|allowFrom|cookies|exceptCookies|requestCookies|setCookie)$/,
   /^(cors\.mode|invalidation\.tagHeaders|invalidation\.purgeRequests\.allowFrom)$/,
   /^(ipACL|rateLimits|requestBody|responseRate|compression|redirects|telemetry|retryConstraint)\./,
   /^waf\.(?!rules$)/,

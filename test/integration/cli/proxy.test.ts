@@ -111,6 +111,12 @@ describe('the command line without files', function () {
     expect(validateCommand([file('printed.yaml', stdout)], { strict: true })).to.include({ exitCode: 0 });
   });
 
+  it('requires public for requests with cookies, unless --cache-with-cookies is given', () => {
+    const printed = (flag: string): string => command('proxy', '--to', 'app:3000', flag, '--print').stdout;
+    expect(printed('--cache')).to.contain('requestCookies: RequirePublic');
+    expect(printed('--cache-with-cookies')).to.contain('handler: proxycache').and.not.contain('bypass');
+  });
+
   it('exits with 3 if the management port is in use', () => {
     const config = file('busy.yaml', `mgmt: { listen_address: 127.0.0.1, listen_port: ${backendPort()} }`);
     const { status, stderr } = command('proxy', '--to', 'localhost:1', '--config', config);

@@ -147,6 +147,10 @@ const bypass = Type.Optional(
         'Cookies that * in cookies does not match. They reach the backend, so they must be in key.cookies if they change the response.',
       ),
       headers: headerNames('Requests with any of these headers bypass the cache.'),
+      requestCookies: choice(
+        ['Allow', 'RequirePublic'],
+        'Whether the response to a request with cookies is stored: like any other (Allow, the default), or only if it says public (RequirePublic). The request can get a cache hit either way.',
+      ),
       setCookie: choice(
         ['Honor', 'Ignore'],
         'Honor (default) does not cache responses that set a cookie. Ignore caches them without the cookie, which only the original client receives.',

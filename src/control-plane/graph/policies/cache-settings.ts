@@ -51,6 +51,7 @@ export interface CacheSettings {
   readonly stripQuery?: readonly string[];
   readonly stripCookies?: readonly string[];
   readonly bypassHeaders?: readonly string[];
+  readonly cookiesRequirePublic?: boolean;
   readonly storesWithoutCookies?: boolean;
   readonly collapsedForwarding?: 'basic' | 'progressive' | 'off';
   readonly collapseWaitMs?: number;

@@ -154,6 +154,11 @@ export const CACHING_FIELDS: readonly SettingField[] = [
     headerNames((bypassHeaders) => ({ bypassHeaders })),
   ),
   field(
+    'bypass.requestCookies',
+    ({ bypass }) => bypass?.requestCookies,
+    (requestCookies) => ({ cookiesRequirePublic: requestCookies === 'RequirePublic' }),
+  ),
+  field(
     'bypass.setCookie',
     ({ bypass }) => bypass?.setCookie,
     (setCookie) => ({ storesWithoutCookies: setCookie === 'Ignore' }),
