@@ -6,6 +6,7 @@ import { Http1UpstreamWorker } from '../http1/http1-upstream-worker.js';
 import { Http2Connector } from '../http2/connector.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { ConnectorFactory } from '../upstream/balanced-upstream.js';
+import { Reachability } from '../upstream/reachability.js';
 import { SchemeConnector } from '../upstream/scheme-connector.js';
 import { WatchedConnector } from '../upstream/watched-connector.js';
 import type { BufferPool } from '../transport/buffer-pool.js';
@@ -24,8 +25,9 @@ export function httpConnectors(services: ConnectorServices): ConnectorFactory {
   const worker = new Http1UpstreamWorker(services);
   return (upstream, endpoint, tls, report) => {
     const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false } = upstream;
+    const reachability = new Reachability();
     const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
-      const options = { endpoint, connectTimeoutMs, ...transport };
+      const options = { endpoint, reachability, connectTimeoutMs, ...transport };
       if (protocol === 'h2c') return new Http2Connector({ ...options, transport: network, wheel, counters });
       if (protocol === 'fastcgi')
         return new FastCgiConnector({ ...options, transport: network, counters, settings: fastCgi });

@@ -1,5 +1,4 @@
 import { performance } from 'node:perf_hooks';
-import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import * as counter from '../../shared/telemetry/engine-counters.js';
 import { DetachedStream } from './body/detached-stream.js';
@@ -9,9 +8,9 @@ import type { Exchange, InboundExchange, ResponseTap } from './exchange.js';
 import type { Fields } from './message/fields.js';
 import { PlainRequestHead, type RequestHead, type ResponseHead } from './message/heads.js';
 import { BodyChunk } from './body/body-chunk.js';
+import { connectLimitMs, Failover } from './attempts/failover.js';
 import {
   DEFAULT_BACKOFF_MS,
-  decideRetry,
   isFairTimeout,
   isIdempotent,
   isRetriedStatus,
@@ -24,6 +23,7 @@ import { Tunnel } from './tunnel.js';
 import {
   ANY,
   CERTAIN,
+  type EndpointConnector,
   FRESH,
   isUnavailable,
   type Unavailable,
@@ -47,9 +47,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   /** The codec received `PENDING` and must be resumed. */
   #owesResume = false;
   #beginning = false;
-  /** Whether a dead connection was replaced, and the number of such attempts, which do not count towards the limit. */
-  #replaced = false;
-  #replacements = 0;
+  /** Undefined until an attempt has failed. */
+  #failover: Failover | undefined = undefined;
 
   constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: BodyChunk) {
     super(services, stream, request, first);
@@ -96,11 +95,12 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   forward(): void {
     if (this.closed || this.responded || this.#upstream) return;
-    if (!this.checks || !this.#forwardAfterChecks(this)) this.#attempt(undefined);
+    if (this.checks && this.#forwardAfterChecks(this)) return;
+    this.#attempt(this.backend?.upstream?.choose(this.preferred, undefined, this) ?? NO_UPSTREAM);
   }
 
-  #attempt(avoided: UpstreamEndpoint | undefined): void {
-    const choice = this.backend?.upstream?.choose(this.preferred, avoided, this) ?? NO_UPSTREAM;
+  /** Every attempt starts here, with an endpoint that was chosen for it alone. */
+  #attempt(choice: EndpointConnector | Unavailable): void {
     if (isUnavailable(choice)) {
       this.isUnavailable = true;
       this.giveUp(choice.status, choice.reason);
@@ -108,16 +108,25 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     }
     this.endpoint = choice.endpoint;
     this.recordAttempt(this.#beginning ? this.startedAt : performance.now());
-    const { body, request } = this;
+    const { body, request: head } = this;
     body.fill(scratch);
-    const reuse = this.#replaced ? FRESH : isIdempotent(request.method) ? ANY : CERTAIN;
+    const reuse = this.#failover?.hasReplaced === true ? FRESH : isIdempotent(head.method) ? ANY : CERTAIN;
     const namespace = this.rule?.namespace;
-    const upstream = choice.open({ head: request, chunk: scratch, reuse, namespace, sender: this }, this);
+    const upstream = choice.open(
+      { head, chunk: scratch, reuse, namespace, connectLimitMs: this.#connectLimitMs(), sender: this },
+      this,
+    );
     this.#upstream = upstream;
     if (this.#mayReplay()) body.keepFirst();
     else body.forget();
     if (body.trailers) upstream.sendTrailers(body.trailers);
     if (!body.done) this.#letFlow();
+  }
+
+  #connectLimitMs(): number | undefined {
+    const { rule, backend } = this;
+    if (!rule || rule.requestMs === 0 || !backend?.upstream) return undefined;
+    return connectLimitMs(rule.requestMs, backend.upstream, rule.retry, this.#failover?.attempt ?? 1);
   }
 
   /** The body is buffered while another attempt is possible. */
@@ -136,47 +145,44 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
 
   #decide(failure: UpstreamFailure, reused: boolean): RetryDecision {
     if (!this.body.isComplete) return 'give-up';
-    return decideRetry(this.rule?.retry, {
-      failure,
-      method: this.request.method,
-      reused,
-      attempts: this.attempts - this.#replacements,
-      replaced: this.#replaced,
-    });
+    this.#failover ??= new Failover();
+    return this.#failover.decide(this.rule?.retry, { failure, method: this.request.method, reused });
   }
 
   #attemptFailed(failure: UpstreamFailure, reused: boolean): void {
     // A backend may close an idle connection at any time, which is no failure of the endpoint.
     if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
     const decision = this.#decide(failure, reused);
-    if (decision === 'give-up' || (decision === 'retry' && !this.takeRetry())) {
-      this.giveUp(statusOf(failure), failure.detail, failure);
-      return;
-    }
+    const isRepeated = decision === 'retry' ? this.#retryLater() : this.#repeatAtOnce(decision);
+    if (!isRepeated) this.giveUp(statusOf(failure), failure.detail, failure);
+  }
+
+  /** Returns false if there is no further attempt. */
+  #repeatAtOnce(decision: RetryDecision): boolean {
+    const { endpoint, backend } = this;
+    const next =
+      endpoint && backend?.upstream && this.#failover?.follow(decision, backend.upstream, endpoint, this);
+    if (!next) return false;
     this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
-    if (decision === 'retry') this.#retryLater();
-    else if (decision === 'replace') {
-      this.#replaced = true;
-      this.#replacements++;
-      this.preferred ??= this.endpoint && `${this.endpoint.address}:${this.endpoint.port}`;
-      this.#attempt(undefined);
-    } else this.#failover(failure);
+    this.#attempt(next);
+    return true;
   }
 
-  /** Tries another endpoint. If there is none, the first failure determines the response. */
-  #failover(failure: UpstreamFailure): void {
-    const failed = this.endpoint;
-    this.preferred = undefined;
-    const choice = this.backend?.upstream?.choose(undefined, failed, this);
-    if (!choice || isUnavailable(choice) || choice.endpoint === failed)
-      this.giveUp(statusOf(failure), failure.detail, failure);
-    else this.#attempt(failed);
-  }
-
-  #retryLater(): void {
-    this.preferred = undefined;
+  /** Returns false if there is no time or budget for a retry. */
+  #retryLater(): boolean {
+    if (!this.takeRetry()) return false;
+    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
     this.hold();
     this.awaitRetry(performance.now(), this.rule?.retry?.backoffMs ?? DEFAULT_BACKOFF_MS);
+    return true;
+  }
+
+  protected override retry(): void {
+    const { endpoint, backend } = this;
+    this.#failover ??= new Failover();
+    this.#attempt(
+      endpoint && backend?.upstream ? this.#failover.retry(backend.upstream, endpoint, this) : NO_UPSTREAM,
+    );
   }
 
   // — the body of the request —
@@ -300,14 +306,11 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   /** The rule's retry policy rejects this response, so another attempt follows. */
   #retriesResponse(status: number, isOver: boolean): boolean {
     const policy = this.rule?.retry;
-    const attempts = this.attempts - this.#replacements;
-    const hasResponse = { status, method: this.request.method, attempts };
-    if (!isRetriedStatus(policy, hasResponse) || !this.body.isComplete) return false;
-    if (!this.takeRetry()) return false;
+    if (!policy) return false;
+    const hasResponse = { status, method: this.request.method, attempts: this.#failover?.attempt ?? 1 };
+    if (!isRetriedStatus(policy, hasResponse) || !this.body.isComplete || !this.#retryLater()) return false;
     if (!isOver) this.#upstream?.abort();
     this.#upstream = undefined;
-    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
-    this.#retryLater();
     return true;
   }
 
@@ -399,9 +402,5 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     }
     this.abortUpstream(true);
     this.#attemptFailed({ kind: 'timeout', detail }, false);
-  }
-
-  protected override retry(): void {
-    this.#attempt(this.endpoint);
   }
 }

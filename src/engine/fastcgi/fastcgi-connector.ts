@@ -13,12 +13,14 @@ import { type FastCgiOptions, FastCgiStream } from './fastcgi-stream.js';
  */
 export class FastCgiConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability: EndpointConnector['reachability'];
   readonly #options: FastCgiOptions;
   readonly #streams = new Set<FastCgiStream>();
 
   constructor(options: FastCgiOptions) {
     this.#options = options;
     this.endpoint = options.endpoint;
+    this.reachability = options.reachability;
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {

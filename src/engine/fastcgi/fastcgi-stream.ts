@@ -1,7 +1,7 @@
 import type { FastCgi, UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import * as counter from '../../shared/telemetry/engine-counters.js';
 import { MemoryLease } from '../../shared/util/memory-budget.js';
-import { connectFailureOf } from '../exchange/attempts/connect-failure.js';
+import { connectFailureOf, connectOptionsOf } from '../exchange/attempts/connecting.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import type {
@@ -24,6 +24,7 @@ import {
   type WriteOutcome,
   WRITTEN,
 } from '../transport/transport.js';
+import type { Reachability } from '../upstream/reachability.js';
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
 import { cgiVariables } from './cgi-variables.js';
 import { BadResponse, encodeBeginning, encodeBody } from './records.js';
@@ -38,6 +39,7 @@ export interface FastCgiOptions {
   readonly transport: Transport;
   readonly counters: counter.Counters;
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability?: Reachability;
   readonly connectTimeoutMs: number;
   readonly tls?: ClientTlsOptions;
   readonly settings: FastCgi;
@@ -61,6 +63,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   #handler: UpstreamHandler | undefined;
   /** Opened only when there is something to send, because a connection occupies an application process. */
   #connection: Connection | undefined;
+  readonly #connectLimitMs: number | undefined;
   #isConnected = false;
 
   constructor(
@@ -75,6 +78,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.#response = new CgiResponse(request.head.method);
     this.#handler = handler;
     this.namespace = request.namespace;
+    this.#connectLimitMs = request.connectLimitMs;
     this.#onOver = onOver;
     this.sendData(request.chunk);
   }
@@ -86,10 +90,14 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
       this.#refuseWhenTooLong();
       return WRITTEN;
     }
-    const { transport, endpoint, connectTimeoutMs: timeoutMs, tls } = this.#options;
-    if (!this.#connection) backendConnections.add(this);
-    this.#connection ??= transport.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, this);
-    return this.#connection.write(bytes);
+    return (this.#connection ??= this.#connect()).write(bytes);
+  }
+
+  #connect(): Connection {
+    const options = this.#options;
+    backendConnections.add(this);
+    options.reachability?.beginConnecting();
+    return options.transport.connect(connectOptionsOf(options, this.#connectLimitMs), this);
   }
 
   /** CGI has no trailers. */
@@ -125,6 +133,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
 
   onConnect(): void {
     this.#isConnected = true;
+    this.#options.reachability?.succeeded();
+    this.#options.reachability?.endConnecting();
     this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
     this.#connection?.readInto(READ_BUFFER);
@@ -159,10 +169,15 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     if (this.#isConnected) {
       this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
       this.fail({ kind: this.#response.isBegun ? 'truncated' : 'early', detail });
-    } else if (this.#handler) {
-      this.#count(counter.UPSTREAM_CONNECT_FAILURES, 1);
-      this.fail({ kind: connectFailureOf(error, this.#options.tls !== undefined), detail });
+      return;
     }
+    const { reachability, tls } = this.#options;
+    const kind = connectFailureOf(error, tls !== undefined);
+    if (this.#handler && kind === 'connect') reachability?.failed();
+    reachability?.endConnecting();
+    if (!this.#handler) return;
+    this.#count(counter.UPSTREAM_CONNECT_FAILURES, 1);
+    this.fail({ kind, detail });
   }
 
   #refuseWhenTooLong(): void {

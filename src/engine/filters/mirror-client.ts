@@ -47,7 +47,7 @@ export class MirrorClient implements MirrorSender {
       this.#slots.give(namespace, upstream.key);
       counters.count(isCompleted ? 'mirrorsSent' : 'mirrorsDropped', 1);
     });
-    mirrored.open(connector, head);
+    mirrored.open(upstream, connector, head);
     if (head.contentLength !== 0) exchange.tapBody(mirrored);
   }
 

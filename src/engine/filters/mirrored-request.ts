@@ -1,11 +1,16 @@
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { MemoryLease } from '../../shared/util/memory-budget.js';
+import { Failover } from '../exchange/attempts/failover.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import {
   CERTAIN,
   type EndpointConnector,
+  FRESH,
+  type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
+  type UpstreamTarget,
 } from '../exchange/contracts/upstream.js';
 import type { RequestBodyTap } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
@@ -16,6 +21,13 @@ import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transp
 const MAX_QUEUED_BYTES = 256 * 1024;
 /** From the last byte that the client sent to the end of the mirror's response. */
 const TIMEOUT_MS = 30_000;
+const NOTHING = Buffer.alloc(0);
+
+interface Attempt {
+  readonly upstream: UpstreamTarget;
+  readonly endpoint: UpstreamEndpoint;
+  readonly head: RequestHead;
+}
 
 /** One mirrored request. It is dropped as soon as it would cost more than its limits. */
 export class MirroredRequest extends Timer implements UpstreamHandler, RequestBodyTap {
@@ -26,6 +38,13 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   /** Bytes that the connection has accepted but not sent yet. */
   readonly #unsent: MemoryLease;
   #stream: UpstreamStream | undefined;
+  #attempt: Attempt | undefined;
+  #failover: Failover | undefined;
+  /** The body that a new connection was given, until that connection is known to be open. */
+  #replay: BodyStore | undefined;
+  /** The bytes given to the connection, and whether they were the last. */
+  #sentBytes = 0;
+  #isEndSent = false;
   #isBlocked = false;
   #isEndQueued = false;
   #isOver = false;
@@ -39,10 +58,20 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
     this.#unsent = new MemoryLease('mirror', namespace);
   }
 
-  open(connector: EndpointConnector, head: RequestHead): void {
-    const chunk = new BodyChunk().clear(head.contentLength === 0);
-    this.#stream = connector.open({ head, chunk, reuse: CERTAIN, namespace: this.#namespace }, this);
+  open(upstream: UpstreamTarget, connector: EndpointConnector, head: RequestHead): void {
+    this.#isEndSent = head.contentLength === 0;
+    this.#open({ upstream, endpoint: connector.endpoint, head }, connector);
+    if (!this.#isEndSent && this.#stream?.reused === false)
+      this.#replay = new BodyStore('mirror', this.#namespace);
     this.#wheel.arm(this, TIMEOUT_MS);
+  }
+
+  #open(attempt: Attempt, connector: EndpointConnector): void {
+    const sent = this.#replay?.join() ?? NOTHING;
+    const chunk = new BodyChunk().set(sent, 0, sent.length, this.#isEndSent);
+    const reuse = this.#failover?.hasReplaced === true ? FRESH : CERTAIN;
+    this.#attempt = attempt;
+    this.#stream = connector.open({ head: attempt.head, chunk, reuse, namespace: this.#namespace }, this);
   }
 
   onBody(chunk: BodyChunk): void {
@@ -62,6 +91,11 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   }
 
   onUpstreamDrain(): void {
+    this.#forgetReplay();
+    this.#sendQueued();
+  }
+
+  #sendQueued(): void {
     this.#isBlocked = false;
     this.#unsent.release();
     const [bytes, isLast] = [this.#queue.join(), this.#isEndQueued];
@@ -88,13 +122,36 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
     this.#end(true);
   }
 
-  onUpstreamFailure(): void {
-    this.#end(false);
+  onUpstreamFailure(failure: UpstreamFailure): void {
+    const attempt = this.#attempt;
+    const next = attempt && this.#nextAfter(attempt, failure);
+    if (!next) {
+      this.#end(false);
+      return;
+    }
+    this.#open({ ...attempt, endpoint: next.endpoint }, next);
+    this.#sendQueued();
+  }
+
+  #nextAfter({ upstream, endpoint, head }: Attempt, failure: UpstreamFailure): EndpointConnector | undefined {
+    if (this.#isOver || this.#sentBytes !== (this.#replay?.bytes ?? 0)) return undefined;
+    const failover = (this.#failover ??= new Failover());
+    const outcome = { failure, method: head.method, reused: this.#stream?.reused ?? false };
+    return failover.follow(failover.decide(undefined, outcome), upstream, endpoint);
+  }
+
+  #forgetReplay(): void {
+    this.#replay?.release();
+    this.#replay = undefined;
   }
 
   #send(bytes: Buffer, isLast: boolean): void {
-    this.#isBlocked = this.#stream?.sendData(new BodyChunk().set(bytes, 0, bytes.length, isLast)) === PENDING;
+    const chunk = new BodyChunk().set(bytes, 0, bytes.length, isLast);
+    this.#sentBytes += bytes.length;
+    this.#isEndSent = isLast;
+    this.#isBlocked = this.#stream?.sendData(chunk) === PENDING;
     if (this.#isBlocked && !this.#isOver && !this.#unsent.grow(bytes.length)) this.#drop();
+    if (this.#sentBytes > MAX_QUEUED_BYTES || this.#replay?.add(chunk) === false) this.#forgetReplay();
   }
 
   #drop(): void {
@@ -109,6 +166,7 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
     this.#wheel.remove(this);
     this.#queue.release();
     this.#unsent.release();
+    this.#forgetReplay();
     this.#onEnd(isCompleted);
   }
 }

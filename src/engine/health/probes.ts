@@ -5,7 +5,7 @@ import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { ProtoWriter, readMessage } from '../filters/external-auth/protobuf.js';
 import type { StreamEndpoint } from '../l4/stream-endpoint.js';
-import { addressOf } from '../upstream/balanced-upstream.js';
+import { authorityOf } from '../upstream/endpoint-names.js';
 import type { ConnectionHandler, Transport } from '../transport/transport.js';
 import { callEndpoint, type ProbeResponse } from './probe-call.js';
 
@@ -22,7 +22,7 @@ export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { time
     const head = new PlainRequestHead({
       method: probe.method,
       scheme: 'http',
-      authority: probe.host ?? addressOf(connector.endpoint),
+      authority: probe.host ?? authorityOf(connector.endpoint),
       path: probe.path,
       fields,
       contentLength: body.length,
@@ -62,7 +62,7 @@ export function grpcProbe(
     const head = new PlainRequestHead({
       method: 'POST',
       scheme: 'http',
-      authority: addressOf(connector.endpoint),
+      authority: authorityOf(connector.endpoint),
       path: '/grpc.health.v1.Health/Check',
       fields: new FieldList(['content-type', 'application/grpc']),
       contentLength: -1,

@@ -1,5 +1,5 @@
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
-import { connectFailureOf } from '../exchange/attempts/connect-failure.js';
+import { connectFailureOf, connectOptionsOf } from '../exchange/attempts/connecting.js';
 import {
   ANY,
   CERTAIN,
@@ -10,6 +10,7 @@ import {
   type UpstreamStream,
 } from '../exchange/contracts/upstream.js';
 import type { ClientTlsOptions, TransportError } from '../transport/transport.js';
+import type { Reachability } from '../upstream/reachability.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { Http1UpstreamConnection } from './upstream-connection.js';
@@ -17,6 +18,7 @@ import { Http1UpstreamConnection } from './upstream-connection.js';
 /** The options for connecting to an endpoint. */
 export interface ConnectorOptions {
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability?: Reachability;
   readonly connectTimeoutMs: number;
   /** Each connection carries only one request. */
   readonly isSingleUse?: boolean;
@@ -33,23 +35,27 @@ const IDLE_MS = 60_000;
  */
 export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1UpstreamConnection> {
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability: Reachability | undefined;
   readonly isSingleUse: boolean;
   readonly #worker: Http1UpstreamWorker;
   readonly #options: ConnectorOptions;
   readonly #idle: Http1UpstreamConnection[] = [];
   readonly #allowance = new IdleAllowance();
   readonly #all = new Set<Http1UpstreamConnection>();
+  /** When the backend last closed an idle connection, on the clock of the wheel. */
+  #droppedAt = 0;
   #retired = false;
 
   constructor(worker: Http1UpstreamWorker, options: ConnectorOptions) {
     this.#worker = worker;
     this.#options = options;
     this.endpoint = options.endpoint;
+    this.reachability = options.reachability;
     this.isSingleUse = options.isSingleUse ?? false;
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
-    const connection = this.#take(request.reuse) ?? this.#connect();
+    const connection = this.#take(request.reuse) ?? this.#connect(request.connectLimitMs);
     connection.begin(request, handler);
     return connection;
   }
@@ -65,11 +71,12 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   }
 
   onIdle(connection: Http1UpstreamConnection): void {
-    const { length } = this.#idle;
-    if (this.#retired || this.isSingleUse || length >= MAX_IDLE) {
+    if (this.#retired || this.isSingleUse) {
       connection.retire();
       return;
     }
+    // The newest connection is the one that any request may use.
+    if (this.#idle.length >= MAX_IDLE) this.#idle[0]?.retire();
     this.#idle.push(connection);
     connection.park(idleMsOf(connection.keepAliveSeconds));
   }
@@ -78,9 +85,22 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   #take(reuse: Reuse): Http1UpstreamConnection | undefined {
     if (reuse === ANY) return this.#idle.pop();
     const latest = reuse === CERTAIN ? this.#idle.at(-1) : undefined;
+    return latest && this.#isCertain(latest) ? this.#idle.pop() : undefined;
+  }
+
+  #isCertain({ keepAliveSeconds, idleMs }: Http1UpstreamConnection): boolean {
     // If the backend announces a keep-alive timeout, no connection stays idle for longer.
-    const isCertain = latest && (latest.keepAliveSeconds > 0 || latest.idleMs <= this.#allowance.certainMs);
-    return isCertain ? this.#idle.pop() : undefined;
+    if (keepAliveSeconds > 0 || idleMs <= this.#allowance.certainMs) return true;
+    // A connection that was passed over, and has stayed open since the last early close, corrects a low estimate.
+    this.#allowance.kept(
+      Math.min(this.#idle[0]?.idleMs ?? 0, this.#worker.wheel.elapsedMs - this.#droppedAt),
+    );
+    return idleMs <= this.#allowance.certainMs;
+  }
+
+  /** A lost node or NAT entry takes all connections with it, and each would cost another request its timeout. */
+  onSilent(silentMs: number): void {
+    for (const connection of this.#idle.filter(({ idleMs }) => idleMs >= silentMs)) connection.retire();
   }
 
   onKept(idleMs: number): void {
@@ -88,6 +108,7 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
   }
 
   onDropped(idleMs: number): void {
+    this.#droppedAt = this.#worker.wheel.elapsedMs;
     this.#allowance.closed(idleMs);
   }
 
@@ -101,15 +122,11 @@ export class Http1Connector implements EndpointConnector, ConnectionOwner<Http1U
     return connectFailureOf(error, this.#options.tls !== undefined);
   }
 
-  #connect(): Http1UpstreamConnection {
-    const { endpoint, connectTimeoutMs, tls } = this.#options;
-    const connection = new Http1UpstreamConnection(this.#worker, this, endpoint);
+  #connect(limitMs: number | undefined): Http1UpstreamConnection {
+    const connection = new Http1UpstreamConnection(this.#worker, this, this.endpoint);
     this.#all.add(connection);
     connection.connect((handler) =>
-      this.#worker.transport.connect(
-        { ...endpoint, timeoutMs: connectTimeoutMs, ...(tls && { tls }) },
-        handler,
-      ),
+      this.#worker.transport.connect(connectOptionsOf(this.#options, limitMs), handler),
     );
     return connection;
   }

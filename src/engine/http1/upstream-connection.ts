@@ -49,6 +49,8 @@ const CLOSED = 2;
 const WARM_MS = 2_000;
 /** How long a backend may take to accept the last bytes of a tunnel, in ms. */
 const FLUSH_MS = 60_000;
+/** A connection that has delivered nothing for this long may be dead, if its client gives up. */
+const SILENT_MS = 1_000;
 
 /** An HTTP/1.1 connection to a backend. It carries one request at a time, and is idle in its pool between requests. */
 export class Http1UpstreamConnection
@@ -129,6 +131,7 @@ export class Http1UpstreamConnection
   /** `connect` begins a connection with this as its handler. */
   connect(connect: (handler: ConnectionHandler) => Connection): void {
     backendConnections.add(this);
+    this.#owner.reachability?.beginConnecting();
     this.#transport = connect(this);
     this.#request.attach(this.#transport);
     this.#response.attach(this.#transport);
@@ -206,9 +209,11 @@ export class Http1UpstreamConnection
     this.#owesDrain = true;
   }
 
-  abort(): void {
+  abort(isLate = false): void {
+    const isUnanswered = this.reused && this.#handler !== undefined && !this.#response.begun;
     this.#handler = undefined;
     this.#destroy();
+    if (isUnanswered && (isLate || this.idleMs >= SILENT_MS)) this.#owner.onSilent(this.idleMs);
   }
 
   // — the backend —
@@ -216,6 +221,8 @@ export class Http1UpstreamConnection
   onConnect(): void {
     if (this.#state !== CONNECTING) return;
     this.#state = CONNECTED;
+    this.#owner.reachability?.succeeded();
+    this.#owner.reachability?.endConnecting();
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
     this.#response.takeBuffer();
@@ -297,7 +304,9 @@ export class Http1UpstreamConnection
     const code = error?.code ?? 'closed';
     if (this.#state === CONNECTING) {
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
-      this.#fail(this.#owner.kindOf(error), error?.message ?? code);
+      const kind = this.#owner.kindOf(error);
+      if (kind === 'connect') this.#owner.reachability?.failed();
+      this.#fail(kind, error?.message ?? code);
     } else if (this.#isIdle()) this.#drop();
     else if (!this.#response.begun) this.#fail('early', code);
     else this.#fail('truncated', code);
@@ -403,6 +412,7 @@ export class Http1UpstreamConnection
 
   #leave(): void {
     if (this.#state === CONNECTED) this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
+    else if (this.#state === CONNECTING) this.#owner.reachability?.endConnecting();
     this.#state = CLOSED;
     backendConnections.delete(this);
     this.#worker.wheel.remove(this);

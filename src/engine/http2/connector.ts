@@ -1,5 +1,6 @@
 import * as counter from '../../shared/telemetry/engine-counters.js';
 import type { Counters } from '../../shared/telemetry/engine-counters.js';
+import { connectOptionsOf } from '../exchange/attempts/connecting.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import {
@@ -11,6 +12,7 @@ import {
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { NO_HANDLER } from '../transport/transport-faults.js';
 import type { ClientTlsOptions, Transport } from '../transport/transport.js';
+import type { Reachability } from '../upstream/reachability.js';
 import type { WatchLimits } from './connection-watch.js';
 import { Http2UpstreamConnection, type UpstreamConnectionOwner } from './upstream-connection.js';
 import type { Http2UpstreamStream } from './upstream-stream.js';
@@ -18,6 +20,7 @@ import type { Http2UpstreamStream } from './upstream-stream.js';
 export interface Http2ConnectorOptions {
   readonly transport: Transport;
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability?: Reachability;
   /** Time in ms to open a connection. */
   readonly connectTimeoutMs: number;
   /** Enables HTTP/2 over TLS, and `alpn` must be `['h2']`. If absent, h2c with prior knowledge is used. */
@@ -45,6 +48,7 @@ const LIMITS: WatchLimits = { headMs: 10_000, idleMs: 90_000, writeMs: 60_000, q
 /** Requests to one endpoint over a few multiplexed HTTP/2 connections. */
 export class Http2Connector implements EndpointConnector, UpstreamConnectionOwner {
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability: Reachability | undefined;
   /** Requests in flight. */
   active = 0;
   readonly #options: Http2ConnectorOptions;
@@ -60,13 +64,14 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
 
   constructor(options: Http2ConnectorOptions) {
     this.endpoint = options.endpoint;
+    this.reachability = options.reachability;
     this.#options = options;
     this.#maxConnections = options.maxConnections ?? MAX_CONNECTIONS;
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
     this.active++;
-    return this.#choose(request.reuse === FRESH).open(request, handler);
+    return this.#choose(request.reuse === FRESH, request.connectLimitMs).open(request, handler);
   }
 
   retire(): void {
@@ -83,23 +88,23 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
    * Returns the least loaded connection, or a new one if all are busy. `isFresh` limits the choice to connections
    * opened since one last ended.
    */
-  #choose(isFresh: boolean): Http2UpstreamConnection {
+  #choose(isFresh: boolean, limitMs?: number): Http2UpstreamConnection {
     let best: Http2UpstreamConnection | undefined;
     for (const connection of this.#usable) {
       if (isFresh && this.#doubtful.includes(connection)) continue;
       if (best === undefined || connection.load < best.load) best = connection;
     }
-    if (best === undefined) return this.#connect();
+    if (best === undefined) return this.#connect(limitMs);
     const isBusy = best.load >= STREAMS_BEFORE_ANOTHER && this.#usable.length < FEW_CONNECTIONS;
     const isWanted = isBusy || !best.hasRoom;
-    return isWanted && this.#usable.length < this.#maxConnections ? this.#connect() : best;
+    return isWanted && this.#usable.length < this.#maxConnections ? this.#connect(limitMs) : best;
   }
 
-  #connect(): Http2UpstreamConnection {
-    const { transport: network, endpoint, connectTimeoutMs, tls, wheel, limits } = this.#options;
-    const target = { ...endpoint, timeoutMs: connectTimeoutMs };
+  #connect(limitMs: number | undefined): Http2UpstreamConnection {
+    const { transport: network, tls, wheel, limits } = this.#options;
+    this.reachability?.beginConnecting();
     // No callback runs within the call, and the connection becomes the handler at once.
-    const transport = network.connect(tls ? { ...target, tls } : target, NO_HANDLER);
+    const transport = network.connect(connectOptionsOf(this.#options, limitMs), NO_HANDLER);
     const connection = new Http2UpstreamConnection(transport, this, {
       secure: tls !== undefined,
       wheel,
@@ -121,7 +126,13 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   onConnected(connection: Http2UpstreamConnection): void {
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL);
     this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE);
+    this.reachability?.succeeded();
+    this.reachability?.endConnecting();
     if (this.#retired) connection.finish();
+  }
+
+  onUnreachable(): void {
+    this.reachability?.failed();
   }
 
   onUnusable(connection: Http2UpstreamConnection): void {
@@ -136,7 +147,10 @@ export class Http2Connector implements EndpointConnector, UpstreamConnectionOwne
   onClosed(connection: Http2UpstreamConnection, wasConnected: boolean): void {
     this.#all.delete(connection);
     if (wasConnected) this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
-    else this.#count(counter.UPSTREAM_CONNECT_FAILURES);
+    else {
+      this.#count(counter.UPSTREAM_CONNECT_FAILURES);
+      this.reachability?.endConnecting();
+    }
   }
 
   restart(stream: Http2UpstreamStream, head: RequestHead): void {

@@ -32,6 +32,8 @@ const LAST_USABLE_ID = MAX_WINDOW - 2;
 /** The callbacks from a connection to the connector that created it. */
 export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
   onConnected(connection: Http2UpstreamConnection): void;
+  /** Called before the requests fail, if the endpoint has refused or ignored the connection. */
+  onUnreachable(): void;
   /** Called when the backend announces its limit of concurrent streams. */
   onMaxStreams(count: number): void;
   /** Called once: no more streams may be opened. */
@@ -135,7 +137,7 @@ export class Http2UpstreamConnection
     this.#namespace = namespace;
     const stream = new Http2UpstreamStream(this, this.#owner, request, {
       handler,
-      reused: this.#nextId > 1,
+      reused: this.#connected && this.#nextId > 1,
     });
     if (head.upgrade !== '' && !this.peer.connectProtocol) {
       this.#holdUpgrade(stream, head);
@@ -357,6 +359,7 @@ export class Http2UpstreamConnection
 
   override onClose(error: TransportError | undefined): void {
     if (!this.#connected && error) this.#unconnected ??= toFailure(error);
+    if (this.#unconnected?.kind === 'connect') this.#owner.onUnreachable();
     super.onClose(error);
   }
 

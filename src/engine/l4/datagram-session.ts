@@ -54,7 +54,10 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   onDatagram(datagram: Buffer): void {
     const { wheel, idleMs, endpoint, onReply } = this.#init;
     wheel.arm(this, idleMs);
-    if (!this.#hasResponse) endpoint.report?.succeeded(performance.now() - this.#startedAt);
+    if (!this.#hasResponse) {
+      endpoint.reachability.succeeded();
+      endpoint.report?.succeeded(performance.now() - this.#startedAt);
+    }
     this.#hasResponse = true;
     onReply(datagram);
   }
@@ -67,6 +70,7 @@ export class DatagramSession extends Timer implements EndpointUser, DatagramHand
   }
 
   #fail(): void {
+    this.#init.endpoint.reachability.failed();
     this.#init.endpoint.report?.failed(performance.now() - this.#startedAt, 'connection failed');
     this.end();
   }

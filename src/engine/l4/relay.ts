@@ -1,7 +1,9 @@
-import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import * as counter from '../../shared/telemetry/engine-counters.js';
 import { IdleWatch, type Carrier } from '../time/idle-watch.js';
 import { Timer } from '../time/timer-wheel.js';
+import { connectOptionsOf } from '../exchange/attempts/connecting.js';
+import { Failover } from '../exchange/attempts/failover.js';
+import { attemptsOf } from '../exchange/attempts/retry-rules.js';
 import { type BalancingSubject, isUnavailable } from '../exchange/contracts/upstream.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../upstream/balanced-upstream.js';
@@ -12,8 +14,6 @@ import type { RelayServices } from './relay-services.js';
 import { RelaySide, type RelayOwner } from './relay-side.js';
 import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
 
-/** The maximum number of endpoints tried for one connection. */
-const MAX_ATTEMPTS = 3;
 /** How long a relay continues after its endpoint was removed, in ms, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;
 
@@ -51,7 +51,7 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   readonly #ends: ProxyEnds;
   #upstream: RelaySide | undefined;
   #endpoint: StreamEndpoint | undefined;
-  #attempts = 0;
+  #failover: Failover | undefined;
   #connectingSince = 0;
   #established = false;
   #idleWatch: IdleWatch | undefined;
@@ -76,7 +76,8 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
 
   start(): void {
     this.#client.connection.pause();
-    this.#connect(undefined);
+    const choice = this.#init.upstream?.choose(undefined, undefined, this.#subject);
+    this.#connect(choice && !isUnavailable(choice) ? choice : undefined);
   }
 
   /** Ends both connections at once. */
@@ -89,6 +90,8 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   sideConnected(upstream: RelaySide): void {
     const { buffers, counters } = this.#services;
     this.#established = true;
+    this.#endpoint?.reachability.succeeded();
+    this.#endpoint?.reachability.endConnecting();
     this.#recordConnection(undefined);
     this.#endpoint?.report?.succeeded(performance.now() - this.#connectingSince);
     count(counters, counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
@@ -148,32 +151,20 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     this.close();
   }
 
-  #connect(failed: UpstreamEndpoint | undefined): void {
-    const { transport } = this.#services;
-    const choice = this.#init.upstream?.choose(undefined, failed, this.#subject);
-    const isHopeless = !choice || isUnavailable(choice) || choice.endpoint === failed;
-    if (isHopeless || this.#attempts === MAX_ATTEMPTS) {
+  #connect(choice: StreamEndpoint | undefined): void {
+    if (!choice) {
       // Resets the connection, because an orderly close might be mistaken for an empty response.
       this.#client.connection.reset();
       return;
     }
-    this.#attempts++;
     this.#endpoint = choice;
     choice.add(this);
     this.#connectingSince = performance.now();
-    const { endpoint, tls, connectTimeoutMs } = choice;
+    choice.reachability.beginConnecting();
     this.#upstream = new RelaySide(this, {
       bytes: this.#bytes,
       direction: SENT,
-      connect: (handler) =>
-        transport.connect(
-          {
-            ...endpoint,
-            timeoutMs: connectTimeoutMs,
-            ...(tls && { tls }),
-          },
-          handler,
-        ),
+      connect: (handler) => this.#services.transport.connect(connectOptionsOf(choice), handler),
     });
   }
 
@@ -182,13 +173,22 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
     const failed = this.#endpoint;
     // A client that disconnects meanwhile also ends the attempt.
     if (!this.#client.closed && !(error && isExhaustion(error))) {
+      failed?.reachability.failed();
       failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
       this.#recordConnection(error?.message ?? 'connection failed');
     }
+    failed?.reachability.endConnecting();
     this.#leaveEndpoint();
     this.#upstream = undefined;
     if (this.#client.closed) this.#finish();
-    else this.#connect(failed?.endpoint);
+    else this.#connect(failed && this.#nextAfter(failed));
+  }
+
+  #nextAfter({ endpoint }: StreamEndpoint): StreamEndpoint | undefined {
+    const { upstream } = this.#init;
+    const failover = (this.#failover ??= new Failover());
+    if (!upstream || failover.attempt >= attemptsOf(undefined)) return undefined;
+    return failover.untried(upstream, endpoint, this.#subject);
   }
 
   #recordConnection(problem: string | undefined): void {

@@ -1,6 +1,8 @@
 import type { UpstreamEndpoint, Upstream } from '../../shared/ir/upstream.js';
 import type { EndpointReport } from '../upstream/endpoint-report.js';
-import { addressOf, type Connector } from '../upstream/balanced-upstream.js';
+import type { Connector } from '../upstream/balanced-upstream.js';
+import { addressOf } from '../upstream/endpoint-names.js';
+import { Reachability } from '../upstream/reachability.js';
 import type { ClientTlsOptions } from '../transport/transport.js';
 
 /** A relay or a session. It is notified when its endpoint is removed. */
@@ -13,6 +15,7 @@ export interface EndpointUser {
 /** An endpoint that receives bytes or datagrams, with its current users. */
 export class StreamEndpoint implements Connector {
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability = new Reachability();
   readonly tls: ClientTlsOptions | undefined;
   /** Receives the outcome of each connection. */
   report: EndpointReport | undefined;

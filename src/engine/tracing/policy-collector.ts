@@ -4,13 +4,7 @@ import { toOtlpJson } from '../../shared/telemetry/tracing/otlp-json.js';
 import type { Span } from '../../shared/telemetry/tracing/span.js';
 import { doubledMs } from '../../shared/util/async/backoff.js';
 import { BufferedCall, type ServiceFault, type ServiceResponse } from '../exchange/attempts/service-call.js';
-import { BodyChunk } from '../exchange/body/body-chunk.js';
-import {
-  CERTAIN,
-  type EndpointConnector,
-  isUnavailable,
-  type UpstreamTarget,
-} from '../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
@@ -75,31 +69,25 @@ export class PolicyCollector {
   }
 
   export(spans: readonly Span[]): void {
-    const connector = this.#services.upstream(this.policy.upstream)?.choose(undefined, undefined);
-    if (!connector) return;
-    if (isUnavailable(connector)) this.#report(connector.reason);
-    else if (this.#exports >= MAX_EXPORTS) this.#report('the collector is too slow');
-    else this.#send(connector, spans);
-  }
-
-  #send(connector: EndpointConnector, spans: readonly Span[]): void {
+    if (this.#exports >= MAX_EXPORTS) {
+      this.#report('the collector is too slow');
+      return;
+    }
     const { isGrpc, serviceName } = this.policy;
     const resource = { 'service.name': serviceName };
     const body = isGrpc ? toOtlpGrpc(spans, resource) : Buffer.from(toOtlpJson(spans, resource));
     this.#exports++;
-    this.#attempt(connector, body, 1);
+    this.#attempt(body, 1);
   }
 
   /** A batch keeps its slot among the exports until its last attempt has ended. */
   #retry(body: Buffer, attempt: number, pauseMs: number): void {
     setTimeout(() => {
-      const connector = this.#services.upstream(this.policy.upstream)?.choose(undefined, undefined);
-      if (connector && !isUnavailable(connector)) this.#attempt(connector, body, attempt);
-      else this.#exports--;
+      this.#attempt(body, attempt);
     }, pauseMs).unref();
   }
 
-  #attempt(connector: EndpointConnector, body: Buffer, attempt: number): void {
+  #attempt(body: Buffer, attempt: number): void {
     const call = new BufferedCall({
       wheel: this.#services.wheel,
       timeoutMs: TIMEOUT_MS,
@@ -112,8 +100,11 @@ export class PolicyCollector {
         else this.#exports--;
       },
     });
-    const chunk = new BodyChunk().set(body, 0, body.length, true);
-    call.begin(connector, { head: headOf(this.policy, body.length), chunk, reuse: CERTAIN });
+    const upstream = this.#services.upstream(this.policy.upstream);
+    const unavailable =
+      upstream && call.begin({ upstream, headFor: () => headOf(this.policy, body.length), body });
+    if (unavailable) this.#report(unavailable.reason);
+    if (unavailable ?? !upstream) this.#exports--;
   }
 
   #report(problem: string | undefined): void {

@@ -1,14 +1,22 @@
 import { toExactLength } from '../../shared/util/collections/collections.js';
 import { isWatched, type UpstreamEndpoint, type Upstream } from '../../shared/ir/upstream.js';
-import type { BalancingSubject, EndpointConnector, Unavailable } from '../exchange/contracts/upstream.js';
+import type {
+  BalancingSubject,
+  EndpointConnector,
+  EndpointSource,
+  Unavailable,
+} from '../exchange/contracts/upstream.js';
 import type { ClientTlsOptions } from '../transport/transport.js';
+import { chooseEndpoint } from './choose-endpoint.js';
+import { addressOf } from './endpoint-names.js';
+import { RoundRobin } from './endpoint-picker.js';
 import { EndpointReport } from './endpoint-report.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
 import { type Watched, WatchedEndpoints } from './watched-endpoints.js';
 
 /** The members common to all kinds of connector. */
-export type Connector = Pick<EndpointConnector, 'endpoint' | 'retire' | 'close'>;
+export type Connector = Pick<EndpointConnector, 'endpoint' | 'reachability' | 'retire' | 'close'>;
 
 /**
  * Creates the connector to an endpoint in the protocol of its upstream. `report`, if defined, receives the
@@ -29,25 +37,25 @@ export interface UpstreamState {
   readonly fault: string | undefined;
 }
 
+type Rotations<C> = Readonly<Record<'near' | 'far', RoundRobin<C> | undefined>>;
+
 /**
  * One upstream of a worker across all its revisions. Remaining endpoints keep their connections, and removed endpoints
  * finish their requests in flight.
  */
-export class BalancedUpstream<C extends Connector = EndpointConnector> {
+export class BalancedUpstream<C extends Connector = EndpointConnector> implements EndpointSource<C> {
   readonly key: string;
+  endpointCount = 0;
   readonly #create: ConnectorFactory<C>;
   #state: UpstreamState;
   readonly #states: EndpointStates;
   /** Set if the upstream keeps per-endpoint state. */
   readonly #watched: WatchedEndpoints<C> | undefined;
   readonly #stateOf = new Map<C, EndpointState>();
-  #connectors: readonly C[] = [];
-  /** Endpoints in other zones, while there are nearer ones. */
-  #remote: readonly C[] = NO_CONNECTORS;
-  #remoteTurn = 0;
+  /** The rotation of an upstream without per-endpoint state. */
+  #pickers: Rotations<C> = NO_ROTATIONS;
   readonly #byAddress = new Map<string, C>();
   #unavailable: Unavailable | undefined;
-  #turn = 0;
 
   constructor(state: UpstreamState, create: ConnectorFactory<C>, states: EndpointStates) {
     const { upstream } = state;
@@ -85,31 +93,16 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
 
   choose(
     preferred: string | undefined,
-    avoided: UpstreamEndpoint | undefined,
+    tried: readonly UpstreamEndpoint[] | undefined,
     subject?: BalancingSubject,
   ): C | Unavailable {
     if (this.#unavailable) return this.#unavailable;
-    if (this.#watched) return this.#watched.choose(preferred, avoided, subject) ?? NO_ENDPOINT;
+    if (this.#watched) return this.#watched.choose(preferred, tried, subject) ?? NO_ENDPOINT;
     if (preferred !== undefined) {
       const connector = this.#byAddress.get(preferred);
       if (connector) return connector;
     }
-    return avoided ? this.#chooseOther(avoided) : this.#next();
-  }
-
-  #next(): C | Unavailable {
-    const { length } = this.#connectors;
-    const connector = this.#connectors[this.#turn % length];
-    this.#turn = (this.#turn + 1) % length;
-    return connector ?? NO_ENDPOINT;
-  }
-
-  #chooseOther(avoided: UpstreamEndpoint): C | Unavailable {
-    // The cause of one nearby endpoint's failure may affect its whole zone.
-    if (this.#remote.length > 0 && this.#remote.every(({ endpoint }) => endpoint !== avoided))
-      return this.#nextRemote();
-    const next = this.#next();
-    return 'endpoint' in next && next.endpoint === avoided ? this.#next() : next;
+    return chooseEndpoint(this.#pickers, tried, subject) ?? NO_ENDPOINT;
   }
 
   /** Called when the upstream has been removed from the configuration. */
@@ -153,22 +146,24 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
       if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
       this.#giveUp(connector);
     }
-    this.#divide(connectors, upstream);
-    this.#watched?.replace(watched);
-    this.#turn %= Math.max(this.#connectors.length, 1);
+    this.endpointCount = connectors.length;
+    if (this.#watched) this.#watched.replace(watched);
+    else this.#divide(connectors, upstream);
   }
 
   /** A connector keeps the endpoint that it was made for, so distances are read from the new list. */
   #divide(connectors: readonly C[], { endpoints }: Upstream): void {
     const far = new Set(endpoints.flatMap((endpoint) => (endpoint.distance ? [addressOf(endpoint)] : [])));
     const isFar = ({ endpoint }: C): boolean => far.size > 0 && far.has(addressOf(endpoint));
-    this.#connectors = toExactLength(connectors.filter((one) => !isFar(one)));
-    this.#remote = far.size > 0 ? connectors.filter(isFar) : NO_CONNECTORS;
-  }
-
-  #nextRemote(): C | Unavailable {
-    this.#remoteTurn = (this.#remoteTurn + 1) % this.#remote.length;
-    return this.#remote[this.#remoteTurn] ?? NO_ENDPOINT;
+    const rotation = (members: readonly C[], before: RoundRobin<C> | undefined): RoundRobin<C> | undefined =>
+      members.length === 0 ? undefined : new RoundRobin(toExactLength(members), before?.turn ?? 0);
+    this.#pickers = {
+      near: rotation(
+        connectors.filter((one) => !isFar(one)),
+        this.#pickers.near,
+      ),
+      far: rotation(connectors.filter(isFar), this.#pickers.far),
+    };
   }
 
   #connectorOf(
@@ -197,8 +192,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> {
   #retireAll(): void {
     for (const connector of this.#byAddress.values()) this.#giveUp(connector);
     this.#byAddress.clear();
-    this.#connectors = [];
-    this.#remote = NO_CONNECTORS;
+    this.#pickers = NO_ROTATIONS;
   }
 }
 
@@ -215,13 +209,8 @@ function stillGood<C extends Connector>(
   return protocol === 'stream' || known?.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
 }
 
-const NO_CONNECTORS: readonly never[] = [];
+const NO_ROTATIONS = { near: undefined, far: undefined } as const;
 const NO_ENDPOINT: Unavailable = { status: 503, reason: 'the upstream has no endpoint' };
-
-/** `address:port`: the name of an endpoint in session persistence. */
-export function addressOf(endpoint: UpstreamEndpoint): string {
-  return `${endpoint.address}:${endpoint.port}`;
-}
 
 function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavailable | undefined {
   if (upstream.refusal) return upstream.refusal;

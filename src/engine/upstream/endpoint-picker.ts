@@ -15,9 +15,13 @@ export interface Member {
   readonly state: EndpointState;
 }
 
-/** A balancing algorithm over a non-empty list of usable members. `avoided` is picked only if it is the sole member. */
-export interface Picker<M extends Member> {
-  pick(avoided: M | undefined, subject: BalancingSubject | undefined): M | undefined;
+/** Whether a member must not be picked. */
+export type Exclusion<M> = (member: M) => boolean;
+
+/** A balancing algorithm. The share of an excluded member is spread evenly over the others. */
+export interface Picker<M> {
+  /** Returns undefined if all members are excluded. */
+  pick(isExcluded: Exclusion<M>, subject: BalancingSubject | undefined): M | undefined;
 }
 
 export interface PickerOptions {
@@ -35,7 +39,12 @@ export function createPicker<M extends Member>(
 ): Picker<M> {
   const { slowStartMs, random } = options;
   const share = ({ state }: M): number => (slowStartMs > 0 ? state.warmth(slowStartMs) : 1);
-  const inTurn = new RoundRobin(members, slowStartMs > 0 ? share : undefined, random);
+  // Each change of members restarts the rotation in every thread, so the starting member is chosen at random.
+  const inTurn = new RoundRobin(
+    members,
+    Math.floor(random() * members.length),
+    slowStartMs > 0 ? (member) => share(member) === 1 || random() < share(member) : undefined,
+  );
   // An endpoint in slow start takes part in only its share of the picks, and then competes with the others by
   // load.
   const requests: Load<M> = (member) => {
@@ -58,7 +67,8 @@ export function createPicker<M extends Member>(
     case 'hrw': {
       const find = finderOf(members, subsetSize, options);
       return {
-        pick: (avoided, subject) => (subject ? find(hashOf(subject, key), avoided) : inTurn.pick(avoided)),
+        pick: (isExcluded, subject) =>
+          subject ? find(hashOf(subject, key), isExcluded) : inTurn.pick(isExcluded),
       };
     }
   }
@@ -69,15 +79,15 @@ function finderOf<M extends Member>(
   members: readonly M[],
   subsetSize: number,
   { usesTable, random }: PickerOptions,
-): (hash: number, avoided: M | undefined) => M | undefined {
+): (hash: number, isExcluded: Exclusion<M>) => M | undefined {
   if (subsetSize > 1) {
-    return (hash, avoided) => {
-      const subset = highestOnes(members, hash, subsetSize).filter((member) => member !== avoided);
-      return subset[Math.floor(random() * subset.length)] ?? avoided;
+    return (hash, isExcluded) => {
+      const subset = highestOnes(members, hash, subsetSize).filter((member) => !isExcluded(member));
+      return subset[Math.floor(random() * subset.length)] ?? highest(members, hash, isExcluded);
     };
   }
   const table = usesTable ? new MaglevTable(members) : undefined;
-  return (hash, avoided) => (table ? table.find(hash, avoided) : highest(members, hash, avoided));
+  return (hash, isExcluded) => (table ? table.find(hash, isExcluded) : highest(members, hash, isExcluded));
 }
 
 /**
@@ -94,37 +104,30 @@ const LEFT_OUT = 1e9;
 
 type Load<M> = (member: M) => number;
 
-class RoundRobin<M extends Member> implements Picker<M> {
+export class RoundRobin<M> implements Picker<M> {
+  /** The index of the next member. */
+  turn: number;
   readonly #members: readonly M[];
-  readonly #share: ((member: M) => number) | undefined;
-  readonly #random: () => number;
-  #turn: number;
+  readonly #takesTurn: ((member: M) => boolean) | undefined;
 
-  constructor(members: readonly M[], share: ((member: M) => number) | undefined, random: () => number) {
+  /** A member for which `takesTurn` returns false is picked only if there is no other. */
+  constructor(members: readonly M[], turn: number, takesTurn?: (member: M) => boolean) {
     this.#members = members;
-    this.#share = share;
-    this.#random = random;
-    // Each change of members restarts the rotation in every thread, so the starting member is chosen at random.
-    this.#turn = Math.floor(random() * members.length);
+    this.turn = turn % Math.max(members.length, 1);
+    this.#takesTurn = takesTurn;
   }
 
-  pick(avoided: M | undefined): M | undefined {
+  pick(isExcluded: Exclusion<M>): M | undefined {
+    const members = this.#members;
     let last: M | undefined;
-    let left = this.#members.length;
-    while (left-- > 0) {
-      const member = this.#next();
-      if (member === avoided) continue;
+    for (let left = members.length; left > 0; left--) {
+      const member = members[this.turn];
+      this.turn = (this.turn + 1) % members.length;
+      if (member === undefined || isExcluded(member)) continue;
+      if (!this.#takesTurn || this.#takesTurn(member)) return member;
       last = member;
-      const share = member && this.#share ? this.#share(member) : 1;
-      if (share === 1 || this.#random() < share) return member;
     }
-    return last ?? avoided;
-  }
-
-  #next(): M | undefined {
-    const member = this.#members[this.#turn];
-    this.#turn = (this.#turn + 1) % this.#members.length;
-    return member;
+    return last;
   }
 }
 
@@ -139,16 +142,26 @@ class PowerOfTwoChoices<M extends Member> implements Picker<M> {
     this.#random = random;
   }
 
-  pick(avoided: M | undefined): M | undefined {
-    const { length } = this.#members;
+  pick(isExcluded: Exclusion<M>): M | undefined {
+    const member = this.#pickAmong(this.#members, isExcluded);
+    return member ?? this.#pickAmong(without(this.#members, isExcluded), undefined);
+  }
+
+  /** Returns undefined if an excluded member is drawn. */
+  #pickAmong(members: readonly M[], isExcluded: Exclusion<M> | undefined): M | undefined {
+    const { length } = members;
     const first = Math.floor(this.#random() * length);
     // Picks a second member uniformly from the rest.
     const second = length > 1 ? (first + 1 + Math.floor(this.#random() * (length - 1))) % length : first;
-    const [a, b] = [this.#members[first], this.#members[second]];
-    if (!a || !b || a === b) return a;
-    if (a === avoided || b === avoided) return a === avoided ? b : a;
+    const a = members[first];
+    const b = members[second];
+    if (!a || !b || isExcluded?.(a) === true || isExcluded?.(b) === true) return undefined;
     return this.#load(b) < this.#load(a) ? b : a;
   }
+}
+
+function without<M>(members: readonly M[], isExcluded: Exclusion<M>): readonly M[] {
+  return members.filter((member) => !isExcluded(member));
 }
 
 class LeastLoaded<M extends Member> implements Picker<M> {
@@ -162,20 +175,22 @@ class LeastLoaded<M extends Member> implements Picker<M> {
   }
 
   /** Starts with a different member each time, so that equally loaded members get equal shares. */
-  pick(avoided: M | undefined): M | undefined {
+  pick(isExcluded: Exclusion<M>): M | undefined {
     const { length } = this.#members;
-    const start = (this.#turn = (this.#turn + 1) % length);
+    const start = this.#turn + 1;
     let best: M | undefined;
     let bestLoad = Infinity;
     for (let step = 0; step < length; step++) {
-      const member = this.#members[(start + step) % length];
-      if (!member || member === avoided) continue;
+      const at = (start + step) % length;
+      const member = this.#members[at];
+      if (!member || isExcluded(member)) continue;
+      if (!best) this.#turn = at;
       const load = this.#load(member);
       if (load < bestLoad) {
         best = member;
         bestLoad = load;
       }
     }
-    return best ?? avoided;
+    return best;
   }
 }

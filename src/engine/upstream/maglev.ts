@@ -28,16 +28,23 @@ export class MaglevTable<T extends MaglevMember> {
     this.#table = this.#members.length < 2 ? NO_TABLE : fill(this.#members);
   }
 
-  /** @param key 32 bits, well mixed. */
-  find(key: number, avoided?: T): T | undefined {
-    const [only] = this.#members;
-    if (this.#members.length < 2) return only;
-    const table = this.#table;
-    for (let step = 0; step < TABLE_SIZE; step++) {
-      const member = this.#members[table[(key + step) % TABLE_SIZE] ?? 0];
-      if (member !== avoided) return member;
+  /**
+   * Returns undefined if all members are excluded.
+   * @param key 32 bits, well mixed.
+   */
+  find(key: number, isExcluded?: (member: T) => boolean): T | undefined {
+    const owner = this.#ownerOf(key);
+    if (!owner || isExcluded?.(owner) !== true) return owner;
+    const others = new Set(this.#members.filter((member) => !isExcluded(member)));
+    for (let step = 1; step < TABLE_SIZE && others.size > 0; step++) {
+      const member = this.#ownerOf(key + step);
+      if (member && others.has(member)) return member;
     }
-    return avoided;
+    return others.values().next().value;
+  }
+
+  #ownerOf(key: number): T | undefined {
+    return this.#members[this.#table[key % TABLE_SIZE] ?? 0];
   }
 }
 

@@ -10,19 +10,22 @@ export interface Ranked {
   readonly hash: number;
 }
 
-/** The member that ranks first for the key, or second when the first is `avoided`. Undefined when there is none. */
-export function highest<T extends Ranked>(members: readonly T[], key: number, avoided?: T): T | undefined {
+/** The member that ranks first for the key, among those that are not excluded. Undefined when there is none. */
+export function highest<T extends Ranked>(
+  members: readonly T[],
+  key: number,
+  isExcluded?: (member: T) => boolean,
+): T | undefined {
   let best: T | undefined;
   let bestScore = -1;
   for (const member of members) {
-    if (member === avoided) continue;
     const score = combine(key, member.hash);
-    if (score > bestScore) {
+    if (score > bestScore && isExcluded?.(member) !== true) {
       best = member;
       bestScore = score;
     }
   }
-  return best ?? avoided;
+  return best;
 }
 
 /** The members that rank first for the key. */

@@ -9,10 +9,12 @@ import type {
 /** Connects to an endpoint with or without TLS, according to the scheme of each request. */
 export class SchemeConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability: EndpointConnector['reachability'];
   readonly #byScheme: Readonly<Record<'http' | 'https', EndpointConnector>>;
 
   constructor(http: EndpointConnector, https: EndpointConnector) {
     this.endpoint = http.endpoint;
+    this.reachability = http.reachability;
     this.#byScheme = { http, https };
   }
 

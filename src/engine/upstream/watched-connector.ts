@@ -22,11 +22,13 @@ import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';
 
 export class WatchedConnector implements EndpointConnector {
   readonly endpoint: UpstreamEndpoint;
+  readonly reachability: EndpointConnector['reachability'];
   readonly #connector: EndpointConnector;
   readonly #report: EndpointReport;
 
   constructor(connector: EndpointConnector, report: EndpointReport) {
     this.endpoint = connector.endpoint;
+    this.reachability = connector.reachability;
     this.#connector = connector;
     this.#report = report;
   }

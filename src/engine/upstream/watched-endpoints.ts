@@ -1,5 +1,6 @@
 import type { Balancing, BackendSettings, Ejection, UpstreamEndpoint } from '../../shared/ir/upstream.js';
-import type { BalancingSubject } from '../exchange/contracts/upstream.js';
+import type { BalancingSubject, Reachable } from '../exchange/contracts/upstream.js';
+import { chooseEndpoint, type Pickers } from './choose-endpoint.js';
 import { createPicker, type Member, type Picker } from './endpoint-picker.js';
 import type { EndpointState } from './endpoint-state.js';
 import type { EndpointStates } from './endpoint-states.js';
@@ -28,13 +29,13 @@ export interface Watched<C> {
   readonly distance?: number | undefined;
 }
 
-interface WatchedMember<C> extends Watched<C>, Member {}
+interface WatchedMember<C> extends Watched<C>, Member, Reachable {}
 
 /**
  * Chooses among the endpoints of an upstream that has its own settings. Unhealthy and ejected endpoints get
  * no traffic.
  */
-export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }> {
+export class WatchedEndpoints<C extends Reachable> {
   readonly #options: WatchedEndpointsOptions;
   readonly #now: () => number;
   /** The endpoints that may receive any request. */
@@ -42,9 +43,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
   #leaving: readonly WatchedMember<C>[] = [];
   #byName: ReadonlyMap<string, WatchedMember<C>> = new Map();
   #usable: ReadonlySet<WatchedMember<C>> = new Set();
-  #picker: Picker<WatchedMember<C>> | undefined;
-  /** For retries, while `#picker` is limited to the nearest endpoints. */
-  #remotePicker: Picker<WatchedMember<C>> | undefined;
+  #pickers: Pickers<WatchedMember<C>> = { near: undefined, far: undefined };
   #version = -1;
   /** When the next ejected endpoint returns. */
   #dueAt = Infinity;
@@ -55,7 +54,10 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
   }
 
   replace(endpoints: readonly Watched<C>[]): void {
-    const all = endpoints.map((one) => ({ ...one, hash: hashText(one.name), weight: 1 }));
+    const all = endpoints.map((one) => {
+      const { endpoint, reachability } = one.connector;
+      return { ...one, endpoint, reachability, hash: hashText(one.name), weight: 1 };
+    });
     this.#members = all.filter(({ isLeaving }) => !isLeaving);
     this.#leaving = all.filter(({ isLeaving }) => isLeaving);
     this.#byName = new Map(all.map((member) => [member.name, member]));
@@ -64,7 +66,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
 
   choose(
     preferred: string | undefined,
-    avoided: UpstreamEndpoint | undefined,
+    tried: readonly UpstreamEndpoint[] | undefined,
     subject: BalancingSubject | undefined,
   ): C | undefined {
     if (this.#version !== this.#options.states.version || this.#now() >= this.#dueAt) this.#refresh();
@@ -72,9 +74,7 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
       const kept = this.#byName.get(preferred);
       if (kept && this.#usable.has(kept)) return kept.connector;
     }
-    const failed = avoided && this.#members.find(({ connector }) => connector.endpoint === avoided);
-    const picker = (failed && this.#remotePicker) ?? this.#picker;
-    return picker?.pick(failed, subject)?.connector;
+    return chooseEndpoint(this.#pickers, tried, subject)?.connector;
   }
 
   /** Called when an endpoint has exceeded its allowed number of failures. */
@@ -101,8 +101,10 @@ export class WatchedEndpoints<C extends { readonly endpoint: UpstreamEndpoint }>
     const pickerOf = (members: readonly WatchedMember<C>[]): Picker<WatchedMember<C>> | undefined =>
       members.length === 0 ? undefined : createPicker(members, settings.balancing ?? IN_TURN, options);
     const nearest = usable.reduce((least, { distance = 0 }) => Math.min(least, distance), Infinity);
-    this.#picker = pickerOf(usable.filter(({ distance = 0 }) => distance === nearest));
-    this.#remotePicker = pickerOf(usable.filter(({ distance = 0 }) => distance > nearest));
+    this.#pickers = {
+      near: pickerOf(usable.filter(({ distance = 0 }) => distance === nearest)),
+      far: pickerOf(usable.filter(({ distance = 0 }) => distance > nearest)),
+    };
   }
 }
 

@@ -27,6 +27,7 @@ import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';
 import type { Acceptor, Transport } from '../../../src/engine/transport/transport.js';
+import type { EndpointConnector } from '../../../src/engine/exchange/contracts/upstream.js';
 import { UpstreamRegistry } from '../../../src/engine/upstream/upstream-registry.js';
 import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../src/shared/ir/listener.js';
@@ -98,7 +99,7 @@ export class Http1Fixture {
       ...(options.http2 && { http2: options.http2 }),
     });
     const upstreamWorker = new Http1UpstreamWorker({ transport, wheel, counters, buffers });
-    this.registry = new UpstreamRegistry(
+    this.registry = new UpstreamRegistry<EndpointConnector>(
       new SecureContexts(),
       (upstream, endpoint, tls) =>
         new Http1Connector(upstreamWorker, {

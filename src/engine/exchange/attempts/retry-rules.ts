@@ -41,6 +41,11 @@ export function isIdempotent(method: string): boolean {
   return IDEMPOTENT.has(method);
 }
 
+/** The number of attempts that a request has, including the first. */
+export function attemptsOf(policy: RetryPolicy | undefined): number {
+  return 1 + (policy?.attempts ?? MAX_FAILOVERS);
+}
+
 /** An attempt that was begun. */
 interface BegunAttempt {
   readonly policy: RetryPolicy | undefined;
@@ -66,8 +71,9 @@ export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOut
   if (failure.kind === 'early' && outcome.reused && !outcome.replaced && isIdempotent(outcome.method)) {
     return 'replace';
   }
-  if (!policy) return failure.kind === 'connect' && attempts <= MAX_FAILOVERS ? 'failover' : 'give-up';
-  return isRetriable(outcome) && attempts <= policy.attempts ? 'retry' : 'give-up';
+  if (attempts >= attemptsOf(policy)) return 'give-up';
+  if (!policy) return failure.kind === 'connect' ? 'failover' : 'give-up';
+  return isRetriable(outcome) ? 'retry' : 'give-up';
 }
 
 /**

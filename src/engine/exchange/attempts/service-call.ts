@@ -1,16 +1,41 @@
+import type { RetryPolicy } from '../../../shared/ir/http.js';
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { FieldList, Fields } from '../message/fields.js';
-import type { ResponseHead } from '../message/heads.js';
-import type { BodyChunk } from '../body/body-chunk.js';
-import type {
-  EndpointConnector,
-  OutboundRequest,
-  UpstreamFailure,
-  UpstreamHandler,
-  UpstreamStream,
+import type { RequestHead, ResponseHead } from '../message/heads.js';
+import { BodyChunk } from '../body/body-chunk.js';
+import {
+  CERTAIN,
+  type EndpointConnector,
+  FRESH,
+  isUnavailable,
+  type Unavailable,
+  type UpstreamFailure,
+  type UpstreamHandler,
+  type UpstreamStream,
+  type UpstreamTarget,
 } from '../contracts/upstream.js';
 import { BodyStore } from '../body/body-store.js';
+import { connectLimitMs, Failover } from './failover.js';
+
+/** A call also moves on if an endpoint drops an idempotent request, because no route can ask for that. */
+const RETRIES: RetryPolicy = { attempts: 2, codes: [] };
+
+/** Its parts must stay unchanged until the call has ended. */
+export interface ServiceRequest {
+  readonly upstream: UpstreamTarget;
+  /** Returns the head for an attempt. */
+  readonly headFor: (endpoint: UpstreamEndpoint) => RequestHead;
+  readonly body: Buffer | undefined;
+}
+
+interface Attempt {
+  readonly request: ServiceRequest;
+  readonly endpoint: UpstreamEndpoint;
+  readonly method: string;
+  readonly stream: UpstreamStream;
+}
 
 export interface ServiceCallOptions {
   readonly wheel: TimerWheel;
@@ -26,7 +51,8 @@ export interface ServiceCallOptions {
 export abstract class ServiceCall extends Timer implements UpstreamHandler {
   #isOver = false;
   readonly #options: ServiceCallOptions;
-  #stream: UpstreamStream | undefined;
+  #attempt: Attempt | undefined;
+  #failover: Failover | undefined;
 
   constructor(options: ServiceCallOptions) {
     super();
@@ -37,9 +63,31 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     return this.#isOver;
   }
 
-  begin(connector: EndpointConnector, request: Omit<OutboundRequest, 'namespace'>): void {
-    this.#stream = connector.open({ ...request, namespace: this.#options.namespace }, this);
+  /** Returns the reason if the service has no endpoint. Nothing is called back then. */
+  begin(request: ServiceRequest): Unavailable | undefined {
+    const choice = request.upstream.choose(undefined, undefined);
+    if (isUnavailable(choice)) return choice;
+    this.#send(request, choice);
     this.#options.wheel.arm(this, this.#options.timeoutMs);
+    return undefined;
+  }
+
+  #send(request: ServiceRequest, connector: EndpointConnector): void {
+    const { upstream, headFor, body } = request;
+    const { namespace, timeoutMs } = this.#options;
+    const { endpoint } = connector;
+    const head = headFor(endpoint);
+    const stream = connector.open(
+      {
+        head,
+        chunk: body ? new BodyChunk().set(body, 0, body.length, true) : new BodyChunk().clear(true),
+        reuse: this.#failover?.hasReplaced === true ? FRESH : CERTAIN,
+        namespace,
+        connectLimitMs: connectLimitMs(timeoutMs, upstream, RETRIES, this.#failover?.attempt ?? 1),
+      },
+      this,
+    );
+    this.#attempt = { request, endpoint, method: head.method, stream };
   }
 
   override expire(): void {
@@ -63,13 +111,19 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     // The body was sent whole.
   }
 
-  onUpstreamFailure({ detail }: UpstreamFailure): void {
-    this.#fail(503, detail);
+  onUpstreamFailure(failure: UpstreamFailure): void {
+    if (this.#isOver || !this.#attempt) return;
+    const { request, endpoint, method, stream } = this.#attempt;
+    const failover = (this.#failover ??= new Failover());
+    const decision = failover.decide(RETRIES, { failure, method, reused: stream.reused });
+    const next = failover.follow(decision, request.upstream, endpoint);
+    if (next) this.#send(request, next);
+    else this.#fail(503, failure.detail);
   }
 
   /** Discards the rest of the response. */
   protected abandon(): void {
-    this.#stream?.abort();
+    this.#attempt?.stream.abort();
   }
 
   /** @returns false if the call had already ended. */

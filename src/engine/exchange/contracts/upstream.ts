@@ -1,5 +1,6 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { WriteOutcome } from '../../transport/transport.js';
+import type { Reachability } from '../../upstream/reachability.js';
 import type { Client } from '../client/client.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Fields } from '../message/fields.js';
@@ -7,9 +8,15 @@ import type { RequestHead, ResponseHead } from '../message/heads.js';
 import type { BodyChunk } from '../body/body-chunk.js';
 import type { TunnelEnd } from '../tunnel.js';
 
-/** Opens requests to one endpoint: a pool of HTTP/1.1 connections or a few multiplexed HTTP/2 ones. */
-export interface EndpointConnector {
+/** The way to one endpoint, in any protocol. */
+export interface Reachable {
   readonly endpoint: UpstreamEndpoint;
+  /** If absent, the endpoint is never avoided. */
+  readonly reachability?: Reachability | undefined;
+}
+
+/** Opens requests to one endpoint: a pool of HTTP/1.1 connections or a few multiplexed HTTP/2 ones. */
+export interface EndpointConnector extends Reachable {
   /**
    * Sends the head and the available part of the body, in one write where possible, and connects first if
    * necessary. Never throws, and never calls the handler before it returns. The headers are sent unchanged:
@@ -49,6 +56,8 @@ export interface OutboundRequest {
   readonly reuse: Reuse;
   /** The namespace that the connection is charged to; undefined for a request that no route causes. */
   readonly namespace: string | undefined;
+  /** Shortens the backend's connect timeout, if the request opens a connection. */
+  readonly connectLimitMs?: number | undefined;
   /** Absent if the gateway itself originates the request. */
   readonly sender?: RequestSender;
 }
@@ -120,23 +129,29 @@ export interface UpstreamFailure {
 export type BalancingSubject =
   { readonly client: Client; readonly request: RequestHead } | { readonly address: string };
 
+/** The endpoints of a backend. */
+export interface EndpointSource<C extends Reachable> {
+  /** The number of endpoints that accept new clients. */
+  readonly endpointCount?: number;
+  /**
+   * Returns the next endpoint, or a substitute for one. `preferred` is the `address:port` from session
+   * persistence, used while it exists and is healthy. `tried` is undefined for the first attempt, and comes from a
+   * `Failover` for the others. Those endpoints are used only if there is no other.
+   */
+  choose(
+    preferred: string | undefined,
+    tried: readonly UpstreamEndpoint[] | undefined,
+    subject?: BalancingSubject,
+  ): C | Unavailable;
+}
+
 /** A backend as rules refer to it; the same object through every revision of its endpoints. */
-export interface UpstreamTarget {
+export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly key: string;
   /** The value from the backend's `BackendSettings`. */
   readonly sendTimeoutMs?: number | undefined;
   /** Whether its endpoints speak HTTP/2, as gRPC requires. */
   readonly isHttp2?: boolean;
-  /**
-   * Returns the next endpoint, or a substitute for one. `preferred` is the `address:port` from session
-   * persistence, used while it exists and is healthy. `avoided` is the endpoint of the failed attempt, used
-   * only if there is no other.
-   */
-  choose(
-    preferred: string | undefined,
-    avoided: UpstreamEndpoint | undefined,
-    subject?: BalancingSubject,
-  ): EndpointConnector | Unavailable;
 }
 
 /** There is no endpoint (503), or no request may be sent (the status of the refusal). */

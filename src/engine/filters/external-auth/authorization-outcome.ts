@@ -1,4 +1,6 @@
 import { joinCallers } from '../../exchange/client/caller.js';
+import { RESPONDED, type StepOutcome, SUSPENDED } from '../../exchange/contracts/step-outcome.js';
+import type { Unavailable } from '../../exchange/contracts/upstream.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import { PlainResponseHead } from '../../exchange/message/heads.js';
@@ -42,6 +44,13 @@ export function recordAuthorized(exchange: Exchange, headers: readonly string[])
     .filter((name) => !INCIDENTAL.has(name))
     .flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
   exchange.caller = joinCallers(exchange.caller, { user: '', identity, principal: '' });
+}
+
+/** The outcome of a step that has called the service. `unavailable` is the result of `ServiceCall.begin`. */
+export function suspendFor(exchange: Exchange, unavailable: Unavailable | undefined): StepOutcome {
+  if (!unavailable) return SUSPENDED;
+  refuse(exchange, unavailable.status, unavailable.reason);
+  return RESPONDED;
 }
 
 export function refuse(exchange: Exchange, status: number, detail: string): void {

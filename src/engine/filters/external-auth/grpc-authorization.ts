@@ -1,15 +1,23 @@
 import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { authorityOf } from '../../upstream/endpoint-names.js';
 import type { Exchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { RESPONDED, type StepOutcome, SUSPENDED } from '../../exchange/contracts/step-outcome.js';
+import type { BodyChunk } from '../../exchange/body/body-chunk.js';
+import type { StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
-import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import { ServiceCall } from '../../exchange/attempts/service-call.js';
-import { AUTHORIZATION_TIMEOUT_MS, deny, recordAuthorized, refuse } from './authorization-outcome.js';
+import {
+  AUTHORIZATION_TIMEOUT_MS,
+  deny,
+  recordAuthorized,
+  refuse,
+  suspendFor,
+} from './authorization-outcome.js';
 import {
   decodeCheckResponse,
   encodeCheckRequest,
@@ -58,27 +66,7 @@ export class GrpcAuthorization implements RequestStep {
   }
 
   #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {
-    const connector = this.#upstream.choose(undefined, undefined);
-    if (isUnavailable(connector)) {
-      exchange.refuse(connector.status, `external authorization: ${connector.reason}`);
-      return RESPONDED;
-    }
     const message = framed(encodeCheckRequest(exchange, this.#allowedHeaders(exchange.request.fields), body));
-    const head = new PlainRequestHead({
-      method: 'POST',
-      scheme: 'http',
-      authority: `${connector.endpoint.address}:${String(connector.endpoint.port)}`,
-      path: CHECK,
-      fields: new FieldList([
-        'content-type',
-        'application/grpc',
-        'grpc-timeout',
-        `${String(AUTHORIZATION_TIMEOUT_MS)}m`,
-      ]),
-      contentLength: -1,
-      acceptsTrailers: true,
-    });
-    writeCdnLoop(head.fields, exchange.cdnLoop);
     const call = new GrpcCall(exchange, this.#wheel, (allowance) => {
       apply(exchange, allowance);
       const { responseHeaders } = allowance;
@@ -94,9 +82,8 @@ export class GrpcAuthorization implements RequestStep {
         responseHeaders.filter((header) => !cookies.includes(header)),
       );
     });
-    const chunk = new BodyChunk().set(message, 0, message.length, true);
-    call.begin(connector, { head, chunk, reuse: CERTAIN });
-    return SUSPENDED;
+    const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, exchange.cdnLoop);
+    return suspendFor(exchange, call.begin({ upstream: this.#upstream, headFor, body: message }));
   }
 
   #allowedHeaders(fields: Fields): ReadonlyMap<string, string> {
@@ -109,6 +96,25 @@ export class GrpcAuthorization implements RequestStep {
     });
     return headers;
   }
+}
+
+function checkHead(endpoint: UpstreamEndpoint, cdnLoop: string): PlainRequestHead {
+  const fields = new FieldList([
+    'content-type',
+    'application/grpc',
+    'grpc-timeout',
+    `${String(AUTHORIZATION_TIMEOUT_MS)}m`,
+  ]);
+  writeCdnLoop(fields, cdnLoop);
+  return new PlainRequestHead({
+    method: 'POST',
+    scheme: 'http',
+    authority: authorityOf(endpoint),
+    path: CHECK,
+    fields,
+    contentLength: -1,
+    acceptsTrailers: true,
+  });
 }
 
 class GrpcCall extends ServiceCall {

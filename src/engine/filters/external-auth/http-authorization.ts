@@ -3,16 +3,21 @@ import type { Exchange, RequestStep } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { RESPONDED, type StepOutcome, SUSPENDED } from '../../exchange/contracts/step-outcome.js';
+import type { StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import type { TimerWheel } from '../../time/timer-wheel.js';
-import { CERTAIN, isUnavailable, type UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import {
   BufferedCall,
   type ServiceResponse,
   type ServiceFault,
 } from '../../exchange/attempts/service-call.js';
-import { AUTHORIZATION_TIMEOUT_MS, deny, recordAuthorized, refuse } from './authorization-outcome.js';
+import {
+  AUTHORIZATION_TIMEOUT_MS,
+  deny,
+  recordAuthorized,
+  refuse,
+  suspendFor,
+} from './authorization-outcome.js';
 import { checkWithBody } from './forwarded-body.js';
 import { forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
@@ -43,11 +48,6 @@ export class HttpAuthorization implements RequestStep {
   }
 
   #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {
-    const connector = this.#upstream.choose(undefined, undefined);
-    if (isUnavailable(connector)) {
-      exchange.refuse(connector.status, `external authorization: ${connector.reason}`);
-      return RESPONDED;
-    }
     const { request } = exchange;
     const head = new PlainRequestHead({
       method: request.method,
@@ -70,10 +70,7 @@ export class HttpAuthorization implements RequestStep {
         if (!exchange.closed) settle(exchange, outcome, this.#responseHeaders);
       },
     });
-    const chunk = new BodyChunk().clear(true);
-    if (body) chunk.set(body, 0, body.length, true);
-    call.begin(connector, { head, chunk, reuse: CERTAIN });
-    return SUSPENDED;
+    return suspendFor(exchange, call.begin({ upstream: this.#upstream, headFor: () => head, body }));
   }
 
   #fieldsFor(request: Fields, body: Buffer | undefined): FieldList {

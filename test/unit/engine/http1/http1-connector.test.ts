@@ -66,7 +66,7 @@ function setUp(fields = '') {
     transports[index]?.receive(`HTTP/1.1 200 OK\r\ncontent-length: 0\r\n${fields}\r\n`);
     return index;
   };
-  return { transports, wait, sendRequest };
+  return { transports, wait, sendRequest, connector };
 }
 
 describe('Http1Connector', () => {
@@ -105,6 +105,29 @@ describe('Http1Connector', () => {
     wait(600);
     // One that was closed after a second says that others may be.
     expect(sendRequest(CERTAIN)).to.equal(3);
+  });
+
+  it('reuses connections for POSTs again after the backend has closed one early', () => {
+    const { transports, wait, sendRequest } = setUp();
+    sendRequest(CERTAIN);
+    transports[0]?.handler.onEnd();
+    for (let request = 0; request < 100; request++) {
+      wait(40);
+      sendRequest(CERTAIN);
+    }
+    expect(transports.length).to.be.at.most(4);
+  });
+
+  it('closes the older idle connections when a reused one stays silent', () => {
+    const { transports, wait, sendRequest, connector } = setUp();
+    for (const reuse of [FRESH, FRESH, FRESH] as const) sendRequest(reuse);
+    const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
+    const request = { head, chunk: new BodyChunk().clear(true), reuse: ANY, namespace: undefined } as const;
+    const silent = connector.open(request, deaf);
+    wait(1_000);
+    expect(sendRequest(FRESH)).to.equal(3);
+    silent.abort();
+    expect(transports.map(({ calls }) => calls.includes('destroy'))).to.deep.equal([true, true, true, false]);
   });
 
   it('believes what the backend reports', () => {

@@ -73,6 +73,7 @@ function setUp(request: RequestOptions = {}, connect = true) {
       onKept: () => pool.push('kept'),
       onDropped: () => pool.push('dropped'),
       onGone: () => pool.push('gone'),
+      onSilent: () => undefined,
       kindOf: (error) => (error?.code.startsWith('ERR_TLS') === true ? 'tls' : 'connect'),
     },
     { address: '127.0.0.1', port: 1 },

@@ -99,15 +99,17 @@ it('another one is found for whom a member has failed, and always the same', () 
   const table = new MaglevTable(all);
   for (const key of KEYS.slice(0, 100)) {
     const [inTable, inRank] = [table.find(key), highest(all, key)];
-    expect(table.find(key, inTable)).to.be.oneOf(all.filter((one) => one !== inTable));
-    expect(highest(all, key, inRank)).to.be.oneOf(all.filter((one) => one !== inRank));
+    expect(table.find(key, (one) => one === inTable)).to.be.oneOf(all.filter((one) => one !== inTable));
+    expect(highest(all, key, (one) => one === inRank)).to.be.oneOf(all.filter((one) => one !== inRank));
   }
 });
 
 it('a single endpoint gets every key, and an empty set gets none', () => {
   const only = member('a');
-  expect(new MaglevTable([only]).find(5, only)).to.equal(only);
-  expect(highest([only], 5, only)).to.equal(only);
+  expect(new MaglevTable([only]).find(5)).to.equal(only);
+  expect(highest([only], 5)).to.equal(only);
+  expect(new MaglevTable([only]).find(5, () => true)).to.equal(undefined);
+  expect(highest([only], 5, () => true)).to.equal(undefined);
   expect(new MaglevTable<Member>([]).find(5)).to.equal(undefined);
   expect(highestByWeight([member('a', 0)], 5)).to.equal(undefined);
 });

@@ -28,7 +28,10 @@ describe('createPicker', () => {
       random: seededRandom(7),
     });
     const subject = { address: '192.0.2.7' };
-    return Array.from({ length: count }, () => picker.pick(members[avoided], subject)?.name ?? '-').join('');
+    return Array.from(
+      { length: count },
+      () => picker.pick((one) => one === members[avoided], subject)?.name ?? '-',
+    ).join('');
   };
   const count = (text: string, name: string): number => text.split(name).length - 1;
 

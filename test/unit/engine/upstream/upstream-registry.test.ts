@@ -35,7 +35,7 @@ describe('UpstreamRegistry', () => {
 
   beforeEach(() => {
     made = [];
-    registry = new UpstreamRegistry(new SecureContexts(), (_upstream, endpoint, tls) => {
+    registry = new UpstreamRegistry<EndpointConnector>(new SecureContexts(), (_upstream, endpoint, tls) => {
       const connector = new FakeConnector(endpoint, tls);
       made.push(connector);
       return connector;
@@ -56,7 +56,7 @@ describe('UpstreamRegistry', () => {
 
   function ports(count: number, preferred?: string, avoided?: UpstreamEndpoint): (number | string)[] {
     return Array.from({ length: count }, () => {
-      const choice = registry.get('u')!.choose(preferred, avoided);
+      const choice = registry.get('u')!.choose(preferred, avoided && [avoided]);
       return isUnavailable(choice) ? `${String(choice.status)} ${choice.reason}` : choice.endpoint.port;
     });
   }

@@ -1,0 +1,61 @@
+/** The order of preference among the endpoints of an upstream, whatever the balancing algorithm. */
+import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import type { BalancingSubject, Reachable } from '../exchange/contracts/upstream.js';
+import { isSameEndpoint } from './endpoint-names.js';
+import type { Exclusion, Picker } from './endpoint-picker.js';
+
+/** The endpoints that may receive requests. Undefined stands for none. */
+export interface Pickers<M> {
+  readonly near: Picker<M> | undefined;
+  /** Endpoints in other zones, while there are nearer ones. */
+  readonly far: Picker<M> | undefined;
+}
+
+/** Returns undefined only if there is no endpoint. `tried` lists the failed attempts of the request, in order. */
+export function chooseEndpoint<M extends Reachable>(
+  { near, far }: Pickers<M>,
+  tried: readonly UpstreamEndpoint[] | undefined,
+  subject: BalancingSubject | undefined,
+): M | undefined {
+  if (!tried)
+    return near?.pick(isAvoided, subject) ?? far?.pick(isAvoided, subject) ?? near?.pick(never, subject);
+  return chooseAgain({ near, far }, tried, subject);
+}
+
+function chooseAgain<M extends Reachable>(
+  { near, far }: Pickers<M>,
+  tried: readonly UpstreamEndpoint[],
+  subject: BalancingSubject | undefined,
+): M | undefined {
+  // The cause of a failure may affect a whole zone, so the attempts alternate between near and far endpoints.
+  const [first, second] = tried.length % 2 === 1 ? [far, near] : [near, far];
+  for (const isExcluded of exclusionsAfter(tried)) {
+    const member = first?.pick(isExcluded, subject) ?? second?.pick(isExcluded, subject);
+    if (member) return member;
+  }
+  return undefined;
+}
+
+/** From the strictest to none. A request has few attempts, so it spends at most its first on a trial. */
+function exclusionsAfter(tried: readonly UpstreamEndpoint[]): readonly Exclusion<Reachable>[] {
+  const isAmong = (list: readonly UpstreamEndpoint[], { endpoint }: Reachable): boolean =>
+    list.some((one) => isSameEndpoint(one, endpoint));
+  const last = tried.slice(-1);
+  return [
+    (member) => isAmong(tried, member) || isAvoided(member) || member.reachability?.hasFailed === true,
+    (member) => isAmong(tried, member) || isAvoided(member),
+    (member) => isAmong(tried, member),
+    (member) => isAmong(last, member) || isAvoided(member),
+    isAvoided,
+    (member) => isAmong(last, member),
+    never,
+  ];
+}
+
+function isAvoided({ reachability }: Reachable): boolean {
+  return reachability?.isAvoided === true;
+}
+
+function never(): boolean {
+  return false;
+}
