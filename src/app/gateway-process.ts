@@ -2,8 +2,9 @@ import { Container } from 'inversify';
 import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rxjs';
 
 import type { PassOutcome, Translate } from '../control-plane/aggregation/control-pass.js';
-import { registerOutcome } from '../control-plane/aggregation/outcome-metrics.js';
+import { registerGaps, registerOutcome } from '../control-plane/aggregation/outcome-metrics.js';
 import type { ClusterSnapshot } from '../control-plane/apis/cluster-snapshot.js';
+import { describeGaps, isReported, type SourceGap } from '../control-plane/apis/source-gaps.js';
 import { ManagementServer } from '../tools/management/management-server.js';
 import { overlayStoring } from '../control-plane/status/overlay-storing.js';
 import { Readiness } from '../tools/management/readiness.js';
@@ -100,7 +101,10 @@ export class GatewayProcess {
   readonly #container: Container;
   readonly #environment: Environment;
   readonly #logger: Logger;
-  readonly #readiness = new Readiness(() => this.#findMissing());
+  readonly #readiness = new Readiness(
+    () => this.#findMissing(),
+    () => describeGaps(this.#gaps),
+  );
   readonly #certificates = new ServedCertificates();
   readonly #libraries = createLibraries(Date.now, (secret) => this.#certificates.lastGood(secret));
   #isLeading = false;
@@ -111,6 +115,7 @@ export class GatewayProcess {
   #origin: DemoOrigin | undefined;
   #outcome: PassOutcome | undefined;
   #problems: readonly string[] = [];
+  #gaps: readonly SourceGap[] = [];
 
   /**
    * Rejects with ERR_CONFIG_INVALID or ERR_ENVIRONMENT. `onApplied` is called for each configuration that was put into
@@ -202,6 +207,9 @@ export class GatewayProcess {
         error,
       }),
     );
+    this.#subscriptions.add(
+      this.#environment.sources.gaps$.subscribe({ next: (gaps) => (this.#gaps = gaps), error }),
+    );
     this.#subscriptions.add(this.#watchLeadership(error));
     this.#subscriptions.add(this.#publishKeys(error));
     this.#subscriptions.add(
@@ -265,6 +273,7 @@ export class GatewayProcess {
     const { management, metrics } = this.#options$.value;
     const registry = this.#container.get(TOKENS.Metrics);
     registerOutcome(registry.registry, () => this.#outcome);
+    registerGaps(registry.registry, () => this.#gaps);
     const statuses = this.#container.get(TOKENS.StatusStore);
     const managementPort = await openManagementPort(this.#container, management, {
       isStandalone: this.#isStandalone,
@@ -273,7 +282,7 @@ export class GatewayProcess {
       outcome: () => this.#outcome,
       statuses: () => [...statuses.list(), ...this.#purges.statuses()],
       configurationProblems: () => this.#reloadReport.problems,
-      sourceProblems: () => this.#problems,
+      sourceProblems: () => [...this.#problems, ...describeGaps(this.#gaps.filter(isReported))],
       tokens: this.#environment.tokens,
       replicas: this.#environment.replicas,
       sessionKeys: () => this.#sessionKeys,
@@ -371,11 +380,11 @@ export class GatewayProcess {
   }
 
   #findMissing(): readonly string[] {
-    const { result, statuses } = this.#outcome ?? {};
+    const { result } = this.#outcome ?? {};
     const opened = [...(result?.listeners.values() ?? [])];
     if (opened.length > 0 && opened.every(({ state }) => state === 'failed'))
       return ['no listener port can be opened; see /trickster/status'];
-    return statuses ? this.#environment.findMissing(statuses, this.#isLeading) : [];
+    return this.#outcome ? this.#environment.findMissing(this.#outcome, this.#isLeading) : [];
   }
 
   /** Also called when traffic has revealed something that a status should report. */

@@ -364,6 +364,8 @@ function selector(query: URLSearchParams): (object: JsonObject) => boolean {
   const fields = terms(query.get('fieldSelector')).map((term) => term.split('='));
   const labels = terms(query.get('labelSelector')).map((term) => term.split('='));
   return (object) =>
-    fields.every(([path = '', value]) => valueAt(object, ...path.split('.')) === value) &&
-    labels.every(([name = '', value]) => textAt(object, 'metadata', 'labels', name) === value);
+    fields.every(
+      ([path = '', value]) =>
+        (valueAt(object, ...path.replace(/!$/, '').split('.')) === value) !== path.endsWith('!'),
+    ) && labels.every(([name = '', value]) => textAt(object, 'metadata', 'labels', name) === value);
 }

@@ -1,6 +1,9 @@
-import { EMPTY, map, combineLatest } from 'rxjs';
+import { hostname } from 'node:os';
+
+import { EMPTY, map, merge, combineLatest, shareReplay, startWith } from 'rxjs';
 
 import type { Kind } from '../../control-plane/apis/kinds.js';
+import { describeGaps } from '../../control-plane/apis/source-gaps.js';
 import { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
 import { KubeAuthentication } from '../../control-plane/kube/client/kube-authentication.js';
 import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
@@ -19,6 +22,7 @@ import { reportGatewayApi } from '../../tools/diagnostics/report-gateway-api.js'
 import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import { ClusterWriters } from './cluster-writers.js';
 import type { Environment, ObjectSources } from './environment.js';
+import { RolloutCheck } from './rollout-check.js';
 import { listReplicas } from '../../control-plane/purges/replica-names.js';
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
@@ -36,6 +40,8 @@ export function connectCluster(connection: ClusterConnection): Environment {
     logger: logger.child({ component: 'discovery' }),
     metrics,
   });
+  const replicas = async () => options.publishedService && listReplicas(client, options.publishedService);
+  const rollout = new RolloutCheck(process.env['POD_NAME'] ?? hostname(), replicas);
   return {
     sources: clusterSources(connection, access),
     writers: new ClusterWriters(connection, access),
@@ -49,21 +55,36 @@ export function connectCluster(connection: ClusterConnection): Environment {
           logger: logger.child({ component: 'session-keys' }),
         }),
     tokens: { review: (token, namespace) => reviewToken(client, token, namespace) },
-    replicas: async () => options.publishedService && listReplicas(client, options.publishedService),
-    findMissing: (statuses, isLeading) => {
-      if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
-        return ['the cluster serves neither the Gateway API CRDs nor Ingress; install the Gateway API'];
+    replicas,
+    findMissing: (outcome, isLeading) =>
       // The leader's own statuses are authoritative. A read-only replica could wait forever on a status that
       // is never corrected.
-      return isLeading || options.isReadOnly
-        ? []
-        : findMissingListeners(statuses, (key) => access.statuses.get(key));
-    },
+      findMissing(outcome, access, { rollout, followsStatus: !isLeading && !options.isReadOnly }),
     close: () => {
       report.unsubscribe();
       return client.close();
     },
   };
+}
+
+/** A certificate or a namespace that only this pod lacks pauses a rollout, but does not prevent scaling. */
+function findMissing(
+  { cluster, statuses }: Parameters<Environment['findMissing']>[0],
+  access: ClusterAccess,
+  { rollout, followsStatus }: { readonly rollout: RolloutCheck; readonly followsStatus: boolean },
+): readonly string[] {
+  if (!access.discovery.find('Gateway') && !statuses.some(({ object }) => object.kind === 'Ingress'))
+    return ['the cluster serves neither the Gateway API CRDs nor Ingress; install the Gateway API'];
+  const listeners = (portsOnly: boolean): readonly string[] =>
+    followsStatus ? findMissingListeners(statuses, (key) => access.statuses.get(key), { portsOnly }) : [];
+  const unread = describeGaps(
+    (cluster.gaps ?? []).filter(({ blocksChanges, state }) => blocksChanges && state === 'unreadable'),
+  );
+  const missing = [...listeners(false), ...unread];
+  if (missing.length === 0) return missing;
+  const reason = rollout.poll();
+  // Without a list of the replicas, only a status shows that another one serves more.
+  return reason === 'scaling' || reason === 'unknown' ? listeners(reason === 'scaling') : missing;
 }
 
 /** Watches the objects of the API server. */
@@ -83,12 +104,21 @@ function clusterSources(
     ...(published && { publishedServices: [`${published.namespace}/${published.name}`] }),
     resyncMs: options.resyncMs,
   });
+  const discovered$ = discovery.served$.pipe(
+    map(() => ({ synced: true, isCurrent: true })),
+    startWith({ synced: false, isCurrent: false }),
+  );
   return {
+    gaps$: merge(
+      sources.tracker.track({ kind: 'API discovery', blocks: 'always' }, discovered$),
+      sources.gaps$,
+    ).pipe(shareReplay({ bufferSize: 1, refCount: true })),
     sourceOf: (kind) => sources.source(kind),
     debounceMs: options.debounceMs,
     foreignPolicies$: watchForeignPolicies({
       client,
       namespace: ownNamespace(loadKubeConfig(input)),
+      tracker: sources.tracker,
       watchedNamespaces: options.watchNamespaces,
       logger: logger.child({ component: 'reflector' }),
     }),

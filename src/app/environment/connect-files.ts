@@ -34,6 +34,7 @@ export function connectFiles({ directory, debounceMs, clock, logger }: FilesOpti
         map(({ foreignPolicies }) => foreignPolicies),
         distinctUntilChanged(),
       ),
+      gaps$: of([]),
       problems$: combineLatest([source.problems$, source.state$.pipe(map(watchMissingParents()))]).pipe(
         map((problems) => problems.flat().map(formatProblem)),
       ),

@@ -4,12 +4,12 @@ import type { PassOutcome } from '../../control-plane/aggregation/control-pass.j
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import type { ForeignPolicy } from '../../control-plane/apis/foreign-policy.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
+import type { SourceGap } from '../../control-plane/apis/source-gaps.js';
 import type { SharedKeys } from '../../control-plane/kube/keys/key-secret.js';
 import type { Leadership } from '../../control-plane/kube/election/leadership.js';
 import type { ResourceSource } from '../../control-plane/kube/watch/resource-source.js';
 import type { TokenReviewer } from '../../tools/management/action-gate.js';
 import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
-import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import type { Replica } from '../../control-plane/purges/replica-names.js';
 
 /**
@@ -28,8 +28,8 @@ export interface Environment {
   readonly tokens?: TokenReviewer;
   /** Lists the replicas; undefined if they are unknown. Absent without a cluster. */
   readonly replicas?: () => Promise<readonly Replica[] | undefined>;
-  /** Describes what these statuses show as not served although it should be. Another replica may serve it. */
-  findMissing(statuses: StatusPlan, isLeading: boolean): readonly string[];
+  /** Describes what an outcome shows as not served although it should be. Another replica may serve it. */
+  findMissing(outcome: Pick<PassOutcome, 'cluster' | 'statuses'>, isLeading: boolean): readonly string[];
   /** After the writers have stopped. */
   close(): Promise<void>;
 }
@@ -43,6 +43,8 @@ export interface ObjectSources {
   readonly installedKinds$: Observable<ReadonlySet<Kind>>;
   /** State: the policies of other Gateway API implementations. */
   readonly foreignPolicies$: Observable<readonly ForeignPolicy[]>;
+  /** State: the sources that are not current. */
+  readonly gaps$: Observable<readonly SourceGap[]>;
   /** State: the problems of the input that no status reports, one sentence each. */
   readonly problems$: Observable<readonly string[]>;
   /** Sets the Secrets (`namespace/name`) that something refers to. Resolves once they are read, with the newest Secrets. */

@@ -65,6 +65,7 @@ export function pipelineModule({
               sources,
               installedKinds$: input.installedKinds$,
               foreignPolicies$: input.foreignPolicies$,
+              gaps$: input.gaps$,
               settings$,
               accessControls$,
             },

@@ -7,6 +7,8 @@
 import {
   asyncScheduler,
   combineLatest,
+  defer,
+  distinctUntilChanged,
   EMPTY,
   filter,
   from,
@@ -27,8 +29,12 @@ import {
 import { type BurstTimes, gatherBursts } from '../../shared/util/async/gather-bursts.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import type { ForeignPolicy } from '../apis/foreign-policy.js';
+import { KINDS } from '../apis/kinds.js';
+import type { SourceGap } from '../apis/source-gaps.js';
 import { processLatest } from '../kube/queue/process-latest.js';
 import type { ResourceSource } from '../kube/watch/resource-source.js';
+import { sameValue } from '../kube/watch/same-value.js';
+import { ChangeGate } from './change-gate.js';
 import type { PassInput, PassOutcome } from './control-pass.js';
 
 /** The delay before a port that was in use, or an address that was missing, is tried again. */
@@ -44,6 +50,7 @@ export interface AggregatorInputs {
   readonly sources: readonly ResourceSource[];
   readonly installedKinds$: Observable<PassInput['installedKinds']>;
   readonly foreignPolicies$?: Observable<readonly ForeignPolicy[]>;
+  readonly gaps$?: Observable<readonly SourceGap[]>;
   readonly settings$: Observable<PassInput['settings']>;
   readonly accessControls$: Observable<PassInput['accessControls']>;
 }
@@ -62,30 +69,11 @@ export class Aggregator {
   readonly outcomes$: Observable<PassOutcome>;
 
   constructor(
-    { sources, installedKinds$, foreignPolicies$ = of([]), settings$, accessControls$ }: AggregatorInputs,
+    inputs: AggregatorInputs,
     pass: Pass,
     { debounceMs, scheduler = asyncScheduler }: AggregatorSettings,
   ) {
-    // combineLatest waits for every source: no partial cluster is ever translated.
-    const snapshots$ = combineLatest(
-      sources.map(({ kind, snapshots$ }) => snapshots$.pipe(map((objects) => [kind, objects] as const))),
-    );
-    const input$ = combineLatest([
-      snapshots$,
-      installedKinds$,
-      settings$,
-      accessControls$,
-      foreignPolicies$,
-    ]).pipe(
-      debounce({ quietMs: debounceMs, maxMs: debounceMs * 5 }, scheduler),
-      map(([snapshots, installedKinds, settings, accessControls, foreignPolicies]): PassInput => ({
-        cluster: withForeignPolicies(toCluster(snapshots), foreignPolicies),
-        installedKinds,
-        settings,
-        accessControls,
-      })),
-    );
-
+    const input$ = defer(() => passInputs(inputs, { quietMs: debounceMs, maxMs: debounceMs * 5 }, scheduler));
     const unserved$ = new Subject<PassInput | undefined>();
     const again$ = unserved$.pipe(
       switchMap((input) => (input === undefined ? EMPTY : timer(RETRY_MS, scheduler).pipe(map(() => input)))),
@@ -108,6 +96,55 @@ export class Aggregator {
       share(),
     );
   }
+}
+
+function passInputs(
+  inputs: AggregatorInputs,
+  times: BurstTimes,
+  scheduler: SchedulerLike,
+): Observable<PassInput> {
+  const {
+    sources,
+    installedKinds$,
+    foreignPolicies$ = of([]),
+    gaps$ = of([]),
+    settings$,
+    accessControls$,
+  } = inputs;
+  const gate = new ChangeGate();
+  // combineLatest waits for every source: no partial cluster is ever translated.
+  const snapshots$ = combineLatest(
+    sources.map(({ kind, snapshots$ }) => snapshots$.pipe(map((objects) => [kind, objects] as const))),
+  );
+  const observed$ = combineLatest([
+    snapshots$,
+    installedKinds$,
+    settings$,
+    accessControls$,
+    foreignPolicies$,
+  ]);
+  return combineLatest([observed$, gaps$]).pipe(
+    debounce(times, scheduler),
+    map(([observed, gaps]) => {
+      const [snapshots, installedKinds, settings, accessControls, foreignPolicies] = observed;
+      const cluster = gate.admit(withForeignPolicies(toCluster(snapshots), foreignPolicies), gaps);
+      return cluster && { observed, input: { cluster, installedKinds, settings, accessControls } };
+    }),
+    filter((admitted) => admitted !== undefined),
+    // Every renewal of a watch opens and closes a gap, which rarely changes anything.
+    distinctUntilChanged(
+      (a, b) => a.observed === b.observed && sameCluster(a.input.cluster, b.input.cluster),
+    ),
+    map(({ input }) => input),
+  );
+}
+
+function sameCluster(a: ClusterSnapshot, b: ClusterSnapshot): boolean {
+  return (
+    KINDS.every(({ kind }) => a[kind] === b[kind]) &&
+    a.foreignPolicies === b.foreignPolicies &&
+    sameValue(a.gaps, b.gaps)
+  );
 }
 
 function isServed({ result }: PassOutcome): boolean {

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import type { Registry } from 'prom-client';
 
 import type { Condition } from '../apis/meta.js';
+import { isReported, type SourceGap } from '../apis/source-gaps.js';
 import type { Certificate } from '../../shared/ir/tls.js';
 import { isBad } from '../planning/condition-state.js';
 import type { PlannedStatus } from '../planning/status-plan.js';
@@ -23,6 +24,19 @@ export function registerOutcome(
   registerAtScrape(registry, METRICS.certificateExpiration, () =>
     (outcome()?.configuration.certificates ?? []).flatMap(expirationOf),
   );
+}
+
+/** Gaps are published apart from outcomes, because they can prevent the first pass. */
+export function registerGaps(registry: Registry, gaps: () => readonly SourceGap[]): void {
+  registerAtScrape(registry, METRICS.sourcesOutOfSync, () => {
+    const series = new Map<string, Series>();
+    for (const { kind, namespace = '', state } of gaps().filter(isReported)) {
+      const key = `${kind} ${namespace} ${state}`;
+      const value = (series.get(key)?.value ?? 0) + 1;
+      series.set(key, { labels: { kind, watched_namespace: namespace, state }, value });
+    }
+    return [...series.values()];
+  });
 }
 
 /** Counts objects by state incrementally: only statuses that changed since the last scrape are checked. */

@@ -2,6 +2,7 @@ import type { ForeignPolicy } from './foreign-policy.js';
 import { byKind, type Kind } from './kinds.js';
 import type { ObjectRef } from './object-ref.js';
 import type { ObjectsByKind } from './objects.js';
+import type { SourceGap } from './source-gaps.js';
 
 /** All objects of all kinds at one moment, each map by `namespace/name` or, for cluster-scoped kinds, `name`. */
 export type ObjectMaps = { readonly [K in Kind]: ReadonlyMap<string, ObjectsByKind[K]> };
@@ -9,6 +10,8 @@ export type ObjectMaps = { readonly [K in Kind]: ReadonlyMap<string, ObjectsByKi
 export type ClusterSnapshot = ObjectMaps & {
   /** The policies of other Gateway API implementations. Absent if there are none. */
   readonly foreignPolicies?: readonly ForeignPolicy[];
+  /** The sources that are not current. Absent if all are. */
+  readonly gaps?: readonly SourceGap[];
 };
 
 export function withForeignPolicies(

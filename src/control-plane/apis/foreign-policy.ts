@@ -93,6 +93,11 @@ const RESTRICTIONS = new Map<string, Classify>([
   ['IAMAuthPolicy.application-networking.k8s.aws', () => 'allow-list'],
 ]);
 
+/** Whether objects of a kind can close a route. */
+export function canRestrict(kind: string, group: string): boolean {
+  return RESTRICTIONS.has(`${kind}.${group}`);
+}
+
 /** Undefined for an object that targets nothing of the Gateway API. */
 export function readForeignPolicy(raw: unknown): ForeignPolicy | undefined {
   const { apiVersion, kind, metadata, spec: given } = recordOf(raw);

@@ -16,6 +16,7 @@ import { isJsonObject, listAt, textAt, type JsonObject } from '../kube/client/js
 import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime, type OwnedTypes } from './merge-conditions.js';
 import { ANCESTORS, mergeEntries, PARENTS, type EntryList, type EntryOwner } from './merge-entries.js';
+import { SOURCES_CONDITION } from './overlay-gaps.js';
 import { HTTP3_CONDITION } from '../graph/conditions/http3.js';
 
 export interface MergeContext {
@@ -26,7 +27,7 @@ export interface MergeContext {
 
 /** The types that this controller may have written earlier, and removes when they no longer apply. */
 const OWNED = {
-  gatewayclass: new Set(['Accepted', 'SupportedVersion']),
+  gatewayclass: new Set(['Accepted', 'SupportedVersion', SOURCES_CONDITION]),
   gateway: new Set([
     'Accepted',
     'Programmed',
@@ -34,6 +35,7 @@ const OWNED = {
     'AddressesAssigned',
     'AttachedListenerSets',
     'SharedAddress',
+    SOURCES_CONDITION,
     'InsecureFrontendValidationMode',
     'Scheduled',
     'Ready',

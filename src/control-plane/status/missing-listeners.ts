@@ -14,6 +14,7 @@ import { SERVED_KINDS, statusesOf } from './statuses-of-kind.js';
 export function findMissingListeners(
   plan: StatusPlan,
   statusOf: (key: StatusKey) => ObservedStatus | undefined,
+  { portsOnly = false } = {},
 ): readonly string[] {
   return [...statusesOf(plan, SERVED_KINDS)].flatMap(([{ object, generation, status }]) => {
     if (status.shape !== 'gateway' && status.shape !== 'listenerset') return [];
@@ -22,7 +23,7 @@ export function findMissingListeners(
     return status.listeners.flatMap(({ name, conditions, sockets }) => {
       const isLocal =
         sockets.length > 0 ||
-        conditions.some(({ type, status }) => type === 'ResolvedRefs' && status === 'False');
+        (!portsOnly && conditions.some(({ type, status }) => type === 'ResolvedRefs' && status === 'False'));
       const problem = conditions.find(isProgrammed);
       return isLocal && served.has(name) && problem?.status === 'False'
         ? [`listener ${name} of ${object.kind} ${key}: ${causeOf(conditions, problem)}`]

@@ -8,7 +8,7 @@ import type {
 } from '../planning/status-plan.js';
 import type { ApplyResult } from '../../shared/ir/proxy-engine.js';
 import { servingConditions } from './status-conditions.js';
-import { SERVED_KINDS, mapStatuses } from './statuses-of-kind.js';
+import { SERVED_KINDS, mapSame, mapStatuses } from './statuses-of-kind.js';
 
 /**
  * Status plans assume that every socket can be opened. This overlays the engine's result: a listener is
@@ -112,10 +112,4 @@ function setCondition(conditions: readonly Condition[], condition: Condition): r
   return conditions.some(({ type }) => type === condition.type)
     ? conditions.map((other) => (other.type === condition.type ? condition : other))
     : [...conditions, condition];
-}
-
-/** The list itself when no element changed. */
-function mapSame<V>(values: readonly V[], change: (value: V) => V): readonly V[] {
-  const changed = values.map(change);
-  return changed.every((value, index) => value === values[index]) ? values : changed;
 }

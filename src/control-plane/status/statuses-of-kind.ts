@@ -30,3 +30,9 @@ export function mapStatuses(
   }
   return mapped;
 }
+
+/** The list itself when no element changed. */
+export function mapSame<V>(values: readonly V[], change: (value: V) => V): readonly V[] {
+  const changed = values.map(change);
+  return changed.every((value, index) => value === values[index]) ? values : changed;
+}

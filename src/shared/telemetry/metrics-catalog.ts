@@ -344,6 +344,12 @@ export const METRICS = {
     'Watch events received from the API server',
   ),
   relists: metric('counter', 'kgw_relists_total', ['kind', 'reason'], 'Full relists of a kind, by reason'),
+  sourcesOutOfSync: metric(
+    'gauge',
+    'kgw_sources_out_of_sync',
+    ['kind', 'watched_namespace', 'state'],
+    'Watches that are not current, by state: stale or unreadable',
+  ),
   watchErrors: metric(
     'counter',
     'kgw_watch_errors_total',

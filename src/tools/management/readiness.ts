@@ -5,12 +5,18 @@
  */
 export class Readiness {
   readonly #findMissing: () => readonly string[];
+  readonly #findAwaited: () => readonly string[];
   #state: 'not programmed' | 'programmed' | 'ready' | 'draining' = 'not programmed';
 
   /**
    * `findMissing` returns what should be served here but cannot be. It is called until it returns nothing.
+   * `findAwaited` returns what the first configuration waits for.
    */
-  constructor(findMissing: () => readonly string[] = () => []) {
+  constructor(
+    findMissing: () => readonly string[] = () => [],
+    findAwaited: () => readonly string[] = () => [],
+  ) {
+    this.#findAwaited = findAwaited;
     this.#findMissing = findMissing;
   }
 
@@ -30,6 +36,8 @@ export class Readiness {
   }
 
   get state(): string {
+    const awaited = this.#state === 'not programmed' ? this.#findAwaited() : [];
+    if (awaited.length > 0) return ['not programmed, waiting for:', ...awaited].join('\n  ');
     if (this.ready || this.#state !== 'programmed') return this.#state;
     return ['cannot serve here:', ...this.#findMissing()].join('\n  ');
   }

@@ -278,7 +278,7 @@ spec:
       'wafRuleMatches',
       // There is no API server,
       ...(['watchEvents', 'relists', 'watchErrors', 'statusWrites', 'statusWriteFailures'] as const),
-      ...(['statusWriteConflicts', 'gatewayApiAvailable'] as const),
+      ...(['statusWriteConflicts', 'gatewayApiAvailable', 'sourcesOutOfSync'] as const),
       // no TLS, no route that caches and nothing below memory,
       ...(['certificateExpiration', 'cacheRequests', 'cacheOperations', 'cacheOperationBytes'] as const),
       // no backend that is probed, or balanced by load,

@@ -8,6 +8,7 @@ import { noKubeMetrics } from '../../../src/control-plane/kube/client/kube-metri
 import { KubeSources, type KubeSourcesOptions } from '../../../src/control-plane/kube/watch/kube-sources.js';
 import { StatusCache } from '../../../src/control-plane/kube/watch/status-cache.js';
 import type { Kind } from '../../../src/control-plane/apis/kinds.js';
+import type { SourceGap } from '../../../src/control-plane/apis/source-gaps.js';
 import { FakeApiServer } from '../../support/fake-api-server.js';
 import { connect } from '../../support/kube/connect.js';
 import { silentLogger } from '../../support/kube/objects.js';
@@ -137,25 +138,43 @@ describe('kube/kube-sources', () => {
   it('keeps the last snapshot while the API server is away, and reports it', async () => {
     server.put(inNamespace('ns', 'services', 'a'), service());
     const { sources } = open();
-    const health: string[] = [];
+    let gaps: readonly SourceGap[] = [];
+    const errors: unknown[] = [];
     subscriptions.push(
-      sources.health$.subscribe({
-        next: (all) => {
-          for (const [id, { synced, lastError }] of all) health.push(`${id} ${synced} ${lastError ?? ''}`);
-        },
-        error: (error: unknown) => health.push(String(error)),
+      sources.gaps$.subscribe({
+        next: (all) => (gaps = all),
+        error: (error: unknown) => errors.push(error),
       }),
     );
     const seen = follow(sources, 'Service');
     await untilTrue(() => server.watching === 1, 'the watch');
-    server.plan(({ path }) => path === SERVICES, { status: 503 }, 2);
+    let isAway = true;
+    server.plan(({ path }) => isAway && path === SERVICES, { status: 503 }, Infinity);
     server.endWatches('reset');
-    await untilTrue(
-      () => health.some((text) => text.includes('true') && text.includes('503')),
-      'the health report',
-    );
+    await untilTrue(() => server.count('GET', SERVICES) > 3, 'the retries');
+    expect(gaps).to.have.lengthOf(1);
+    expect(gaps[0]).to.include({ kind: 'Service', state: 'stale', blocksChanges: false });
     expect(seen.keys).to.equal('ns/a');
-    expect(health.at(-1)).to.match(/^Service \/api\/v1\/services true /);
+    isAway = false;
+    await untilTrue(() => gaps.length === 0, 'the end of the gap');
+    expect(errors).to.deep.equal([]);
+  });
+
+  it('reads 5,000 referenced Secrets with one watch, and holds no others', async () => {
+    const keys = Array.from({ length: 5_000 }, (_, index) => `ns${index % 50}/s${index}`);
+    for (const key of [...keys, 'ns0/unused'])
+      server.put(`/api/v1/namespaces/${key.replace('/', '/secrets/')}`, secret('Opaque'));
+    const { sources } = open();
+    const seen = follow(sources, 'Secret');
+    await untilTrue(() => seen.keys === '', 'the first snapshot');
+    await sources.requestNamedSecrets(new Set(keys.slice(0, 3)));
+    await untilTrue(() => seen.snapshots.at(-1)?.size === 3, 'the first Secrets');
+    const first = seen.snapshots.length;
+    await sources.requestNamedSecrets(new Set(keys));
+    await untilTrue(() => seen.snapshots.at(-1)?.size === 5_000 && server.watching === 2, 'all Secrets');
+    expect(seen.snapshots.slice(first).map(({ size }) => size)).to.deep.equal([5_000]);
+    server.remove('/api/v1/namespaces/ns7/secrets/s7');
+    await untilTrue(() => seen.snapshots.at(-1)?.size === 4_999, 'the deletion');
   });
 
   it('picks up a kind whose CRD appears, and empties it when the CRD goes', async () => {

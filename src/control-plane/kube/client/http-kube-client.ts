@@ -63,7 +63,12 @@ export class HttpKubeClient implements KubeClient {
     return toPage(path, body);
   }
 
-  async *watch(path: string, query: WatchQuery, signal: AbortSignal): AsyncGenerator<readonly string[]> {
+  async *watch(
+    path: string,
+    query: WatchQuery,
+    signal: AbortSignal,
+    onOpen?: () => void,
+  ): AsyncGenerator<readonly string[]> {
     const { resourceVersion, timeoutSeconds } = query;
     const call: Call = {
       method: 'GET',
@@ -73,6 +78,7 @@ export class HttpKubeClient implements KubeClient {
       streams: true,
     };
     const response = await this.#send(call);
+    onOpen?.();
     const splitter = new LineSplitter(MAX_LINE_LENGTH);
     try {
       for await (const chunk of response.body) {

@@ -9,8 +9,16 @@ export interface KubeClient {
   readonly recovered$: Observable<void>;
   /** One page. */
   list(path: string, query: ListQuery, signal?: AbortSignal): Promise<ListPage>;
-  /** Lines of the watch stream, in batches as they arrive. Ends when the server ends it, throws when it breaks. */
-  watch(path: string, query: WatchQuery, signal: AbortSignal): AsyncIterable<readonly string[]>;
+  /**
+   * Lines of the watch stream, in batches as they arrive. Ends when the server ends it, throws when it breaks. `onOpen`
+   * is called when the server has accepted the watch.
+   */
+  watch(
+    path: string,
+    query: WatchQuery,
+    signal: AbortSignal,
+    onOpen?: () => void,
+  ): AsyncIterable<readonly string[]>;
   get(path: string, signal?: AbortSignal): Promise<unknown>;
   create(path: string, body: object, signal?: AbortSignal): Promise<unknown>;
   /** Sends a PUT. `body.metadata.resourceVersion` guards against lost updates. */

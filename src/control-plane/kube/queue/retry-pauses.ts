@@ -16,6 +16,8 @@ export interface RetryPausesOptions {
 const HEALTHY_MS = 10_000;
 /** A watch that ended sooner counts as a failure, even if it ended normally. */
 const SHORT_MS = 1000;
+/** A server that says when to retry is up again, so the backoff of an outage before no longer applies. */
+const MAX_THROTTLED_MS = 4000;
 
 /** How long lists and watches of one kind wait before the next attempt. */
 export class RetryPauses {
@@ -58,7 +60,8 @@ export class RetryPauses {
     const pause = this.#expired && !wasExpired ? 0 : this.#pause();
     if (!(error instanceof KubeApiError)) return timer(pause, scheduler);
     const { status, retryAfterMs } = error;
-    if (retryAfterMs !== undefined) return timer(Math.max(pause, retryAfterMs), scheduler);
+    if (retryAfterMs !== undefined)
+      return timer(Math.max(Math.min(pause, MAX_THROTTLED_MS), retryAfterMs), scheduler);
     const due$ = timer(pause, scheduler);
     if (this.#wokenEarly || !isUnreached(status)) return due$;
     const woken = tap(() => {

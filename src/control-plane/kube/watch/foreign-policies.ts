@@ -5,29 +5,34 @@
 
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import {
+  BehaviorSubject,
   type Observable,
-  combineLatest,
   defer,
   distinctUntilChanged,
-  filter,
   map,
+  merge,
+  mergeMap,
   of,
   repeat,
   retry,
   shareReplay,
+  skipWhile,
+  startWith,
   switchMap,
+  tap,
   timer,
 } from 'rxjs';
 import { messageOf } from '../../../shared/util/errors.js';
-import { type ForeignPolicy, readForeignPolicy } from '../../apis/foreign-policy.js';
+import { canRestrict, type ForeignPolicy, readForeignPolicy } from '../../apis/foreign-policy.js';
 import { KINDS } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { listAt, textAt } from '../client/json.js';
 import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { noKubeMetrics } from '../client/kube-metrics.js';
+import { GapTracker } from './gap-tracker.js';
 import { KubeListWatch } from './list-watch.js';
-import { Reflector } from './reflector.js';
+import { Reflector, type SourceHealth } from './reflector.js';
 
 export interface ForeignPoliciesOptions {
   readonly client: KubeClient;
@@ -36,70 +41,127 @@ export interface ForeignPoliciesOptions {
   /** Absent: all. */
   readonly watchedNamespaces?: readonly string[] | undefined;
   readonly logger: Logger;
+  readonly tracker?: GapTracker;
   /** How often newly installed kinds are looked for. */
   readonly intervalMs?: number;
 }
 
 const INTERVAL_MS = 60_000;
 const RETRY_MS = 1_000;
+const MAX_RETRY_MS = 5_000;
+/** One new role allows many kinds, which should lead to one more review. */
+const GRANTED_MS = 50;
 const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews';
 const OURS: ReadonlySet<string> = new Set(KINDS.map(({ group }) => group));
 
 type Snapshot = ReadonlyMap<string, ForeignPolicy | KubernetesObject>;
 
-/** State. Like every source it first emits after a complete list, so that no route is served before its policies are known. Never fails. */
+interface Collection {
+  readonly path: string;
+  /** `plural.group`. */
+  readonly resource: string;
+  readonly namespace: string | undefined;
+  readonly restricts: boolean;
+}
+
+/**
+ * State. It first emits when every kind that can restrict access has been listed or has failed. A failure is a gap,
+ * so that no route is served before its policies are known. Never fails.
+ */
 export function watchForeignPolicies(options: ForeignPoliciesOptions): Observable<readonly ForeignPolicy[]> {
-  const { logger, intervalMs = INTERVAL_MS } = options;
-  const open = new Map<string, Observable<Snapshot>>();
-  const sourceOf = (path: string): Observable<Snapshot> => open.get(path) ?? reflect(path, options);
-  return defer(() => findCollections(options)).pipe(
-    retry({
-      delay: (error: unknown, failures) => {
-        logger.debug(
-          { problem: messageOf(error) },
-          'the kinds of other implementations could not be discovered',
-        );
-        return timer(Math.min(failures * RETRY_MS, intervalMs));
-      },
-    }),
-    repeat({ delay: intervalMs }),
-    // A starting API server may not know its CRDs yet, so a kind is never dropped. Deleting a CRD deletes its objects first.
-    filter((paths, index) => index === 0 || paths.some((path) => !open.has(path))),
-    switchMap((paths) => {
-      for (const path of paths) open.set(path, sourceOf(path));
-      return open.size === 0 ? of([]) : combineLatest(Array.from(open.values()));
-    }),
-    map((snapshots) =>
-      snapshots.flatMap((snapshot) => [...snapshot.values()].filter((object) => 'targetRefs' in object)),
-    ),
+  const { tracker = new GapTracker() } = options;
+  return defer(() => {
+    /** By path. Undefined until the first snapshot. */
+    const snapshots = new Map<string, Snapshot | undefined>();
+    const open = (collection: Collection): Observable<unknown> =>
+      reflect(collection, options, tracker).pipe(tap((snapshot) => snapshots.set(collection.path, snapshot)));
+    return watchCollections(options, tracker).pipe(
+      // A starting API server may not know its CRDs yet, so a kind is never dropped.
+      mergeMap((found) => {
+        const added = found.filter(({ path }) => !snapshots.has(path));
+        for (const { path, restricts } of added) snapshots.set(path, restricts ? undefined : new Map());
+        return merge(...added.map(open), of(undefined));
+      }),
+      skipWhile(() => [...snapshots.values()].includes(undefined)),
+      map(() =>
+        [...snapshots.values()].flatMap((snapshot) =>
+          [...(snapshot?.values() ?? [])].filter((object) => 'targetRefs' in object),
+        ),
+      ),
+    );
+  }).pipe(
     distinctUntilChanged((a, b) => a.length === b.length && a.every((policy, index) => policy === b[index])),
     shareReplay({ bufferSize: 1, refCount: true }),
   );
 }
 
-function reflect(path: string, { client, logger }: ForeignPoliciesOptions): Observable<Snapshot> {
-  return new Reflector<ForeignPolicy | KubernetesObject, string>({
-    kind: path.slice(path.lastIndexOf('/') + 1),
+/** Looks for kinds periodically, and whenever the role may have grown: a review from before then proves nothing. */
+function watchCollections(
+  options: ForeignPoliciesOptions,
+  tracker: GapTracker,
+): Observable<readonly Collection[]> {
+  const { logger, intervalMs = INTERVAL_MS } = options;
+  const health$ = new BehaviorSubject<SourceHealth>({ synced: false, isCurrent: false });
+  const found$ = defer(() => findCollections(options)).pipe(
+    retry({
+      delay: (error: unknown, failures) => {
+        const problem = messageOf(error);
+        logger.debug({ problem }, 'the kinds of other implementations could not be discovered');
+        health$.next({ ...health$.value, lastError: problem });
+        return timer(Math.min(failures * RETRY_MS, MAX_RETRY_MS, intervalMs));
+      },
+    }),
+    tap(() => {
+      health$.next({ synced: true, isCurrent: true });
+    }),
+    repeat({ delay: intervalMs }),
+  );
+  return merge(
+    tracker.track({ kind: 'Policies of other implementations', blocks: 'always' }, health$),
+    tracker.granted$.pipe(
+      map(() => GRANTED_MS),
+      startWith(0),
+      switchMap((delayMs) => {
+        health$.next({ ...health$.value, isCurrent: false });
+        return timer(delayMs).pipe(switchMap(() => found$));
+      }),
+    ),
+  );
+}
+
+function reflect(
+  { path, resource, namespace, restricts }: Collection,
+  { client, logger }: ForeignPoliciesOptions,
+  tracker: GapTracker,
+): Observable<Snapshot> {
+  const { snapshots$, health$ } = new Reflector<ForeignPolicy | KubernetesObject, string>({
+    kind: resource,
     listWatch: new KubeListWatch(client, { path }),
     decode: (raw) => ({ object: readForeignPolicy(raw) ?? WITHOUT_TARGETS }),
     metrics: noKubeMetrics,
     logger,
     recovered$: client.recovered$,
+    granted$: tracker.granted$,
     mayBeForbidden: true,
     mayBeMissing: true,
-  }).snapshots$;
+    proceedsAfter: () => true,
+  });
+  // The other kinds only cause Events.
+  if (!restricts) return snapshots$;
+  const source = { kind: resource, ...(namespace !== undefined && { namespace }) };
+  return merge(tracker.track({ ...source, blocks: 'always' }, health$), snapshots$);
 }
 
 const WITHOUT_TARGETS: KubernetesObject = { apiVersion: '', kind: '', metadata: { name: '' } };
 
-/** The paths of the installed kinds that this process may list. */
+/** The installed kinds that this process may list. */
 async function findCollections({
   client,
   namespace,
   watchedNamespaces,
-}: ForeignPoliciesOptions): Promise<readonly string[]> {
-  const paths: string[] = [];
-  const installed = new Map<string, ReadonlyMap<string, string>>();
+}: ForeignPoliciesOptions): Promise<readonly Collection[]> {
+  const found: Collection[] = [];
+  const installed = new Map<string, ReadonlyMap<string, InstalledKind>>();
   for (const scope of watchedNamespaces ?? [undefined]) {
     const body = {
       apiVersion: 'authorization.k8s.io/v1',
@@ -111,10 +173,16 @@ async function findCollections({
       installed.set(group, versions);
       const prefix = scope === undefined ? '' : `/namespaces/${scope}`;
       const allowed = [...versions].filter(([plural]) => plurals.has(plural));
-      paths.push(...allowed.map(([plural, version]) => `/apis/${version}${prefix}/${plural}`));
+      for (const [plural, { version, kind }] of allowed)
+        found.push({
+          path: `/apis/${version}${prefix}/${plural}`,
+          resource: `${plural}.${group}`,
+          namespace: scope,
+          restricts: kind === undefined || canRestrict(kind, group),
+        });
     }
   }
-  return paths;
+  return found;
 }
 
 /** Plurals by group. */
@@ -133,17 +201,22 @@ function texts(rule: unknown, field: string): readonly string[] {
   return listAt(rule, field).filter((text) => typeof text === 'string');
 }
 
+interface InstalledKind {
+  readonly version: string;
+  readonly kind: string | undefined;
+}
+
 /** The preferred `group/version` of each kind of a group. Empty if the product is not installed. */
 async function versionsByPlural(
   client: Pick<KubeClient, 'get'>,
   group: string,
-): Promise<ReadonlyMap<string, string>> {
-  const found = new Map<string, string>();
+): Promise<ReadonlyMap<string, InstalledKind>> {
+  const found = new Map<string, InstalledKind>();
   for (const entry of listAt(await ifReadable(client.get(`/apis/${group}`)), 'versions')) {
     const version = textAt(entry, 'groupVersion') ?? '';
     for (const resource of listAt(await ifReadable(client.get(`/apis/${version}`)), 'resources')) {
       const plural = textAt(resource, 'name') ?? '';
-      if (!found.has(plural)) found.set(plural, version);
+      if (!found.has(plural)) found.set(plural, { version, kind: textAt(resource, 'kind') });
     }
   }
   return found;

@@ -7,35 +7,35 @@ import {
   map,
   merge,
   shareReplay,
+  startWith,
   tap,
   type Observable,
   type SchedulerLike,
-  filter,
-  firstValueFrom,
-  of,
-  timeout,
 } from 'rxjs';
 
 import type { Secret } from '../../apis/core/secret.js';
 import { GATEWAY_EXPERIMENTAL_GROUP, GATEWAY_GROUP } from '../../apis/groups.js';
 import { KINDS, type Kind, type KindDescription, DEFINITIONS } from '../../apis/kinds.js';
 import type { ObjectsByKind } from '../../apis/objects.js';
+import { ACCESS_ROLES, type SourceGap } from '../../apis/source-gaps.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { BackoffLimits } from '../../../shared/util/async/backoff.js';
 import type { Discovery } from '../discovery/discovery.js';
 import { withUnknownValues, withoutCrdDefaults } from './crd-defaults.js';
 import { narrowToNamespaces } from './filter-objects.js';
 import { watchDiscovery } from '../discovery/watch-discovery.js';
-import { watchKeys } from '../keys/watch-keys.js';
+import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient, Selection } from '../client/kube-client.js';
 import type { KubeMetrics } from '../client/kube-metrics.js';
-import { KubeListWatch } from './list-watch.js';
-import { mergeSnapshots, sameSnapshot } from './merge-snapshots.js';
+import { GapTracker, type TrackedSource } from './gap-tracker.js';
+import { KubeListWatch, type ListTarget } from './list-watch.js';
+import { mergeSnapshots } from './merge-snapshots.js';
 import type { Decoded, ObjectFault } from './object-store.js';
-import { Reflector, type SourceHealth } from './reflector.js';
+import { Reflector } from './reflector.js';
 import { collectionPath, type ServedKind } from '../client/resource-path.js';
 import type { ResourceSnapshot, ResourceSource } from './resource-source.js';
 import { sameValue } from './same-value.js';
+import { SecretSource } from './secret-source.js';
 import type { StatusCache } from './status-cache.js';
 
 /** The namespaces that are watched. */
@@ -93,61 +93,54 @@ const WITH_STATUS: ReadonlySet<Kind> = new Set<Kind>([
   'CachePurge',
 ]);
 
-const TLS_SECRETS: Selection = { fieldSelector: 'type=kubernetes.io/tls' };
-/** No Secret can have another name, and names from user input must not reach a field selector unchecked. */
-const SECRET_KEY = /^[a-z0-9-]+\/[a-z0-9.-]+$/;
-/** Each named Secret needs its own connection. */
-const MAX_NAMED_SECRETS = 256;
-const SECRET_WAIT_MS = 5_000;
+const NOTHING: ReadonlyMap<string, never> = new Map<string, never>();
 
-/** Makes the source of every kind from one API server: discovery, namespaces, Secrets by name, health and faults. */
+/** Makes the source of every kind from one API server: discovery, namespaces, Secrets by name, gaps and faults. */
 export class KubeSources {
-  /** By source (a kind may have several); for readiness and its diagnosis. */
-  readonly health$: Observable<ReadonlyMap<string, SourceHealth>>;
+  /** Other sources of the same API server report to it as well. */
+  readonly tracker: GapTracker;
+  /** State: the sources that are not current, except those of namespaces that are gone. */
+  readonly gaps$: Observable<readonly SourceGap[]>;
   readonly faults$: Observable<readonly KindFault[]>;
   readonly #options: KubeSourcesOptions;
-  readonly #health$ = new BehaviorSubject<ReadonlyMap<string, SourceHealth>>(new Map());
-  readonly #faults$ = new BehaviorSubject<ReadonlyMap<string, readonly KindFault[]>>(new Map());
-  readonly #wantedSecrets$ = new BehaviorSubject<ReadonlySet<string>>(new Set());
-  readonly #namespaces$: Observable<ReadonlySet<string>>;
-  readonly #secrets$ = new BehaviorSubject<ResourceSnapshot<Secret>>(new Map());
-  /** The named Secrets whose first list has not arrived. */
-  readonly #unreadSecrets$ = new BehaviorSubject<ReadonlySet<string>>(new Set());
+  readonly #faults$ = new BehaviorSubject<ReadonlyMap<object, readonly KindFault[]>>(new Map());
+  readonly #namespaces$: Observable<ResourceSnapshot<ObjectsByKind['Namespace']>>;
+  readonly #names$: Observable<ReadonlySet<string>>;
+  readonly #gone$: Observable<ReadonlySet<string>>;
+  readonly #secrets = new SecretSource();
 
   constructor(options: KubeSourcesOptions) {
     this.#options = options;
-    this.health$ = this.#health$.asObservable();
+    this.tracker = new GapTracker(options.scheduler);
     this.faults$ = this.#faults$.pipe(map((faults) => [...faults.values()].flat()));
-    this.#namespaces$ = this.#follow('Namespace').pipe(
-      map((namespaces): ReadonlySet<string> => new Set(namespaces.keys())),
-      distinctUntilChanged((a, b) => sameValue([...a].sort(), [...b].sort())),
-      shareReplay({ bufferSize: 1, refCount: true }),
+    this.#namespaces$ = this.#follow('Namespace').pipe(shareReplay({ bufferSize: 1, refCount: true }));
+    this.#names$ = this.#namespaces$.pipe(
+      map((namespaces) => namespaces.keys()),
+      asSharedSet,
     );
+    this.#gone$ = combineLatest([this.#namespaces$, this.tracker.gaps$]).pipe(
+      map(([namespaces, gaps]) => findGone(namespaces, gaps)),
+      startWith([]),
+      asSharedSet,
+    );
+    this.gaps$ =
+      options.scope.mode === 'names'
+        ? combineLatest([this.tracker.gaps$, this.#gone$]).pipe(
+            map(([gaps, gone]) => gaps.filter(({ namespace = '' }) => !gone.has(namespace))),
+          )
+        : this.tracker.gaps$;
   }
 
   /** The source of one kind; call it once per kind. */
-  source<K extends Kind>(kind: K): ResourceSource<ObjectsByKind[K]> {
-    return {
-      kind,
-      snapshots$: this.#follow(kind).pipe(shareReplay({ bufferSize: 1, refCount: true })),
-    };
+  source(kind: Kind): ResourceSource {
+    const snapshots$: Observable<ResourceSnapshot> =
+      kind === 'Namespace' ? this.#namespaces$ : this.#follow(kind);
+    return { kind, snapshots$: snapshots$.pipe(shareReplay({ bufferSize: 1, refCount: true })) };
   }
 
-  /**
-   * Sets the referenced Secrets (`namespace/name`). Those not of type kubernetes.io/tls are watched
-   * individually. Resolves with all known Secrets once each of these has been read, so that a Secret that is not among them
-   * does not exist. A slow API server delays that only once for each Secret.
-   */
-  async requestNamedSecrets(keys: ReadonlySet<string>): Promise<ResourceSnapshot<Secret>> {
-    if (keys !== this.#wantedSecrets$.value) this.#wantedSecrets$.next(keys);
-    if (this.#unreadSecrets$.value.size > 0) {
-      const read$ = this.#unreadSecrets$.pipe(filter(({ size }) => size === 0));
-      await firstValueFrom(read$.pipe(timeout({ first: SECRET_WAIT_MS, with: () => of(undefined) })), {
-        defaultValue: undefined,
-      });
-      this.#unreadSecrets$.next(new Set());
-    }
-    return this.#secrets$.value;
+  /** See {@link SecretSource.request}. */
+  requestNamedSecrets(keys: ReadonlySet<string>): Promise<ResourceSnapshot<Secret>> {
+    return this.#secrets.request(keys);
   }
 
   #follow<K extends Kind>(kind: K): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
@@ -166,26 +159,47 @@ export class KubeSources {
   }
 
   #openAll<K extends Kind>(kind: K, served: ServedKind): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
-    const selection = kind === 'Secret' ? TLS_SECRETS : {};
-    const all$ = mergeSnapshots(
-      this.#targets(kind, served, selection).map((target) => this.#reflect(kind, target)),
-    );
-    const { client, logger } = this.#options;
-    if (isGatewayApi(kind)) return all$.pipe(withoutCrdDefaults({ served, client, logger }));
-    return kind === 'Secret' ? this.#withNamedSecrets(kind, served, all$) : all$;
+    const { client, logger, scope } = this.#options;
+    if (kind === 'Secret') {
+      const secrets$: Observable<ResourceSnapshot> = this.#secrets.open({
+        all: (selection) => this.#openSelected('Secret', served, selection),
+        one: (key) => this.#openOne('Secret', served, key),
+        isWatched: (namespace) => scope.mode !== 'names' || scope.names.includes(namespace),
+      });
+      // The kind is Secret.
+      return secrets$ as Observable<ResourceSnapshot<ObjectsByKind[K]>>;
+    }
+    const all$ = this.#openSelected(kind, served, {});
+    return isGatewayApi(kind) ? all$.pipe(withoutCrdDefaults({ served, client, logger })) : all$;
   }
 
-  #targets(kind: Kind, served: ServedKind, selection: Selection): readonly Target[] {
+  #openSelected<K extends Kind>(
+    kind: K,
+    served: ServedKind,
+    selection: Selection,
+  ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
     const { scope } = this.#options;
     const path = collectionPath(served);
-    if (kind === 'Namespace') {
-      if (scope.mode === 'selector') return [{ path, labelSelector: scope.selector }];
-      // Allowed by a role that names the namespaces.
-      if (scope.mode === 'names')
-        return scope.names.map((name) => ({ path, fieldSelector: `metadata.name=${name}` }));
-    }
-    if (scope.mode !== 'names' || !served.namespaced) return [{ path, ...selection }];
-    return scope.names.map((name) => ({ path: collectionPath(served, name), ...selection }));
+    if (kind === 'Namespace' && scope.mode === 'selector')
+      return this.#reflect(kind, { path, labelSelector: scope.selector }, {});
+    if (scope.mode !== 'names' || (!served.namespaced && kind !== 'Namespace'))
+      return this.#reflect(kind, { path, ...selection }, {});
+    return mergeSnapshots(
+      scope.names.map((namespace) => {
+        // Allowed by a role that names the namespaces.
+        if (kind === 'Namespace')
+          return this.#reflect(kind, { path, fieldSelector: `metadata.name=${namespace}` }, { namespace });
+        const objects$ = this.#reflect(
+          kind,
+          { path: collectionPath(served, namespace), ...selection },
+          { namespace },
+        );
+        return combineLatest([objects$, this.#gone$]).pipe(
+          map(([objects, gone]) => (gone.has(namespace) ? NOTHING : objects)),
+          distinctUntilChanged(),
+        );
+      }),
+    );
   }
 
   #narrowed<K extends Kind>(
@@ -193,51 +207,7 @@ export class KubeSources {
     all$: Observable<ResourceSnapshot<ObjectsByKind[K]>>,
   ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
     if (this.#options.scope.mode !== 'selector' || !served.namespaced) return all$;
-    return all$.pipe(narrowToNamespaces(this.#namespaces$));
-  }
-
-  #withNamedSecrets<K extends Kind>(
-    kind: K,
-    served: ServedKind,
-    tls$: Observable<ResourceSnapshot<ObjectsByKind[K]>>,
-  ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
-    const shared$ = tls$.pipe(shareReplay({ bufferSize: 1, refCount: true }));
-    const named$ = watchKeys(
-      combineLatest([this.#wantedSecrets$, shared$]).pipe(
-        map(([wanted, tls]) => this.#namedOnly(wanted, tls)),
-        distinctUntilChanged((a, b) => sameValue([...a], [...b])),
-      ),
-      (key) => this.#untilRead(key, this.#openOne(kind, served, key)),
-    );
-    return combineLatest([named$, shared$]).pipe(
-      map(([named, tls]) => (named.size === 0 ? tls : new Map([...named, ...tls]))),
-      distinctUntilChanged(sameSnapshot),
-      tap((secrets) => {
-        // This is called only for Secrets.
-        this.#secrets$.next(secrets as ResourceSnapshot<Secret>);
-      }),
-    );
-  }
-
-  #untilRead<T>(key: string, snapshots$: Observable<T>): Observable<T> {
-    const settle = (): void => {
-      const unread = this.#unreadSecrets$.value;
-      if (unread.has(key)) this.#unreadSecrets$.next(new Set([...unread].filter((other) => other !== key)));
-    };
-    this.#unreadSecrets$.next(new Set([...this.#unreadSecrets$.value, key]));
-    return snapshots$.pipe(tap(settle), finalize(settle));
-  }
-
-  #namedOnly(wanted: ReadonlySet<string>, tls: ReadonlyMap<string, unknown>): ReadonlySet<string> {
-    const { scope, logger } = this.#options;
-    const inScope = (key: string): boolean =>
-      SECRET_KEY.test(key) &&
-      (scope.mode !== 'names' || scope.names.includes(key.slice(0, key.indexOf('/'))));
-    const named = [...wanted].filter((key) => !tls.has(key) && inScope(key)).sort();
-    if (named.length > MAX_NAMED_SECRETS) {
-      logger.warn({ wanted: named.length, limit: MAX_NAMED_SECRETS }, 'too many Secrets are referenced');
-    }
-    return new Set(named.slice(0, MAX_NAMED_SECRETS));
+    return all$.pipe(narrowToNamespaces(this.#names$));
   }
 
   #openOne<K extends Kind>(
@@ -245,12 +215,16 @@ export class KubeSources {
     served: ServedKind,
     key: string,
   ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
-    const slash = key.indexOf('/');
-    const path = collectionPath(served, key.slice(0, slash));
-    return this.#reflect(kind, { path, fieldSelector: `metadata.name=${key.slice(slash + 1)}` });
+    const [namespace = '', name = ''] = key.split('/');
+    const target = { path: collectionPath(served, namespace), fieldSelector: `metadata.name=${name}` };
+    return this.#reflect(kind, target, { namespace, name });
   }
 
-  #reflect<K extends Kind>(kind: K, target: Target): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
+  #reflect<K extends Kind>(
+    kind: K,
+    target: ListTarget,
+    part: Pick<TrackedSource, 'namespace' | 'name'>,
+  ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
     const { client, discovery, decode, statuses, metrics, logger, ...rest } = this.#options;
     const { resyncMs, backoff, scheduler, random } = rest;
     const reflector = new Reflector<ObjectsByKind[K]>({
@@ -265,6 +239,12 @@ export class KubeSources {
       metrics,
       logger,
       recovered$: client.recovered$,
+      granted$: this.tracker.granted$,
+      // One namespace or Secret does not delay the others. No address is known without the published Service.
+      proceedsAfter: (error) =>
+        isStatus(error, 403) &&
+        part.namespace !== undefined &&
+        (part.name === undefined || kind === 'Secret'),
       onMissing: () => {
         discovery.probeSoon();
       },
@@ -275,41 +255,62 @@ export class KubeSources {
       ...(scheduler === undefined ? {} : { scheduler }),
       ...(random === undefined ? {} : { random }),
     });
-    return this.#observed(reflector, `${kind} ${target.path} ${target.fieldSelector ?? ''}`.trim());
+    return this.#observed(reflector, {
+      kind,
+      ...part,
+      blocks: part.name === undefined ? blocksOf(kind) : 'never',
+    });
   }
 
   /** The health and faults of a reflector are tracked while it is subscribed. */
   #observed<K extends Kind>(
-    { kind, snapshots$, health$, faults$ }: Reflector<ObjectsByKind[K]>,
-    id: string,
+    reflector: Reflector<ObjectsByKind[K]>,
+    source: TrackedSource,
   ): Observable<ResourceSnapshot<ObjectsByKind[K]>> {
+    const { kind, snapshots$, health$, faults$ } = reflector;
     return merge(
-      health$.pipe(
-        tap((health) => {
-          this.#health$.next(new Map([...this.#health$.value, [id, health]]));
-        }),
-        ignoreElements(),
-      ),
+      this.tracker.track(source, health$),
       faults$.pipe(
         tap((faults) => {
           const ofKind = [...faults.values()].map((fault) => ({ kind, ...fault }));
-          if (ofKind.length === 0 && !this.#faults$.value.has(id)) return;
-          this.#faults$.next(new Map([...this.#faults$.value, [id, ofKind]]));
+          if (ofKind.length === 0 && !this.#faults$.value.has(reflector)) return;
+          this.#faults$.next(new Map([...this.#faults$.value, [reflector, ofKind]]));
         }),
         ignoreElements(),
       ),
       snapshots$,
     ).pipe(
       finalize(() => {
-        this.#health$.next(without(this.#health$.value, id));
-        this.#faults$.next(without(this.#faults$.value, id));
+        if (this.#faults$.value.has(reflector)) this.#faults$.next(without(this.#faults$.value, reflector));
       }),
     );
   }
 }
 
-interface Target extends Selection {
-  readonly path: string;
+function blocksOf(kind: Kind): TrackedSource['blocks'] {
+  if (ACCESS_ROLES[kind] !== 'neutral') return 'always';
+  return DEFINITIONS[kind].required ? 'until-read' : 'never';
+}
+
+/** Roles are deleted with their namespace. If it is gone or terminating, what cannot be read there is known to be empty. */
+function findGone(namespaces: ResourceSnapshot, gaps: readonly SourceGap[]): readonly string[] {
+  const unknown = new Set(
+    gaps.flatMap((gap) => (gap.kind === 'Namespace' && gap.state === 'unreadable' ? [gap.namespace] : [])),
+  );
+  return gaps.flatMap(({ namespace, name, state, problem }) => {
+    if (namespace === undefined || name !== undefined || unknown.has(namespace)) return [];
+    const known = namespaces.get(namespace);
+    const isLeaving = !known || known.metadata.deletionTimestamp !== undefined;
+    return isLeaving && state === 'unreadable' && problem !== undefined ? [namespace] : [];
+  });
+}
+
+function asSharedSet(names$: Observable<Iterable<string>>): Observable<ReadonlySet<string>> {
+  return names$.pipe(
+    map((names): ReadonlySet<string> => new Set(names)),
+    distinctUntilChanged((a, b) => sameValue([...a].sort(), [...b].sort())),
+    shareReplay({ bufferSize: 1, refCount: true }),
+  );
 }
 
 function isGatewayApi(kind: Kind): boolean {
@@ -323,6 +324,6 @@ function describeKind(kind: Kind): KindDescription {
   return found;
 }
 
-function without<V>(values: ReadonlyMap<string, V>, key: string): ReadonlyMap<string, V> {
+function without<K, V>(values: ReadonlyMap<K, V>, key: K): ReadonlyMap<K, V> {
   return new Map([...values].filter(([other]) => other !== key));
 }

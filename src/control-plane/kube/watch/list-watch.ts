@@ -19,8 +19,8 @@ export interface RawList {
 export interface ListWatch {
   /** All pages as one value. */
   list(): Observable<RawList>;
-  /** Lines of the watch stream in batches; completes when the server ends it. */
-  watch(resourceVersion: string): Observable<readonly string[]>;
+  /** Lines of the watch stream in batches; completes when the server ends it. `onOpen` is called when the server has accepted it. */
+  watch(resourceVersion: string, onOpen?: () => void): Observable<readonly string[]>;
 }
 
 export interface ListTarget extends Selection {
@@ -63,12 +63,17 @@ export class KubeListWatch implements ListWatch {
     });
   }
 
-  watch(resourceVersion: string): Observable<readonly string[]> {
+  watch(resourceVersion: string, onOpen?: () => void): Observable<readonly string[]> {
     return new Observable((subscriber) => {
       const abort = new AbortController();
       const { path, ...selection } = this.#target;
       const timeoutSeconds = Math.round(WATCH_SECONDS * (1 + this.#random()));
-      const lines = this.#client.watch(path, { ...selection, resourceVersion, timeoutSeconds }, abort.signal);
+      const lines = this.#client.watch(
+        path,
+        { ...selection, resourceVersion, timeoutSeconds },
+        abort.signal,
+        onOpen,
+      );
       const read = async (): Promise<void> => {
         let unbroken = 0;
         for await (const batch of lines) {

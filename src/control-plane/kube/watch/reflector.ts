@@ -5,13 +5,20 @@ import {
   concat,
   concatMap,
   defer,
+  delay,
   EMPTY,
   from,
+  ignoreElements,
+  map,
+  merge,
   mergeMap,
+  NEVER,
   of,
+  race,
   repeat,
   retry,
   shareReplay,
+  Subject,
   takeUntil,
   tap,
   throwError,
@@ -32,6 +39,7 @@ import type { ListWatch } from './list-watch.js';
 import { type Decode, FEW_ITEMS, type ObjectFault, ObjectStore } from './object-store.js';
 import type { ResourceSnapshot } from './resource-source.js';
 import { RetryPauses } from '../queue/retry-pauses.js';
+import { sameValue } from './same-value.js';
 import type { RawObserver } from './status-cache.js';
 import { parseWatchEvent } from './watch-event.js';
 
@@ -44,8 +52,10 @@ export interface ReflectorOptions<T extends KubernetesObject, K extends string =
   readonly observer?: RawObserver;
   /** Without permission to list, the kind is treated as empty until permission is granted. */
   readonly mayBeForbidden?: boolean;
-  /** A kind that the API server does not serve is treated as empty. */
+  /** A kind that the API server has stopped serving is treated as empty. */
   readonly mayBeMissing?: boolean;
+  /** Whether the first list may fail with this error without delaying others: an empty snapshot is emitted, which is not current. */
+  readonly proceedsAfter?: (error: unknown) => boolean;
   /** The API server says that the kind is not there (any more). */
   readonly onMissing?: () => void;
   /** The interval of the full relist that serves as a backstop. Default: 10 minutes, ±10 %. */
@@ -58,6 +68,8 @@ export interface ReflectorOptions<T extends KubernetesObject, K extends string =
   readonly backoff?: BackoffLimits;
   /** Emits when other requests show that the API server responds again. */
   readonly recovered$?: Observable<unknown>;
+  /** Emits when a list that was forbidden may be allowed now. */
+  readonly granted$?: Observable<unknown>;
   readonly scheduler?: SchedulerLike;
   readonly random?: () => number;
 }
@@ -65,12 +77,23 @@ export interface ReflectorOptions<T extends KubernetesObject, K extends string =
 export interface SourceHealth {
   /** Whether a complete list was received. Never returns to false. */
   readonly synced: boolean;
+  /** Whether the last snapshot is complete and changes to it would arrive. */
+  readonly isCurrent: boolean;
+  readonly isForbidden?: boolean;
   /** Why the last list or watch ended, while it has not recovered. */
   readonly lastError?: string;
 }
 
 const RESYNC_MS = 600_000;
 const SILENCE_MS = 90_000;
+/** After a list, the source stays current for this long without a watch. */
+const OPEN_MS = 1_000;
+/** A resumed watch first replays what it missed, or reports that it cannot. Nothing marks the end of that. */
+const REPLAY_MS = { renewed: 50, failed: 1_000 };
+/** A starting API server may not know its CRDs yet. After this long, a kind that it served counts as removed. */
+const REMOVED_MS = 15_000;
+/** One new role allows many kinds, which should lead to one more attempt. */
+const GRANTED_MS = 100;
 
 /**
  * Mirrors the objects of one kind from the API server. It reads a ListWatch and emits snapshots, the first
@@ -85,7 +108,7 @@ export class Reflector<T extends KubernetesObject, K extends string = Kind> {
   readonly health$: Observable<SourceHealth>;
   readonly #options: ReflectorOptions<T, K>;
   readonly #faults$ = new BehaviorSubject<ReadonlyMap<string, ObjectFault>>(new Map());
-  readonly #health$ = new BehaviorSubject<SourceHealth>({ synced: false });
+  readonly #health$ = new BehaviorSubject<SourceHealth>({ synced: false, isCurrent: false });
 
   constructor(options: ReflectorOptions<T, K>) {
     this.kind = options.kind;
@@ -118,6 +141,11 @@ class ReflectorRun<T extends KubernetesObject> {
   #relistReason: RelistReason = 'initial';
   #listed = false;
   #resyncAt = 0;
+  #isWatching = false;
+  /** Whether the last watch was forbidden. A list that succeeds nevertheless is repeated in its place. */
+  #polls = false;
+  #replayMs = REPLAY_MS.renewed;
+  #missingSince: number | undefined;
 
   constructor(
     options: ReflectorOptions<T, string>,
@@ -134,16 +162,18 @@ class ReflectorRun<T extends KubernetesObject> {
   }
 
   step(): Observable<ResourceSnapshot<T>> {
+    this.#isWatching = this.#cursor !== undefined;
     return this.#cursor === undefined ? this.#list() : this.#watch(this.#cursor);
   }
 
   /** Sets the next action after an error. The result emits when that action is due. */
   failed(error: unknown): Observable<unknown> {
-    const { kind, metrics, logger, onMissing } = this.#options;
+    const { kind, metrics, logger, onMissing, mayBeMissing = false } = this.#options;
     const reason = reasonOf(error);
     const failures = this.#pauses.failed();
     metrics.watchError(kind, reason);
-    this.#health$.next({ ...this.#health$.value, lastError: messageOf(error) });
+    this.#reportFailure(error);
+    if (reason !== 'silent') this.#replayMs = REPLAY_MS.failed;
     logger[levelOf(reason, failures)]({ kind, reason, failures, problem: messageOf(error) }, 'watch failed');
 
     if (isStatus(error, 404)) onMissing?.();
@@ -151,12 +181,47 @@ class ReflectorRun<T extends KubernetesObject> {
     // The position in the stream and the lost events are both unknown.
     else if (!(error instanceof KubeApiError)) this.#relist('broken');
     // A role that allows list but not watch still gets the changes, by polling.
-    if (isStatus(error, 403)) this.#relist('resync');
-    return this.#pauses.afterFailure(error);
+    if (isStatus(error, 403) || (mayBeMissing && isStatus(error, 404))) this.#relist('resync');
+    const due$ = this.#pauses.afterFailure(error);
+    return isStatus(error, 403) ? race(due$, this.#whenGranted()) : due$;
+  }
+
+  #reportFailure(error: unknown): void {
+    const isForbidden = isStatus(error, 403);
+    const isPolling = this.#isWatching && isForbidden && this.#polls;
+    if (this.#isWatching) this.#polls = isForbidden;
+    if (isPolling) return;
+    const isCurrent = !this.#isWatching && this.#countsAsEmpty(error);
+    this.#report({ isCurrent, isForbidden, lastError: messageOf(error) });
+  }
+
+  #whenGranted(): Observable<unknown> {
+    const { granted$ = NEVER } = this.#options;
+    return granted$.pipe(
+      tap(() => {
+        // A kind that counted as empty may have objects.
+        if (!this.#health$.value.synced) this.#report({ isCurrent: false, isForbidden: false });
+      }),
+      delay(GRANTED_MS, this.#scheduler),
+    );
+  }
+
+  #report(change: Partial<SourceHealth>): void {
+    const health = { ...this.#health$.value, ...change };
+    if (!sameValue(health, this.#health$.value)) this.#health$.next(health);
+  }
+
+  #reportCurrent(): void {
+    const { synced, isCurrent, lastError } = this.#health$.value;
+    this.#replayMs = REPLAY_MS.renewed;
+    this.#missingSince = undefined;
+    if (!synced || !isCurrent || lastError !== undefined)
+      this.#health$.next({ synced: true, isCurrent: true });
   }
 
   /** Called after a list or the orderly end of a watch. The result emits when to continue. */
   ended(): Observable<unknown> {
+    if (this.#isWatching) this.#report({ isCurrent: false });
     // This process ends a watch only to list again.
     return this.#pauses.afterEnd(this.#cursor !== undefined);
   }
@@ -180,7 +245,7 @@ class ReflectorRun<T extends KubernetesObject> {
             this.#resyncAt = this.#scheduler.now() + resyncMs * (0.9 + this.#random() / 5);
             const first = !this.#listed;
             this.#listed = true;
-            this.#health$.next({ synced: true });
+            this.#reportCurrent();
             return changed || first ? this.#publish() : EMPTY;
           }),
         );
@@ -191,18 +256,53 @@ class ReflectorRun<T extends KubernetesObject> {
 
   #listFailed(error: unknown): Observable<ResourceSnapshot<T>> {
     const failure = throwError(() => (error instanceof Error ? error : new Error(messageOf(error))));
-    const { mayBeForbidden = false, mayBeMissing = false } = this.#options;
-    const isEmpty = (mayBeForbidden && isStatus(error, 403)) || (mayBeMissing && isStatus(error, 404));
-    if (this.#listed || !isEmpty) return failure;
+    this.#missingSince = isStatus(error, 404) ? (this.#missingSince ?? this.#scheduler.now()) : undefined;
+    const isEmpty = this.#countsAsEmpty(error);
+    const changed = isEmpty && this.#store.replace([]);
+    const isFirst = !this.#listed && (isEmpty || this.#options.proceedsAfter?.(error) === true);
+    if (!changed && !isFirst) return failure;
     this.#listed = true;
     return concat(this.#publish(), failure);
+  }
+
+  /** Whether the failure of a list says that there are no objects, as opposed to unknown ones. */
+  #countsAsEmpty(error: unknown): boolean {
+    const { mayBeForbidden = false, mayBeMissing = false } = this.#options;
+    if (isStatus(error, 403)) return mayBeForbidden && !this.#health$.value.synced;
+    if (!mayBeMissing || this.#missingSince === undefined) return false;
+    return this.#scheduler.now() - this.#missingSince >= REMOVED_MS;
+  }
+
+  /** Never emits. The source is current while its watch is open and has caught up. */
+  #followOpening(opened$: Observable<void>): Observable<never> {
+    const late$ = timer(OPEN_MS, this.#scheduler).pipe(
+      takeUntil(opened$),
+      map(() => false),
+    );
+    const caughtUp$ = opened$.pipe(
+      delay(this.#replayMs, this.#scheduler),
+      map(() => true),
+    );
+    return merge(late$, caughtUp$).pipe(
+      tap((isOpen) => {
+        this.#polls = false;
+        if (isOpen) this.#reportCurrent();
+        else this.#report({ isCurrent: false });
+      }),
+      ignoreElements(),
+    );
   }
 
   #watch(cursor: string): Observable<ResourceSnapshot<T>> {
     const { listWatch, silenceMs = SILENCE_MS } = this.#options;
     this.#pauses.watchBegins();
+    const opened$ = new Subject<void>();
     const resync = timer(Math.max(0, this.#resyncAt - this.#scheduler.now()), this.#scheduler);
-    return listWatch.watch(cursor).pipe(
+    const lines$ = listWatch.watch(cursor, () => {
+      opened$.next();
+    });
+    return lines$.pipe(
+      takeUntil(this.#followOpening(opened$)),
       timeout({ each: silenceMs, scheduler: this.#scheduler, with: () => throwError(() => silence()) }),
       concatMap((lines) => this.#apply(lines)),
       takeUntil(
@@ -234,7 +334,6 @@ class ReflectorRun<T extends KubernetesObject> {
         throwError(() => failure),
       );
     }
-    if (this.#health$.value.lastError !== undefined) this.#health$.next({ synced: true });
     return snapshot;
   }
 

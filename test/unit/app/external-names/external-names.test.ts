@@ -73,6 +73,7 @@ describe('ExternalName Services', () => {
       sourceOf: (kind) => ({ kind, snapshots$: of(kind === 'Service' ? SERVICES : new Map()) }),
       debounceMs: 0,
       installedKinds$: EMPTY,
+      gaps$: of([]),
       problems$: EMPTY,
       foreignPolicies$: of([]),
       requestSecrets: () => Promise.resolve(new Map()),

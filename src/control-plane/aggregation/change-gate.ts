@@ -1,0 +1,125 @@
+/**
+ * Decides which changes are translated while the view of the cluster is incomplete. Watches are independent, so a route
+ * can arrive while its older policy cannot, and the deletion of a policy while that of its route cannot.
+ */
+import { changedKeys } from '../../shared/util/collections/differences.js';
+import { updateMap } from '../../shared/util/collections/versioned-map.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
+import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-policy.js';
+import { type Kind, KINDS } from '../apis/kinds.js';
+import type { KubernetesObject } from '../apis/meta.js';
+import { ACCESS_ROLES, isReported, type SourceGap } from '../apis/source-gaps.js';
+
+type Objects = ReadonlyMap<string, KubernetesObject>;
+type IsBlocked = (object: KubernetesObject) => boolean;
+
+export class ChangeGate {
+  #admitted: ClusterSnapshot | undefined;
+
+  /** The snapshot to translate, with its gaps. Undefined while too little is known for a first configuration. */
+  admit(observed: ClusterSnapshot, gaps: readonly SourceGap[]): ClusterSnapshot | undefined {
+    const blocking = gaps.filter(({ blocksChanges }) => blocksChanges);
+    if (!this.#admitted && !canStart(observed, blocking)) return undefined;
+    const admitted =
+      blocking.length === 0
+        ? observed
+        : withoutBlocked(this.#admitted ?? EMPTY_CLUSTER, observed, scopeOf(blocking, !this.#admitted));
+    this.#admitted = admitted;
+    // A brief interruption that holds nothing back is no different from the usual lag of a watch.
+    const shown = gaps.filter((gap) => isReported(gap) || (gap.blocksChanges && admitted !== observed));
+    return shown.length === 0 ? admitted : { ...admitted, gaps: shown };
+  }
+}
+
+/** A namespace that remains unreadable is left out, unless no other is left. */
+function canStart({ Namespace }: ClusterSnapshot, blocking: readonly SourceGap[]): boolean {
+  if (blocking.length === 0) return true;
+  if (blocking.some((gap) => gap.namespace === undefined || !isReported(gap))) return false;
+  return [...Namespace.keys()].some((name) => blocking.every(({ namespace }) => namespace !== name));
+}
+
+/**
+ * An object also depends on the namespaces that it refers to, such as that of its Gateway. At the start, those are left
+ * out, so the reference leads nowhere and the rest of the object can be served.
+ */
+function scopeOf(blocking: readonly SourceGap[], isFirst: boolean): IsBlocked {
+  const namespaces = new Set<unknown>(blocking.map(({ namespace }) => namespace));
+  if (namespaces.has(undefined)) return () => true;
+  return (object) =>
+    namespaces.has(object.kind === 'Namespace' ? object.metadata.name : object.metadata.namespace) ||
+    (!isFirst &&
+      'spec' in object &&
+      someField(object.spec, (field, value) => field === 'namespace' && namespaces.has(value)));
+}
+
+/** Returns `observed` itself if no change has to wait. */
+function withoutBlocked(
+  before: ClusterSnapshot,
+  observed: ClusterSnapshot,
+  isBlocked: IsBlocked,
+): ClusterSnapshot {
+  let cluster = observed;
+  for (const { kind } of KINDS) {
+    const objects = admitKind(kind, before, observed[kind], isBlocked);
+    if (objects !== observed[kind]) cluster = { ...cluster, [kind]: objects };
+  }
+  const foreign = admitForeign(before.foreignPolicies ?? [], observed.foreignPolicies ?? [], isBlocked);
+  return foreign ? withForeignPolicies(cluster, foreign) : cluster;
+}
+
+function admitKind(kind: Kind, before: ClusterSnapshot, observed: Objects, isBlocked: IsBlocked): Objects {
+  const role = ACCESS_ROLES[kind];
+  const served: Objects = before[kind];
+  if (role === 'neutral' || role === 'credentials' || served === observed) return observed;
+  const changes = new Map<string, KubernetesObject | undefined>();
+  let waits = false;
+  for (const key of changedKeys(served, observed)) {
+    const [old, next] = [served.get(key), observed.get(key)];
+    const applies =
+      !((old && isBlocked(old)) === true || (next && isBlocked(next)) === true) ||
+      (role === 'exposes' && !next) ||
+      (kind === 'TricksterTrafficPolicy' && !old && next !== undefined && !isRequired(next, before));
+    if (applies) changes.set(key, next);
+    else waits = true;
+    // The served object was deleted, and another took its name.
+    if (!applies && role === 'exposes' && old && old.metadata.uid !== next?.metadata.uid)
+      changes.set(key, undefined);
+  }
+  if (!waits) return observed;
+  return changes.size === 0 ? served : updateMap(served, changes);
+}
+
+/** A route that requires a missing policy is closed, so that policy would open it. */
+function isRequired({ metadata: { namespace, name } }: KubernetesObject, served: ClusterSnapshot): boolean {
+  const isNeighbor = ({ metadata }: KubernetesObject): boolean => metadata.namespace === namespace;
+  const namesIt = (field: string, value: unknown): boolean =>
+    field === 'extensionRef' && isRecord(value) && value['name'] === name;
+  return (
+    [...served.HTTPRoute.values(), ...served.GRPCRoute.values()]
+      .filter(isNeighbor)
+      .some(({ spec }) => someField(spec, namesIt)) ||
+    [...served.Ingress.values()]
+      .filter(isNeighbor)
+      .flatMap(({ metadata }) => Object.values(metadata.annotations ?? {}))
+      .some((value) => value.split(/[\s,]+/).includes(name))
+  );
+}
+
+/** A foreign policy can only close routes, so a new one applies. Edits and deletions wait. Undefined if none does. */
+function admitForeign(
+  served: readonly ForeignPolicy[],
+  observed: readonly ForeignPolicy[],
+  isBlocked: IsBlocked,
+): readonly ForeignPolicy[] | undefined {
+  const present = new Set(observed);
+  const kept = served.filter((policy) => policy.restriction && !present.has(policy) && isBlocked(policy));
+  if (kept.length === 0) return undefined;
+  const names = new Set(kept.map(describeForeignPolicy));
+  return [...observed.filter((policy) => !names.has(describeForeignPolicy(policy))), ...kept];
+}
+
+function someField(value: unknown, matches: (field: string, value: unknown) => boolean): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return Object.entries(value).some(([field, inner]) => matches(field, inner) || someField(inner, matches));
+}

@@ -1,0 +1,79 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { Condition } from '../apis/meta.js';
+import { describeGaps, gapOf, isReported, type SourceGap } from '../apis/source-gaps.js';
+import { condition } from '../graph/conditions/condition.js';
+import { absentObjectOf } from '../graph/references/absence.js';
+import type { PlannedEvent } from '../planning/events.js';
+import type { DesiredStatus, StatusPlan } from '../planning/status-plan.js';
+import { KINDS } from '../apis/kinds.js';
+import { mapSame, mapStatuses } from './statuses-of-kind.js';
+
+/** Present only while it is false. */
+export const SOURCES_CONDITION = 'SourcesCurrent';
+
+/** A longer message would not be read. */
+const MAX_SENTENCES = 5;
+
+type Knowledge = Pick<ClusterSnapshot, 'gaps'>;
+
+/** Names the sources that are not current on GatewayClasses and Gateways, and calls no unknown object missing. */
+export function overlayGaps(plan: StatusPlan, { gaps: all = [] }: Knowledge): StatusPlan {
+  const gaps = all.filter(isReported);
+  if (gaps.length === 0) return plan;
+  const correct = (one: Condition): Condition => {
+    const message = unknownObjectIn(one.message, gaps);
+    return message === undefined ? one : { ...one, message };
+  };
+  const kinds = KINDS.map(({ kind }) => kind);
+  const corrected = mapStatuses(plan, kinds, (status) => mapConditions(status, correct));
+  // A single object is named in the conditions of the objects that refer to it.
+  const sources = gaps.filter(({ name }) => name === undefined);
+  if (sources.length === 0) return corrected;
+  const reason = sources.some(({ state }) => state === 'unreadable') ? 'Unreadable' : 'Stale';
+  const message = describeGaps(sources).slice(0, MAX_SENTENCES).join('; ');
+  const notCurrent = condition(SOURCES_CONDITION, 'False', reason, message);
+  return mapStatuses(corrected, ['GatewayClass', 'Gateway'], (status) =>
+    'conditions' in status ? { ...status, conditions: [...status.conditions, notCurrent] } : status,
+  );
+}
+
+/** Drops the Events that call an unknown object missing. */
+export function withoutUnfounded(
+  events: readonly PlannedEvent[],
+  { gaps = [] }: Knowledge,
+): readonly PlannedEvent[] {
+  if (gaps.length === 0) return events;
+  return events.filter(({ message }) => unknownObjectIn(message, gaps) === undefined);
+}
+
+/** The corrected message, if it says that an object does not exist although its source is not current. */
+function unknownObjectIn(message: string, gaps: readonly SourceGap[]): string | undefined {
+  if (message.endsWith(' does not exist')) {
+    const { kind = '', key = '', context = '' } = absentObjectOf(message) ?? {};
+    const [namespace = '', name = ''] = key.includes('/') ? key.split('/') : ['', key];
+    const gap = gapOf({ gaps }, { kind, namespace, name });
+    return gap && `${context}${kind} ${key} is unknown, because its source is ${gap.state}`;
+  }
+  const [, context = '', namespace] = /^(.*)no ReferenceGrant in namespace (\S+)/i.exec(message) ?? [];
+  const gap = namespace === undefined ? undefined : gapOf({ gaps }, { kind: 'ReferenceGrant', namespace });
+  return gap && `${context}the ReferenceGrants of namespace ${namespace ?? ''} are ${gap.state}`;
+}
+
+/** Returns the same status if no condition changed. */
+function mapConditions(status: DesiredStatus, change: (condition: Condition) => Condition): DesiredStatus {
+  const mapOwn = <T extends { readonly conditions: readonly Condition[] }>(owner: T): T => {
+    const conditions = mapSame(owner.conditions, change);
+    return conditions === owner.conditions ? owner : { ...owner, conditions };
+  };
+  if (status.shape === 'route') {
+    const parents = mapSame(status.parents, mapOwn);
+    return parents === status.parents ? status : { ...status, parents };
+  }
+  if (status.shape === 'policy') {
+    const ancestors = mapSame(status.ancestors, mapOwn);
+    return ancestors === status.ancestors ? status : { ...status, ancestors };
+  }
+  if (!('listeners' in status)) return mapOwn(status);
+  const listeners = mapSame(status.listeners, mapOwn);
+  return mapOwn(listeners === status.listeners ? status : { ...status, listeners });
+}
