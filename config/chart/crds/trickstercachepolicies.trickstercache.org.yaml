@@ -531,6 +531,17 @@ spec:
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
+                    ignoreHeaders:
+                      description: Request headers that never change a result, in addition to the built-in list. They are forwarded,
+                        but left out of the key. A trailing * matches any suffix. Never list a header that
+                        selects a tenant or user.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        minLength: 1
+                        maxLength: 256
+                        type: string
                     retention:
                       description: Older points are not cached. Unlimited by default.
                       maxLength: 64

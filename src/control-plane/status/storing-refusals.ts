@@ -77,6 +77,7 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
     'memory-budget',
     'the memory budget was used up; see engine.memory_budget_bytes in the configuration file',
   ],
+  ['not-shared', 'the request waited for a response that was private or too large to share'],
   ['no-buckets', 'the query does not group by a time bucket'],
   ['no-window', 'the query has no time range'],
 ]);
@@ -84,6 +85,10 @@ const MEANINGS: ReadonlyMap<string, string> = new Map([
 /** Values that end with a name. */
 const FAMILIES: readonly (readonly [prefix: string, meaning: string])[] = [
   ['function-', 'the result of this function depends on the whole range, or the function is unknown'],
+  [
+    'header-',
+    'equal queries differ in this request header; if it selects no tenant or user and never changes a result, list it in timeSeries.ignoreHeaders of the policy',
+  ],
   ['parameter-', 'this parameter applies to the whole response'],
 ];
 

@@ -18,6 +18,8 @@ import {
   type CacheVerdict,
 } from '../exchange/contracts/response-cache.js';
 import { FetchDelays } from './fetch/fetch-delays.js';
+import { SeriesSharing } from './fetch/series-sharing.js';
+import { HeaderMisses } from './query/header-misses.js';
 import { PreliminaryResponses } from './query/preliminary-responses.js';
 import { type ClientQuery, identityOf, pass, passUnchanged } from './query/client-query.js';
 import { clientTermsOf } from './query/client-terms.js';
@@ -64,9 +66,10 @@ export class DeltaCache {
     this.#counters = counters;
     this.#plans = new CachePlans(options);
     this.#now = now;
-    const services = { sharedTable, now, delays: new FetchDelays() };
-    this.#ranges = new RangeResponder({ ...services, background, counters });
-    this.#objects = new ObjectResponder({ ...services, background });
+    const services = { sharedTable, now, delays: new FetchDelays(), sharing: new SeriesSharing(now) };
+    const headerMisses = new HeaderMisses();
+    this.#ranges = new RangeResponder({ ...services, background, counters, headerMisses });
+    this.#objects = new ObjectResponder({ ...services, background, headerMisses });
     this.#ahead = new PreliminaryResponses(background, services);
   }
 
@@ -80,14 +83,13 @@ export class DeltaCache {
     const plan = this.#plans.of(route.rule, backend, policy);
     if (!plan.store) return PASS;
     const { isReload, refusal } = clientTermsOf(exchange, plan);
+    if (refusal !== undefined) return passUnchanged({ exchange, plan }, refusal);
     const tenant = this.#known.tenantOf(plan, exchange);
-    const client = { exchange, plan, store: plan.store, tenant: tenant ?? '', isReload, provider };
-    if (refusal !== undefined) return passUnchanged(client, refusal);
-    return this.#readQuery(client, tenant);
+    if (!tenant) return pass({ exchange, plan }, 'authorization');
+    return this.#readQuery({ exchange, plan, store: plan.store, tenant, cookies: [], isReload, provider });
   }
 
-  #readQuery(client: ProviderQuery, tenant: string | undefined): CacheVerdict {
-    if (tenant === undefined) return pass(client, 'authorization');
+  #readQuery(client: ProviderQuery): CacheVerdict {
     const { exchange } = client;
     if (exchange.request.contentLength === 0) return this.#sendResponse(client, undefined);
     exchange.collectBody(MAX_FORM_BYTES, (body) => {

@@ -9,6 +9,7 @@ export interface CacheSettings {
   readonly provider?: NonNullable<Spec['provider']>;
   readonly volatileMs?: number;
   readonly seriesTtlMs?: number;
+  readonly seriesIgnoredHeaders?: readonly string[];
   readonly retentionMs?: number;
   readonly retentionPoints?: number;
   readonly servePartial?: boolean;

@@ -1,7 +1,7 @@
 import type { TricksterCachePolicy } from '../../apis/policy/trickster-cache-policy.js';
 import type { CacheSettings } from './cache-settings.js';
 import { CACHING_FIELDS } from './caching-fields.js';
-import { duration, edits, field, type SettingField } from './setting-field.js';
+import { duration, edits, field, headerNames, type SettingField } from './setting-field.js';
 
 /** Fields of a policy for backends that are databases of time series. */
 const TIME_SERIES_FIELDS: readonly SettingField[] = [
@@ -19,6 +19,11 @@ const TIME_SERIES_FIELDS: readonly SettingField[] = [
     'timeSeries.ttl',
     ({ timeSeries }) => timeSeries?.ttl,
     duration((seriesTtlMs) => ({ seriesTtlMs })),
+  ),
+  field(
+    'timeSeries.ignoreHeaders',
+    ({ timeSeries }) => timeSeries?.ignoreHeaders,
+    headerNames((seriesIgnoredHeaders) => ({ seriesIgnoredHeaders })),
   ),
   field(
     'timeSeries.retention',

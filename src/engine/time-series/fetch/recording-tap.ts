@@ -4,31 +4,39 @@ import type { ResponseTap, Exchange } from '../../exchange/exchange.js';
 import { RELAY, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
 import type { FieldList } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { ClientQuery } from '../query/client-query.js';
 import { type BackendResponse, decodeBody } from './backend-response.js';
+import type { SeriesSharing } from './series-sharing.js';
 
 /** How a request to the backend has ended. */
 export type Recorded =
   | { readonly type: 'response'; readonly response: BackendResponse }
   /** The response is not kept. It still reaches its client, if it has one. */
   | { readonly type: 'too-large'; readonly reason: 'size' | 'memory-budget' | 'encoding' }
+  /** The response is only for the client whose request caused it. */
+  | { readonly type: 'refused'; readonly reason: string; readonly status: number }
   /** No complete response arrived. The client receives this status instead. */
   | { readonly type: 'failed'; readonly status: number }
   /** The client disconnected before a response arrived. */
   | { readonly type: 'lost' };
 
 export function isFailure(recorded: Recorded): boolean {
+  if (recorded.type === 'refused') return recorded.status >= 500;
   return recorded.type === 'response' ? recorded.response.status >= 500 : recorded.type !== 'too-large';
 }
 
 export interface RecordingOptions {
   /** The size limit for the body, both before and after decoding. */
   readonly maxBytes: number;
-  /** The namespace whose share of the memory budget the copies use. */
-  readonly namespace: string;
+  /** The client whose request headers the backend receives. */
+  readonly client: ClientQuery;
+  /** The key of the query. */
+  readonly key: string;
+  readonly sharing: SeriesSharing;
   /** Called once. The copies count towards the memory budget until it returns. */
   readonly done: (recorded: Recorded) => void;
-  /** Changes the head that a client gets. The backend's own head is recorded. */
-  readonly onHead?: ((exchange: Exchange, head: ResponseHead) => void) | undefined;
+  /** Changes the head that the client gets, if the request is its own. The backend's own head is recorded. */
+  readonly onHead?: ((head: ResponseHead, refusal: string | undefined) => void) | undefined;
 }
 
 /** A body exists as chunks, in one buffer, and as the blocks that are stored. */
@@ -48,17 +56,26 @@ export class RecordingTap implements ResponseTap {
 
   constructor(options: RecordingOptions) {
     this.#options = options;
-    this.#lease = new MemoryLease('time-series', options.namespace);
+    this.#lease = new MemoryLease('time-series', options.client.plan.namespace);
   }
 
-  onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
-    const fields = head.fields.toList();
+  onHead(_exchange: Exchange, head: ResponseHead): TapVerdict {
+    const { client, key, sharing, onHead } = this.#options;
+    const shared = sharing.check(client, key, head);
+    if ('refusal' in shared) {
+      if (onHead) client.plan.record.recordRefusal(shared.refusal);
+      onHead?.(head, shared.refusal);
+      this.#finish({ type: 'refused', reason: shared.refusal, status: head.status });
+      return RELAY;
+    }
+    if (!onHead) client.cookies.push(...head.fields.getAll('set-cookie'));
+    const { fields } = shared;
     this.#status = head.status;
-    this.#coding = (fields.get('content-encoding') ?? 'identity').toLowerCase();
-    for (const name of ['content-encoding', 'content-length', 'etag', 'vary']) fields.remove(name);
+    this.#coding = (head.fields.get('content-encoding') ?? 'identity').toLowerCase();
+    for (const name of ['content-encoding', 'content-length', 'etag']) fields.remove(name);
     this.#fields = fields;
     this.#failure = { type: 'failed', status: 502 };
-    this.#options.onHead?.(exchange, head);
+    onHead?.(head, undefined);
     // With a known length, a response that cannot be kept is not copied at all.
     if (!this.#reserve(head.contentLength)) this.#finish(this.#failure);
     return RELAY;

@@ -1,7 +1,7 @@
 import type { ResultStatus } from '../../cache/cache-result.js';
 import { applyPolicy } from '../../cache/semantics/received-fields.js';
 import type { BackendResponse } from './backend-response.js';
-import { type ClientQuery, forwardUncached } from '../query/client-query.js';
+import { addOwnCookies, type ClientQuery, forwardUncached } from '../query/client-query.js';
 import { addRelayedResult } from '../respond/range-result.js';
 import { sendBody } from '../respond/send-response.js';
 
@@ -13,6 +13,7 @@ export function relayResponse(
 ): void {
   const { exchange, plan } = client;
   const fields = backendFields.toList();
+  addOwnCookies(client, fields);
   applyPolicy(plan, fields);
   exchange.cacheResult = addRelayedResult(plan, fields, status, result);
   if (!sendBody(client, { status, fields }, { bytes: body, coding: undefined }))

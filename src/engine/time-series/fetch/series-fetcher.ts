@@ -1,10 +1,9 @@
-import type { CachePlan } from '../../cache/cache-plan.js';
 import { FAILED, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { RangeQuery } from '../provider.js';
-import type { SeriesIdentity } from '../query/client-query.js';
+import type { ClientQuery, SeriesIdentity } from '../query/client-query.js';
 import { subRequestHead } from '../query/query-request.js';
 import { crossOriginFields } from '../respond/cross-origin-fields.js';
 import { type SeriesResponse, UncacheableResponse } from '../series.js';
@@ -29,9 +28,7 @@ const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 const FEW_STEPS = 100;
 
 /** A query that a client is currently waiting for. */
-export interface RequestedRangeQuery {
-  readonly exchange: Exchange;
-  readonly plan: CachePlan;
+export interface RequestedRangeQuery extends ClientQuery {
   readonly seriesQuery: RangeQuery;
   readonly identity: SeriesIdentity;
   /** In ms since 1970. */
@@ -41,7 +38,13 @@ export interface RequestedRangeQuery {
 }
 
 /** The outcomes that are published to other threads. */
-const CLAIM_ENDS = { part: STORED, uncacheable: FAILED, failed: NO_RESPONSE, lost: FAILED } as const;
+const CLAIM_ENDS = {
+  part: STORED,
+  uncacheable: FAILED,
+  refused: FAILED,
+  failed: NO_RESPONSE,
+  lost: FAILED,
+} as const;
 
 interface FetcherOptions extends FetchServices {
   readonly stored: StoredSeries;
@@ -135,11 +138,13 @@ export class SeriesFetcher {
     done: OutcomeCallback,
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
-    const { store, namespace } = requested.identity;
+    const { store, key } = requested.identity;
     const since = store.moment;
     return new RecordingTap({
       maxBytes: MAX_RESPONSE_BYTES,
-      namespace,
+      client: requested,
+      key,
+      sharing: this.#options.sharing,
       onHead,
       done: (recorded) => {
         done(this.#outcomeOf(recorded, { requested, range, since }));
@@ -186,7 +191,6 @@ function partOf(
   fetchedAtMs: number,
 ): SeriesPart {
   if (status !== 200) throw new UncacheableResponse(`status-${String(status)}`);
-  if (/\bno-store\b/i.test(fields.get('cache-control') ?? '')) throw new UncacheableResponse('no-store');
   const response = seriesQuery.parse(body, { from, to });
   if (!isOnGrid(response, { from, to }, seriesQuery)) throw new UncacheableResponse('other-times');
   const backendFields = crossOriginFields(fields);

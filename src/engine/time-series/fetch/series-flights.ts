@@ -4,18 +4,22 @@ import { commonSteps, type StepRange } from '../step-grid.js';
 import type { SeriesPart } from '../store/series-part.js';
 import type { BackendResponse } from './backend-response.js';
 import type { CollapsedFetch } from './collapsed-fetch.js';
+import type { Recorded } from './recording-tap.js';
 
 /** The result of a request for some steps. */
 export type FlightOutcome =
   | { readonly type: 'part'; readonly part: SeriesPart }
   /** A response that cannot be stored; undefined if it could not be kept either. */
   | { readonly type: 'uncacheable'; readonly reason: string; readonly response: BackendResponse | undefined }
+  /** A response that is only for the client whose request caused it. */
+  | Extract<Recorded, { type: 'refused' }>
   /** The backend did not respond. */
   | { readonly type: 'failed'; readonly status: number }
   /** The outcome is unknown, so the waiting requests check the store again. */
   | { readonly type: 'lost' };
 
 export function isOutage(outcome: FlightOutcome): boolean {
+  if (outcome.type === 'refused') return outcome.status >= 500;
   return (
     outcome.type === 'failed' || (outcome.type === 'uncacheable' && (outcome.response?.status ?? 0) >= 500)
   );

@@ -7,16 +7,19 @@ import type { CacheStore } from '../../cache/stores/cache-store.js';
 import { SERIES_KEY_PREFIX } from '../../cache/stores/series-key.js';
 import { TextMemo } from '../text-memo.js';
 import type { Exchange } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
 import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
 import { withScopeTag } from '../../cache/semantics/response-tags.js';
+import type { Tenant } from './tenants.js';
 
 /** A client's query, and the scope in which its response may be shared. */
 export interface ClientQuery {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
   readonly store: CacheStore;
-  /** The identity of the caller, as far as it determines which data is visible. */
-  readonly tenant: string;
+  readonly tenant: Tenant;
+  /** Collects the `Set-Cookie` values of the responses to the subqueries that were sent for this client. */
+  readonly cookies: string[];
   /** Forces a fetch from the backend, whose result replaces the stored data. */
   readonly isReload: boolean;
 }
@@ -46,7 +49,7 @@ export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query
   const authority = exchange.originalAuthority.toLowerCase();
   const owner = [plan.owner, plan.entryPointOf(exchange), authority, path.slice(0, queryStart)];
   if (exchange.filterEffects) owner.push(exchange.filterEffects.cacheKey);
-  const key = digests.get([...owner, query, tenant].map(keyPart).join(''), digestOf);
+  const key = digests.get([...owner, query, tenant.key].map(keyPart).join(''), digestOf);
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;
   return { store, key, uri, namespace: plan.namespace, tags: withScopeTag([], plan.policy), ttlMs };
@@ -57,7 +60,7 @@ function digestOf(text: string): string {
 }
 
 /** Passes an uncacheable query to the backend. Cache-Status gives the reason. */
-export function pass(client: ClientQuery, reason: string): CacheVerdict {
+export function pass(client: Pick<ClientQuery, 'exchange' | 'plan'>, reason: string): CacheVerdict {
   client.plan.record.recordRefusal(reason);
   return passUnchanged(client, reason);
 }
@@ -69,7 +72,15 @@ export function forwardUncached(client: ClientQuery, reason: string): void {
 }
 
 /** Also passes the query to the backend, but because the client or the policy requires it. */
-export function passUnchanged({ exchange, plan }: ClientQuery, reason: string): CacheVerdict {
+export function passUnchanged(
+  { exchange, plan }: Pick<ClientQuery, 'exchange' | 'plan'>,
+  reason: string,
+): CacheVerdict {
   exchange.tap = new BypassTap(plan, `bypass; detail=${reason}`);
   return FETCH;
+}
+
+/** Adds the cookies that the backend set for this client to a response that the cache has made. */
+export function addOwnCookies({ cookies }: ClientQuery, fields: Fields): void {
+  for (const cookie of new Set(cookies)) fields.add('set-cookie', cookie);
 }

@@ -51,6 +51,12 @@ export class PreliminaryResponses {
     queries: readonly RequestedPreliminary[],
     done: (responses: readonly Buffer[] | undefined) => void,
   ): void {
+    if (queries.some(({ identity }) => this.#services.sharing.recentRefusal(identity) !== undefined)) {
+      queueMicrotask(() => {
+        done(undefined);
+      });
+      return;
+    }
     let open = queries.length;
     const settle = (): void => {
       open -= 1;
@@ -63,11 +69,9 @@ export class PreliminaryResponses {
     }
   }
 
-  #fetch(
-    { exchange, plan }: ClientQuery,
-    { query, identity }: RequestedPreliminary,
-    settle: () => void,
-  ): void {
+  #fetch(client: ClientQuery, { query, identity }: RequestedPreliminary, settle: () => void): void {
+    const { exchange } = client;
+    const { sharing } = this.#services;
     const head = subRequestHead(exchange, query, false);
     const start = (like: typeof exchange, done: (outcome: Recorded) => void): void => {
       const remember = (recorded: Recorded): void => {
@@ -75,7 +79,7 @@ export class PreliminaryResponses {
           this.#remember(identity, recorded.response.body);
         done(recorded);
       };
-      const tap = new RecordingTap({ maxBytes: MAX_BYTES, namespace: plan.namespace, done: remember });
+      const tap = new RecordingTap({ maxBytes: MAX_BYTES, client, key: identity, sharing, done: remember });
       this.#background.fetch(like, PlainRequestHead.of(head), tap, query.body);
     };
     const fetch = new CollapsedFetch<Recorded>(this.#services, {

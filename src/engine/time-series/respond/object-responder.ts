@@ -19,7 +19,14 @@ import { isFailure, type Recorded, RecordingTap, type RecordingOptions } from '.
 import { relayResponse } from '../fetch/relay-response.js';
 import type { ObjectQuery } from '../provider.js';
 import { acceptedCodings } from '../query/accepted-codings.js';
-import { type ClientQuery, forwardUncached, identityOf, type SeriesIdentity } from '../query/client-query.js';
+import {
+  type ClientQuery,
+  forwardUncached,
+  identityOf,
+  pass,
+  type SeriesIdentity,
+} from '../query/client-query.js';
+import type { HeaderMisses } from '../query/header-misses.js';
 import { stripConditionalHeaders, subRequestHead } from '../query/query-request.js';
 import { blockKey } from '../store/block-store.js';
 import { loadFromTier } from '../store/load-from-tier.js';
@@ -37,6 +44,7 @@ interface RequestedObject extends ClientQuery {
 
 interface ObjectResponderOptions extends FetchServices {
   readonly background: BackgroundFetcher;
+  readonly headerMisses: HeaderMisses;
 }
 
 /** Responds to queries whose responses are stored whole, for a short time. */
@@ -50,6 +58,8 @@ export class ObjectResponder {
 
   sendResponse(client: ClientQuery, query: ObjectQuery, body: Buffer | undefined): CacheVerdict {
     const identity = identityOf(client, query.key);
+    const refusal = this.#options.sharing.recentRefusal(identity.key);
+    if (refusal !== undefined) return pass(client, refusal);
     const requested = {
       ...client,
       seriesQuery: query,
@@ -126,11 +136,14 @@ export class ObjectResponder {
       });
       return TAKEN;
     }
+    if (!requested.isReload)
+      this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
     stripConditionalHeaders(exchange.request);
-    exchange.tap = this.#tap(requested, done, (_exchange, { status, fields }) => {
+    exchange.tap = this.#tap(requested, done, ({ status, fields }, refusal) => {
       plan.responseOperations?.apply(fields);
       const result = status === 200 ? 'kmiss' : 'proxy-error';
-      describe(requested, fields, result, `fwd=uri-miss; fwd-status=${String(status)}`);
+      const detail = refusal === undefined ? '' : `; detail=${refusal}`;
+      describe(requested, fields, result, `fwd=uri-miss; fwd-status=${String(status)}${detail}`);
     });
     return FETCH;
   }
@@ -159,7 +172,8 @@ export class ObjectResponder {
     if (outcome.type === 'response') relayResponse(requested, outcome.response, 'proxy-hit');
     else if (outcome.type === 'failed')
       exchange.refuse(outcome.status, 'the backend did not respond to a collapsed request');
-    else if (outcome.type === 'too-large') forwardUncached(requested, outcome.reason);
+    else if (outcome.type === 'too-large' || outcome.type === 'refused')
+      forwardUncached(requested, outcome.reason);
     else this.#resume(requested, true);
   }
 
@@ -168,11 +182,13 @@ export class ObjectResponder {
     done: (outcome: Recorded) => void,
     onHead?: RecordingOptions['onHead'],
   ): RecordingTap {
-    const { store, plan, seriesQuery } = requested;
+    const { store, identity, seriesQuery } = requested;
     const since = store.moment;
     return new RecordingTap({
       maxBytes: store.maxObjectBytes,
-      namespace: plan.namespace,
+      client: requested,
+      key: identity.key,
+      sharing: this.#options.sharing,
       onHead,
       done: (recorded) => {
         const response = recorded.type === 'response' ? recorded.response : undefined;
@@ -211,11 +227,17 @@ function lifetimeOf({ seriesQuery: query, identity, plan }: RequestedObject, arr
   return Math.min(arrivedAtMs >= finalAtMs ? identity.ttlMs : (defaultTtlMs ?? query.ttlMs), maxTtlMs);
 }
 
-const CLAIM_ENDS = { response: STORED, failed: NO_RESPONSE, 'too-large': ALONE, lost: FAILED } as const;
+const CLAIM_ENDS = {
+  response: STORED,
+  failed: NO_RESPONSE,
+  'too-large': ALONE,
+  refused: ALONE,
+  lost: FAILED,
+} as const;
 
 function fromWorker(outcome: FlightOutcome): Recorded {
   if (outcome === NO_RESPONSE) return { type: 'failed', status: 504 };
-  return outcome === ALONE ? { type: 'too-large', reason: 'size' } : { type: 'lost' };
+  return outcome === ALONE ? { type: 'refused', reason: 'not-shared', status: 200 } : { type: 'lost' };
 }
 
 function describe(

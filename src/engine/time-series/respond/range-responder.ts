@@ -12,9 +12,11 @@ import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { FetchServices } from '../fetch/collapsed-fetch.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import { type RequestedRangeQuery, SeriesFetcher } from '../fetch/series-fetcher.js';
+import type { SeriesSharing } from '../fetch/series-sharing.js';
 import type { RangeQuery } from '../provider.js';
 import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
-import { type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
+import { addOwnCookies, type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
+import type { HeaderMisses } from '../query/header-misses.js';
 import type { KnownQuery } from '../query/known-queries.js';
 import { stripConditionalHeaders } from '../query/query-request.js';
 import { UncacheableQueries } from '../query/uncacheable-queries.js';
@@ -36,7 +38,7 @@ const HIT: RangeReport = { fetched: [], failed: [], held: 1, wasShared: false };
 const PARTIAL = 'trickster-gateway: the backend is unavailable; this response contains only cached data';
 
 /** A range query that a client is waiting for. */
-interface RequestedRange extends ClientQuery, RequestedRangeQuery {
+interface RequestedRange extends RequestedRangeQuery {
   readonly known: KnownQuery;
   /** The coding that the client accepts. */
   readonly accepted: Coding | undefined;
@@ -53,6 +55,7 @@ type RepeatedRange = Pick<
 interface RangeResponderOptions extends FetchServices {
   readonly background: BackgroundFetcher;
   readonly counters: Counters;
+  readonly headerMisses: HeaderMisses;
 }
 
 type SeriesOutcome = Extract<RangeOutcome, { type: 'response' }>;
@@ -64,10 +67,14 @@ export class RangeResponder {
   readonly #uncacheable = new UncacheableQueries();
   readonly #now: () => number;
   readonly #counters: Counters;
+  readonly #sharing: SeriesSharing;
+  readonly #headerMisses: HeaderMisses;
 
   constructor(options: RangeResponderOptions) {
     const { now, counters } = options;
     this.#counters = counters;
+    this.#sharing = options.sharing;
+    this.#headerMisses = options.headerMisses;
     const stored = new StoredSeries(new BlockStore(now));
     this.#now = now;
     this.#services = { stored, fetcher: new SeriesFetcher({ ...options, stored }) };
@@ -79,7 +86,8 @@ export class RangeResponder {
     const settledMs = settledBefore(query, policy, requestedAtMs);
     if (isUnsettled(query, settledMs)) return pass(client, 'at-modifier');
     const identity = (known.identity ??= identityOf(client, query.key));
-    const uncacheable = this.#uncacheable.find(identity.key, requestedAtMs);
+    const uncacheable =
+      this.#uncacheable.find(identity.key, requestedAtMs) ?? this.#sharing.recentRefusal(identity.key);
     if (uncacheable !== undefined) return pass(client, uncacheable);
     const [accepted] = acceptedCodings(client.exchange.request.fields.get('accept-encoding'));
     const isAgain = known.times > 1 && !client.isReload;
@@ -115,7 +123,7 @@ export class RangeResponder {
     if (!first || typeof end !== 'function') return;
     // The other replicas wait for the backend, never for this client.
     const outcomes = await this.#services.fetcher.flights.outcomesOf(identity, first);
-    end(outcomes.some(({ type }) => type === 'uncacheable' || type === 'failed'));
+    end(outcomes.some(({ type }) => type !== 'part' && type !== 'lost'));
   }
 
   #request(requested: RequestedRange): CacheVerdict {
@@ -144,13 +152,15 @@ export class RangeResponder {
 
   /** Called when no part of the window is stored. */
   #fetchAll(requested: RequestedRange, response: RangeResponse): CacheVerdict {
+    if (!requested.isReload)
+      this.#headerMisses.record(requested, requested.seriesQuery.key, requested.requestedAtMs);
     if (requested.seriesQuery.isRewritten === true) {
       response.fetch();
       return TAKEN;
     }
     stripConditionalHeaders(requested.exchange.request);
-    const flight = this.#services.fetcher.relay(requested, (_exchange, head) => {
-      describeRelayed(requested, head);
+    const flight = this.#services.fetcher.relay(requested, (head, refusal) => {
+      describeRelayed(requested, head, refusal);
     });
     if (!flight) {
       this.#count({ held: 0, fetched: [requested.seriesQuery.steps] });
@@ -232,13 +242,15 @@ interface ServedRange
 }
 
 function fieldsOf(
-  { exchange, plan }: ClientQuery,
+  client: ClientQuery,
   { backendFields, ...hasResponse }: ServedRange,
   report: RangeReport,
 ): FieldList {
+  const { exchange, plan } = client;
   exchange.cacheResult = statusOf(report);
   const { contentType = 'application/json' } = hasResponse.seriesQuery;
   const fields = new FieldList(['content-type', contentType, ...backendFields]);
+  addOwnCookies(client, fields);
   plan.responseOperations?.apply(fields);
   addRangeResult(plan, fields, report, hasResponse);
   return fields;
@@ -259,6 +271,7 @@ function respondOtherwise(requested: RequestedRange, outcome: Exclude<RangeOutco
 function describeRelayed(
   { exchange, plan, seriesQuery: query, identity, storable }: RequestedRange,
   head: ResponseHead,
+  refusal: string | undefined,
 ): void {
   applyPolicy(plan, head.fields);
   if (head.status !== 200) {
@@ -267,7 +280,7 @@ function describeRelayed(
   }
   const report = { fetched: [query.steps], failed: [], held: 0, wasShared: false };
   exchange.cacheResult = statusOf(report);
-  addRangeResult(plan, head.fields, report, { seriesQuery: query, identity, storable });
+  addRangeResult(plan, head.fields, report, { seriesQuery: query, identity, storable, refusal });
 }
 
 /** A refresh fetches the newest steps anyway. Fetching this many more costs less than reading their block from Redis. */

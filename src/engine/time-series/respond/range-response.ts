@@ -223,6 +223,7 @@ function endOf(
   { steps, isRewritten }: RangeQuery,
 ): Exclude<RangeOutcome, { type: 'response' }> {
   if (outcome.type === 'failed') return outcome;
+  if (outcome.type === 'refused') return { type: 'whole', reason: outcome.reason, isLasting: false };
   const { response, reason } = outcome;
   if (isRewritten === true)
     return { type: 'whole', reason, isLasting: !isOutage(outcome) && reason !== 'memory-budget' };

@@ -24,10 +24,16 @@ const CACHE_STATUS: Readonly<Partial<Record<ResultStatus, string>>> = {
 interface CompletedQuery extends Pick<RequestedRangeQuery, 'seriesQuery' | 'identity'> {
   /** Absent if nothing was fetched. */
   readonly storable?: StepRange;
+  /** Why the response may not be shared. */
+  readonly refusal?: string | undefined;
 }
 
 /** Whether something of what was fetched is stored, and if not, why. */
-function storingText({ fetched }: RangeReport, { seriesQuery: { whole }, storable }: CompletedQuery): string {
+function storingText(
+  { fetched }: RangeReport,
+  { seriesQuery: { whole }, storable, refusal }: CompletedQuery,
+): string {
+  if (refusal !== undefined) return `; detail=${refusal}`;
   if (fetched.length === 0 || !storable) return '';
   if (fetched.some((range) => commonSteps(range, storable))) return '; stored';
   const [first] = fetched.flatMap((range) => commonSteps(range, whole ?? range) ?? []);

@@ -57,6 +57,18 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
+  'timeSeries.ignoreHeaders': {
+    policy: 'provider: prometheus, timeSeries: {ignoreHeaders: [X-Nonce]}',
+    instead: 'provider: prometheus',
+    backend: prometheus,
+    look: (visitor) =>
+      visitor.results(
+        [range(START, START + 600), { 'x-nonce': '1' }],
+        [range(START, START + 600), { 'x-nonce': '2' }],
+      ),
+    sees: 'kmiss hit',
+    otherwise: 'kmiss kmiss',
+  },
   'timeSeries.retention': {
     policy: 'provider: prometheus, timeSeries: {retention: 1d}',
     instead: 'provider: prometheus',

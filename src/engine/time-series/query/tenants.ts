@@ -1,0 +1,139 @@
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
+import type { Caller } from '../../exchange/client/caller.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import { IRRELEVANT_HEADERS } from './irrelevant-headers.js';
+
+export type Header = readonly [name: string, value: string];
+
+/** The part of a series key that determines which requests may share data. */
+export interface Tenant {
+  /** The caller and the other headers together. */
+  readonly key: string;
+  /** The credentials, the authenticated user, and the headers that are always in the key. `''` if there are none. */
+  readonly callerKey: string;
+  /** The other forwarded headers in the key, sorted by name. */
+  readonly headers: readonly Header[];
+  /** Whether all requests with this key send the same value of a header to the backend. */
+  readonly covers: NameTest;
+}
+
+const CREDENTIALS = ['authorization', 'cookie'];
+/** These headers have fixed positions in the key, which is a stored format. */
+const SCOPES = `origin x-scope-orgid thanos-tenant x-clickhouse-user x-clickhouse-key x-clickhouse-database
+  x-clickhouse-format`.split(/\s+/);
+const ANONYMOUS: Caller = { user: '', identity: [] };
+
+const IRRELEVANT = Object.values(IRRELEVANT_HEADERS).flat();
+const IRRELEVANT_NAMES: ReadonlySet<string> = new Set(IRRELEVANT);
+const hasIrrelevantPrefix = anyNameTest(IRRELEVANT.filter((pattern) => pattern.endsWith('*')));
+
+/** Computes the tenants of the requests under one policy. */
+export class Tenants {
+  readonly #headers: readonly string[];
+  /** Replaces the headers if all authenticated callers share the data. */
+  readonly #sharedHeaders: readonly string[] | undefined;
+  /** The policy gives these headers one value, and its header operations are part of every key. */
+  readonly #constantHeaders: readonly string[];
+  readonly #isIgnored: NameTest;
+  /** Data that was stored while a header was ignored must not be found once it no longer is. */
+  readonly #ignoredKey: string;
+
+  constructor(policy: CachePolicy) {
+    const {
+      keyHeaders,
+      keyCookies = [],
+      keyAuthenticated,
+      requestHeaders,
+      seriesIgnoredHeaders = [],
+    } = policy;
+    this.#headers = [...CREDENTIALS, ...SCOPES, ...keyHeaders];
+    if (keyAuthenticated === 'shared')
+      this.#sharedHeaders = [...(keyCookies.length > 0 ? ['cookie'] : []), ...SCOPES, ...keyHeaders];
+    this.#constantHeaders = requestHeaders
+      .filter(({ operation }) => operation !== 'append')
+      .map(({ name }) => name.toLowerCase());
+    this.#isIgnored = anyNameTest(seriesIgnoredHeaders);
+    this.#ignoredKey = seriesIgnoredHeaders.length > 0 ? `i${JSON.stringify(seriesIgnoredHeaders)}` : '';
+  }
+
+  /** Returns undefined for an authenticated caller without a distinct identity. */
+  of(exchange: Exchange): Tenant | undefined {
+    const { request, caller = ANONYMOUS } = exchange;
+    const shared = caller.principal === undefined ? undefined : this.#sharedHeaders;
+    const callerKey = shared
+      ? JSON.stringify([valuesOf(request.fields, shared)])
+      : this.#callerKey(caller, request.fields);
+    if (callerKey === undefined) return undefined;
+    const isFixed = (name: string): boolean =>
+      (shared ?? this.#headers).includes(name) || this.#constantHeaders.includes(name);
+    const isLeftOut = (name: string): boolean =>
+      IRRELEVANT_NAMES.has(name) ||
+      hasIrrelevantPrefix(name) ||
+      this.#isIgnored(name) ||
+      (shared !== undefined && identifies(name, caller));
+    const headers: Header[] = [];
+    request.fields.forEach((name, value) => {
+      if (!isLeftOut(name) && !isFixed(name) && !isImplied([name, value], exchange))
+        headers.push([name, value]);
+    });
+    // The sort is stable, so the lines of one header keep their order.
+    headers.sort(([a], [b]) => Number(a > b) - Number(a < b));
+    const key = callerKey + this.#ignoredKey + (headers.length > 0 ? `h${JSON.stringify(headers)}` : '');
+    return { key, callerKey, headers, covers: (name) => isFixed(name) || !isLeftOut(name) };
+  }
+
+  #callerKey(caller: Caller, fields: Fields): string | undefined {
+    const { identity, principal } = caller;
+    const headers = this.#headers;
+    if (principal === '' && identity.length === 0 && !CREDENTIALS.some((name) => fields.has(name)))
+      return undefined;
+    if (this.#needsPrincipal(caller, fields))
+      return JSON.stringify([valuesOf(fields, headers), identity, principal]);
+    if (identity.length === 0 && !headers.some((name) => fields.has(name))) return '';
+    return JSON.stringify([valuesOf(fields, headers), identity]);
+  }
+
+  /**
+   * The principal is omitted if the credentials or user name are already in the key, which keeps stored series usable.
+   */
+  #needsPrincipal(
+    { principal = '', credentialHeader = '', user, identity }: Caller,
+    fields: Fields,
+  ): boolean {
+    const hasCredentials = this.#headers.includes(credentialHeader) && fields.has(credentialHeader);
+    return (
+      principal !== '' && !hasCredentials && !identity.some((text, index) => index % 2 === 1 && text === user)
+    );
+  }
+}
+
+function valuesOf(fields: Fields, names: readonly string[]): readonly (readonly string[])[] {
+  return names.map((name) => fields.getAll(name));
+}
+
+/** Whether a header carries the caller's credentials or identity. */
+function identifies(name: string, { credentialHeader, identity }: Caller): boolean {
+  return (
+    CREDENTIALS.includes(name) ||
+    name === credentialHeader ||
+    identity.some((text, index) => index % 2 === 0 && text.toLowerCase() === name)
+  );
+}
+
+/** Whether a header only repeats another part of the key, or means the same as its absence. */
+function isImplied(
+  [name, value]: Header,
+  { request, originalAuthority, caller = ANONYMOUS }: Exchange,
+): boolean {
+  const { identity } = caller;
+  const isDefault =
+    // RFC 9110 §12.5.1: a request without Accept takes any media type.
+    (name === 'accept' && value === '*/*') ||
+    (name === 'x-forwarded-host' && value === originalAuthority) ||
+    identity.some(
+      (text, index) => index % 2 === 0 && text.toLowerCase() === name && identity[index + 1] === value,
+    );
+  return isDefault && request.fields.isExactly(name, value);
+}
