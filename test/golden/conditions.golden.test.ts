@@ -35,7 +35,7 @@ const GROUPS = {
 const folder = new URL('./testdata/', import.meta.url);
 
 /** Tested elsewhere: when a problem is over, and for what is no part of the snapshot. */
-const FROM_OTHERS = ['Resolved', 'EndpointsFailing'];
+const FROM_OTHERS = ['Resolved', 'EndpointsFailing', 'ServiceNotWritten', 'ServiceRetained'];
 
 describe('every condition constructor and every reason of an Event appears in a golden case', () => {
   const called = new Set<string>();

@@ -23,6 +23,7 @@ import { replicaNames } from '../../control-plane/purges/replica-names.js';
 import { DelayedEventSink } from '../../control-plane/status/delayed-event-sink.js';
 import { InfrastructureWriter } from '../../control-plane/status/infrastructure-writer.js';
 import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
+import { overlayServiceProblems } from '../../control-plane/status/overlay-service-problems.js';
 import type { StatusMetrics } from '../../control-plane/status/status-metrics.js';
 import { StatusWriter } from '../../control-plane/status/status-writer.js';
 import { tracedClient } from '../../control-plane/status/traced-client.js';
@@ -41,6 +42,7 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #infrastructure: InfrastructureWriter;
   /** Undefined where nothing is written. */
   readonly #purges: PurgeStatusWriter | undefined;
+  #outcome: PassOutcome | undefined;
 
   constructor(connection: ClusterConnection, { client, discovery, statuses }: ClusterAccess) {
     const { options, clock, logger, metrics, spanConsumer } = connection;
@@ -70,7 +72,11 @@ export class ClusterWriters implements OutcomeWriters {
     this.#infrastructure = new InfrastructureWriter({
       client,
       leadership$,
-      gatewayApiVersion: () => servedVersion(discovery, 'Gateway'),
+      findKind: (kind) => discovery.find(kind),
+      ...(options.ingressClass !== undefined && { ingressClass: options.ingressClass }),
+      onProblems: () => {
+        this.#publishReports();
+      },
       clock,
       logger: logger.child({ component: 'infrastructure' }),
     });
@@ -95,9 +101,18 @@ export class ClusterWriters implements OutcomeWriters {
 
   publish(outcome: PassOutcome): void {
     this.#purges?.follow(outcome.cluster.CachePurge);
-    this.#statuses.publish(outcome.statuses);
-    this.#patientEvents.publish(outcome.events, existsIn(outcome.cluster));
+    this.#outcome = outcome;
     this.#infrastructure.publish(outcome);
+    this.#publishReports();
+  }
+
+  /** The statuses and Events of the newest pass, with what the writing of Services has revealed. */
+  #publishReports(): void {
+    if (!this.#outcome) return;
+    const { statuses, events, cluster } = this.#outcome;
+    const { problems } = this.#infrastructure;
+    this.#statuses.publish(overlayServiceProblems(statuses, problems));
+    this.#patientEvents.publish(problems.length > 0 ? [...events, ...problems] : events, existsIn(cluster));
   }
 
   start(): void {

@@ -42,7 +42,7 @@ export interface PassOutcome {
   readonly statuses: StatusPlan;
   readonly events: readonly PlannedEvent[];
   readonly infrastructure: readonly PlannedService[];
-  readonly obsoleteServices: readonly string[];
+  readonly obsoleteServices: Translation['obsoleteServices'];
   /** Undefined if the engine rejected the configuration. The last good one then stays in service. */
   readonly result: ApplyResult | undefined;
 }

@@ -63,7 +63,7 @@ export class GraphBuilder {
   constructor(settings: GraphSettings, libraries: Libraries) {
     const context = createContext(settings, libraries);
     this.#tables = this.#caches.keep(new GraphTables(context));
-    this.#addresses = this.#caches.keep(new AddressAssigner(libraries, settings.assumesOwnServices));
+    this.#addresses = this.#caches.keep(new AddressAssigner(libraries, settings));
     this.#routeNodes = new RouteKindsResolver(context);
     this.#policies = this.#caches.keep(new PolicyResolver(context));
   }
@@ -85,10 +85,14 @@ export class GraphBuilder {
     const { tables, backendTls } = this.#tables.fill(cluster, input.installedKinds);
     const gateways = sortedValues(tables.gateways);
     const listenerSets = sortedValues(tables.listenerSets);
-    const addresses = this.#addresses.assign(gateways, { ...input, tables });
+    const { outcomes: addresses, dedicatedPorts } = this.#addresses.assign(gateways, { ...input, tables });
     const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
-    const resolution = this.#listeners.get('all', [...gateways, ...listenerSets, ...withheld], () =>
-      resolveListeners(gateways, listenerSets, new Set(withheld)),
+    const inputs = [...gateways, ...listenerSets, ...withheld, ...dedicatedPorts];
+    const resolution = this.#listeners.get('all', inputs, () =>
+      resolveListeners(gateways, listenerSets, {
+        withheld: new Set(withheld),
+        dedicatedPorts: new Set(dedicatedPorts),
+      }),
     );
     const { routes: resolved, foreignParentRoutes } = this.#routeNodes.resolve(cluster, tables);
     const routes = this.#resolver.resolve(resolved, resolution);

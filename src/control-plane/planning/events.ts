@@ -26,7 +26,8 @@ export const EVENT_REASONS = {
   NoValidCACertificate: "None of the policy's CAs is usable. Requests to its target get 5xx.",
   PathConflict:
     'An older route or an earlier rule has the same match on the same host and receives the requests.',
-  PortUnavailable: "The published Service does not expose a listener's port. Add the port to the Service.",
+  PortUnavailable:
+    "The published Service does not expose a listener's port, or another Gateway's Service leads to that pod port. Add the port to the published Service.",
   PolicyNotApplied:
     "Another product's policy targets the object. It is not enforced. If it restricts access, the route [fails closed](../migrate/other-gateways.md#access-policies-fail-closed).",
   ProtocolConflict: 'Another listener uses a different protocol on the port.',
@@ -34,6 +35,10 @@ export const EVENT_REASONS = {
   Resolved: 'The problem reported by an earlier Event has ended.',
   RouteConflict: 'An older route of another kind, or on the same TCP, UDP or TLS port, is served instead.',
   ServiceNotFound: 'A Service or its port does not exist. Its share of requests gets 500.',
+  ServiceNotWritten:
+    'The Service of a Gateway or XBackend cannot be created or updated. The message has the reason.',
+  ServiceRetained:
+    'The Service of a Gateway is not in use, but may still be wanted. Delete the Service to release its load balancer.',
   TargetNotFound: "A policy's target, a route's Gateway or a Gateway's class does not exist.",
   TLSSecret: 'A served certificate has expired or does not cover the hostname.',
   UnsupportedAnnotation:

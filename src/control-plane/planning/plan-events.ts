@@ -84,7 +84,7 @@ function listenerEvents(object: ObjectRef, { node, verdict, unreachable }: Resol
     part: node.name,
   });
   const events: PlannedEvent[] = [];
-  if (verdict) events.push(say(verdict.reason, verdict.conflicted.message));
+  if (verdict) events.push(say(verdict.reason, verdict.accepted.message));
   if (unreachable) events.push(say('PortUnavailable', unreachable.message));
   if (node.notAccepted) events.push(say('Rejected', node.notAccepted.message));
   if (node.unresolved) {

@@ -120,4 +120,13 @@ export interface PlannedSelection extends PodSelection {
   readonly backend: ObjectRef;
 }
 
+/** A Service of this installation that the snapshot shows as no longer needed. A direct read must confirm that. */
+export interface ObsoleteService {
+  readonly service: ObjectRef;
+  /** A Gateway or an IngressClass. */
+  readonly owner: Omit<ObjectRef, 'uid'>;
+  /** The version of the owner that gets its address elsewhere. Absent if the snapshot has no such Gateway. */
+  readonly unneededBy?: { readonly uid: string; readonly generation: number };
+}
+
 export type PlannedService = PlannedInfrastructure | PlannedSelection;

@@ -1,62 +1,87 @@
 import type { Observable, Subscription } from 'rxjs';
 
-import type { PlannedService } from '../planning/status-plan.js';
-import { backoffMs } from '../../shared/util/async/backoff.js';
-import { isStatus } from '../kube/client/kube-api-error.js';
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { Service } from '../apis/core/service.js';
+import { isImplied } from '../apis/ingress/implied-names.js';
+import type { ObjectRef } from '../apis/object-ref.js';
+import { type PlannedEvent, warning } from '../planning/events.js';
+import type { ObsoleteService, PlannedService } from '../planning/status-plan.js';
+import { backoffMs, doubledMs } from '../../shared/util/async/backoff.js';
+import { KubeApiError } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
 import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
-import { objectPath } from '../kube/client/resource-path.js';
+import { apiVersionOf } from '../kube/client/resource-path.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
+import { sameValue } from '../kube/watch/same-value.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { messageOf } from '../../shared/util/errors.js';
-import { addressService, infrastructureService, selectionService } from './infrastructure-service.js';
+import { conformsTo, manifestOf, ownerOf, type ServiceManifest } from './infrastructure-service.js';
+import { type ServiceOutcome, ServiceRequests, type ServiceRequestsOptions } from './service-requests.js';
+import { objectKey } from './status-key.js';
 
-export interface InfrastructureWriterOptions {
-  readonly client: Pick<KubeClient, 'patch' | 'delete' | 'recovered$'>;
+export interface InfrastructureWriterOptions extends ServiceRequestsOptions {
+  readonly client: ServiceRequestsOptions['client'] & Pick<KubeClient, 'recovered$'>;
   readonly leadership$: Observable<Leadership>;
-  /** `group/version` by which Gateways are served. */
-  readonly gatewayApiVersion: () => string;
+  /** Called when a request has changed `problems`. */
+  readonly onProblems: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** The Services that should exist, and those that should be deleted. */
+/** The Services that should exist, those that should not, and those that the watch shows. */
 export interface InfrastructurePlan {
   readonly infrastructure: readonly PlannedService[];
-  readonly obsoleteServices: readonly string[];
+  readonly obsoleteServices: readonly ObsoleteService[];
+  readonly cluster: Pick<ClusterSnapshot, 'Service'>;
 }
 
-/** Without a plan, the Service named by the key is deleted. */
-interface InfrastructureWork {
-  readonly planned: PlannedService | undefined;
+type Goal = { readonly planned: PlannedService; readonly manifest: ServiceManifest } | ObsoleteService;
+
+/** The progress towards the goal for one Service. Another goal starts anew. */
+interface Progress {
+  readonly goal: Goal;
+  observed: Service | undefined;
+  /** Consecutive attempts that did not reach the goal. */
   attempts: number;
+  /** The last write, and how many writes preceded it in quick succession. */
+  written?: { readonly at: number; readonly repeats: number; readonly version: string | undefined };
 }
 
-const FIELD_MANAGER = 'trickster-gateway';
-const SERVICES = { group: '', version: 'v1', plural: 'services', namespaced: true };
 const RETRY = { initialMs: 500, maxMs: 30_000 };
+/** Writes that are further apart are not a dispute with another controller. */
+const DISPUTE_MS = 60_000;
 
 /**
- * While this process leads, creates the Services of Gateways and deletes those whose Gateway is gone. It
- * follows the newest plan, with one server-side apply for each Service that changed.
+ * While this process leads, compares the planned Services with the observed ones. It restores the fields that it owns
+ * with a server-side apply, deletes obsolete Services, and tries again until the watch shows the result.
  */
 export class InfrastructureWriter {
   readonly #options: InfrastructureWriterOptions;
-  readonly #queue: WorkQueue<InfrastructureWork>;
-  #applied = new Map<string, PlannedService>();
-  #plan: InfrastructurePlan = { infrastructure: [], obsoleteServices: [] };
+  readonly #requests: ServiceRequests;
+  readonly #queue: WorkQueue<undefined>;
+  /** This and the next are keyed by the `namespace/name` of the Service. */
+  readonly #progress = new Map<string, Progress>();
+  readonly #problems = new Map<string, PlannedEvent>();
+  readonly #goals = new WeakMap<PlannedService, Goal>();
+  #plan: InfrastructurePlan | undefined;
   #term: LeadershipTerm | undefined;
   #subscription: Subscription | undefined;
 
   constructor(options: InfrastructureWriterOptions) {
     this.#options = options;
+    this.#requests = new ServiceRequests(options);
     this.#queue = new WorkQueue({
-      handle: (key, work) => this.#handle(key, work),
+      handle: (key) => this.#handle(key),
       concurrency: 4,
       clock: options.clock,
       recovered$: options.client.recovered$,
     });
+  }
+
+  /** Why Services are not as planned. */
+  get problems(): readonly PlannedEvent[] {
+    return [...this.#problems.values()];
   }
 
   start(): void {
@@ -64,9 +89,10 @@ export class InfrastructureWriter {
     this.#subscription = leadership$.subscribe({
       next: (leadership) => {
         this.#term = leadership.leading ? leadership.term : undefined;
-        this.#applied = new Map();
+        this.#progress.clear();
         this.#queue.clear();
-        this.publish(this.#plan);
+        for (const key of [...this.#problems.keys()]) this.#report(key, undefined);
+        if (this.#plan) this.publish(this.#plan);
       },
       error: (problem: unknown) => {
         logger.error({ problem: String(problem) }, 'infrastructure writer stopped: its input stream failed');
@@ -76,71 +102,115 @@ export class InfrastructureWriter {
 
   stop(): void {
     this.#subscription?.unsubscribe();
+    this.#term = undefined;
     this.#queue.stop();
   }
 
   publish(plan: InfrastructurePlan): void {
     this.#plan = plan;
-    if (!this.#term) return;
-    for (const planned of plan.infrastructure) {
-      const key =
-        'backend' in planned
-          ? `XBackend ${planned.backend.namespace}/${planned.backend.name}`
-          : `${planned.gateway.namespace}/${planned.gateway.name}`;
-      if (this.#applied.get(key) !== planned) this.#queue.add(key, { planned, attempts: 0 });
-    }
-    for (const service of plan.obsoleteServices)
-      this.#queue.add(`Service ${service}`, { planned: undefined, attempts: 0 });
-  }
-
-  async #handle(key: string, work: InfrastructureWork): Promise<number | undefined> {
-    const term = this.#term;
-    if (!term?.isCurrent()) return undefined;
-    const { planned } = work;
-    try {
-      if (planned) {
-        await this.#apply(planned, term);
-        this.#applied.set(key, planned);
-      } else await this.#delete(key.slice('Service '.length), term);
-      return undefined;
-    } catch (error) {
-      if (!term.isCurrent()) return undefined;
-      this.#options.logger.warn(
-        { gateway: key, problem: messageOf(error) },
-        'failed to write the infrastructure of a Gateway',
-      );
-      work.attempts += 1;
-      return backoffMs(work.attempts, RETRY, Math.random);
-    }
-  }
-
-  async #apply(planned: PlannedService, term: LeadershipTerm): Promise<void> {
-    const { client, gatewayApiVersion } = this.#options;
-    const body = serviceOf(planned, gatewayApiVersion);
-    await client.patch(
-      objectPath(SERVICES, body.metadata),
-      { type: 'apply', body, fieldManager: FIELD_MANAGER, force: true },
-      term.signal,
+    const goals = new Map(
+      (this.#term
+        ? [...plan.obsoleteServices, ...plan.infrastructure.map((one) => this.#goalOf(one))]
+        : []
+      ).map((goal) => [objectKey('manifest' in goal ? goal.manifest.metadata : goal.service), goal]),
     );
+    for (const key of [...this.#progress.keys()]) {
+      if (goals.has(key)) continue;
+      this.#progress.delete(key);
+      this.#problems.delete(key);
+      this.#queue.remove(key);
+    }
+    for (const [key, goal] of goals) {
+      const [known, observed] = [this.#progress.get(key), plan.cluster.Service.get(key)];
+      if (known && (known.goal === goal || sameValue(known.goal, goal))) {
+        if (known.observed === observed) continue;
+        known.observed = observed;
+      } else this.#progress.set(key, { goal, observed, attempts: 0 });
+      // The delay of a retry does not apply to a new situation.
+      this.#queue.remove(key);
+      this.#queue.add(key, undefined);
+    }
   }
 
-  async #delete(service: string, term: LeadershipTerm): Promise<void> {
-    const [namespace = '', name = ''] = service.split('/');
-    try {
-      await this.#options.client.delete(
-        objectPath(SERVICES, { namespace, name }),
-        { uid: undefined },
-        term.signal,
-      );
-    } catch (error) {
-      if (!isStatus(error, 404)) throw error;
+  #goalOf(planned: PlannedService): Goal {
+    const served = this.#options.findKind('Gateway');
+    const goal = this.#goals.get(planned) ?? {
+      planned,
+      manifest: manifestOf(planned, served ? apiVersionOf(served) : ''),
+    };
+    this.#goals.set(planned, goal);
+    return goal;
+  }
+
+  async #handle(key: string): Promise<number | undefined> {
+    const [term, progress] = [this.#term, this.#progress.get(key)];
+    if (!term?.isCurrent() || !progress) return undefined;
+    if (isReached(progress)) {
+      progress.attempts = 0;
+      this.#report(key, undefined);
+      return undefined;
     }
+    const { observed, written } = progress;
+    const dueAt = written ? written.at + doubledMs(written.repeats, RETRY.initialMs, RETRY.maxMs) : 0;
+    const pauseMs = dueAt - this.#options.clock.now();
+    if (pauseMs > 0) return pauseMs;
+
+    const outcome = await this.#attempt(key, progress, term);
+    if (this.#progress.get(key) !== progress) return undefined;
+    this.#record(key, progress, outcome);
+    // A change that arrived during the attempt is queued, and must not wait.
+    return progress.observed === observed ? backoffMs(progress.attempts++, RETRY, Math.random) : undefined;
+  }
+
+  #record(key: string, progress: Progress, outcome: ServiceOutcome): void {
+    if (outcome.result === 'blocked') this.#report(key, problemOf(key, progress.goal, outcome.reason));
+    if (outcome.result !== 'written') return;
+    const [at, before] = [this.#options.clock.now(), progress.written];
+    const repeats = before && at - before.at < DISPUTE_MS ? before.repeats + 1 : 0;
+    progress.written = { at, repeats, version: outcome.version };
+    this.#report(key, undefined);
+  }
+
+  async #attempt(
+    key: string,
+    { goal, observed, written }: Progress,
+    term: LeadershipTerm,
+  ): Promise<ServiceOutcome> {
+    try {
+      if ('manifest' in goal)
+        return await this.#requests.apply({ ...goal, observed, appliedVersion: written?.version }, term);
+      return written ? { result: 'waiting' } : await this.#requests.release(goal, term);
+    } catch (error) {
+      const status = error instanceof KubeApiError ? error.status : 0;
+      if (!term.isCurrent() || status === 409) return { result: 'waiting' };
+      this.#options.logger.warn({ service: key, problem: messageOf(error) }, 'failed to write a Service');
+      const isRefusal = status !== 0 && status !== 429;
+      return isRefusal ? { result: 'blocked', reason: messageOf(error) } : { result: 'waiting' };
+    }
+  }
+
+  #report(key: string, problem: PlannedEvent | undefined): void {
+    if (sameValue(this.#problems.get(key), problem)) return;
+    if (problem) this.#problems.set(key, problem);
+    else this.#problems.delete(key);
+    this.#options.onProblems();
   }
 }
 
-function serviceOf(planned: PlannedService, gatewayApiVersion: () => string) {
-  if ('backend' in planned) return selectionService(planned);
-  return planned.service
-    ? addressService(planned, planned.service)
-    : infrastructureService(planned, gatewayApiVersion());
+/** Only an apply removes the fields of an earlier plan, so each goal is written at least once. */
+function isReached({ goal, observed, written }: Progress): boolean {
+  return (
+    written !== undefined &&
+    observed !== undefined &&
+    'manifest' in goal &&
+    conformsTo(goal.manifest, observed)
+  );
+}
+
+function problemOf(key: string, goal: Goal, reason: string): PlannedEvent {
+  if (!('manifest' in goal))
+    return warning(goal.service, 'ServiceRetained', `The Service is not deleted: ${reason}`);
+  const owner = ownerOf(goal.planned);
+  const object: ObjectRef = isImplied(owner) ? { ...owner, kind: 'IngressClass', namespace: '' } : owner;
+  return warning(object, 'ServiceNotWritten', `Service ${key} cannot be written: ${reason}`);
 }

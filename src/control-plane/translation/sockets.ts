@@ -71,7 +71,20 @@ function collectSockets(graph: Graph, closed: readonly ListenerNode[]): readonly
     }
   }
   for (const { members } of sockets.values()) members.sort(compareListeners);
-  return [...sockets.keys()].sort().flatMap((key) => sockets.get(key) ?? []);
+  return [...sockets.keys()]
+    .sort()
+    .flatMap((key) => sockets.get(key) ?? [])
+    .filter((socket) => hasOneAddress(socket, gateways));
+}
+
+/**
+ * A socket belongs to one port of one address. Allocation should ensure that. If it fails to, the socket stays closed,
+ * because a connection does not tell which address the client used.
+ */
+function hasOneAddress({ members }: Socket, gateways: ReadonlyMap<string, ResolvedGateway>): boolean {
+  const addressOf = ({ gateway, port }: ListenerNode): string =>
+    `${gateways.get(gateway)?.node.parameters.addressing === 'shared' ? '' : gateway}:${port}`;
+  return new Set(members.map(addressOf)).size === 1;
 }
 
 /** The same object, unless it has lost HTTP/3 for want of its UDP port. */

@@ -112,7 +112,7 @@ interface Written {
   readonly configuration: Omit<ProxyConfiguration, 'upstreams'>;
   readonly requests: List<UpstreamRequest>;
   readonly infrastructure: readonly PlannedService[];
-  readonly obsoleteServices: readonly string[];
+  readonly obsoleteServices: Translation['obsoleteServices'];
 }
 
 class TranslatorState {
@@ -187,7 +187,7 @@ class TranslatorState {
   /** Everything but upstreams, which alone depend on endpoints. */
   #write(
     graph: Graph,
-    { installedKinds, cluster }: TranslationInput,
+    { installedKinds, cluster, publishedPorts }: TranslationInput,
     addressHeader: string | undefined,
   ): Written {
     const planned = this.#statuses.plan(graph, { installedKinds });
@@ -231,7 +231,7 @@ class TranslatorState {
       },
       requests: withElements(routes.requests, listeners.requests),
       infrastructure: this.#infrastructure.plan(graph),
-      obsoleteServices: this.#obsoleteServices.find(graph, cluster),
+      obsoleteServices: this.#obsoleteServices.find(graph, cluster, publishedPorts),
     };
   }
 

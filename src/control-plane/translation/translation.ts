@@ -1,5 +1,5 @@
 import type { PlannedEvent } from '../planning/events.js';
-import type { PlannedService, StatusPlan } from '../planning/status-plan.js';
+import type { ObsoleteService, PlannedService, StatusPlan } from '../planning/status-plan.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 
 /** The result of one pass: what to serve and what to say about it. */
@@ -10,6 +10,5 @@ export interface Translation {
   readonly events: readonly PlannedEvent[];
   /** Of Gateways that are served and have `spec.infrastructure`; sorted by namespace and name. */
   readonly infrastructure: readonly PlannedService[];
-  /** Services, `namespace/name`, that are to go. */
-  readonly obsoleteServices: readonly string[];
+  readonly obsoleteServices: readonly ObsoleteService[];
 }

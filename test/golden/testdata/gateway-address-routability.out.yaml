@@ -184,8 +184,7 @@ infrastructure:
       ports:
         - protocol: TCP
           port: 80
-          targetPort: 10000
-      isComplete: false
+          targetPort: 20827
       annotations: {}
       spec:
         type: ClusterIP

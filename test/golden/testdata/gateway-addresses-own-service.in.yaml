@@ -43,10 +43,10 @@ spec:
 # Its Gateway is gone.
 kind: Service
 metadata:
-  name: gateway-address-left-00000000
+  name: gateway-address-left-110zj1ylxn
   namespace: infra
   annotations: {trickstercache.org/address-of: shop/left}
-spec: {type: LoadBalancer, ports: [{port: 80, targetPort: 10000}]}
+spec: {type: LoadBalancer, selector: {app: trickster-gateway}, ports: [{port: 80, targetPort: 10000}]}
 ---
 # Its Gateway is there, but its class is not: the address must not be lost.
 kind: Gateway
@@ -57,7 +57,7 @@ spec:
 ---
 kind: Service
 metadata:
-  name: gateway-address-waiting-00000000
+  name: gateway-address-waiting-1wt2axo73i
   namespace: infra
   annotations: {trickstercache.org/address-of: shop/waiting}
-spec: {type: LoadBalancer, ports: [{port: 80, targetPort: 10002}]}
+spec: {type: LoadBalancer, selector: {app: trickster-gateway}, ports: [{port: 80, targetPort: 10002}]}

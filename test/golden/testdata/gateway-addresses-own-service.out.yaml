@@ -111,8 +111,7 @@ infrastructure:
       ports:
         - protocol: TCP
           port: 80
-          targetPort: 10003
-      isComplete: false
+          targetPort: 20218
       annotations: {}
       spec:
         type: LoadBalancer
@@ -138,14 +137,21 @@ infrastructure:
           targetPort: 10007
         - protocol: TCP
           port: 8484
-          targetPort: 10004
-      isComplete: false
+          targetPort: 24554
       annotations:
         example.com/scheme: internal
       spec:
         type: LoadBalancer
 obsoleteServices:
-  - infra/gateway-address-left-00000000
+  - service:
+      kind: Service
+      namespace: infra
+      name: gateway-address-left-110zj1ylxn
+      uid: ""
+    owner:
+      kind: Gateway
+      namespace: shop
+      name: left
 events:
   - "Warning Gateway shop/begun AddressNotAssigned: The Gateway's Service infra/gateway-address-begun-0jn92vnxep has not been created yet"
   - "Normal GatewayClass /lab Accepted: The GatewayClass is accepted by this controller"

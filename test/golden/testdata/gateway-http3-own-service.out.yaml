@@ -104,7 +104,6 @@ infrastructure:
         - protocol: UDP
           port: 8443
           targetPort: 10001
-      isComplete: false
       annotations: {}
       spec:
         type: LoadBalancer

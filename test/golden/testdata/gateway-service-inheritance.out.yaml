@@ -110,8 +110,7 @@ infrastructure:
       ports:
         - protocol: TCP
           port: 80
-          targetPort: 10000
-      isComplete: false
+          targetPort: 22469
       annotations:
         example.com/scheme: internal
         team: shop
@@ -141,8 +140,7 @@ infrastructure:
       ports:
         - protocol: TCP
           port: 80
-          targetPort: 10001
-      isComplete: false
+          targetPort: 25156
       annotations:
         example.com/scheme: public
       spec:

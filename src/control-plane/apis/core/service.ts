@@ -2,6 +2,9 @@ import { Type } from '@sinclair/typebox';
 
 import { namespaced, openOneOf, portNumber, textMap, type Described } from '../schema.js';
 
+/** On the Services that are created for a Gateway (GEP-1762). */
+export const GATEWAY_NAME_LABEL = 'gateway.networking.k8s.io/gateway-name';
+
 export const ServicePortSchema = Type.Object(
   {
     name: Type.String({ default: '' }),
@@ -80,14 +83,15 @@ export const ServiceSchema = namespaced(
 export type Service = Described<typeof ServiceSchema>;
 
 /**
- * Keeps the annotations of load balancers, which the Services of Gateways inherit. Other Services keep only ours, so that
- * an annotation that changes often does not cause a pass.
+ * Keeps the annotations of load balancers, which the Services of Gateways inherit. So do the Services of Gateways,
+ * whose annotations are restored. Other Services keep only ours, so that an annotation that changes often does not cause
+ * a pass.
  */
 export function withRelevantAnnotations(service: Service): Service {
   const { annotations } = service.metadata;
   if (!annotations) return service;
   const isKept = (key: string): boolean =>
-    service.spec.type === 'LoadBalancer'
+    service.spec.type === 'LoadBalancer' || service.metadata.labels?.[GATEWAY_NAME_LABEL] !== undefined
       ? !key.startsWith('kubectl.kubernetes.io/')
       : key.startsWith('trickstercache.org/');
   const kept = Object.fromEntries(Object.entries(annotations).filter(([key]) => isKept(key)));

@@ -6,6 +6,7 @@ import type { Tables } from '../memory/lookup.js';
 import { Memo, StableValues } from '../memory/memo.js';
 import type { Rows } from '../memory/rows.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
+import type { GraphSettings } from '../settings.js';
 import type { AddressOutcome, PublishedPorts, StatusAddress } from './address-outcome.js';
 import { assignPoolAddresses, type HeldAddresses } from './address-pool.js';
 import {
@@ -15,8 +16,9 @@ import {
   SENTINEL_SCOPE,
   wantsAddress,
 } from './address-requests.js';
+import { AddressServiceIndex } from './address-services.js';
 import { type PublishedAddresses, refuseSharedAddress, sharedAddress } from './gateway-address.js';
-import { assignOwnServices } from './own-services.js';
+import { assignOwnServices, type OwnServices } from './own-services.js';
 
 interface AddressInput {
   readonly cluster: ClusterSnapshot;
@@ -30,24 +32,27 @@ const NOTHING_HELD: readonly { readonly value: string }[] = [];
 /** Assigns addresses to Gateways according to the mode of their class, and remembers the assignments. */
 export class AddressAssigner {
   readonly #libraries: Libraries;
-  readonly #assumesServices: boolean;
-  readonly #assigned = new Memo<ReadonlyMap<string, AddressOutcome>>();
+  readonly #settings: GraphSettings;
+  readonly #services = new AddressServiceIndex();
+  readonly #assigned = new Memo<OwnServices>();
   readonly #outcomes = new StableValues<AddressOutcome>();
   #held: HeldAddresses = new Map();
 
-  constructor(libraries: Libraries, assumesServices = false) {
+  constructor(libraries: Libraries, settings: GraphSettings) {
     this.#libraries = libraries;
-    this.#assumesServices = assumesServices;
+    this.#settings = settings;
   }
 
-  /** By Gateway. */
-  assign(gateways: readonly GatewayNode[], input: AddressInput): ReadonlyMap<string, AddressOutcome> {
+  /** The outcomes are those of all Gateways. */
+  assign(gateways: readonly GatewayNode[], input: AddressInput): OwnServices {
     const { cluster, publishedAddresses, publishedPorts } = input;
     const pools = [...cluster.AddressPool.values()];
     const inMode = (mode: string): readonly GatewayNode[] =>
       gateways.filter((node) => node.parameters.addressing === mode && !node.refused && wantsAddress(node));
     const [pooled, owning] = [inMode('pool'), inMode('service')];
     const published = publishedPorts && cluster.Service.get(publishedPorts.service);
+    const services = this.#services.beside(published, cluster.Service);
+    const listenerSets = owning.length > 0 ? [...input.tables.listenerSets.values()] : [];
     const held = new Map(pooled.map(({ id }) => [id, this.#heldBy(id, cluster)]));
     const inputs = [
       publishedAddresses,
@@ -59,45 +64,56 @@ export class AddressAssigner {
       ...pools,
       '|',
       ...held.values(),
-      // Services change often, and matter only to Gateways that have their own.
-      ...(owning.length > 0 ? [cluster.Service, ...input.tables.listenerSets.values()] : []),
+      services,
+      ...listenerSets,
     ];
     const assigned = this.#assigned.get('all', inputs, () => {
       const lookup = {
         find: <K extends keyof Rows>(table: K, key: string) => input.tables[table].get(key),
       };
       const ownServices = assignOwnServices(owning, {
-        services: cluster.Service,
-        listenerSets: input.tables.listenerSets.values(),
-        published: publishedPorts,
-        assumesServices: this.#assumesServices,
+        published,
+        services,
+        listenerSets,
+        usedPorts: [
+          ...[...gateways, ...listenerSets].flatMap(({ listeners }) => listeners),
+          ...this.#settings.reservedPorts,
+        ].map(({ port }) => port),
+        assumesServices: this.#settings.assumesOwnServices === true,
         libraries: this.#libraries,
       });
       const fromPools = assignPoolAddresses(pooled, pools, held, { lookup, libraries: this.#libraries });
-      return this.#settle(gateways, (node) => {
-        if (!wantsAddress(node))
-          return withRoutability(node, { bind: [], addresses: [] }, undefined, this.#libraries);
-        const own = fromPools.get(node.id) ?? ownServices.get(node.id);
-        if (own?.isAssumed) return own;
-        if (own) {
-          const service = own.service && cluster.Service.get(`${own.service.namespace}/${own.service.name}`);
-          return withRoutability(node, own, service, this.#libraries);
-        }
-        const refusal = refuseSharedAddress(node, published);
-        if (refusal) return refusal;
-        const shared = {
-          ...sharedAddress(node, publishedAddresses, this.#libraries),
-          ...(publishedPorts && { reachable: publishedPorts }),
-        };
-        return withRoutability(node, shared, published, this.#libraries);
-      });
+      const outcomes = this.#settle(gateways, (node) =>
+        this.#outcomeOf(node, fromPools.get(node.id) ?? ownServices.outcomes.get(node.id), input),
+      );
+      return { ...ownServices, outcomes };
     });
-    this.#held = new Map(pooled.map(({ id }) => [id, assigned.get(id)?.addresses ?? []]));
+    this.#held = new Map(pooled.map(({ id }) => [id, assigned.outcomes.get(id)?.addresses ?? []]));
     return assigned;
   }
 
   endGeneration(): void {
     this.#assigned.endGeneration();
+  }
+
+  /** @param own what a pool or the Gateway's own Service provides */
+  #outcomeOf(node: GatewayNode, own: AddressOutcome | undefined, input: AddressInput): AddressOutcome {
+    const { cluster, publishedAddresses, publishedPorts } = input;
+    if (!wantsAddress(node))
+      return withRoutability(node, { bind: [], addresses: [] }, undefined, this.#libraries);
+    if (own?.isAssumed) return own;
+    if (own) {
+      const service = own.service && cluster.Service.get(`${own.service.namespace}/${own.service.name}`);
+      return withRoutability(node, own, service, this.#libraries);
+    }
+    const published = publishedPorts && cluster.Service.get(publishedPorts.service);
+    const refusal = refuseSharedAddress(node, published);
+    if (refusal) return refusal;
+    const shared = {
+      ...sharedAddress(node, publishedAddresses, this.#libraries),
+      ...(publishedPorts && { reachable: publishedPorts }),
+    };
+    return withRoutability(node, shared, published, this.#libraries);
   }
 
   #settle(

@@ -6,8 +6,6 @@ export interface OwnService extends ServiceTemplate {
   readonly name: string;
   readonly selector: Readonly<Record<string, string>>;
   readonly ports: readonly OwnPort[];
-  /** Whether the Service currently exposes all of these ports. Deleted parts are recreated. */
-  readonly isComplete: boolean;
 }
 
 export interface OwnPort {

@@ -1,76 +1,81 @@
-import type { Service, ServicePort } from '../../apis/core/index.js';
+import type { Service } from '../../apis/core/index.js';
 import { gatewayConditions } from '../conditions/gateway.js';
-import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import { compareAge } from '../conflicts/precedence.js';
 import type { Libraries } from '../libraries.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerSetNode } from '../nodes/listener-set-node.js';
 import { sharedAddress } from './gateway-address.js';
-import type { AddressOutcome, PublishedPorts } from './address-outcome.js';
+import type { AddressOutcome } from './address-outcome.js';
+import { gatewayOfService, serviceNameOf } from './address-services.js';
+import { assignedPortOf, PodPorts, targetNumberOf } from './pod-ports.js';
 import { serviceAddresses } from './service-addresses.js';
 import { serviceTemplateOf } from './service-template.js';
 import { portKeyOf } from './socket.js';
-import { trimEnd } from '../../../shared/util/text/cut-text.js';
 import type { OwnService, OwnPort } from './own-service.js';
 
-/**
- * The range of pod ports to assign: above the usual service ports, and below the kernel's ephemeral ports.
- */
-const FIRST_PORT = 10_000;
-const LAST_PORT = 32_767;
-
-const PREFIX = 'gateway-address-';
-
-/**
- * On the Service that provides a Gateway's address, this annotation names the Gateway as `namespace/name`.
- */
-export const GATEWAY_ANNOTATION = 'trickstercache.org/address-of';
-
 export interface OwnServiceInput {
-  readonly services: ReadonlyMap<string, Service>;
-  readonly listenerSets: Iterable<ListenerSetNode>;
-  readonly published: PublishedPorts | undefined;
+  readonly published: Service | undefined;
+  /** The Services in its namespace that look like those of Gateways. */
+  readonly services: readonly Service[];
+  readonly listenerSets: readonly ListenerSetNode[];
+  /** The ports of other listeners and of the process itself. */
+  readonly usedPorts: readonly number[];
   /** Whether missing Services and ports count as written. */
   readonly assumesServices: boolean;
   readonly libraries: Libraries;
 }
 
+export interface OwnServices {
+  /** By Gateway. */
+  readonly outcomes: ReadonlyMap<string, AddressOutcome>;
+  /** The pod ports (`20000/TCP`) that these Services lead to, sorted. No other listener may use them. */
+  readonly dedicatedPorts: readonly string[];
+}
+
 /**
  * Mode `service`: every Gateway has its own Service, and thus its own address. The Service is the source of
  * truth for all replicas. They listen on its target ports, so a port is served once the Service has it.
+ *
+ * A pod port that two Services lead to is served for neither, because each address would reach the routes of the
+ * other. The Services of Gateways then move to other pod ports.
  */
-export function assignOwnServices(
-  gateways: readonly GatewayNode[],
-  input: OwnServiceInput,
-): ReadonlyMap<string, AddressOutcome> {
-  const { services, published, assumesServices } = input;
-  if (gateways.length === 0) return new Map();
-  const sets = [...input.listenerSets];
-  const model = published && services.get(published.service);
-  const selector = model?.spec.selector;
-  if (!published || !model || !selector) {
-    const used = new Set<number>();
+export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnServiceInput): OwnServices {
+  const { published, services, listenerSets: sets, assumesServices } = input;
+  const selector = published?.spec.selector;
+  if (!published || !selector) {
+    const free = new PodPorts([], input.usedPorts);
     const outcome = (node: GatewayNode): AddressOutcome =>
-      assumesServices ? assumed(portsOf(listenersOf(node, sets), undefined, used)) : WITHOUT_PODS;
-    return new Map(gateways.map((node) => [node.id, outcome(node)]));
+      assumesServices ? assumed(portsOf(node, sets, undefined, free)) : WITHOUT_PODS;
+    return { outcomes: new Map(gateways.map((node) => [node.id, outcome(node)])), dedicatedPorts: [] };
   }
-  const namespace = published.service.slice(0, published.service.indexOf('/'));
-  const taken = takenPorts(namespace, services);
-  return new Map(
-    [...gateways].sort(compareAge).map((node) => {
-      const name = serviceNameOf(node.id);
-      const existing = services.get(`${namespace}/${name}`);
-      const template = serviceTemplateOf(node, model, existing);
-      if ('problem' in template) return [node.id, withoutAddress(template.problem)];
-      const ports = portsOf(listenersOf(node, sets), existing, taken);
-      if (assumesServices && !existing) return [node.id, assumed(ports)];
-      const isComplete = existing !== undefined && hasPorts(existing, ports);
-      const service = { namespace, name, selector, ports, isComplete, ...template };
-      const outcome = outcomeOf(node, service, existing, input.libraries);
-      return [node.id, assumesServices ? { ...outcome, podPorts: podPortsOf(ports) } : outcome];
+  const names = new Set(gateways.map(({ id }) => serviceNameOf(id)));
+  const own = services.filter(
+    (service) => names.has(service.metadata.name) || gatewayOfService(service, published) !== undefined,
+  );
+  const byName = new Map(own.map((service) => [service.metadata.name, service]));
+  const podPorts = new PodPorts(
+    [published, ...own],
+    [...input.usedPorts, ...services.flatMap(({ spec }) => spec.ports.map(targetNumberOf))],
+  );
+  const outcomes = gateways.toSorted(compareAge).map((node): readonly [string, AddressOutcome] => {
+    const name = serviceNameOf(node.id);
+    const existing = byName.get(name);
+    const template = serviceTemplateOf(node, published, existing);
+    if ('problem' in template) return [node.id, withoutAddress(template.problem)];
+    const ports = portsOf(node, sets, existing, podPorts);
+    if (assumesServices && !existing) return [node.id, assumed(ports)];
+    const service = { namespace: published.metadata.namespace, name, selector, ports, ...template };
+    const outcome = outcomeOf(node, service, { existing, podPorts }, input.libraries);
+    return [node.id, assumesServices ? { ...outcome, podPorts: podPortsOf(ports) } : outcome];
+  });
+  const dedicatedPorts = own.flatMap(({ spec }) =>
+    spec.ports.flatMap((port) => {
+      const target = assignedPortOf(port);
+      return target === undefined ? [] : [`${target}/${port.protocol}`];
     }),
   );
+  return { outcomes: new Map(outcomes), dedicatedPorts: dedicatedPorts.sort() };
 }
 
 function listenersOf(node: GatewayNode, sets: readonly ListenerSetNode[]): readonly ListenerNode[] {
@@ -98,37 +103,27 @@ function withoutAddress(problem: string): AddressOutcome {
   return { bind: [], addresses: [], problem: gatewayConditions.addressNotAssigned(problem) };
 }
 
-/** Unique for each Gateway in the cluster, because all these Services share one namespace. */
-function serviceNameOf(gateway: string): string {
-  const [, name = ''] = gateway.split('/');
-  const readable = name.replaceAll(/[^a-z0-9-]/g, '-').slice(0, 30);
-  return `${PREFIX}${trimEnd(readable, '-')}-${fingerprint(gateway).slice(0, 10)}`;
-}
-
-function takenPorts(namespace: string, services: OwnServiceInput['services']): Set<number> {
-  const own = [...services.values()].filter(
-    ({ metadata }) => metadata.namespace === namespace && metadata.name.startsWith(PREFIX),
-  );
-  return new Set(own.flatMap(({ spec }) => spec.ports.flatMap((port) => targetOf(port) ?? [])));
-}
-
-function targetOf({ targetPort }: ServicePort): number | undefined {
-  return typeof targetPort === 'number' && targetPort >= FIRST_PORT && targetPort <= LAST_PORT
-    ? targetPort
-    : undefined;
-}
-
-/** Each port keeps its target port. Newly assigned ones are added to `taken`. */
+/** Each port keeps its target port, unless something else leads there too. */
 function portsOf(
-  listeners: readonly ListenerNode[],
+  node: GatewayNode,
+  sets: readonly ListenerSetNode[],
   existing: Service | undefined,
-  taken: Set<number>,
+  podPorts: PodPorts,
 ): readonly OwnPort[] {
+  const listeners = listenersOf(node, sets);
   const wanted = new Map(listeners.map((listener) => [portKeyOf(listener), listener]));
+  const kept = new Set<number>();
+  const keep = (portKey: string): number | undefined => {
+    const known = existing?.spec.ports.find((one) => `${one.port}/${one.protocol}` === portKey);
+    const target = known && assignedPortOf(known);
+    if (!existing || target === undefined) return undefined;
+    if (kept.has(target) || podPorts.isShared(existing.metadata.name, target)) return undefined;
+    kept.add(target);
+    return target;
+  };
   const ports = [...wanted.keys()].sort().flatMap((portKey): OwnPort[] => {
     const [port = '', protocol = ''] = portKey.split('/');
-    const known = existing?.spec.ports.find((one) => `${one.port}/${one.protocol}` === portKey);
-    const targetPort = (known && targetOf(known)) ?? takeFree(taken);
+    const targetPort = keep(portKey) ?? podPorts.take(`${node.id} ${node.ref.uid} ${portKey}`);
     if (targetPort === undefined) return [];
     return [{ protocol: protocol === 'UDP' ? 'UDP' : 'TCP', port: Number(port), targetPort }];
   });
@@ -140,25 +135,10 @@ function portsOf(
   return [...ports, ...quic.map((port): OwnPort => ({ ...port, protocol: 'UDP' }))];
 }
 
-function hasPorts({ spec }: Service, ports: readonly OwnPort[]): boolean {
-  return ports.every(({ port, protocol, targetPort }) =>
-    spec.ports.some((one) => one.port === port && one.protocol === protocol && one.targetPort === targetPort),
-  );
-}
-
-function takeFree(taken: Set<number>): number | undefined {
-  for (let port = FIRST_PORT; port <= LAST_PORT; port++) {
-    if (taken.has(port)) continue;
-    taken.add(port);
-    return port;
-  }
-  return undefined;
-}
-
 function outcomeOf(
   node: GatewayNode,
   service: OwnService,
-  existing: Service | undefined,
+  { existing, podPorts }: { readonly existing: Service | undefined; readonly podPorts: PodPorts },
   libraries: Libraries,
 ): AddressOutcome {
   const id = `${service.namespace}/${service.name}`;
@@ -168,12 +148,21 @@ function outcomeOf(
     );
     return { bind: [], addresses: [], problem, service };
   }
-  const podPorts = Object.fromEntries(
-    existing.spec.ports.flatMap((port) => {
-      const target = targetOf(port);
-      return target === undefined ? [] : [[`${port.port}/${port.protocol}`, target] as const];
+  const ports = existing.spec.ports.flatMap((port) => {
+    const target = assignedPortOf(port);
+    if (target === undefined) return [];
+    const isShared = podPorts.isShared(service.name, target, port.protocol);
+    return [{ portKey: `${port.port}/${port.protocol}`, target, isShared }];
+  });
+  const shared = ports.find(({ isShared }) => isShared);
+  return {
+    ...sharedAddress(node, serviceAddresses(existing), libraries, `Service ${id}`),
+    ...(shared && {
+      problem: gatewayConditions.addressNotAssigned(
+        `Port ${shared.portKey} is not served until Service ${id} has a new target port, because another Service also leads to pod port ${shared.target}`,
+      ),
     }),
-  );
-  const address = sharedAddress(node, serviceAddresses(existing), libraries, `Service ${id}`);
-  return { ...address, podPorts, service };
+    podPorts: Object.fromEntries(ports.flatMap((one) => (one.isShared ? [] : [[one.portKey, one.target]]))),
+    service,
+  };
 }

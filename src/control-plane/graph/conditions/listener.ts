@@ -20,6 +20,13 @@ export const listenerConditions = {
       'PortUnavailable',
       `Port ${port} is reserved for the management or metrics endpoint; choose another port`,
     ),
+  portDedicated: (port: number): Condition =>
+    condition(
+      'Accepted',
+      'False',
+      'PortUnavailable',
+      `Port ${port} of the pods belongs to the Service of another Gateway; choose another port, or add this port to the published Service`,
+    ),
   noValidCaCertificate: (problem: string): Condition =>
     condition('Accepted', 'False', 'NoValidCACertificate', problem),
   notAcceptedHostname: (problem: string): Condition =>

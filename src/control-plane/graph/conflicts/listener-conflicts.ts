@@ -1,12 +1,13 @@
 import type { Condition } from '../../apis/meta.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
+import { portKeyOf as servicePortOf } from '../addresses/socket.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
 import type { ListenerNode, TerminationSpec } from '../nodes/listener-node.js';
 
 /** Why a listener is not served although it is valid on its own. */
 export interface Verdict {
-  readonly reason: 'HostnameConflict' | 'ProtocolConflict';
+  readonly reason: 'HostnameConflict' | 'ProtocolConflict' | 'PortUnavailable';
   readonly accepted: Condition;
   readonly conflicted: Condition;
   readonly programmed: Condition;
@@ -27,6 +28,15 @@ export function protocolConflict(problem: string): Verdict {
     accepted: listenerConditions.notAcceptedProtocol(problem),
     conflicted: listenerConditions.protocolConflict(problem),
     programmed: listenerConditions.notProgrammedProtocol(problem),
+  };
+}
+
+function dedicatedPort(port: number): Verdict {
+  return {
+    reason: 'PortUnavailable',
+    accepted: listenerConditions.portDedicated(port),
+    conflicted: listenerConditions.noConflicts(),
+    programmed: listenerConditions.notProgrammed(),
   };
 }
 
@@ -80,9 +90,17 @@ function transportPortOf({ protocol, port }: ListenerNode): string {
 export class PortClaims {
   /** By transport and port. */
   readonly #ports = new Map<string, PortHolder>();
+  readonly #dedicated: ReadonlySet<string>;
+
+  /** @param dedicated the ports (`20000/TCP`) that belong to other addresses */
+  constructor(dedicated: ReadonlySet<string>) {
+    this.#dedicated = dedicated;
+  }
 
   /** The conflict with an earlier listener that prevents this one from being admitted. */
   refuse(listener: ListenerNode): Verdict | undefined {
+    if (!listener.notAccepted && this.#dedicated.has(servicePortOf(listener)))
+      return dedicatedPort(listener.port);
     const holder = this.#ports.get(portKeyOf(listener));
     if (!holder) return undefined;
     // The port is in use whether or not the protocol is supported.

@@ -19,6 +19,12 @@ export interface ListenerResolution {
   readonly withheld: ReadonlySet<string>;
 }
 
+/** What is decided before listeners are compared. */
+interface ListenerConstraints extends Pick<ListenerResolution, 'withheld'> {
+  /** The pod ports (`20000/TCP`) that the Services of Gateways lead to. */
+  readonly dedicatedPorts: ReadonlySet<string>;
+}
+
 /**
  * Gateways come first, then ListenerSets, each oldest first. Only Gateways of mode `shared` can conflict on
  * an address.
@@ -26,14 +32,16 @@ export interface ListenerResolution {
 export function resolveListeners(
   gateways: readonly GatewayNode[],
   listenerSets: readonly ListenerSetNode[],
-  withheld: ReadonlySet<string> = new Set(),
+  { withheld, dedicatedPorts }: ListenerConstraints,
 ): ListenerResolution {
   const verdicts = new Map<string, Verdict>();
   const nodes = new Map(gateways.map((node) => [node.id, node]));
   const claims = new Map<string, PortClaims>();
   const claimsOf = (node: GatewayNode): PortClaims => {
     const key = node.parameters.addressing === 'shared' && !withheld.has(node.id) ? '' : node.id;
-    const known = claims.get(key) ?? new PortClaims();
+    const known =
+      claims.get(key) ??
+      new PortClaims(node.parameters.addressing === 'service' ? new Set() : dedicatedPorts);
     claims.set(key, known);
     return known;
   };
