@@ -29,8 +29,15 @@ describe('policies of other implementations in a cluster', () => {
   let client: HttpKubeClient;
   let subscription: Subscription;
   let found: string[];
+  let groupVersions: string[];
 
   function watch(): void {
+    const versions = groupVersions.map((groupVersion) => ({ groupVersion }));
+    api.plan(
+      ({ path }) => path === '/apis/gateway.envoyproxy.io',
+      { body: JSON.stringify({ versions }) },
+      ALWAYS,
+    );
     subscription = watchForeignPolicies({
       client,
       namespace: 'ns',
@@ -46,6 +53,7 @@ describe('policies of other implementations in a cluster', () => {
     api = await FakeApiServer.start();
     client = connect(api.url);
     found = [];
+    groupVersions = [VERSION];
     const resourceRules = [
       rule('gateway.envoyproxy.io', 'securitypolicies'),
       rule('kuadrant.io', 'authpolicies'),
@@ -54,11 +62,6 @@ describe('policies of other implementations in a cluster', () => {
       rule('coordination.k8s.io', 'leases', 'get'),
     ];
     api.plan(({ path }) => path === REVIEWS, { body: JSON.stringify({ status: { resourceRules } }) }, ALWAYS);
-    api.plan(
-      ({ path }) => path === '/apis/gateway.envoyproxy.io',
-      { body: JSON.stringify({ versions: [{ groupVersion: VERSION }] }) },
-      ALWAYS,
-    );
     api.served.set(VERSION, ['securitypolicies', 'envoyproxies']);
     api.put(`${POLICIES}/login`, policy([ROUTE]));
     api.put(`${POLICIES}/other`, policy([{ group: '', kind: 'Pod', name: 'x' }]));
@@ -70,6 +73,18 @@ describe('policies of other implementations in a cluster', () => {
   });
 
   it('are complete in the first value, and are watched', async () => {
+    watch();
+    await until(() => found.length > 0);
+    api.remove(`${POLICIES}/login`);
+    await until(() => found.length > 1);
+    expect(found).to.deep.equal(['login', '']);
+  });
+
+  it('are read in another version if the preferred one cannot be converted', async () => {
+    const preferred = 'gateway.envoyproxy.io/v1';
+    groupVersions.unshift(preferred);
+    api.served.set(preferred, ['securitypolicies']);
+    api.plan(({ path }) => path === `/apis/${preferred}/securitypolicies`, { status: 500 }, ALWAYS);
     watch();
     await until(() => found.length > 0);
     api.remove(`${POLICIES}/login`);

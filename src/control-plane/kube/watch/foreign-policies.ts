@@ -7,11 +7,13 @@ import type { Logger } from '../../../shared/telemetry/logger.js';
 import {
   BehaviorSubject,
   type Observable,
+  catchError,
   defer,
   distinctUntilChanged,
   map,
   merge,
   mergeMap,
+  NEVER,
   of,
   repeat,
   retry,
@@ -20,6 +22,7 @@ import {
   startWith,
   switchMap,
   tap,
+  throwError,
   timer,
 } from 'rxjs';
 import { messageOf } from '../../../shared/util/errors.js';
@@ -31,7 +34,7 @@ import { isStatus } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { noKubeMetrics } from '../client/kube-metrics.js';
 import { GapTracker } from './gap-tracker.js';
-import { KubeListWatch } from './list-watch.js';
+import { KubeListWatch, type ListWatch, type RawList } from './list-watch.js';
 import { Reflector, type SourceHealth } from './reflector.js';
 
 export interface ForeignPoliciesOptions {
@@ -57,7 +60,8 @@ const OURS: ReadonlySet<string> = new Set(KINDS.map(({ group }) => group));
 type Snapshot = ReadonlyMap<string, ForeignPolicy | KubernetesObject>;
 
 interface Collection {
-  readonly path: string;
+  /** One for each served version, the preferred first. */
+  readonly paths: readonly string[];
   /** `plural.group`. */
   readonly resource: string;
   readonly namespace: string | undefined;
@@ -71,15 +75,17 @@ interface Collection {
 export function watchForeignPolicies(options: ForeignPoliciesOptions): Observable<readonly ForeignPolicy[]> {
   const { tracker = new GapTracker() } = options;
   return defer(() => {
-    /** By path. Undefined until the first snapshot. */
+    /** Undefined until the first snapshot. */
     const snapshots = new Map<string, Snapshot | undefined>();
     const open = (collection: Collection): Observable<unknown> =>
-      reflect(collection, options, tracker).pipe(tap((snapshot) => snapshots.set(collection.path, snapshot)));
+      reflect(collection, options, tracker).pipe(
+        tap((snapshot) => snapshots.set(idOf(collection), snapshot)),
+      );
     return watchCollections(options, tracker).pipe(
       // A starting API server may not know its CRDs yet, so a kind is never dropped.
       mergeMap((found) => {
-        const added = found.filter(({ path }) => !snapshots.has(path));
-        for (const { path, restricts } of added) snapshots.set(path, restricts ? undefined : new Map());
+        const added = found.filter((one) => !snapshots.has(idOf(one)));
+        for (const one of added) snapshots.set(idOf(one), one.restricts ? undefined : new Map());
         return merge(...added.map(open), of(undefined));
       }),
       skipWhile(() => [...snapshots.values()].includes(undefined)),
@@ -130,13 +136,13 @@ function watchCollections(
 }
 
 function reflect(
-  { path, resource, namespace, restricts }: Collection,
+  { paths, resource, namespace, restricts }: Collection,
   { client, logger }: ForeignPoliciesOptions,
   tracker: GapTracker,
 ): Observable<Snapshot> {
   const { snapshots$, health$ } = new Reflector<ForeignPolicy | KubernetesObject, string>({
     kind: resource,
-    listWatch: new KubeListWatch(client, { path }),
+    listWatch: ofAnyVersion(paths.map((path) => new KubeListWatch(client, { path }))),
     decode: (raw) => ({ object: readForeignPolicy(raw) ?? WITHOUT_TARGETS }),
     metrics: noKubeMetrics,
     logger,
@@ -150,6 +156,29 @@ function reflect(
   if (!restricts) return snapshots$;
   const source = { kind: resource, ...(namespace !== undefined && { namespace }) };
   return merge(tracker.track({ ...source, blocks: 'always' }, health$), snapshots$);
+}
+
+/**
+ * The conversion webhook of a CRD may be gone with its product. The version in which the objects are stored needs no
+ * conversion, so a list that fails is tried in the other versions.
+ */
+function ofAnyVersion(versions: readonly ListWatch[]): ListWatch {
+  let listed: ListWatch | undefined;
+  const list = ([version, ...others]: readonly ListWatch[], failure?: unknown): Observable<RawList> =>
+    version?.list().pipe(
+      tap(() => (listed = version)),
+      catchError((error: unknown) =>
+        list(
+          isStatus(error, 500) || isStatus(error, 429) || isStatus(error, 404) ? others : [],
+          failure ?? error,
+        ),
+      ),
+    ) ?? throwError(() => failure);
+  return { list: () => list(versions), watch: (cursor, onOpen) => listed?.watch(cursor, onOpen) ?? NEVER };
+}
+
+function idOf({ resource, namespace = '' }: Collection): string {
+  return `${resource} ${namespace}`;
 }
 
 const WITHOUT_TARGETS: KubernetesObject = { apiVersion: '', kind: '', metadata: { name: '' } };
@@ -173,9 +202,9 @@ async function findCollections({
       installed.set(group, versions);
       const prefix = scope === undefined ? '' : `/namespaces/${scope}`;
       const allowed = [...versions].filter(([plural]) => plurals.has(plural));
-      for (const [plural, { version, kind }] of allowed)
+      for (const [plural, { versions: served, kind }] of allowed)
         found.push({
-          path: `/apis/${version}${prefix}/${plural}`,
+          paths: served.map((version) => `/apis/${version}${prefix}/${plural}`),
           resource: `${plural}.${group}`,
           namespace: scope,
           restricts: kind === undefined || canRestrict(kind, group),
@@ -202,11 +231,12 @@ function texts(rule: unknown, field: string): readonly string[] {
 }
 
 interface InstalledKind {
-  readonly version: string;
+  /** `group/version`, the preferred first. */
+  readonly versions: readonly string[];
   readonly kind: string | undefined;
 }
 
-/** The preferred `group/version` of each kind of a group. Empty if the product is not installed. */
+/** The kinds of a group. Empty if the product is not installed. */
 async function versionsByPlural(
   client: Pick<KubeClient, 'get'>,
   group: string,
@@ -216,7 +246,8 @@ async function versionsByPlural(
     const version = textAt(entry, 'groupVersion') ?? '';
     for (const resource of listAt(await ifReadable(client.get(`/apis/${version}`)), 'resources')) {
       const plural = textAt(resource, 'name') ?? '';
-      if (!found.has(plural)) found.set(plural, { version, kind: textAt(resource, 'kind') });
+      const versions = [...(found.get(plural)?.versions ?? []), version];
+      found.set(plural, { versions, kind: textAt(resource, 'kind') });
     }
   }
   return found;
