@@ -164,6 +164,24 @@ tests:
       - { eval_time: 25m, alertname: TricksterConfigurationNotApplied }
       - { eval_time: 25m, alertname: TricksterObjectsRejected }
 
+  - name: a watch that stays out of sync fires, and a restart of the API server does not
+    interval: 1m
+    input_series:
+      - series: trickster_kgw_sources_out_of_sync{job="g",instance="a",kind="HTTPRoute",state="stale"}
+        values: 1 1 stale
+      - series: trickster_kgw_sources_out_of_sync{job="g",instance="a",kind="ConfigMap",watched_namespace="shop",state="unreadable"}
+        values: 1+0x10 stale
+    alert_rule_test:
+      - { eval_time: 3m, alertname: TricksterSourceOutOfSync }
+      - eval_time: 6m
+        alertname: TricksterSourceOutOfSync
+        exp_alerts:
+          - exp_labels: { severity: warning, job: g, kind: ConfigMap, watched_namespace: shop }
+            exp_annotations:
+              summary: The watch of ConfigMap is out of sync, so changes may not take effect.
+              runbook_url: docs/guides/runbook.md#trickstersourceoutofsync
+      - { eval_time: 13m, alertname: TricksterSourceOutOfSync }
+
   - name: a missing leader fires, and a failover or a standalone process does not
     interval: 1m
     input_series:

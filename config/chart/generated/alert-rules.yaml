@@ -90,6 +90,14 @@ groups:
         annotations:
           summary: The gateway cannot apply the current objects and still serves an older configuration.
           runbook_url: docs/guides/runbook.md#tricksterconfigurationnotapplied
+      - alert: TricksterSourceOutOfSync
+        expr: max by (namespace, job, kind, watched_namespace) (trickster_kgw_sources_out_of_sync) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The watch of {{ $labels.kind }} is out of sync, so changes may not take effect.
+          runbook_url: docs/guides/runbook.md#trickstersourceoutofsync
       - alert: TricksterObjectsRejected
         expr: max by (namespace, job, kind) (trickster_kgw_objects{state="bad"}) > 0
         for: 15m
