@@ -1,9 +1,8 @@
 import { Container } from 'inversify';
 import { BehaviorSubject, EMPTY, NEVER, type Observable, Subscription } from 'rxjs';
 
-import type { PassOutcome, Translate } from '../control-plane/aggregation/control-pass.js';
+import type { PassOutcome } from '../control-plane/aggregation/control-pass.js';
 import { registerGaps, registerOutcome } from '../control-plane/aggregation/outcome-metrics.js';
-import type { ClusterSnapshot } from '../control-plane/apis/cluster-snapshot.js';
 import { describeGaps, isReported, type SourceGap } from '../control-plane/apis/source-gaps.js';
 import { ManagementServer } from '../tools/management/management-server.js';
 import { overlayStoring } from '../control-plane/status/overlay-storing.js';
@@ -11,28 +10,19 @@ import { Readiness } from '../tools/management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../shared/telemetry/logger.js';
 import { TOKENS } from '../control-plane/tokens.js';
-import {
-  createTranslator,
-  type TranslationSettings,
-  type Translator,
-} from '../control-plane/translation/translate.js';
-import { watchControls } from '../options/access-controls/watch-controls.js';
 import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
 import { ClassSessionKeys } from '../control-plane/secrets/class-session-keys.js';
 import { connectFiles } from './environment/connect-files.js';
-import { readDefaultCertificate, secretsOf } from '../control-plane/secrets/default-certificate.js';
+import { readDefaultCertificate } from '../control-plane/secrets/default-certificate.js';
 import { DemoOrigin } from '../tools/demo/demo-origin.js';
 import { failingBackendEvents } from '../control-plane/status/failing-backends.js';
-import { resolvingExternalNames } from './external-names/with-external-names.js';
 import { openManagementPort } from './management-port.js';
 import { engineModule } from './modules/engine-module.js';
 import { createLibraries } from './translation/libraries.js';
 import type { OptionsState } from '../options/options-file.js';
 import type { Options } from '../options/options.js';
 import { pipelineModule } from './modules/pipeline-module.js';
-import { NamedSecrets } from '../control-plane/secrets/named-secrets.js';
 import { publishKeys } from '../control-plane/secrets/publish-keys.js';
-import { publishedService } from './translation/published-service.js';
 import { ListenerReport } from '../tools/diagnostics/listener-report.js';
 import { EndpointLog } from '../tools/diagnostics/report-endpoints.js';
 import { ReloadReport } from '../tools/diagnostics/reload-report.js';
@@ -43,7 +33,6 @@ import { CachePurges } from '../control-plane/purges/cache-purges.js';
 import { telemetryModule } from './modules/telemetry-module.js';
 import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
-import { translationSettings$ } from './translation/translation-settings.js';
 import { overlayFilterFailures } from '../control-plane/status/overlay-filter-failures.js';
 
 /** The ports that were bound, which differ from the options if those say 0. */
@@ -96,7 +85,6 @@ export class GatewayProcess {
   readonly #reloadReport: ReloadReport;
   readonly #listenerReport: ListenerReport;
   readonly #classKeys: ClassSessionKeys;
-  readonly #namedSecrets = new NamedSecrets();
   readonly #purges: CachePurges;
   readonly #container: Container;
   readonly #environment: Environment;
@@ -152,18 +140,11 @@ export class GatewayProcess {
     container.load(
       engineModule(options$),
       pipelineModule({
-        controllerName: options$.value.kubernetes.controllerName,
-        settings$: translationSettings$(options$, container.get(TOKENS.Logger), input),
-        accessControls$: watchControls(options$, container.get(TOKENS.Logger)),
+        options$,
+        input,
+        sources: environment.sources,
         libraries: this.#libraries,
-        translate: this.#createTranslate(),
-        readSecrets: (translated) => this.#readSecrets(translated),
-        sources: resolvingExternalNames(
-          environment.sources,
-          options$.value.kubernetes,
-          input,
-          container.get(TOKENS.Logger),
-        ),
+        logger: container.get(TOKENS.Logger),
         spanConsumer: spanConsumer(container, options$),
       }),
     );
@@ -252,21 +233,6 @@ export class GatewayProcess {
     await Promise.all(this.#endpoints.map((endpoint) => endpoint.close()));
     await this.#container.get(TOKENS.Tracing).close();
     this.#logger.info({}, 'stopped');
-  }
-
-  #createTranslate(): Translate {
-    const { publishedService: published } = this.#options$.value.kubernetes;
-    let current: { readonly settings: TranslationSettings; readonly translator: Translator } | undefined;
-    return (input) => {
-      const { settings } = input;
-      if (current?.settings !== settings) {
-        current = { settings, translator: createTranslator(settings, this.#libraries) };
-      }
-      return current.translator({
-        ...input,
-        ...publishedService(input.cluster, published),
-      });
-    };
   }
 
   async #openEndpoints(): Promise<void> {
@@ -361,22 +327,6 @@ export class GatewayProcess {
     this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
 
     if (outcome.result) this.#onApplied(outcome);
-  }
-
-  async #readSecrets(
-    translated: Pick<PassOutcome, 'cluster' | 'statuses'>,
-  ): Promise<ClusterSnapshot['Secret'] | undefined> {
-    const { kubernetes, tls } = this.#options$.value;
-    const keys = this.#namedSecrets.of(
-      translated,
-      kubernetes.controllerName,
-      secretsOf(tls.defaultCertificate),
-    );
-    const secrets = await this.#environment.sources.requestSecrets(keys);
-    const known = translated.cluster.Secret;
-    return secrets !== known && [...keys].some((key) => secrets.has(key) && !known.has(key))
-      ? secrets
-      : undefined;
   }
 
   #findMissing(): readonly string[] {

@@ -1,6 +1,7 @@
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import type { Discovery } from '../../control-plane/kube/discovery/discovery.js';
 import type { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
 import type { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
@@ -10,7 +11,7 @@ import type { Input } from '../../options/run-options.js';
 
 /** What reading and writing share. */
 export interface ClusterAccess {
-  readonly client: HttpKubeClient;
+  readonly client: KubeClient & Pick<HttpKubeClient, 'missingPermissions'>;
   readonly discovery: Discovery;
   /** The statuses as last read, for writers that amend them. */
   readonly statuses: StatusCache;

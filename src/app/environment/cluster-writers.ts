@@ -5,7 +5,7 @@ import type { Observable } from 'rxjs';
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
-import type { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
+import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
 import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
 import { apiVersionOf } from '../../control-plane/kube/client/resource-path.js';
 import type { Discovery } from '../../control-plane/kube/discovery/discovery.js';
@@ -136,7 +136,7 @@ export class ClusterWriters implements OutcomeWriters {
 
 function electionOf(
   { input, options, clock, logger }: ClusterConnection,
-  client: HttpKubeClient,
+  client: KubeClient,
   identity: string,
 ): LeaderElection {
   const { isReadOnly, leaderElection: settings } = options;

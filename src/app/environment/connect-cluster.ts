@@ -26,10 +26,8 @@ import { RolloutCheck } from './rollout-check.js';
 import { listReplicas } from '../../control-plane/purges/replica-names.js';
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
-export function connectCluster(connection: ClusterConnection): Environment {
-  const { input, options, version, clock, logger, metrics } = connection;
-  const authentication = new KubeAuthentication(() => loadKubeConfig(input), clock);
-  const client = new HttpKubeClient(authentication, `trickster-gateway/${version}`);
+export function connectCluster(connection: ClusterConnection, client = httpClient(connection)): Environment {
+  const { input, options, clock, logger, metrics } = connection;
   const access: ClusterAccess = {
     client,
     discovery: new Discovery({ client, logger: logger.child({ component: 'discovery' }) }),
@@ -65,6 +63,11 @@ export function connectCluster(connection: ClusterConnection): Environment {
       return client.close();
     },
   };
+}
+
+function httpClient({ input, version, clock }: ClusterConnection): ClusterAccess['client'] {
+  const authentication = new KubeAuthentication(() => loadKubeConfig(input), clock);
+  return new HttpKubeClient(authentication, `trickster-gateway/${version}`);
 }
 
 /** A certificate or a namespace that only this pod lacks pauses a rollout, but does not prevent scaling. */

@@ -1,8 +1,8 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import type { Observable } from 'rxjs';
+import type { BehaviorSubject } from 'rxjs';
 
 import { RECONCILERS } from '../../../controllers/reconcilers.js';
-import { Aggregator, type AggregatorInputs } from '../../control-plane/aggregation/aggregator.js';
+import { Aggregator } from '../../control-plane/aggregation/aggregator.js';
 import {
   ControlPass,
   type Translate,
@@ -17,33 +17,41 @@ import { StatusStore } from '../../control-plane/status/status-store.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import { TOKENS } from '../../control-plane/tokens.js';
-import type { TranslationSettings } from '../../control-plane/translation/translate.js';
+import {
+  createTranslator,
+  type TranslationSettings,
+  type Translator,
+} from '../../control-plane/translation/translate.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import type { ObjectSources } from '../environment/environment.js';
 import type { Libraries } from '../../control-plane/graph/libraries.js';
+import { secretsOf } from '../../control-plane/secrets/default-certificate.js';
+import { NamedSecrets } from '../../control-plane/secrets/named-secrets.js';
+import { watchControls } from '../../options/access-controls/watch-controls.js';
+import type { Options } from '../../options/options.js';
+import type { Input } from '../../options/run-options.js';
+import { resolvingExternalNames } from '../external-names/with-external-names.js';
+import { publishedService } from '../translation/published-service.js';
+import { translationSettings$ } from '../translation/translation-settings.js';
 
 interface PipelineParts {
-  readonly controllerName: string;
-  readonly settings$: Observable<TranslationSettings>;
-  readonly accessControls$: AggregatorInputs['accessControls$'];
-  readonly libraries: Libraries;
-  readonly translate: Translate;
-  readonly readSecrets: NonNullable<ControlPassDependencies['readSecrets']>;
+  readonly options$: BehaviorSubject<Options>;
+  readonly input: Input['type'];
   readonly sources: ObjectSources;
+  readonly libraries: Libraries;
+  readonly logger: Logger;
   readonly spanConsumer: SpanConsumer;
 }
 
 /** The sources, the reconcilers, and the aggregator that turns their snapshots into a configuration. */
-export function pipelineModule({
-  controllerName,
-  settings$,
-  accessControls$,
-  libraries,
-  translate,
-  readSecrets,
-  sources: input,
-  spanConsumer: consumer,
-}: PipelineParts): ContainerModule {
+export function pipelineModule(parts: PipelineParts): ContainerModule {
+  const { options$, libraries, spanConsumer: consumer } = parts;
+  const { kubernetes } = options$.value;
+  const { controllerName } = kubernetes;
+  const input = resolvingExternalNames(parts.sources, kubernetes, parts.input, parts.logger);
+  const settings$ = translationSettings$(options$, parts.logger, parts.input);
+  const accessControls$ = watchControls(options$, parts.logger);
+  const [translate, readSecrets] = [createTranslate(parts), createSecretReader(parts)];
   return new ContainerModule(({ bind }) => {
     for (const { kind } of KINDS) {
       // The consumer that injects a source by the token of a kind knows the type of its objects.
@@ -72,7 +80,7 @@ export function pipelineModule({
             new TracedPass(
               { translate, engine },
               { clock, consumer },
-              (parts) => new ControlPass({ ...parts, readSecrets, logger, metrics, clock }),
+              (traced) => new ControlPass({ ...traced, readSecrets, logger, metrics, clock }),
             ),
             { debounceMs: input.debounceMs },
           ),
@@ -90,6 +98,33 @@ export function pipelineModule({
       )
       .inSingletonScope();
   });
+}
+
+function createTranslate({ options$, libraries }: PipelineParts): Translate {
+  const { publishedService: published } = options$.value.kubernetes;
+  let current: { readonly settings: TranslationSettings; readonly translator: Translator } | undefined;
+  return (input) => {
+    const { settings } = input;
+    if (current?.settings !== settings)
+      current = { settings, translator: createTranslator(settings, libraries) };
+    return current.translator({ ...input, ...publishedService(input.cluster, published) });
+  };
+}
+
+function createSecretReader({
+  options$,
+  sources,
+}: PipelineParts): NonNullable<ControlPassDependencies['readSecrets']> {
+  const named = new NamedSecrets();
+  return async (translated) => {
+    const { kubernetes, tls } = options$.value;
+    const keys = named.of(translated, kubernetes.controllerName, secretsOf(tls.defaultCertificate));
+    const secrets = await sources.requestSecrets(keys);
+    const known = translated.cluster.Secret;
+    return secrets !== known && [...keys].some((key) => secrets.has(key) && !known.has(key))
+      ? secrets
+      : undefined;
+  };
 }
 
 interface Tools {
