@@ -33,6 +33,7 @@ import { count, leftAlone } from './left-alone.js';
 import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
+import { unsafeCaching } from './unsafe-caching.js';
 
 export interface ValidateOptions {
   readonly config?: string;
@@ -64,7 +65,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
   // Only the files of a class tell whether it allows filters.
   const isClassKnown = options.config !== undefined || state.cluster.GatewayClass.size > 0;
   const classDefaults = { ...loaded.classDefaults, ...(!isClassKnown && { filters: true }) };
-  const { statuses, events } = translateSnapshot(
+  const { statuses, events, configuration } = translateSnapshot(
     servingControllers({ ...loaded, classDefaults }, [NGINX_CONTROLLER]),
     cluster,
   );
@@ -75,6 +76,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...externalAuthWarnings(state),
     ...inertPolicies(state),
     ...likelyMistakes(state),
+    ...unsafeCaching(state, configuration),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),
     ...ofStatuses,

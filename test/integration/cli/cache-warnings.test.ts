@@ -1,0 +1,127 @@
+import { expect } from 'chai';
+
+import { validateCommand } from '../../../src/tools/cli/validate-command.js';
+
+const SITE = `
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: edge}
+spec: {controllerName: trickstercache.org/gateway-controller}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: edge}
+spec: {gatewayClassName: edge, listeners: [{name: http, port: 80, protocol: HTTP}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web, annotations: {trickstercache.org/endpoint: '127.0.0.1:8000'}}
+spec: {ports: [{port: 80}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: shop}
+spec:
+  parentRefs: [{name: edge}]
+  rules:
+    - {name: assets, matches: [{path: {value: /assets}}], backendRefs: [{name: web, port: 80}]}
+    - {name: pages, backendRefs: [{name: web, port: 80}]}
+`;
+
+const policy = (name: string, target: string, settings: string): string => `
+apiVersion: trickstercache.org/v1alpha1
+kind: TricksterCachePolicy
+metadata: {name: ${name}}
+spec: {targetRefs: [{${target}}], ${settings}}
+`;
+const ROUTE = 'kind: HTTPRoute, name: shop';
+const cached = (settings: string, target = ROUTE): string =>
+  policy('cache', target, `handler: proxycache, ${settings}`);
+
+/** The policy and the field of each warning. */
+function warningsOf(...documents: readonly string[]): readonly string[] {
+  const { text, exitCode } = validateCommand(['-'], { standardInput: Buffer.from(documents.join('---')) });
+  expect(exitCode, text).to.equal(0);
+  return [...text.matchAll(/warning: \w+ default\/(\S+): (?:spec\.)?(\S+?):? /g)].map(
+    ([, name = '', field = '']) => `${name} ${field}`,
+  );
+}
+
+describe('validate, for cache policies', () => {
+  for (const [settings, field] of [
+    ['freshness: {defaultTTL: 1m}', 'freshness.defaultTTL'],
+    ['freshness: {minTTL: 1m}, bypass: {cookies: [session]}', 'freshness.minTTL'],
+    ["freshness: {overrideTTL: 1m}, bypass: {cookies: ['*'], exceptCookies: ['*']}", 'freshness.overrideTTL'],
+    ["freshness: {statusTTLs: {'200': 1m}}", 'freshness.statusTTLs'],
+    ['key: {vary: Ignore}', 'key.vary'],
+    ["bypass: {setCookie: Ignore, cookies: ['*']}", 'bypass.setCookie'],
+    ['responseHeaders: {Cache-Control: max-age=60}', 'responseHeaders'],
+    ['responseHeaders: {+CDN-Cache-Control: max-age=60}', 'responseHeaders'],
+    ["responseHeaders: {-Cache-Control: ''}", 'responseHeaders'],
+    ["responseHeaders: {-Set-Cookie: ''}", 'responseHeaders'],
+    ['responseHeaders: {Vary: Origin}', 'responseHeaders'],
+    ["provider: prometheus, timeSeries: {ignoreHeaders: ['X-*']}", 'timeSeries.ignoreHeaders'],
+    ['invalidation: {purgeRequests: {allowFrom: [0.0.0.0/0]}}', 'invalidation.purgeRequests.allowFrom'],
+  ] as const)
+    it(`warns of ${settings}`, () => {
+      expect(warningsOf(SITE, cached(settings))).to.deep.equal([`cache ${field}`]);
+    });
+
+  for (const settings of [
+    "freshness: {defaultTTL: 1m}, key: {vary: Ignore}, bypass: {cookies: ['*'], exceptCookies: [consent]}",
+    "freshness: {overrideTTL: 1m}, strip: {cookies: ['*']}",
+    'freshness: {defaultTTL: 1m}, bypass: {requestCookies: RequirePublic}',
+    "freshness: {maxTTL: 1m, statusTTLs: {'404': 10s}}",
+    'responseHeaders: {Cache-Control: no-store, +Vary: Origin, X-Frame-Options: DENY}',
+    'provider: prometheus, timeSeries: {ignoreHeaders: [X-Grafana-Id]}',
+  ])
+    it(`accepts ${settings}`, () => {
+      expect(warningsOf(SITE, cached(settings))).to.deep.equal([]);
+    });
+
+  it('accepts bypass.setCookie on a rule for some paths', () => {
+    const assets = cached('bypass: {setCookie: Ignore}', `${ROUTE}, sectionName: assets`);
+    expect(warningsOf(SITE, assets)).to.deep.equal([]);
+  });
+
+  it('accepts header changes on a route that is not cached', () => {
+    expect(
+      warningsOf(SITE, policy('headers', ROUTE, 'responseHeaders: {Cache-Control: max-age=60}')),
+    ).to.deep.equal([]);
+  });
+
+  it('judges the merged settings, and names the policy that has the field', () => {
+    const ofGateway = policy(
+      'all',
+      'kind: Gateway, name: edge',
+      "freshness: {defaultTTL: 1m}, bypass: {cookies: ['*']}",
+    );
+    expect(warningsOf(SITE, ofGateway, cached('freshness: {minTTL: 1s}'))).to.deep.equal([]);
+    expect(warningsOf(SITE, ofGateway, cached('bypass: {cookies: [session]}'))).to.deep.equal([
+      'all freshness.defaultTTL',
+    ]);
+  });
+
+  it('checks a policy whose route is not in the input', () => {
+    expect(warningsOf(cached('freshness: {defaultTTL: 1m}'))).to.include('cache freshness.defaultTTL');
+  });
+
+  it('checks the annotations of an Ingress', () => {
+    const ingress = `
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  name: blog
+  annotations: {trickstercache.org/handler: proxycache, trickstercache.org/response-headers: 'Cache-Control: max-age=60'}
+spec: {ingressClassName: trickster, defaultBackend: {service: {name: web, port: {number: 80}}}}
+`;
+    expect(warningsOf(SITE.split('---')[2] ?? '', ingress)).to.include(
+      'blog metadata.annotations["trickstercache.org/response-headers"]',
+    );
+  });
+
+  it('fails with --strict', () => {
+    const standardInput = Buffer.from(`${SITE}---${cached('freshness: {defaultTTL: 1m}')}`);
+    expect(validateCommand(['-'], { standardInput, strict: true }).exitCode).to.equal(1);
+  });
+});
