@@ -10,7 +10,7 @@ import { printCase, readCase } from './golden-case.js';
 
 const folder = new URL('./testdata/', import.meta.url);
 const CASES =
-  /^(gateway-address-routability|gateway-service-inheritance|listener-|route-hostname-intersection|telemetry-policy|traffic-policy-listeners|xbackend).*\.in\.yaml$/;
+  /^(gateway-address-routability|gateway-service-inheritance|listener-|required-policy|route-hostname-intersection|telemetry-policy|traffic-policy-listeners|xbackend).*\.in\.yaml$/;
 
 describe('removing an object of a golden case and adding it again gives what a fresh translator gives', () => {
   for (const file of readdirSync(folder).filter((name) => CASES.test(name))) {

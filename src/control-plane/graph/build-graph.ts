@@ -31,6 +31,7 @@ import type { ListenerNode } from './nodes/listener-node.js';
 import { RouteKindsResolver } from './nodes/route-kinds-resolver.js';
 import { ForeignRestrictions } from './policies/foreign/foreign-restrictions.js';
 import { PolicyResolver } from './policies/policies.js';
+import { RequiredPolicies } from './policies/trickster-traffic/required-policies.js';
 import { findNearMisses, type NearMiss } from './references/near-misses.js';
 import type { GraphSettings } from './settings.js';
 import { findHttp3Conflicts, resolveHttp3 } from './conflicts/http3-ports.js';
@@ -52,6 +53,7 @@ export class GraphBuilder {
   readonly #routeNodes: RouteKindsResolver;
   readonly #resolver = new RouteResolver();
   readonly #policies: PolicyResolver;
+  readonly #required = this.#caches.keep(new RequiredPolicies());
   readonly #foreign = this.#caches.keep(new ForeignRestrictions());
   readonly #gatewayResults = this.#caches.keep(new Memo<ResolvedGateway>());
   readonly #setResults = this.#caches.keep(new Memo<ResolvedListenerSet>());
@@ -106,7 +108,8 @@ export class GraphBuilder {
       routes: routes.routes,
       backendTls,
     });
-    const restricted = this.#foreign.apply({ cluster, tables, routes: routes.routes, policies });
+    const checked = this.#required.apply({ routes: routes.routes, policies });
+    const restricted = this.#foreign.apply({ cluster, tables, ...checked });
     const nearMisses = this.#nearMisses.keep('all', findNearMisses(foreignParentRoutes, cluster, tables));
     this.#caches.endGeneration();
     return {

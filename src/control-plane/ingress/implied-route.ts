@@ -4,7 +4,7 @@ import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
 import type { HttpBackendRef, HttpRoute, HttpRouteRule } from '../apis/gateway/index.js';
 import type { ParentRef } from '../apis/gateway/references.js';
-import { GATEWAY_GROUP } from '../apis/groups.js';
+import { GATEWAY_GROUP, TRICKSTER_GROUP } from '../apis/groups.js';
 import {
   GATEWAY_NAMESPACE,
   impliedName,
@@ -148,7 +148,7 @@ function rulesOf(parts: RouteParts): readonly HttpRouteRule[] {
 }
 
 function toRoute(
-  { ingress: { metadata }, index, host, supportsNginx }: RouteParts,
+  { ingress: { metadata }, index, host, supportsNginx, features }: RouteParts,
   { parentRefs, rules, suffix = '' }: Served,
 ): HttpRoute & WithWildcardKinds {
   return {
@@ -159,9 +159,21 @@ function toRoute(
     spec: {
       parentRefs,
       ...(host.host !== '' && { hostnames: [host.host] }),
-      rules: forOneLabel(rules, host),
+      rules: forOneLabel(withRequirements(rules, features), host),
     },
   };
+}
+
+function withRequirements(
+  rules: readonly HttpRouteRule[],
+  { requiredPolicies }: IngressFeatures,
+): readonly HttpRouteRule[] {
+  if (!requiredPolicies) return rules;
+  const refs = requiredPolicies.map((name): HttpRouteFilter => ({
+    type: 'ExtensionRef',
+    extensionRef: { group: TRICKSTER_GROUP, kind: 'TricksterTrafficPolicy', name },
+  }));
+  return rules.map((rule) => ({ ...rule, filters: [...(rule.filters ?? []), ...refs] }));
 }
 
 function toRule(path: IngressPath, { serviceOf, isRegexHost, features, ingress }: RouteParts): HttpRouteRule {

@@ -32,7 +32,7 @@ function toFilter(node: FilterNode, upstreams: UpstreamNames): readonly ir.HttpF
     case 'ExternalAuth':
       return filter.externalAuth ? [toExternalAuth(node, filter.externalAuth, upstreams)] : [];
     default:
-      // A TricksterFilter becomes a control. A rule with any other type is faulty.
+      // A TricksterFilter becomes a control, and the graph checks a required policy. A rule with any other type is faulty.
       return [];
   }
 }

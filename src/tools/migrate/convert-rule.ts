@@ -5,6 +5,7 @@ import type { HttpRouteRule } from '../../control-plane/apis/gateway/http-route.
 import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
 import { ignoresPolicy } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
+import { isRequiredPolicyRef } from '../../control-plane/graph/references/filter-ref.js';
 import { isRecord } from '../../shared/util/is-record.js';
 import type { Attachments, Route } from './attachments.js';
 import { type ClientDetection, describeAdvice, detectionAdvice } from './client-address.js';
@@ -180,7 +181,8 @@ function applyFilters(
     detectionProblem: (wanted) => detectionProblem(wanted, workspace, listener),
   };
   for (const filter of rule.filters ?? []) {
-    if (filter.extensionRef) applyExtension(filter.extensionRef, context, location);
+    if (isRequiredPolicyRef(filter)) conversion.filters.push(filter);
+    else if (filter.extensionRef) applyExtension(filter.extensionRef, context, location);
     else if (!filter.urlRewrite) conversion.filters.push(filter);
     else if (filter.urlRewrite.path && context.rewrite.path)
       conversion.close(route, `${path} rewrites the path twice`);

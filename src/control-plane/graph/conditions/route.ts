@@ -36,6 +36,9 @@ export const routeConditions = {
   /** The TricksterFilter of an ExtensionRef is missing or not accepted. */
   filterNotFound: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'FilterNotFound', problem),
+  /** The TricksterTrafficPolicy of an ExtensionRef is missing, is not accepted, or does not apply to the rule. */
+  requiredPolicyMissing: (problem: string): Condition =>
+    condition('ResolvedRefs', 'False', 'RequiredPolicyMissing', problem),
   refNotPermitted: (problem: string): Condition =>
     condition('ResolvedRefs', 'False', 'RefNotPermitted', problem),
   /** The backend uses an unsupported protocol, or TLS to it cannot be set up. */

@@ -2,7 +2,7 @@ import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { HeaderModifier } from '../../apis/gateway/route-filter.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import type { RuleFault } from './http-rule.js';
-import { isTricksterFilterRef } from '../references/filter-ref.js';
+import { EXTENSION_KINDS, extensionKindOf } from '../references/filter-ref.js';
 
 /**
  * The filters that may occur several times in a list. The others may occur at most once
@@ -130,9 +130,9 @@ function unsupportedPart(filter: HttpRouteFilter, prefixOnly: boolean): string |
 }
 
 function extensionProblem(filter: HttpRouteFilter): string | undefined {
-  if (isTricksterFilterRef(filter)) return undefined;
+  if (extensionKindOf(filter) !== undefined) return undefined;
   const { kind = '' } = filter.extensionRef ?? {};
-  return kind === 'TricksterFilter'
+  return EXTENSION_KINDS.includes(kind)
     ? `ExtensionRef ${kind} needs the group trickstercache.org`
     : `ExtensionRef ${kind} is not supported`;
 }

@@ -12,7 +12,7 @@ import type { RouteKind } from './route-kind.js';
 import { describeUnsupported, narrowingFields } from './unsupported-fields.js';
 import { routeConditions } from '../conditions/route.js';
 import { FILTERS_DISABLED } from '../conditions/trickster-filter.js';
-import { findFilter, isTricksterFilterRef } from '../references/filter-ref.js';
+import { extensionKindOf, findFilter, isTricksterFilterRef } from '../references/filter-ref.js';
 
 /** The route that a rule belongs to, and the rule's position. */
 interface RuleOwner {
@@ -79,10 +79,9 @@ export function findFiltersFault(
     };
   }
   for (const [index, ref] of backendRefs.entries()) {
-    if (ref.filters?.some(isTricksterFilterRef))
-      return unsupported(
-        `backendRefs[${index}].filters: a TricksterFilter belongs in the filters of the rule`,
-      );
+    const [kind] = (ref.filters ?? []).flatMap((filter) => extensionKindOf(filter) ?? []);
+    if (kind !== undefined)
+      return unsupported(`backendRefs[${index}].filters: a ${kind} belongs in the filters of the rule`);
     const fault = findFilterFault(ref.filters ?? [], {
       field: `backendRefs[${index}].filters`,
       prefixOnly,

@@ -4,12 +4,21 @@ import { TRICKSTER_GROUP } from '../../apis/groups.js';
 import type { GraphLookup } from '../memory/rows.js';
 import { describeAbsent } from './absence.js';
 
-export function isTricksterFilterRef({ type, extensionRef }: HttpRouteFilter): boolean {
-  return (
-    type === 'ExtensionRef' &&
-    extensionRef?.group === TRICKSTER_GROUP &&
-    extensionRef.kind === 'TricksterFilter'
-  );
+/** The kinds that an ExtensionRef in a rule can name. */
+export const EXTENSION_KINDS: readonly string[] = ['TricksterFilter', 'TricksterTrafficPolicy'];
+
+/** Undefined unless the filter is an ExtensionRef to one of {@link EXTENSION_KINDS}. */
+export function extensionKindOf({ type, extensionRef }: HttpRouteFilter): string | undefined {
+  const isOurs = type === 'ExtensionRef' && extensionRef?.group === TRICKSTER_GROUP;
+  return isOurs && EXTENSION_KINDS.includes(extensionRef.kind) ? extensionRef.kind : undefined;
+}
+
+export function isTricksterFilterRef(filter: HttpRouteFilter): boolean {
+  return extensionKindOf(filter) === 'TricksterFilter';
+}
+
+export function isRequiredPolicyRef(filter: HttpRouteFilter): boolean {
+  return extensionKindOf(filter) === 'TricksterTrafficPolicy';
 }
 
 /** Returns the filter with this `namespace/name`, or why it cannot be used. */

@@ -99,6 +99,8 @@ export interface IngressFeatures {
   readonly cache?: Omit<TricksterCachePolicy['spec'], 'targetRefs'>;
   /** The filters of every rule. */
   readonly filters?: readonly HttpRouteFilter[];
+  /** The names of the TricksterTrafficPolicies without which no rule is served. */
+  readonly requiredPolicies?: readonly string[];
   readonly rule?: Pick<HttpRouteRule, 'timeouts' | 'retry' | 'sessionPersistence'>;
   /** Absent if backends are reached without TLS. */
   readonly backendTls?: BackendTlsFeatures;
@@ -167,6 +169,22 @@ function mergeGroups(all: Traffic = {}, part: Traffic = {}): Traffic {
 
 function both<T>(some: readonly T[] = [], more: readonly T[] = []): readonly T[] {
   return [...some, ...more];
+}
+
+/** No policy applies to the requests of a canary or to passed-through TLS, so a requirement keeps both from serving. */
+export function withoutUncheckedTraffic(features: IngressFeatures): IngressFeatures {
+  const { requiredPolicies, canary, passesTls = false } = features;
+  if (!requiredPolicies || (!canary && !passesTls)) return features;
+  const message = canary
+    ? 'cannot be met by a canary, which therefore gets no requests: move it to the main Ingress'
+    : 'cannot be met with ssl-passthrough, because no policy applies to TLS connections that are passed through';
+  const annotation = 'trickstercache.org/required-policies';
+  return {
+    ...features,
+    passesTls: false,
+    ...(canary && { canary: { weight: 0, total: canary.total } }),
+    problems: both(features.problems, [{ annotation, type: 'invalid', message, isGuard: !canary }]),
+  };
 }
 
 /** Makes an Ingress fail closed if one of its access restrictions cannot be applied. */

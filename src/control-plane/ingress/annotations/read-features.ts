@@ -1,7 +1,12 @@
 import type { Ingress } from '../../apis/ingress/ingress.js';
 import { defaultsFor } from '../nginx-defaults.js';
 import { AnnotationReader } from './annotation-reader.js';
-import { closedWhereUnguarded, mergeFeatures, type IngressFeatures } from './ingress-features.js';
+import {
+  closedWhereUnguarded,
+  mergeFeatures,
+  withoutUncheckedTraffic,
+  type IngressFeatures,
+} from './ingress-features.js';
 import { NGINX_DIALECT } from './nginx/nginx-dialect.js';
 import { uncountedAnnotations } from './nginx/uncounted.js';
 import { TRICKSTER_DIALECT } from './trickster/trickster-dialect.js';
@@ -35,7 +40,7 @@ export function readFeatures(
     ...(own.isEmpty ? [] : readDialect(TRICKSTER_DIALECT, own, ingress, context)),
     ...(uncounted.problems ? [uncounted] : []),
   ];
-  return parts.length === 0 ? NONE : closedWhereUnguarded(mergeFeatures(parts));
+  return parts.length === 0 ? NONE : closedWhereUnguarded(withoutUncheckedTraffic(mergeFeatures(parts)));
 }
 
 /** The keys of the ingress-nginx ConfigMap that no annotation reader looks at. */

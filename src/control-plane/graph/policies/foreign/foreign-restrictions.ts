@@ -3,9 +3,7 @@
  * policy, so its targets stay closed until an access control of ours replaces it, or their owner ignores it by name.
  */
 
-import { groupBy } from '../../../../shared/util/collections/collections.js';
 import type { List } from '../../../../shared/util/collections/list.js';
-import { updateSorted } from '../../../../shared/util/collections/update-sorted.js';
 import type { ClusterSnapshot } from '../../../apis/cluster-snapshot.js';
 import { type ForeignPolicy, describeForeignPolicy } from '../../../apis/foreign-policy.js';
 import type { ParentRef } from '../../../apis/gateway/references.js';
@@ -20,11 +18,9 @@ import type { ListenerNode } from '../../nodes/listener-node.js';
 import { parentOf } from '../../nodes/listener-set.js';
 import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
 import { intersectHostnames } from '../../references/hostname.js';
-import { updateRules } from '../affected-routes.js';
 import type { Policies } from '../policies.js';
-import { sectionOf } from '../policy-target.js';
+import { type ClosedRoute, type Closure, policiesAt, RuleClosures } from '../rule-closures.js';
 import type { TricksterTrafficNode } from '../trickster-traffic/trickster-traffic-node.js';
-import { type RuleTraffic, hasOwnPolicies } from '../trickster-traffic/trickster-traffic-resolver.js';
 import {
   type ForeignAttachment,
   IGNORE_POLICIES,
@@ -63,50 +59,29 @@ interface Restriction {
   readonly rule?: string | undefined;
 }
 
-/** A rule that fails closed on a listener. */
-interface Closure {
-  readonly listener: ListenerNode;
-  readonly index: number;
-  readonly reason: string;
-}
-
 const NONE: readonly UnappliedPolicy[] = [];
 
 export class ForeignRestrictions {
-  readonly #routes = new StableValues<ResolvedRoute>();
-  readonly #rules = new StableValues<readonly RuleTraffic[]>();
+  readonly #closures = new RuleClosures();
   readonly #unapplied = new StableValues<readonly UnappliedPolicy[]>();
 
   apply(input: RestrictionInput): Restricted {
     const { cluster, routes, policies } = input;
     if (!cluster.foreignPolicies) return { routes, policies, unappliedPolicies: NONE };
     const environment = { ...input, attachments: foreignAttachments(cluster) };
-    const changed = new Map<string, ResolvedRoute>();
-    const closedRules = new Map<string, Map<string, readonly RuleTraffic[]>>();
+    const closed: ClosedRoute[] = [];
     for (const resolved of routes) {
-      const { key } = resolved.route;
       const closures = closuresOf(resolved, environment);
-      if (closures.length === 0) continue;
-      changed.set(key, this.#routes.keep(key, closeRoute(resolved, closures)));
-      for (const [gateway, own] of groupBy(closures, ({ listener }) => listener.gateway)) {
-        const ofGateway = closedRules.get(gateway) ?? new Map<string, readonly RuleTraffic[]>();
-        const rules = closeRules(key, gateway, own, policies);
-        closedRules.set(gateway, ofGateway.set(key, this.#rules.keep(`${key}@${gateway}`, rules)));
-      }
+      if (closures.length > 0) closed.push({ resolved: closeRoute(resolved, closures), closures });
     }
-    const { tricksterTraffic } = policies;
     return {
-      routes: updateSorted(routes, changed, ({ route }) => route.key),
-      policies: {
-        ...policies,
-        tricksterTraffic: { ...tricksterTraffic, rules: updateRules(tricksterTraffic.rules, closedRules) },
-      },
+      ...this.#closures.apply(input, closed),
       unappliedPolicies: this.#unapplied.keep('all', findUnapplied(environment)),
     };
   }
 
   endGeneration(): void {
-    for (const values of [this.#routes, this.#rules, this.#unapplied]) values.endGeneration();
+    for (const values of [this.#closures, this.#unapplied]) values.endGeneration();
   }
 }
 
@@ -189,8 +164,6 @@ function closeOnListener(
     return restrictions.slice(0, 1).map((one) => ({ listener, index: 0, reason: describe(one, route) }));
   if (authenticatorName !== undefined || listener.filters?.some(isExternalAuth) === true) return [];
 
-  const section = sectionFor(listener, policies);
-  const traffic = policies.tricksterTraffic.rules.get(listener.gateway)?.get(route.key) ?? [];
   const rules: readonly {
     readonly index: number;
     readonly name?: string;
@@ -198,7 +171,7 @@ function closeOnListener(
   }[] = route.rules.rules;
   const names = new Set(rules.map(({ name }) => name));
   return rules.flatMap(({ index, name, filters }) => {
-    const own = traffic.find((one) => one.index === index && one.section === section)?.policies ?? [];
+    const own = policiesAt(route.key, { listener, index }, policies);
     const uncovered = restrictions.find(
       (one) =>
         // If the named rule does not exist, the intended one is unknown.
@@ -241,26 +214,6 @@ function describe({ policy, parent }: Restriction, route: RouteNode): string {
     ? 'requests get 500. Add a TricksterTrafficPolicy with authentication or ipACL, or'
     : 'connections are closed. To serve them,';
   return `${describeForeignPolicy(policy)} restricts access to ${target} and cannot be enforced, so ${effect} accept the difference with the annotation ${IGNORE_POLICIES}: ${referenceTo(policy, route.namespace)}`;
-}
-
-function sectionFor(listener: ListenerNode, { tricksterTraffic }: Policies): string | undefined {
-  return hasOwnPolicies(listener, tricksterTraffic.byTarget) ? sectionOf(listener) : undefined;
-}
-
-function closeRules(
-  route: string,
-  gateway: string,
-  closures: readonly Closure[],
-  policies: Policies,
-): readonly RuleTraffic[] {
-  const before = policies.tricksterTraffic.rules.get(gateway)?.get(route) ?? [];
-  const closed = closures.map(({ listener, index, reason }): RuleTraffic => {
-    const section = sectionFor(listener, policies);
-    return { index, ...(section !== undefined && { section }), policies: [], levels: [], refusal: reason };
-  });
-  return [
-    ...new Map([...before, ...closed].map((rule) => [`${rule.index} ${rule.section ?? ''}`, rule])).values(),
-  ];
 }
 
 /** A stream route has no response to fail with, so it is detached. */

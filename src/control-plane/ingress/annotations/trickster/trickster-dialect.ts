@@ -9,6 +9,10 @@ export const TRICKSTER_DIALECT: Dialect = {
   readers: [
     readCaching,
     readPaths,
+    (annotations) => {
+      const requiredPolicies = annotations.list('required-policies');
+      return requiredPolicies ? { requiredPolicies } : {};
+    },
     // The graph reads this one from the implied routes.
     (annotations) => {
       annotations.ignore('acme-solver-namespaces');

@@ -1,0 +1,116 @@
+/**
+ * Fails closed where a rule names a TricksterTrafficPolicy in an ExtensionRef and that policy does not apply to it
+ * (invariant 6). The reference only checks: the policy's own targets decide where it applies.
+ */
+import { listDifference } from '../../../../shared/util/collections/differences.js';
+import type { List } from '../../../../shared/util/collections/list.js';
+import { ingressOfRoute } from '../../../apis/ingress/implied-names.js';
+import { cutMessage } from '../../conditions/condition.js';
+import { routeConditions } from '../../conditions/route.js';
+import type { FilterNode } from '../../nodes/http-rule.js';
+import type { ResolvedRoute, RouteNode } from '../../nodes/route.js';
+import { describeAbsent } from '../../references/absence.js';
+import { isRequiredPolicyRef } from '../../references/filter-ref.js';
+import type { Policies } from '../policies.js';
+import { type Closure, policiesAt, RuleClosures, type RoutesWithPolicies } from '../rule-closures.js';
+
+const ANNOTATION = 'metadata.annotations["trickstercache.org/required-policies"]';
+
+interface Requirement {
+  /** The index of the rule. */
+  readonly index: number;
+  /** `namespace/name` of the policy. */
+  readonly id: string;
+  readonly field: string;
+}
+
+interface RequiringRoute {
+  readonly resolved: ResolvedRoute;
+  readonly requirements: readonly Requirement[];
+}
+
+/** Checks the requirements of routes. Routes without one cost nothing until they change. */
+export class RequiredPolicies {
+  readonly #closures = new RuleClosures();
+  /** By key of the route. */
+  readonly #requiring = new Map<string, RequiringRoute>();
+  #routes: List<ResolvedRoute> = [];
+
+  apply(input: RoutesWithPolicies): RoutesWithPolicies {
+    this.#follow(input.routes);
+    const closed = [...this.#requiring.values()].flatMap((requiring) => {
+      const closures = closuresOf(requiring, input.policies);
+      return closures.length > 0
+        ? [{ resolved: withConditions(requiring.resolved, closures), closures }]
+        : [];
+    });
+    return this.#closures.apply(input, closed);
+  }
+
+  endGeneration(): void {
+    this.#closures.endGeneration();
+  }
+
+  #follow(routes: List<ResolvedRoute>): void {
+    const { removed, added } = listDifference(this.#routes, routes);
+    this.#routes = routes;
+    for (const { route } of removed) this.#requiring.delete(route.key);
+    for (const resolved of added) {
+      const requirements = requirementsOf(resolved.route);
+      if (requirements.length > 0) this.#requiring.set(resolved.route.key, { resolved, requirements });
+    }
+  }
+}
+
+function requirementsOf(route: RouteNode): readonly Requirement[] {
+  if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute') return [];
+  const rules: readonly { readonly index: number; readonly filters: readonly FilterNode[] }[] =
+    route.rules.rules;
+  return rules.flatMap(({ index, filters }) =>
+    filters.flatMap(({ filter }, position) => {
+      if (!isRequiredPolicyRef(filter)) return [];
+      const field = ingressOfRoute(route.name)
+        ? ANNOTATION
+        : `spec.rules[${index}].filters[${position}].extensionRef`;
+      return [{ index, id: `${route.namespace}/${filter.extensionRef?.name ?? ''}`, field }];
+    }),
+  );
+}
+
+function closuresOf({ resolved, requirements }: RequiringRoute, policies: Policies): readonly Closure[] {
+  const listeners = resolved.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener));
+  return listeners.flatMap((listener) =>
+    requirements.flatMap(({ index, id, field }) => {
+      const policy = policiesAt(resolved.route.key, { listener, index }, policies).find(
+        (one) => one.id === id,
+      );
+      if (policy && !policy.refused) return [];
+      const refused = policy?.refused ?? policies.tricksterTraffic.policies.get(id)?.node.refused;
+      const problem = refused
+        ? `TricksterTrafficPolicy ${id} is not accepted; see its status`
+        : describeUnattached(id, policies);
+      return [{ listener, index, reason: `${field}: ${problem}` }];
+    }),
+  );
+}
+
+function describeUnattached(id: string, { tricksterTraffic }: Policies): string {
+  return tricksterTraffic.policies.has(id)
+    ? `TricksterTrafficPolicy ${id} does not apply here; correct its targetRefs or targetSelectors`
+    : describeAbsent('TricksterTrafficPolicy', id);
+}
+
+function withConditions(resolved: ResolvedRoute, closures: readonly Closure[]): ResolvedRoute {
+  const parents = resolved.parents.map((parent) => {
+    const own = closures.filter(({ listener }) => parent.attached.some((one) => one.listener === listener));
+    if (own.length === 0) return parent;
+    const conditions = parent.conditions.map((condition) => {
+      if (condition.type !== 'ResolvedRefs') return condition;
+      const others = condition.status === 'False' ? [condition.message] : [];
+      const messages = new Set([...own.map(({ reason }) => reason), ...others]);
+      return routeConditions.requiredPolicyMissing(cutMessage([...messages].join('; ')));
+    });
+    return { ...parent, conditions };
+  });
+  return { ...resolved, parents };
+}

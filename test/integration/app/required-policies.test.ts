@@ -1,0 +1,86 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { expect } from 'chai';
+
+import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
+import { yamlOf } from '../../support/diff.js';
+import { freePort } from '../../support/free-port.js';
+import {
+  gatewayManifest,
+  manifest,
+  OUR_CLASS,
+  routeManifest,
+  trafficPolicyManifest,
+} from '../../support/translation/manifests.js';
+import { until } from '../../support/until.js';
+
+describe('a rule that requires a policy', () => {
+  const backend = createServer((_request, response) => response.end());
+  let gateway: StandaloneGateway;
+  let [port, objects] = [0, ''];
+
+  before(async () => {
+    await once(backend.listen(0, '127.0.0.1'), 'listening');
+    port = await freePort();
+    const endpoint = `127.0.0.1:${String((backend.address() as AddressInfo).port)}`;
+    const backendRefs = [{ name: 'web', port: 80 }];
+    const extensionRef = { group: 'trickstercache.org', kind: 'TricksterTrafficPolicy', name: 'admin' };
+    const rules = [
+      {
+        name: 'admin',
+        matches: [{ path: { value: '/admin' } }],
+        filters: [{ type: 'ExtensionRef', extensionRef }],
+        backendRefs,
+      },
+      { name: 'public', backendRefs },
+    ];
+    objects = yamlOf([
+      OUR_CLASS,
+      manifest('AddressPool trickstercache.org/v1alpha1', 'loopback', { addresses: ['127.0.0.1'] }),
+      gatewayManifest('shop/edge', { listeners: [{ name: 'http', port, protocol: 'HTTP' }] }),
+      manifest(
+        'Service v1',
+        'shop/web',
+        { ports: [{ port: 80 }] },
+        { annotations: { 'trickstercache.org/endpoint': endpoint } },
+      ),
+      routeManifest('shop/shop', '', ['shop/edge'], { hostnames: [], rules }),
+    ]);
+    gateway = await startStandalone(objects);
+  });
+
+  after(async () => {
+    await gateway.stop();
+    backend.close().closeAllConnections();
+  });
+
+  const statusOf = async (path: string): Promise<number> =>
+    (await fetch(`http://127.0.0.1:${String(port)}${path}`, { method: 'HEAD' })).status;
+
+  it('is served with that policy, or responds with 500', async () => {
+    const policy = (sectionName: string, ipACL: object): string =>
+      yamlOf([
+        trafficPolicyManifest('shop/admin', {
+          targetRefs: [{ kind: 'HTTPRoute', name: 'shop', sectionName }],
+          ipACL,
+        }),
+      ]);
+    const deny = { allow: ['192.0.2.0/24'] };
+    expect([await statusOf('/admin'), await statusOf('/')]).to.deep.equal([500, 200]);
+    for (const [more, admin, others] of [
+      [policy('admin', deny), 403, 200],
+      [policy('public', deny), 500, 403],
+      ['', 500, 200],
+      [policy('admin', { allow: ['127.0.0.0/8'] }), 200, 200],
+    ] as const) {
+      gateway.edit(() => `${objects}\n---\n${more}`);
+      await until(async () => {
+        const status = await statusOf('/admin');
+        if (admin !== 200) expect(status).to.not.equal(200);
+        return status === admin && (await statusOf('/')) === others;
+      });
+    }
+  });
+});

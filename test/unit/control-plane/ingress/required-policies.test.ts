@@ -1,0 +1,81 @@
+import { expect } from 'chai';
+
+import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
+import {
+  manifest,
+  trafficPolicyManifest,
+  TranslatedManifests,
+} from '../../../support/translation/manifests.js';
+
+type Manifest = ReturnType<typeof manifest>;
+
+const NGINX = 'nginx.ingress.kubernetes.io/';
+const ENDPOINT = { 'trickstercache.org/endpoint': '127.0.0.1:8000' };
+const REQUIRED = { 'trickstercache.org/required-policies': 'office, login' };
+
+function ingress(name: string, annotations: Readonly<Record<string, string>>): readonly Manifest[] {
+  const backend = { service: { name, port: { number: 80 } } };
+  const paths = [{ path: '/app', pathType: 'Prefix', backend }];
+  const spec = { ingressClassName: 'nginx', rules: [{ host: 'shop.test', http: { paths } }] };
+  return [
+    manifest('Service v1', `shop/${name}`, { ports: [{ port: 80 }] }, { annotations: ENDPOINT }),
+    manifest('Ingress networking.k8s.io/v1', `shop/${name}`, spec, { annotations }),
+  ];
+}
+
+const policy = (name: string): Manifest =>
+  trafficPolicyManifest(`shop/${name}`, {
+    targetRefs: [{ kind: 'Ingress', name: 'web' }],
+    ipACL: { allow: ['192.0.2.0/24'] },
+  });
+
+function translate(...objects: readonly Manifest[]): TranslatedManifests {
+  const ingressClass = manifest('IngressClass networking.k8s.io/v1', 'nginx', {
+    controller: NGINX_CONTROLLER,
+  });
+  return new TranslatedManifests([ingressClass, ...objects]);
+}
+
+const rulesOf = ({ translation }: TranslatedManifests) =>
+  [...translation.configuration.routes].flatMap(({ rules }) => rules);
+const refusalsOf = (translated: TranslatedManifests): readonly (number | undefined)[] => [
+  ...new Set(rulesOf(translated).map(({ refusal }) => refusal?.status)),
+];
+
+describe('the annotation required-policies', () => {
+  const web = ingress('web', { ...REQUIRED, [`${NGINX}app-root`]: '/app' });
+
+  it('closes every rule while one of the policies is missing', () => {
+    const translated = translate(...web, policy('office'));
+    expect(refusalsOf(translated)).to.deep.equal([500]);
+    expect(translated.statusOf('Ingress shop/web')).to.match(
+      /RequiredPolicyMissing.*required-policies.*: TricksterTrafficPolicy shop\/login does not exist/,
+    );
+  });
+
+  it('lets the Ingress serve once all of them apply', () => {
+    expect(refusalsOf(translate(...web, policy('office'), policy('login')))).to.deep.equal([undefined]);
+  });
+
+  it('keeps requests from a canary', () => {
+    const canary = {
+      [`${NGINX}canary`]: 'true',
+      [`${NGINX}canary-weight`]: '50',
+      [`${NGINX}canary-by-header`]: 'X-Canary',
+    };
+    const backendsOf = (annotations: Readonly<Record<string, string>>): string =>
+      JSON.stringify(rulesOf(translate(...ingress('web', {}), ...ingress('preview', annotations))));
+    expect(backendsOf(canary)).to.include('shop/preview');
+    expect(backendsOf({ ...canary, ...REQUIRED })).to.not.include('shop/preview');
+  });
+
+  it('keeps TLS connections from being passed through', () => {
+    const passthrough = { [`${NGINX}ssl-passthrough`]: 'true' };
+    const listenersOf = (annotations: Readonly<Record<string, string>>): string => {
+      const translated = translate(...ingress('web', annotations), policy('office'), policy('login'));
+      return JSON.stringify(translated.translation.configuration.listeners);
+    };
+    expect(listenersOf(passthrough)).to.include('TLSRoute');
+    expect(listenersOf({ ...passthrough, ...REQUIRED })).to.not.include('TLSRoute');
+  });
+});
