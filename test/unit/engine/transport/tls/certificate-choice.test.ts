@@ -40,6 +40,42 @@ describe('CertificateChoice', () => {
     });
   }
 
+  describe('with certificates that are not valid', () => {
+    const DAY = 86_400_000;
+    const start = Date.UTC(2030, 0, 1);
+    const dated = (
+      label: string,
+      name: string,
+      [from, to]: readonly [number, number],
+      keyType: 'ec' | 'rsa' = 'ec',
+    ) => {
+      const validity = { notBefore: new Date(start + from * DAY), notAfter: new Date(start + to * DAY) };
+      const { certificate, privateKey } = selfSigned([name], { keyType, ...validity });
+      return { label, chain: certificate, privateKey };
+    };
+    const listed = [
+      dated('old', 'x.b.test', [0, 10]),
+      dated('next', '*.b.test', [20, 30]),
+      dated('rsa', '*.b.test', [5, 22], 'rsa'),
+    ];
+
+    it('prefers those that are valid at the handshake, whatever their order, name and key type', () => {
+      let day = 0;
+      const choice = new CertificateChoice(
+        listed,
+        (suited) => suited.map(({ chain }) => listed.find((one) => one.chain === chain)?.label).join(' '),
+        () => start + day * DAY,
+      );
+      for (const name of ['x.b.test', '']) {
+        const chosen = [1, 6, 11, 21, 23, 31].map((today) => {
+          day = today;
+          return choice.find(name);
+        });
+        expect(chosen).to.deep.equal(['old', 'old rsa', 'rsa', 'next rsa', 'next', 'old rsa']);
+      }
+    });
+  });
+
   it('is none with one certificate', () => {
     expect(choose(['b']).find('a.test')).to.equal('b');
   });
