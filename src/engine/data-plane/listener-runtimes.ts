@@ -93,7 +93,7 @@ export class ListenerRuntimes {
       if (keyPairs.length === 0) throw new Error('all of its certificates are missing');
       // A server that accepts every certificate must not verify any.
       const clients = validation?.mode === 'require' ? { clientCa: validation.caBundle } : {};
-      const alpn = application.type === 'http' ? ['h2', 'http/1.1'] : [];
+      const alpn = application.type === 'http' ? ['h2', 'http/1.1'] : (tls.parameters?.alpn ?? []);
       const clientCertificate = clientCertificateOf(validation?.mode);
       return new CertificateChoice(keyPairs, (suited) => {
         const context = contexts.server({ keyPairs: suited, ...clients, parameters: tls.parameters });

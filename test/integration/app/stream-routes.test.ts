@@ -94,6 +94,23 @@ describe('GatewayProcess on files with TCPRoute, TLSRoute and UDPRoute, two work
     }
   });
 
+  it('offers the ALPN protocols of a terminating listener, and relays whichever is chosen', async () => {
+    for (const [offered, chosen] of [
+      [['h2', 'postgresql'], 'postgresql'],
+      [['h2'], 'h2'],
+    ] as const) {
+      const options = {
+        ca: authority.certificate,
+        servername: 'ended.example.test',
+        ALPNProtocols: [...offered],
+      };
+      const one = kept(StreamPeer.connectTls(ports.tls, options));
+      one.socket.write('PING');
+      await one.receives('plain PING');
+      expect(one.socket).to.have.property('alpnProtocol', chosen);
+    }
+  });
+
   it('every datagram of a client reaches the worker that has its session', async () => {
     const udp = origins[2] as UdpPeer;
     udp.datagrams.length = 0;
@@ -167,7 +184,11 @@ function objects(
             port: ports.tls,
             protocol: 'TLS',
             hostname: 'ended.example.test',
-            tls: { mode: 'Terminate', certificateRefs: [{ name: 'listener' }] },
+            tls: {
+              mode: 'Terminate',
+              certificateRefs: [{ name: 'listener' }],
+              options: { 'trickstercache.org/alpn': 'postgresql, h2' },
+            },
           },
         ],
       },

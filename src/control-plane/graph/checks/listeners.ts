@@ -5,7 +5,7 @@ import { GATEWAY_GROUP } from '../../apis/groups.js';
 import type { Condition } from '../../apis/meta.js';
 import { isUnsupported, writtenValue } from '../../apis/unsupported-value.js';
 import { listenerConditions } from '../conditions/listener.js';
-import { readTlsParameters } from '../references/tls-options.js';
+import { ALPN, readTlsParameters } from '../references/tls-options.js';
 import { describeUnsupported, narrowingFields } from '../nodes/unsupported-fields.js';
 import type { RouteKind } from '../nodes/route-kind.js';
 
@@ -76,11 +76,18 @@ function refuseTls({ protocol, tls }: Listener): Condition | undefined {
       `tls.mode ${tls.mode} is not allowed with protocol HTTPS; use protocol TLS`,
     );
   }
-  return refuseOptions(tls);
+  return refuseOptions(tls, protocol);
 }
 
-function refuseOptions({ mode, options }: NonNullable<Listener['tls']>): Condition | undefined {
+function refuseOptions(
+  { mode, options }: NonNullable<Listener['tls']>,
+  protocol: string,
+): Condition | undefined {
   const { parameters, problem } = readTlsParameters(options, 'server');
+  if (parameters?.alpn && protocol === 'HTTPS')
+    return listenerConditions.unsupportedValue(
+      `tls.options: "${ALPN}" is not allowed with protocol HTTPS; use protocol TLS`,
+    );
   const fault =
     parameters && mode === 'Passthrough'
       ? 'not allowed with mode Passthrough, where the backend terminates TLS'

@@ -7,6 +7,7 @@ export const MAX_VERSION = 'trickstercache.org/max-version';
 /** Of listeners only. */
 export const PREFER_SERVER_CIPHERS = 'trickstercache.org/prefer-server-ciphers';
 export const SESSION_RESUMPTION = 'trickstercache.org/session-resumption';
+export const ALPN = 'trickstercache.org/alpn';
 
 export type TlsOptions = Readonly<Record<string, string>>;
 
@@ -22,6 +23,14 @@ const flag =
   (value) =>
     value === 'true' || value === 'false' ? { [name]: value === 'true' } : '"true" or "false"';
 
+/** RFC 7301 section 3.1: a name has 1 to 255 bytes. */
+const protocols: ReadOption = (value) => {
+  const alpn = value.split(',').map((name) => name.trim());
+  return alpn.every((name) => /^[!-~]{1,255}$/.test(name))
+    ? { alpn }
+    : 'protocol names separated by commas, such as "postgresql"';
+};
+
 const OF_CLIENTS = new Map<string, ReadOption>([
   [CIPHERS, (ciphers) => (isCipherList(ciphers) ? { ciphers } : 'an OpenSSL cipher list')],
   [MIN_VERSION, version('minVersion')],
@@ -31,6 +40,7 @@ const OF_SERVERS = new Map([
   ...OF_CLIENTS,
   [PREFER_SERVER_CIPHERS, flag('honorCipherOrder')],
   [SESSION_RESUMPTION, flag('resumesSessions')],
+  [ALPN, protocols],
 ]);
 
 /**

@@ -10,6 +10,8 @@ export interface TlsParameters {
   readonly honorCipherOrder?: boolean;
   /** For servers only. Default: true. */
   readonly resumesSessions?: boolean;
+  /** For servers that relay a stream: the ALPN protocols, in order of preference. Default: none. */
+  readonly alpn?: readonly string[];
 }
 
 /** Whether OpenSSL finds at least one cipher in the list. */
