@@ -204,7 +204,7 @@ export class Http2DownstreamConnection extends Http2Connection<
       acceptsTrailers: template.acceptsTrailers,
       bytes: template.bytes,
     });
-    const stream = new Http2DownstreamStream(this, this.#context, head);
+    const stream = new Http2DownstreamStream(this, this.#context, head, this.#options.wheel);
     stream.id = id;
     stream.sendWindow = this.peer.initialWindow;
     if (!isTunnel) stream.expectedLength = contentLength;

@@ -7,6 +7,9 @@ import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import { INTERNAL_ERROR, NO_ERROR } from './frame.js';
 import { Http2Stream, type StreamHost } from './http2-stream.js';
+import { RefusedUpload } from './refused-upload.js';
+import { isGrpc } from '../exchange/responses/grpc-response.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
 
 /** One request of an HTTP/2 client, and the response to it. */
 export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {
@@ -17,17 +20,22 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   #begun = false;
   #released = false;
   #awaitsContinue: boolean;
+  /** The client got the response instead of 100 Continue, so it sends no body. */
+  #isUploadWithheld = false;
   #isTunnel = false;
   /** The head that was sent has no body after it. */
   #isBodyless = false;
   /** The tunnel was accepted. Data that arrived earlier is delivered once the exchange has been notified. */
   #opensTunnel = false;
+  readonly #wheel: TimerWheel;
+  #refusedUpload: RefusedUpload | undefined;
 
-  constructor(host: StreamHost, context: DownstreamContext, head: RequestHead) {
+  constructor(host: StreamHost, context: DownstreamContext, head: RequestHead, wheel: TimerWheel) {
     // Bodies flow from the start, except when the client waits for 100 Continue or a tunnel is not open yet.
     super(host, head.expectContinue || head.upgrade !== '');
     this.context = context;
     this.#head = head;
+    this.#wheel = wheel;
     this.#awaitsContinue = head.expectContinue;
   }
 
@@ -54,6 +62,7 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     if (this.gone || this.localClosed) return FAILED;
     const { status } = head;
+    this.#isUploadWithheld = this.#awaitsContinue && this.receivedLength === 0;
     this.#awaitsContinue = false;
     if (status === 101) {
       // RFC 8441 §5: 200 accepts the tunnel, and there is no WebSocket key to respond to.
@@ -136,14 +145,35 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     if (this.#isTunnel) return;
     // RFC 9113 §8.1: the response is complete, so the rest of the request is not needed.
     this.discardInput();
-    this.host.reset(this, NO_ERROR);
+    // A gRPC client may keep its direction open for as long as the call lasts.
+    if (this.#isUploadWithheld || isGrpc(this.#head)) this.stopUpload();
+    else this.#discardUpload();
+  }
+
+  #discardUpload(): void {
+    // A client may end the upload early once it has the response, as curl does.
+    this.expectedLength = -1;
+    // This covers the bytes that were received and will never be consumed.
+    this.receiveWindow += this.receiveLimit;
+    this.host.writer.windowUpdate(this.id, this.receiveLimit);
+    this.#refusedUpload = new RefusedUpload(this, this.#wheel);
+  }
+
+  stopUpload(): void {
+    this.end(NO_ERROR);
+  }
+
+  override onEvicted(): void {
+    this.#refusedUpload?.cancel();
   }
 
   override onPeerReset(code: number): void {
+    this.#refusedUpload?.cancel();
     this.#exchange?.onRequestAbort(`the client reset the stream with code ${code}`);
   }
 
   override onLost(detail: string): void {
+    this.#refusedUpload?.cancel();
     this.#exchange?.onRequestAbort(detail);
   }
 

@@ -237,7 +237,7 @@ describeHttp2('HTTP/2 client connection', (server) => {
     await until(() => server().runner.exchanges[0]!.aborted !== undefined);
   });
 
-  it('ends a response before the request is complete by RST_STREAM(NO_ERROR)', async () => {
+  async function refusedUpload(fields: readonly string[]): Promise<RawPeer> {
     const early = new RespondingRunner(() => server().response);
     const other = await server().bench.serve({
       begin: (stream, head) => {
@@ -248,7 +248,30 @@ describeHttp2('HTTP/2 client connection', (server) => {
     });
     const peer = new RawPeer(server().bench.socket(other));
     peer.greet();
-    peer.send(peer.request(1, '/', [], false), peer.data(1, 'a', false));
+    peer.send(peer.request(1, '/', fields, false), peer.data(1, 'a', false));
+    expect(await peer.head(1)).to.deep.equal([':status', '413']);
+    return peer;
+  }
+
+  it('discards the rest of a refused upload without a reset, also if the client ends it early', async () => {
+    const peer = await refusedUpload(['content-length', '1000000']);
+    await peer.until(() => peer.of(frame.WINDOW_UPDATE, 1).length > 0);
+    const frames = Array.from({ length: 6 }, () => peer.data(1, Buffer.alloc(16_000), false));
+    peer.send(...frames, peer.data(1, ''), frameOf(frame.PING, 0, 0, Buffer.alloc(8)));
+    await peer.until(() => peer.of(frame.PING).length === 1);
+    expect([...peer.of(frame.RST_STREAM), ...peer.of(frame.GOAWAY)]).to.deep.equal([]);
+  });
+
+  it('resets a gRPC call as soon as its response is complete', async () => {
+    const peer = await refusedUpload(['content-type', 'application/grpc']);
+    peer.send(frameOf(frame.PING, 0, 0, Buffer.alloc(8)));
+    await peer.until(() => peer.of(frame.PING).length === 1);
+    expect(peer.of(frame.RST_STREAM, 1)).to.have.length(1);
+  });
+
+  it('stops a refused upload that stalls by RST_STREAM(NO_ERROR)', async function () {
+    this.timeout(20_000);
+    const peer = await refusedUpload([]);
     expect(await peer.reset(1)).to.equal(frame.NO_ERROR);
     // What was on its way is ignored.
     peer.send(peer.data(1, 'b'), frameOf(frame.PING, 0, 0, Buffer.alloc(8)));
