@@ -21,7 +21,7 @@ export function transportFactories(descriptors?: DescriptorSet): TransportFactor
   };
 }
 
-/** Ample time for a megabyte over loopback, yet short enough not to delay startup much. */
+/** How long the self-test may make no progress. A broken transport delays startup by twice this time. */
 const SELF_TEST_MS = 2_000;
 
 /**

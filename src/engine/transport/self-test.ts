@@ -16,10 +16,16 @@ import {
 const SIZE = 1024 * 1024;
 const CHUNK = 64 * 1024;
 const HOUR = 3_600_000;
+/** An echo has stalled after this many consecutive checks without progress. */
+const CHECKS = 20;
+/** A stall may be the fault of a busy node, so one alone is no verdict. */
+const ATTEMPTS = 2;
+const STALLED = Symbol('stalled');
 
 /**
  * Why this transport must not be used on this Node, or `undefined`. Echoes a megabyte over a loopback pair, in clear text
- * and over TLS: the reader is slow at first, so that writes become partial; then both sides half-close.
+ * and over TLS: the reader is slow at first, so that writes become partial; then both sides half-close. `timeoutMs` is how long
+ * an echo may make no progress while the thread runs.
  */
 export async function testTransport(transport: Transport, timeoutMs: number): Promise<string | undefined> {
   const tls = tlsOptions(transport);
@@ -40,11 +46,20 @@ async function echo(
   timeoutMs: number,
   tls: TlsPair | undefined,
 ): Promise<string | undefined> {
-  const { promise, resolve } = Promise.withResolvers<string | undefined>();
   const what = tls === undefined ? 'TCP' : 'TLS';
-  const timer = setTimeout(() => {
-    resolve(`${what} echo was not done within ${timeoutMs} ms`);
-  }, timeoutMs);
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const verdict = await echoOnce(transport, timeoutMs, tls);
+    if (verdict !== STALLED) return verdict === undefined ? undefined : `${what} ${verdict}`;
+  }
+  return `${what} echo was not done within ${timeoutMs} ms`;
+}
+
+async function echoOnce(
+  transport: Transport,
+  timeoutMs: number,
+  tls: TlsPair | undefined,
+): Promise<string | typeof STALLED | undefined> {
+  const { promise, resolve } = Promise.withResolvers<string | typeof STALLED | undefined>();
   const open: Connection[] = [];
   const acceptor = await transport.listen({
     address: '127.0.0.1',
@@ -59,18 +74,24 @@ async function echo(
       else connection.secure(tls.server, Buffer.alloc(0));
     },
   });
-  const sender = new Sender((verdict) => {
-    resolve(verdict === undefined ? undefined : `${what} ${verdict}`);
-  });
+  const sender = new Sender(resolve);
+  // Checks are counted instead of time: however long the thread gets no CPU, that costs one check.
+  let quietChecks = 0;
+  let received = 0;
+  const timer = setInterval(() => {
+    quietChecks = sender.received === received ? quietChecks + 1 : 0;
+    ({ received } = sender);
+    if (quietChecks === CHECKS) resolve(STALLED);
+  }, timeoutMs / CHECKS);
   const { address, port } = acceptor;
   const connection = transport.connect(
-    { address, port, timeoutMs, ...(tls === undefined ? {} : { tls: tls.client }) },
+    { address, port, timeoutMs: HOUR, ...(tls === undefined ? {} : { tls: tls.client }) },
     sender,
   );
   open.push(connection);
   sender.start(connection);
   const verdict = await promise;
-  clearTimeout(timer);
+  clearInterval(timer);
   for (const each of open) each.destroy();
   await acceptor.close();
   return verdict;
@@ -126,6 +147,10 @@ class Sender implements ConnectionHandler {
 
   constructor(done: (verdict: string | undefined) => void) {
     this.#done = done;
+  }
+
+  get received(): number {
+    return this.#received;
   }
 
   start(connection: Connection): void {

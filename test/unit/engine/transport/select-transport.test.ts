@@ -134,6 +134,20 @@ describe('selectTransport', () => {
     });
   }
 
+  it('passes a transport whose thread is paused for longer than the timeout', async () => {
+    const paused = new Broken(() => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+      return {};
+    });
+    expect(await testTransport(paused, 200)).to.equal(undefined);
+  });
+
+  it('passes a transport that stalls once', async () => {
+    let connections = 0;
+    const stalling = new Broken(() => (connections++ === 0 ? { onEnd: () => undefined } : {}));
+    expect(await testTransport(stalling, 200)).to.equal(undefined);
+  });
+
   it('serves with net when handle fails, and reports why in one line', async () => {
     const { logger, lines } = recorder();
     const deaf = (): Transport => new Broken(() => ({ onRead: () => undefined }));
