@@ -2000,6 +2000,12 @@ spec:
                           maxLength: 255
                           pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                           type: string
+                        scriptSuffix:
+                          description: SCRIPT_NAME ends at the first path segment with this suffix, and the rest of the path is
+                            PATH_INFO. By default, the path is not split.
+                          maxLength: 32
+                          pattern: ^\.[A-Za-z0-9._-]+$
+                          type: string
                         params:
                           description: "Additional FastCGI variables. ${NAME} expands to a request variable, as in SCRIPT_FILENAME:
                             /var/www${SCRIPT_NAME}."

@@ -12,7 +12,7 @@ import { PSEUDONYM } from '../exchange/message/own-fields.js';
 export function cgiVariables(
   head: RequestHead,
   sender: RequestSender | undefined,
-  { index = '', params = {} }: FastCgi,
+  settings: FastCgi,
 ): ReadonlyMap<string, string> {
   const path = decodePath(head.path.slice(0, head.queryStart));
   const variables = new Map([
@@ -26,7 +26,7 @@ export function cgiVariables(
       REQUEST_SCHEME: head.scheme,
       REQUEST_URI: head.path,
       DOCUMENT_URI: path,
-      SCRIPT_NAME: path.endsWith('/') ? path + index : path,
+      ...scriptVariables(path, settings),
       QUERY_STRING: head.path.slice(head.queryStart + 1),
       CONTENT_TYPE: head.fields.get('content-type') ?? '',
       CONTENT_LENGTH: head.contentLength > 0 ? String(head.contentLength) : '',
@@ -48,8 +48,19 @@ export function cgiVariables(
       .replace(/\$\{(\w+)\}/g, (_all, name: string) => variables.get(name) ?? '');
   return new Map([
     ...variables,
-    ...Object.entries(params).map(([name, text]) => [name, expand(text)] as const),
+    ...Object.entries(settings.params ?? {}).map(([name, text]) => [name, expand(text)] as const),
   ]);
+}
+
+/** RFC 3875 sections 4.1.5 and 4.1.13. */
+function scriptVariables(
+  path: string,
+  { index = '', scriptSuffix }: FastCgi,
+): Readonly<Record<string, string>> {
+  const at = scriptSuffix === undefined ? -1 : path.indexOf(`${scriptSuffix}/`);
+  if (at < 0) return { SCRIPT_NAME: path.endsWith('/') ? path + index : path };
+  const end = path.indexOf('/', at);
+  return { SCRIPT_NAME: path.slice(0, end), PATH_INFO: path.slice(end) };
 }
 
 /**

@@ -70,6 +70,8 @@ export interface BackendSettings {
 export interface FastCgi {
   /** The script for paths that end with a slash. */
   readonly index?: string;
+  /** The first path segment with this suffix is the script, and the rest of the path is `PATH_INFO`. */
+  readonly scriptSuffix?: string;
   /** These override the variables of the request. A value can refer to such a variable as `${NAME}`. */
   readonly params?: Readonly<Record<string, string>>;
 }

@@ -16,6 +16,15 @@ const fastCgi = Type.Optional(
           description: 'Appended to SCRIPT_NAME if the path ends with a slash.',
         }),
       ),
+      scriptSuffix: Type.Optional(
+        Type.String({
+          pattern: '^\\.[A-Za-z0-9._-]+$',
+          form: 'a file extension such as ".php"',
+          maxLength: 32,
+          description:
+            'SCRIPT_NAME ends at the first path segment with this suffix, and the rest of the path is PATH_INFO. By default, the path is not split.',
+        }),
+      ),
       params: Type.Optional(
         mapOf(Type.String({ maxLength: 4096 }), {
           maxProperties: 64,
