@@ -1,6 +1,7 @@
 import { ContainerModule } from 'inversify';
 import type { BehaviorSubject } from 'rxjs';
 
+import { reportDroppedLines } from '../../shared/telemetry/dropped-lines.js';
 import { createLog } from '../../shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
 import { TOKENS } from '../../control-plane/tokens.js';
@@ -32,6 +33,7 @@ export function telemetryModule(version: string, options$: BehaviorSubject<Optio
           nodeversion: process.version,
           opensslversion: process.versions.openssl,
         });
+        reportDroppedLines(metrics.registry, log.logger);
         return metrics;
       })
       .inSingletonScope();

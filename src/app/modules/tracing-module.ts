@@ -4,6 +4,7 @@ import type { BehaviorSubject } from 'rxjs';
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
+import { standardOutput } from '../../shared/telemetry/standard-output.js';
 import { Tracing } from '../../shared/telemetry/tracing/tracing.js';
 import { TOKENS } from '../../control-plane/tokens.js';
 import type { Options } from '../../options/options.js';
@@ -17,7 +18,9 @@ export function tracingModule(version: string, options$: BehaviorSubject<Options
           const tracing = new Tracing({
             version,
             logger: logger.child({ component: 'tracing' }),
-            print: (line) => process.stdout.write(line),
+            print: (line) => {
+              standardOutput().write('spans', line);
+            },
             count: (result, spans) => {
               metrics.increment('tracingSpans', { result }, spans);
             },

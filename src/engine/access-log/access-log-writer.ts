@@ -1,4 +1,4 @@
-import { endOutput, standardOutput } from '../../shared/telemetry/standard-output.js';
+import { standardOutput } from '../../shared/telemetry/standard-output.js';
 import type { ExchangeRecord } from '../exchange/exchange-record.js';
 import { compileAccessLogFormat, type AccessLogFormat } from './access-log-format.js';
 
@@ -16,18 +16,32 @@ interface Sink {
   write(line: string): unknown;
 }
 
-let output: ReturnType<typeof standardOutput> | undefined;
+/** Lines are passed on in blocks of this many characters, or after this time. */
+const BLOCK_LENGTH = 4096;
+const BLOCK_MS = 250;
+
+let block = '';
+let timer: NodeJS.Timeout | undefined;
 
 /** Each thread has one sink, which survives changes to the log settings. */
 const SHARED: Sink = {
-  write: (line) => (output ??= standardOutput({ sync: false, minLength: 4096 })).write(line),
+  write: (line) => {
+    block += line;
+    if (block.length >= BLOCK_LENGTH) writeBlock();
+    else timer ??= setTimeout(flushAccessLog, BLOCK_MS).unref();
+  },
 };
 
-/** Resolves when this thread's lines have been written. Lines are buffered, and would be lost when the thread exits. */
-export async function endAccessLog(): Promise<void> {
-  const ended = output;
-  output = undefined;
-  if (ended) await endOutput(ended);
+function writeBlock(): void {
+  if (block !== '') standardOutput().write('access', block);
+  block = '';
+}
+
+/** Passes on the lines that this thread has collected, which would be lost when it exits. */
+export function flushAccessLog(): void {
+  clearTimeout(timer);
+  timer = undefined;
+  writeBlock();
 }
 
 /** Writes sampled lines to standard output in blocks, so that a request never waits for it. */

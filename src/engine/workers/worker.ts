@@ -5,7 +5,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { createLog } from '../../shared/telemetry/logger.js';
 import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { collectWhenIdle, compactHeap } from '../../shared/util/process/heap.js';
-import { endAccessLog } from '../access-log/access-log-writer.js';
+import { flushAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
 import { EndpointTable, joinRows } from '../upstream/endpoint-table.js';
 import { BusNode } from '../threads/message-bus.js';
@@ -120,5 +120,5 @@ channel.respond(DRAIN, async ({ timeoutMs }) => {
   await dataPlane.drain(timeoutMs);
   // Aborted exchanges end, and are logged, in the next event loop iteration.
   await setImmediate();
-  await endAccessLog();
+  flushAccessLog();
 });

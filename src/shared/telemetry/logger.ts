@@ -29,9 +29,13 @@ export function createLog(level: LogLevel): AdjustableLog {
       children.push(child);
     },
   };
-  const output = standardOutput({ sync: true });
-  const text = { write: (line: string) => output.write(textLine(line)) };
-  const logger = pino(options, isatty(1) ? text : output);
+  const output = standardOutput();
+  const isText = isatty(1);
+  const logger = pino(options, {
+    write: (line) => {
+      output.write('process', isText ? textLine(line) : line);
+    },
+  });
   return {
     logger,
     setLevel: (next) => {

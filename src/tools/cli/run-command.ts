@@ -11,7 +11,7 @@ import type { OptionValues } from '../../options/option-values.js';
 import { OptionsFile } from '../../options/options-file.js';
 import type { Options } from '../../options/options.js';
 import type { Input } from '../../options/run-options.js';
-import { standardOutputLost } from '../../shared/telemetry/standard-output.js';
+import { standardOutput, standardOutputLost } from '../../shared/telemetry/standard-output.js';
 import { OperatorError } from '../../shared/util/errors.js';
 import { compactHeap } from '../../shared/util/process/heap.js';
 import { productVersion } from '../../shared/util/version.js';
@@ -106,9 +106,12 @@ function firstOnly(handle: (outcome: PassOutcome) => void): (outcome: PassOutcom
 
 /** In front of a terminal: says what is served where. */
 function sayWelcome(banner: string): void {
-  process.stdout.write(banner);
+  const print = (text: string): void => {
+    standardOutput().write('process', text);
+  };
+  print(banner);
   // Only writing shows that a reader such as `head` has left, and it may be long until there is something to log.
-  if (!process.stdout.isTTY) setTimeout(() => process.stdout.write('\n'), 1_000).unref();
+  if (!process.stdout.isTTY) setTimeout(print, 1_000, '\n').unref();
 }
 
 /** The signals that a running gateway handles. */
