@@ -53,7 +53,7 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   readonly isHeldUp: boolean;
   /** `CDN-Loop` as it was received; `''` if there was none. See `writeCdnLoop`. */
   readonly cdnLoop: string;
-  /** Set by snippets that have cache directives. */
+  /** Set by filters, and by snippets that have cache directives. */
   cacheDirectives?: CacheDirectives | undefined;
   /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
   otherBackend?: BackendEntry | undefined;
@@ -128,6 +128,17 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   divert(source: ResponseSource): void;
   /** The tap is no longer behind, so the backend's response may flow again. */
   resumeBackend(): void;
+  /**
+   * During `ResponseTap.onHead`, before it swallows: the backend's response no longer shares the fate of the client's. It
+   * continues for the tap after the client's response is complete, and only the tap learns of its failure.
+   */
+  separateFetch(): void;
+  /** Separates the fetch, and completes the client's response with this head, which the caller must not reuse. */
+  respondWithoutBody(head: ResponseHead): void;
+  /** Aborts the backend request and its tap, but not the response to the client. `forward` may follow. */
+  abandonFetch(): void;
+  /** Repeats the backend request, with the same tap, on an endpoint that has not been tried. Returns false if there is none. */
+  forwardElsewhere(): boolean;
   respondTrailers(fields: Fields): void;
   /** The response cannot be completed: the client must notice. */
   respondAbort(detail: string): void;
@@ -276,7 +287,7 @@ export interface Affinity {
 export interface ResponseTap {
   /**
    * Receives the backend's head, without hop-by-hop headers and before the response steps. It may change the
-   * head.
+   * head, and may pass the body on by setting `exchange.tap`.
    */
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict;
   /** If true after `onData`, the backend's response pauses until the tap calls `Exchange.resumeBackend`. */

@@ -1,12 +1,11 @@
 import { performance } from 'node:perf_hooks';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import * as counter from '../../shared/telemetry/engine-counters.js';
-import { DetachedStream } from './body/detached-stream.js';
 import type { DownstreamStream } from './contracts/downstream.js';
 import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange, ResponseTap } from './exchange.js';
 import type { Fields } from './message/fields.js';
-import { PlainRequestHead, type RequestHead, type ResponseHead } from './message/heads.js';
+import type { RequestHead, ResponseHead } from './message/heads.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { connectLimitMs, Failover } from './attempts/failover.js';
 import {
@@ -96,7 +95,15 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   forward(): void {
     if (this.closed || this.responded || this.#upstream) return;
     if (this.checks && this.#forwardAfterChecks(this)) return;
+    this.restartFetch();
     this.#attempt(this.backend?.upstream?.choose(this.preferred, undefined, this) ?? NO_UPSTREAM);
+  }
+
+  forwardElsewhere(): boolean {
+    this.abortUpstream();
+    this.restartFetch();
+    this.#failover ??= new Failover();
+    return !this.closed && this.#repeatAtOnce('failover');
   }
 
   /** Every attempt starts here, with an endpoint that was chosen for it alone. */
@@ -139,7 +146,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     const reused = this.#upstream?.reused ?? false;
     this.#upstream = undefined;
     if (this.closed) return;
-    if (this.isCommitted) this.breakOff(failure.detail);
+    if (this.isCommitted) this.fetchFailed(failure.detail);
     else this.#attemptFailed(failure, reused);
   }
 
@@ -352,25 +359,12 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (this.closed) return;
     this.body.abort();
     if (this.#upstream && !this.tunnel && this.tap?.wantsRest()) {
-      this.#detach(detail);
+      this.#owesResume = false;
+      this.detach('client', detail);
       return;
     }
     this.abandon();
     this.finish('client', detail);
-  }
-
-  /** The client has disconnected, and the fetch continues for the store. */
-  #detach(detail: string): void {
-    const stream = this.stream;
-    this.record('client', detail, performance.now());
-    this.request = PlainRequestHead.of(this.request);
-    this.responded = true;
-    this.#owesResume = false;
-    this.stream = new DetachedStream(this.context);
-    stream.release();
-    // A source that waits for the client would never release its body.
-    if (this.isHeldUp) this.source?.resume();
-    this.#upstream?.resume();
   }
 
   protected override resumeUpstream(): void {

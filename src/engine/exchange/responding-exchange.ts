@@ -26,10 +26,8 @@ import { PlainResponseHead, type ResponseHead, type SharedResponseHead } from '.
 import { addResponseFields, dateNow } from './message/own-fields.js';
 import { PacedStream } from './body/paced-stream.js';
 import { BodyChunk } from './body/body-chunk.js';
-import { SWALLOW } from './contracts/step-outcome.js';
 import { applyOwnResponseSteps, applyResponseSteps, changesResponses } from './responses/response-steps.js';
-import type { UpstreamFailure } from './contracts/upstream.js';
-import { failureStatus, PROXY_STATUS, type RefusalCause, refusalStatus } from './responses/proxy-status.js';
+import { PROXY_STATUS, type RefusalCause, refusalStatus } from './responses/proxy-status.js';
 import { TimedExchange } from './timed-exchange.js';
 import type { Tunnel } from './tunnel.js';
 import { CPU_LIMIT_EXCEEDED } from '../../shared/util/cpu-meter.js';
@@ -41,11 +39,10 @@ const scratch = new BodyChunk();
 
 /**
  * Sends the response of an exchange to the client. The response is generated here, streamed by another layer,
- * or comes from a backend, in which case the tap sees it first. The exchange ends with the response. This
- * class does not know how a backend's response is obtained.
+ * or comes from a backend. The exchange ends with the response.
  */
 export abstract class RespondingExchange extends TimedExchange implements Exchange {
-  tap: ResponseTap | undefined = undefined;
+  abstract tap: ResponseTap | undefined;
   isHeldUp = false;
   protected source: ResponseSource | undefined = undefined;
   /** A response was begun towards the client. */
@@ -66,8 +63,6 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   /** The compressing wrapper, if the response is compressed. Compression comes before pacing. */
   protected compressed: CompressedStream | undefined = undefined;
   #paces: readonly ResponsePace[] = NO_PACES;
-  /** The response of the backend is for the tap alone. */
-  #swallowing = false;
   #onEnd: (() => void) | undefined = undefined;
   #bodyFilter: BodyFilter | undefined = undefined;
 
@@ -77,6 +72,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   abstract matchingRule(): Exchange['rule'];
   abstract isFirstPass(key: string): boolean;
   abstract forward(): void;
+  abstract forwardElsewhere(): boolean;
   abstract addCheck(check: BackendCheck): void;
   abstract awaitChecks(resume: () => void): boolean;
   abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
@@ -84,9 +80,13 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   /** Called when the client disconnects. */
   abstract onRequestAbort(detail: string): void;
   abstract onResponseDrain(): void;
-  protected abstract resumeUpstream(): void;
-  /** Abandons the backend request. */
-  protected abstract abortUpstream(): void;
+  abstract divert(source: ResponseSource): void;
+  abstract resumeBackend(): void;
+  abstract separateFetch(): void;
+  abstract respondWithoutBody(head: ResponseHead): void;
+  abstract abandonFetch(): void;
+  /** Cancels the producer of the response, because the rest is not needed. */
+  protected abstract abandon(): void;
 
   limitPace(pace: ResponsePace): void {
     this.#paces = [...this.#paces, pace];
@@ -191,7 +191,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     if (this.closed || this.responded) return FAILED;
     this.responded = true;
     this.source = source;
-    return this.#relay(head, chunk, performance.now());
+    return this.relay(head, chunk, performance.now());
   }
 
   respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome {
@@ -206,7 +206,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   }
 
   respondData(chunk: BodyChunk): WriteOutcome {
-    return this.closed ? FAILED : this.#send(chunk);
+    return this.closed ? FAILED : this.send(chunk);
   }
 
   respondFile(span: FileSpan): WriteOutcome | undefined {
@@ -217,16 +217,6 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.isHeldUp = outcome === PENDING;
     if (outcome === FAILED) this.onRequestAbort('the client disconnected');
     return outcome;
-  }
-
-  divert(source: ResponseSource): void {
-    this.#swallowing = true;
-    this.source = source;
-  }
-
-  resumeBackend(): void {
-    // A client that has not taken a relayed chunk still uses the backend's buffer.
-    if (this.#swallowing || !this.isHeldUp) this.resumeUpstream();
   }
 
   respondTrailers(trailers: Fields): void {
@@ -241,62 +231,10 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     if (!this.closed) this.breakOff(detail);
   }
 
-  // — the response of a backend —
-
-  /** Whether a response has started, for any recipient, so that no further attempt is possible. */
-  protected get isCommitted(): boolean {
-    return this.responded || this.#swallowing;
-  }
-
-  protected relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
-    const isSwallowed = this.tap !== undefined && this.#swallows(this.tap, head, chunk);
-    if (chunk.last) this.#endTap(undefined);
-    if (isSwallowed) return this.tap?.isBehind === true ? PENDING : WRITTEN;
-    this.responded = true;
-    return this.#relay(head, chunk, this.upstreamHeadAt);
-  }
-
-  #swallows(tap: ResponseTap, head: ResponseHead, chunk: BodyChunk): boolean {
-    this.#swallowing = tap.onHead(this, head) === SWALLOW;
-    if (chunk.length > 0) tap.onData(chunk);
-    return this.#swallowing;
-  }
-
-  /**
-   * Relays to the client what the tap has seen. By the time the client has the last byte, other clients get
-   * the same response.
-   */
-  protected relayData(chunk: BodyChunk): WriteOutcome {
-    if (chunk.last && !this.tunnel) this.#endTap(undefined);
-    const outcome = this.#swallowing ? WRITTEN : this.#send(chunk);
-    return outcome === WRITTEN && this.tap?.isBehind === true ? PENDING : outcome;
-  }
-
-  protected relayTrailers(trailers: Fields): void {
-    this.#endTap(trailers);
-    if (!this.#swallowing) this.respondTrailers(trailers);
-  }
-
-  /** Called when no attempt produced a response. */
-  protected giveUp(status: number, detail: string, failure?: UpstreamFailure): void {
-    const { tap } = this;
-    this.tap = undefined;
-    const isResponded = tap?.onFailure(this, status) ?? false;
-    tap?.onAbort();
-    if (!isResponded && !this.responded)
-      this.refuse(status, detail, failure && [PROXY_STATUS, failureStatus(failure)]);
-  }
-
-  #endTap(trailers: Fields | undefined): void {
-    const { tap } = this;
-    this.tap = undefined;
-    tap?.onEnd(trailers);
-  }
-
   // — to the client —
 
   /** Sends the head of a backend's or stored response. */
-  #relay(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
+  protected relay(head: ResponseHead, chunk: BodyChunk, now: number): WriteOutcome {
     addResponseFields(head);
     return this.#transmit(head, chunk, now);
   }
@@ -423,7 +361,7 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.breakOff('the stream idle timeout expired', 'timeout');
   }
 
-  #send(chunk: BodyChunk): WriteOutcome {
+  protected send(chunk: BodyChunk): WriteOutcome {
     const isOver = chunk.last;
     this.responseBytes += chunk.length;
     const outcome = this.stream.sendData(chunk);
@@ -468,15 +406,6 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
     this.finish(termination, detail);
   }
 
-  /** Cancels the producer of the response, because the rest is not needed. */
-  protected abandon(): void {
-    this.abortUpstream();
-    this.source?.cancel();
-    const { tap } = this;
-    this.tap = undefined;
-    tap?.onAbort();
-  }
-
   protected finish(termination: Termination, detail: string, now = 0): void {
     if (this.closed) return;
     this.closed = true;
@@ -496,6 +425,6 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
 
 const NO_FIELDS: readonly string[] = [];
 /** A source keeps the exchange, and with it its share of the memory budget, until the client has taken the last byte. */
-const UNTIL_DRAINED: ResponseSource = { resume: () => undefined, cancel: () => undefined };
+export const UNTIL_DRAINED: ResponseSource = { resume: () => undefined, cancel: () => undefined };
 const NO_PACES: readonly ResponsePace[] = [];
 const EMPTY: Buffer = Buffer.alloc(0);

@@ -11,7 +11,7 @@ import { FieldList } from './message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
 import { BodyChunk } from './body/body-chunk.js';
-import { RespondingExchange } from './responding-exchange.js';
+import { TappedExchange } from './tapped-exchange.js';
 import { CONTINUE, SUSPENDED, type StepOutcome } from './contracts/step-outcome.js';
 import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
 import { CpuLimitExceeded, cpuMeter } from '../../shared/util/cpu-meter.js';
@@ -22,7 +22,7 @@ const BACKEND_STEPS = 1;
 const ADMITTED = 2;
 
 /** Takes a request from its route to its backend: request steps, backend selection and the cache. */
-export abstract class StagedExchange extends RespondingExchange {
+export abstract class StagedExchange extends TappedExchange {
   /** The endpoint that session persistence or a retry prefers. */
   protected preferred: string | undefined = undefined;
   otherBackend: BackendEntry | undefined = undefined;
@@ -136,6 +136,8 @@ export abstract class StagedExchange extends RespondingExchange {
     this.rule = rule;
     if (isFirst) this.cdnLoop = readCdnLoop(this.request.fields);
     else this.#leaveRule();
+    // The cache must know what steps have hidden from it.
+    this.request.fields.recordRemovals();
     rule.claimCredentials?.(this);
     if (!this.#isAdmitted(route)) return;
     this.awaitRequest(rule);

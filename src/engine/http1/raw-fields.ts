@@ -1,5 +1,11 @@
 import type { FieldBlock } from '../exchange/message/fields.js';
-import { FieldList, writeFieldLine, type FieldNames, type Fields } from '../exchange/message/fields.js';
+import {
+  FieldList,
+  Removals,
+  writeFieldLine,
+  type FieldNames,
+  type Fields,
+} from '../exchange/message/fields.js';
 import { HOST, idOf, maskOf } from '../http/known-fields.js';
 import { copyBytes } from '../transport/copy-bytes.js';
 
@@ -34,6 +40,7 @@ export class RawFields implements Fields {
   readonly #addedValues: (string | FieldBlock)[] = [];
   #added = 0;
   #underscored: string[] | undefined = undefined;
+  #removals: Removals | undefined = undefined;
 
   constructor(capacity = 100) {
     this.#capacity = capacity;
@@ -46,6 +53,7 @@ export class RawFields implements Fields {
     this.count = 0;
     this.mask = 0;
     this.#underscored = undefined;
+    this.#removals = undefined;
     this.#added = 0;
     this.#end = 0;
   }
@@ -182,7 +190,16 @@ export class RawFields implements Fields {
     this.add(name, value);
   }
 
+  recordRemovals(): void {
+    this.#removals ??= Removals.NONE;
+  }
+
+  removedValues(name: string): readonly string[] {
+    return (this.#removals ?? Removals.NONE).of(name);
+  }
+
   remove(name: string): void {
+    this.#removals &&= this.#removals.with(name, this.getAll(name));
     const id = idOf(name);
     for (let i = this.#find(id, name, 0); i >= 0; i = this.#find(id, name, i + 1)) {
       this.#offsets[i * STRIDE + ID] = DROPPED;

@@ -72,6 +72,7 @@ export class FakeExchange implements Exchange {
   body = '';
   ended = false;
   aborted = '';
+  isFetchAbandoned = false;
   refusedWith:
     { readonly status: number; readonly detail: string; readonly fields?: readonly string[] } | undefined;
   readonly atEnds: (() => void)[] = [];
@@ -94,6 +95,7 @@ export class FakeExchange implements Exchange {
     if (this.context.secure) this.request.scheme = 'https';
     this.client = resolveClient(this.context, this.request);
     alignWithClient(this.request, this.client, this.context);
+    this.request.fields.recordRemovals();
     this.originalMethod = this.request.method;
     this.originalAuthority = this.request.authority;
     this.originalPath = this.request.path;
@@ -197,6 +199,26 @@ export class FakeExchange implements Exchange {
 
   resumeBackend(): void {
     // Its backend is never paused.
+  }
+
+  separateFetch(): void {
+    // The harness never ends a fetch with the client's response.
+  }
+
+  respondWithoutBody(head: ResponseHead): void {
+    this.#setHead(head);
+    this.#end();
+  }
+
+  abandonFetch(): void {
+    const { tap } = this;
+    this.tap = undefined;
+    this.isFetchAbandoned ||= tap !== undefined;
+    tap?.onAbort();
+  }
+
+  forwardElsewhere(): boolean {
+    return false;
   }
 
   respondAbort(detail: string): void {

@@ -33,6 +33,10 @@ export interface Fields {
   /** Replaces every value by one. */
   set(name: string, value: string): void;
   remove(name: string): void;
+  /** From now on, the values that are removed or replaced are kept for {@link removedValues}. */
+  recordRemovals(): void;
+  /** The values that the header has lost since {@link recordRemovals}. They may have been added again. */
+  removedValues(name: string): readonly string[];
   /** Removes the received fields whose name has an underscore. */
   removeUnderscored(): void;
   forEach(visit: (name: string, value: string) => void): void;
@@ -59,6 +63,25 @@ export class FieldNames {
 }
 
 const NO_BLOCKS: readonly never[] = [];
+
+/** The values that were removed from a message, by header name. */
+export class Removals {
+  /** Stands for a record without entries, so that a request that loses no header allocates nothing. */
+  static readonly NONE = new Removals();
+  readonly #values = new Map<string, readonly string[]>();
+
+  /** Returns the record with these values added. */
+  with(name: string, values: readonly string[]): Removals {
+    if (values.length === 0) return this;
+    const record = this === Removals.NONE ? new Removals() : this;
+    record.#values.set(name, [...new Set([...this.of(name), ...values])]);
+    return record;
+  }
+
+  of(name: string): readonly string[] {
+    return this === Removals.NONE ? NO_BLOCKS : (this.#values.get(name) ?? NO_BLOCKS);
+  }
+}
 
 const POOLED_BYTES = 256;
 
@@ -127,6 +150,7 @@ export class FieldList implements Fields {
   /** The HTTP/1.1 form of the first `#encoded` strings of `#flat`, while they are untouched. */
   #lines = '';
   #encoded = 0;
+  #removals: Removals | undefined = undefined;
   /** Names whose values no HTTP/2 hop may index (RFC 7541 section 6.2.3). */
   neverIndexed: readonly string[] | undefined;
 
@@ -199,7 +223,16 @@ export class FieldList implements Fields {
     this.add(name, value);
   }
 
+  recordRemovals(): void {
+    this.#removals ??= Removals.NONE;
+  }
+
+  removedValues(name: string): readonly string[] {
+    return (this.#removals ?? Removals.NONE).of(name);
+  }
+
   remove(name: string): void {
+    this.#removals &&= this.#removals.with(name, this.getAll(name));
     if (this.#base && valueIn(this.#base.flat, name) !== undefined) this.#dissolve();
     if (this.#inTail(name) !== undefined) this.#flattenTail();
     const flat = this.#flat;
