@@ -101,6 +101,19 @@ module.exports = {
       to: { path: 'node_modules/re2js|/regex/lookaround-regex[.]ts$' },
     },
     {
+      // Whether a response is stored or shared has one implementation.
+      name: 'sharing-only-through-gate',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '/cache/sharing/gate[.]ts$' },
+      to: { path: '/cache/sharing/(storability|usability)[.]ts$' },
+    },
+    {
+      name: 'terms-restored-only-by-decoders',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '/(description-codec|tiers/record|time-series/describe-stored)[.]ts$' },
+      to: { path: '/cache/sharing/restored-terms[.]ts$' },
+    },
+    {
       name: 'no-circular',
       severity: 'error',
       from: {},

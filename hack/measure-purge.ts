@@ -2,6 +2,7 @@
  * How long purges take a thread, in a cache with many objects: `npx tsx hack/measure-purge.ts [OBJECTS]`, a million of them when no number is
  * given (1.7 GB of memory). Each object has three tags: one of its own, one of a thousand objects, one of all.
  */
+import { restoredTerms } from '../src/engine/cache/sharing/restored-terms.js';
 import { cacheKeyOf } from '../src/engine/cache/stores/cache-key.js';
 import { createStoreMemory } from '../src/engine/cache/stores/shared/create-store-memory.js';
 import { SharedStore } from '../src/engine/cache/stores/shared/shared-store.js';
@@ -18,7 +19,7 @@ function responseOf(i: number): StoredResponse {
     status: 200,
     fields: ['content-type', 'text/html', 'cache-control', 'max-age=600'],
     length: BODY.length,
-    terms: {
+    terms: restoredTerms({
       lifetimeMs: 600_000,
       alwaysValidate: false,
       mustRevalidate: false,
@@ -26,7 +27,8 @@ function responseOf(i: number): StoredResponse {
       staleIfErrorMs: 0,
       negative: false,
       withheld: [],
-    },
+      isAnonymous: false,
+    }),
     ageAtArrivalMs: 0,
     arrivedAtMs: 0,
     dateMs: 0,

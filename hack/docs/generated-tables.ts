@@ -15,6 +15,7 @@ import { TERMINATIONS } from '../../src/engine/exchange/exchange-record.js';
 import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
+import { RESPONSE_REASONS } from '../../src/shared/ir/cache-reasons.js';
 import { fieldRows } from './field-rows.js';
 import { optionRows } from './option-rows.js';
 
@@ -60,6 +61,7 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
     'access log fields': () => pairs(['Field', 'Value'], JSON_FIELDS),
     terminations: () => pairs(['Termination', 'Meaning'], TERMINATIONS),
   },
+  'docs/reference/cache-status.md': { reasons: cacheReasons },
   'docs/reference/cache-policy.md': { 'policy fields': () => fields(cachePolicySettings) },
   'docs/reference/traffic-policy.md': {
     'policy fields': () => fields(TricksterTrafficPolicySchema.properties.spec.properties),
@@ -103,6 +105,16 @@ function fields(settings: TProperties): string {
     ['Field', 'Value', 'Meaning'],
     fieldRows(schema).map(({ path, value, meaning }) => [`\`${path}\``, value, meaning]),
   );
+}
+
+function cacheReasons(): string {
+  const sentence = (text: string): string =>
+    `${text.charAt(0).toUpperCase()}${text.slice(1).replaceAll(/"([^"]+)"/g, '`$1`')}.`;
+  const rows = Object.entries(RESPONSE_REASONS).map(([reason, meaning]) => {
+    const [cause = '', ...fix] = meaning.split('; ');
+    return [`\`${reason}\``, sentence(cause), fix.length > 0 ? sentence(fix.join('; ')) : '–'];
+  });
+  return table(['`detail`', 'Cause', 'Fix'], rows);
 }
 
 function pairs(head: readonly string[], meanings: Readonly<Record<string, string>>): string {

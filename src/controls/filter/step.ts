@@ -13,7 +13,13 @@ import type { Exchange } from '../../engine/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/exchange/message/heads.js';
 import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
 import { isDenied } from '../../engine/filters/external-auth/authorization-outcome.js';
-import { audienceOf, effectsOf, FilterCall, type FilterResponse } from '../../engine/sandbox/filter-call.js';
+import {
+  addToCacheKey,
+  audienceOf,
+  effectsOf,
+  FilterCall,
+  type FilterResponse,
+} from '../../engine/sandbox/filter-call.js';
 import { compiledModule, MAX_HEAP_BYTES } from '../../engine/sandbox/quickjs.js';
 import { isStoredApart } from '../../engine/sandbox/response-privacy.js';
 import type { SandboxPool } from '../../engine/sandbox/sandbox-pool.js';
@@ -77,9 +83,8 @@ class Filter implements CompiledControl {
   admit(exchange: Exchange): StepOutcome {
     const { hooks } = this.#control;
     if (hooks[0] === 'onResponse') return CONTINUE;
-    const effects = effectsOf(exchange);
-    effects.cacheKey += this.#version;
-    if (hooks.includes('onBackendResponse')) effects.backendHooks.push(this.#onBackendResponse);
+    addToCacheKey(exchange, this.#version);
+    if (hooks.includes('onBackendResponse')) effectsOf(exchange).backendHooks.push(this.#onBackendResponse);
     if (hooks[0] !== 'onRequest') return CONTINUE;
     const target = exchange.request.path;
     const call = new FilterCall('onRequest', exchange);

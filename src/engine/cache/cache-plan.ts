@@ -8,7 +8,7 @@ import { MissReasons } from './admin/miss-reasons.js';
 import { Bypass, ReloadRules, RequestStripper } from './semantics/request-rules.js';
 import { DEFAULT_TAG_FIELDS } from './semantics/response-tags.js';
 import type { CacheStore } from './stores/cache-store.js';
-import type { StoringRules } from './semantics/storability.js';
+import type { StoringRules } from './sharing/gate.js';
 import { type StoringUpdate, StoringRecord } from './admin/storing-record.js';
 
 /** The caches of the configuration file by name, and the settings that apply to all of them. */

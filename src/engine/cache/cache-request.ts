@@ -1,18 +1,16 @@
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList, FieldNames, type Fields } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
-import type { CachePlan } from './cache-plan.js';
-import { explanationOf } from './admin/explanation.js';
-import type { CacheResult } from './cache-result.js';
-import { assess, type Authorization, type Storability } from './semantics/storability.js';
-import type { CacheKey } from './stores/cache-key.js';
-import type { CacheStore, StoredObject } from './stores/cache-store.js';
-import type { Hit } from './hits/hit.js';
-import type { RequestTerms } from './semantics/request-terms.js';
-import type { StoredResponse } from './stored-response.js';
-import { type FreshnessContext, remainingMs } from './semantics/usability.js';
-import type { ArrivedResponse } from './semantics/lifetime.js';
 import { signedHeadersOf } from '../exchange/message/request-signature.js';
+import { explanationOf } from './admin/explanation.js';
+import type { CachePlan } from './cache-plan.js';
+import type { Hit, HitOutcome } from './hits/hit.js';
+import type { RequestTerms } from './semantics/request-terms.js';
+import { type ServePermit, validatorsOf } from './sharing/gate.js';
+import type { Requester } from './sharing/verdicts.js';
+import { remainingMs, type StoredResponse } from './stored-response.js';
+import type { CacheKey } from './stores/cache-key.js';
+import type { CacheStore } from './stores/cache-store.js';
 
 /** A GET or HEAD request that is looked up in the store. */
 export interface CacheRequest {
@@ -23,7 +21,7 @@ export interface CacheRequest {
   /** The key of the variant that this request selects, or of the URI if no variant is known. */
   readonly key: CacheKey;
   readonly terms: RequestTerms;
-  readonly authorized: Authorization;
+  readonly requester: Requester;
   /** The request has none of the {@link SPECIAL} headers. */
   readonly isPlain: boolean;
   /**
@@ -34,7 +32,7 @@ export interface CacheRequest {
   readonly attempts?: readonly Attempt[];
 }
 
-type Attempt = 'recall-gzip' | 'decode' | 'recall-slices';
+type Attempt = 'recall-gzip' | 'decode';
 
 export function hasTried({ attempts }: CacheRequest, attempt: Attempt): boolean {
   return attempts?.includes(attempt) === true;
@@ -71,31 +69,19 @@ export function takeConditions(request: Fields): FieldList {
   return taken;
 }
 
+/** Puts the client's conditional headers back, in place of those that the cache has sent. */
+export function restoreConditions(request: Fields, conditions: Fields): void {
+  if (conditions === request) return;
+  takeConditions(request);
+  conditions.forEach((name, value) => {
+    request.add(name, value);
+  });
+}
+
 /** Whether changing the conditional headers or the range would invalidate the signature of the request. */
 export function signsConditions({ request }: Exchange): boolean {
   const signed = signedHeadersOf(request);
   return signed !== undefined && CONDITIONS.some((name) => signed.includes(name));
-}
-
-/** Decides whether the response to a request may be stored. Fetches, revalidations and slices all use it. */
-export function storabilityOf(
-  { exchange, plan, authorized, uriKey }: CacheRequest,
-  response: ArrivedResponse,
-): Storability {
-  const { status } = response;
-  if (exchange.filterEffects?.forbidsStoring === true) return { refusal: 'set-cookie' };
-  // Such a redirect often leads to a URL with the same key, which would then redirect to itself.
-  if (status > 300 && status < 400 && status !== 304 && plan.keys.ignoresPartOfQuery(exchange))
-    return { refusal: 'ignored-query' };
-  const directed = exchange.cacheDirectives?.storing(response, uriKey.text);
-  if (!directed) return assess(response, authorized, plan.rules);
-  if ('refusal' in directed) return directed;
-  const { lifetimeMs, ignoresSetCookie: storesWithoutCookies } = directed;
-  return assess(response, authorized, {
-    ...plan.rules,
-    statusTtls: { [status]: lifetimeMs },
-    storesWithoutCookies,
-  });
 }
 
 /** An unconditional GET for the same resource, sent only to fill the store. */
@@ -107,43 +93,40 @@ export function unconditionalGet({ request }: Exchange): PlainRequestHead {
 }
 
 /** Makes the request conditional, so that the backend validates the stored response (RFC 9111 §4.3.1). */
-export function addValidators(
-  request: Fields,
-  { etag, lastModified }: StoredResponse,
-  { filterEffects }: Exchange,
-): void {
+export function addValidators(request: Fields, stored: StoredResponse, { filterEffects }: Exchange): void {
   // A 304 lacks the headers that a filter decides by, and would undo its changes.
   if (filterEffects && filterEffects.backendHooks.length > 0) return;
+  const { etag, lastModified } = validatorsOf(stored);
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);
 }
 
-export function freshnessContext({ terms, plan }: CacheRequest, nowMs: number): FreshnessContext {
-  return { nowMs, request: terms, policy: plan.policy };
+/** When a stored response is served, and the client's conditional and Range headers. */
+export interface Occasion {
+  readonly conditions: Fields;
+  readonly nowMs: number;
 }
 
 /** Describes a stored response as a hit for a request. */
 export function hitOf(
   request: CacheRequest,
-  stored: StoredObject,
-  {
-    status,
-    cacheStatus,
-    conditions,
-    nowMs,
-  }: CacheResult & { readonly conditions: Fields; readonly nowMs: number },
+  permit: ServePermit,
+  { status, cacheStatus, ownFields }: HitOutcome,
+  { conditions, nowMs }: Occasion,
 ): Hit {
+  const { plan } = request;
   return {
     status,
     cacheStatus,
-    explanation: explanationOf(request.plan, cacheStatus, request.key),
+    explanation: explanationOf(plan, cacheStatus, request.key),
     store: request.store,
-    stored,
-    policy: request.plan.policy,
-    remainingMs: remainingMs(stored.response, freshnessContext(request, nowMs)),
+    permit,
+    ownFields,
+    policy: plan.policy,
+    remainingMs: remainingMs(permit.stored.response, plan.policy, nowMs),
     conditions,
     isUnconditional: request.isPlain,
-    isNegotiated: request.plan.codings !== undefined,
+    isNegotiated: plan.codings !== undefined,
     nowMs,
   };
 }

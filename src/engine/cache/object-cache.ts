@@ -4,9 +4,9 @@
  * It receives the exchanges whose backend has a cache policy. It either responds from a store, or sets a tap
  * that stores, renews or invalidates while the backend's response passes. It depends on exchanges and stores,
  * never on a codec or a socket. Errors that the gateway generates never reach it, so an outage is not cached.
+ * Whether a response is stored or shared is decided by `sharing/gate.ts` alone.
  */
-import type { Exchange } from '../exchange/exchange.js';
-import type { RequestHead } from '../exchange/message/heads.js';
+import type { CacheReason } from '../../shared/ir/cache-reasons.js';
 import {
   type BackgroundFetcher,
   type CacheVerdict,
@@ -15,31 +15,33 @@ import {
   type ResponseCache,
   TAKEN,
 } from '../exchange/contracts/response-cache.js';
+import type { Exchange } from '../exchange/exchange.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
+import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
+import { type CacheRequest, hitOf, signsConditions, SPECIAL } from './cache-request.js';
 import { EncodedVariants } from './encodings/encoded-variants.js';
 import { GzipReuse } from './encodings/gzip-reuse.js';
 import { BackendFetches } from './fetch/backend-fetches.js';
 import { BypassTap } from './fetch/bypass-tap.js';
-import { type CachePlan, CachePlans, type CacheStores } from './cache-plan.js';
-import { type CacheRequest, freshnessContext, hitOf, signsConditions, SPECIAL } from './cache-request.js';
+import { headTap } from './fetch/fallback-tap.js';
+import { methodTap } from './fetch/invalidation.js';
+import { type ServeStored, StaleFallback } from './fetch/stale-fallback.js';
 import { CollapsedForwarding } from './flights/collapsed-forwarding.js';
 import { type FlightTable, OWN_TABLE } from './flights/flight-table.js';
 import { Flights } from './flights/flights.js';
-import { authorizationOf, mayServe, privateKeyOf } from './privacy.js';
-import { headTap } from './semantics/head-update.js';
 import { HitServer } from './hits/hit-server.js';
-import { methodTap } from './fetch/invalidation.js';
-import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
-import { selectedOf, surelySelectedOf, wholeOnly } from './hits/selected-response.js';
-import { SliceServer } from './slices/slice-server.js';
-import { isSliced } from './slices/sliced-response.js';
-import type { CacheStore, StoredObject } from './stores/cache-store.js';
-import { type Usability, usabilityOf } from './semantics/usability.js';
 import { Variants } from './keys/variants.js';
+import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
+import { bypassOf, candidateOf, permitHit, type ServePermit } from './sharing/gate.js';
+import { privateKeyOf, requesterOf } from './sharing/requester.js';
+import { SliceServer } from './slices/slice-server.js';
+import { isSliced, wholeOnly } from './slices/sliced-response.js';
+import type { CacheStore, StoredObject } from './stores/cache-store.js';
 
 export interface ObjectCacheOptions extends CacheStores {
   readonly timers: TimerWheel;
-  /** Used for stale-while-revalidate. Without it, stale responses are validated before they are served. */
+  /** Used for stale-while-revalidate and slices. Without it, stale responses are validated before they are served. */
   readonly background?: BackgroundFetcher;
   /** Returns the time in ms since the Unix epoch. */
   readonly now?: () => number;
@@ -54,35 +56,39 @@ export class ObjectCache implements ResponseCache {
   readonly #gzip: GzipReuse;
   readonly #variants = new Variants();
   readonly #flights: Flights;
+  readonly #fallback: StaleFallback;
   readonly #fetches: BackendFetches;
   readonly #collapsing: CollapsedForwarding;
-  readonly #slices: SliceServer | undefined;
+  readonly #slices: SliceServer;
   /** The requests that have already found a body on disk to be lost. */
   readonly #readmitted = new WeakSet<Exchange>();
 
   constructor(options: ObjectCacheOptions) {
     const { background, timers, now = Date.now, sharedTable = OWN_TABLE } = options;
-    const again = (request: CacheRequest): void => {
-      this.#respondAgain(request);
-    };
-    this.#plans = new CachePlans(options);
-    this.#now = now;
+    const [serve, again, variants] = [this.#serve, this.#respondAgain, this.#variants];
     const encoded = new EncodedVariants(now, sharedTable);
     const hits = new HitServer({ encoded, background, readmit: this.#readmit });
-    this.#hits = hits;
-    const serve = (request: CacheRequest, stored: StoredObject): boolean =>
-      this.#serveStored(request, stored, { usability: 'fresh', nowMs: now() });
-    this.#gzip = new GzipReuse({ now, encoded, serve, again });
-    const variants = this.#variants;
     const flights = new Flights({ now, timers, sharedTable });
-    const fetches = new BackendFetches({ now, hits, flights, background, timers });
+    const fallback = new StaleFallback(now, serve);
+    const common = { now, timers, flights, fallback, serve, background };
+    this.#plans = new CachePlans(options);
+    this.#now = now;
+    this.#hits = hits;
     this.#flights = flights;
-    this.#fetches = fetches;
-    this.#collapsing = new CollapsedForwarding({ now, hits, variants, flights, fetches, again });
-    const forward = (request: CacheRequest): void => {
-      fetches.forward(request, { stale: undefined, reason: 'miss' });
-    };
-    this.#slices = background && new SliceServer({ now, background, sharedTable, again, forward });
+    this.#fallback = fallback;
+    this.#gzip = new GzipReuse({
+      now,
+      encoded,
+      again,
+      serve: (request, permit) => this.#serveHit(request, permit, now()),
+    });
+    this.#slices = new SliceServer({
+      ...common,
+      share: (request, work) => this.#collapsing.share(request, work, now()),
+      beginUnchanged: (request) => this.#fetches.beginUnchanged(request, 'miss'),
+    });
+    this.#fetches = new BackendFetches({ ...common, ranges: this.#slices });
+    this.#collapsing = new CollapsedForwarding({ ...common, hits, variants, fetches: this.#fetches, again });
   }
 
   admit(exchange: Exchange): CacheVerdict {
@@ -99,14 +105,14 @@ export class ObjectCache implements ResponseCache {
   /** Handles a GET or HEAD request. */
   #admitRead(exchange: Exchange, plan: CachePlan, store: CacheStore): CacheVerdict {
     const { request } = exchange;
-    const bypass = bypassReason(exchange, plan);
-    if (bypass !== undefined) return this.#pass(exchange, new BypassTap(plan, bypass));
+    const bypass = bypassOf(exchange, plan.bypass);
+    if (bypass !== undefined) return this.#pass(exchange, new BypassTap(plan, bypassStatusOf(bypass)));
     const isPlain = !request.fields.hasAny(SPECIAL);
     const terms =
       isPlain || plan.reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(request.fields);
     if (terms.noStore || isOdd(request, isPlain)) return this.#pass(exchange, new BypassTap(plan, 'request'));
     if (plan.stripper?.apply(request) === false)
-      return this.#pass(exchange, new BypassTap(plan, 'bypass; detail=signed'));
+      return this.#pass(exchange, new BypassTap(plan, bypassStatusOf('signed')));
     return this.#lookUp(exchange, plan, { store, terms, isPlain });
   }
 
@@ -115,36 +121,24 @@ export class ObjectCache implements ResponseCache {
     plan: CachePlan,
     { store, terms, isPlain }: Pick<CacheRequest, 'store' | 'terms' | 'isPlain'>,
   ): CacheVerdict {
-    const { request } = exchange;
     const uriKey = privateKeyOf(exchange, plan.keys.of(exchange), plan.policy);
     const under = store.lookup(uriKey);
-    const key = this.#variants.keyOf(store, uriKey, request.fields, under);
-    const found = key === uriKey ? under : store.lookup(key);
-    const isRefresh = exchange.cacheDirectives?.mode === 'refresh';
-    if (isPlain && !isRefresh && this.#serveAgain(exchange, plan, surelySelectedOf(found, key !== uriKey)))
-      return TAKEN;
-    const authorized = authorizationOf(exchange, plan.policy);
-    const lookup = { exchange, plan, store, uriKey, key, terms, authorized, isPlain };
-    return isRefresh
-      ? this.#fetches.begin(lookup, { stale: undefined, reason: 'bypass' })
-      : this.#sendResponse(lookup, found);
-  }
-
-  /** A plain GET reuses the response that was just sent to other clients. */
-  #serveAgain(exchange: Exchange, { store, policy }: CachePlan, stored: StoredObject | undefined): boolean {
-    if (!stored || !store || exchange.request.method !== 'GET') return false;
-    if (exchange.caller && !mayServe(stored.response, authorizationOf(exchange, policy))) return false;
-    return this.#hits.serveAgain(exchange, { store, stored, policy, nowMs: this.#now() });
+    const key = this.#variants.keyOf(store, uriKey, exchange.request.fields, under);
+    const requester = requesterOf(exchange, plan.policy);
+    const request = { exchange, plan, store, uriKey, key, terms, requester, isPlain };
+    if (exchange.cacheDirectives?.isRefresh === true) return this.#fetches.beginUnchanged(request, 'bypass');
+    return this.#respond(request, key === uriKey ? under : store.lookup(key));
   }
 
   /** `found` holds the objects under the key, if they were already looked up. */
-  #sendResponse(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
+  #respond(request: CacheRequest, found?: readonly StoredObject[]): CacheVerdict {
     const { exchange } = request;
     const nowMs = this.#now();
-    const selected = selectedOf(request, found);
-    if (selected && this.#serveSelected(request, selected, nowMs)) return TAKEN;
+    const candidate = candidateOf(request, found);
+    const permit = candidate && permitHit(request, candidate, nowMs);
+    if (permit && this.#serveHit(request, permit, nowMs)) return TAKEN;
     const isSigned = signsConditions(exchange);
-    const stored = isSigned ? wholeOnly(selected) : selected;
+    const stored = isSigned ? wholeOnly(candidate) : candidate;
     if (this.#findElsewhere(request, stored)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
@@ -154,24 +148,41 @@ export class ObjectCache implements ResponseCache {
     return this.#fetch(request, stored, isSigned);
   }
 
-  #serveSelected(request: CacheRequest, stored: StoredObject, nowMs: number): boolean {
-    const usability = usabilityOf(stored.response, freshnessContext(request, nowMs));
-    // Slices and revalidation replace headers, so a request that signs them gets a fresh, whole response or none.
-    const mayFetch = usability === 'revalidate-behind' || isSliced(stored);
-    if (mayFetch && signsConditions(request.exchange)) return false;
-    return this.#serveStored(request, stored, { usability, nowMs });
+  #serveHit(request: CacheRequest, permit: ServePermit, nowMs: number): boolean {
+    const { exchange, store, plan, isPlain } = request;
+    const { stored, grounds } = permit;
+    const { method, fields: conditions } = exchange.request;
+    // A plain GET reuses the head that was just sent to other clients.
+    if (
+      isPlain &&
+      method === 'GET' &&
+      this.#hits.serveAgain(exchange, { store, permit, policy: plan.policy, nowMs })
+    )
+      return true;
+    const isBehind = grounds === 'revalidate-behind';
+    // Revalidation replaces headers, so a request that signs them gets a fresh response or none.
+    if (isBehind && (signsConditions(exchange) || !this.#fetches.revalidateBehind(request, stored)))
+      return false;
+    const status = stored.response.terms.negative ? 'nchit' : 'hit';
+    const cacheStatus = isBehind ? 'hit; detail=stale-while-revalidate' : hitWord(request);
+    return this.#serve(request, permit, { status, cacheStatus }, { conditions, nowMs });
   }
+
+  readonly #serve: ServeStored = (request, permit, outcome, occasion) =>
+    isSliced(permit.stored)
+      ? this.#slices.serve(request, permit, outcome, occasion.conditions)
+      : this.#hits.serve(request.exchange, hitOf(request, permit, outcome, occasion), occasion.held);
 
   #fetch(request: CacheRequest, stored: StoredObject | undefined, isSigned: boolean): CacheVerdict {
     const { exchange, uriKey, key } = request;
-    if (exchange.request.method === 'HEAD') return this.#pass(exchange, headTap(request, stored, this.#now));
-    const reason = stored ? staleReason(request) : key === uriKey ? 'uri-miss' : 'vary-miss';
-    if (isSigned) return this.#fetches.begin(request, { stale: undefined, reason });
-    if (this.#slices?.admits(request, stored)) {
-      this.#slices.begin(request, stored);
+    const fallback = this.#fallback;
+    if (stored && fallback.serveDuringBackoff(request, stored, this.#flights.of(key) !== undefined))
       return TAKEN;
-    }
-    return this.#collapsing.fetch(request, { stale: wholeOnly(stored), reason });
+    if (exchange.request.method === 'HEAD')
+      return this.#pass(exchange, headTap(request, stored, { now: this.#now, fallback }));
+    const reason = stored ? staleReason(request) : key === uriKey ? 'uri-miss' : 'vary-miss';
+    if (isSigned) return this.#fetches.beginUnchanged(request, reason);
+    return this.#collapsing.fetch(request, { stale: stored, reason });
   }
 
   /** Tries the sources that may avoid a fetch: the second tier, and the gzip variant stored for another client. */
@@ -191,39 +202,25 @@ export class ObjectCache implements ResponseCache {
     const { below } = store;
     if (!below || loadedFromTier?.key === key.text || this.#flights.of(key)) return false;
     // A tier that only this process writes to has nothing newer than memory.
-    if ((stored && !below.isShared) || this.#flights.isUncacheable(key)) return false;
+    if ((stored && !below.isShared) || this.#flights.isUncacheable(request)) return false;
     return below.loadFromTier({ key: key.text, uri: request.plan.keys.uriOf(exchange) }, (isFound) => {
       const from = isFound ? below.name : undefined;
       if (!exchange.closed) this.#respondAgain({ ...request, loadedFromTier: { key: key.text, from } });
     });
   }
 
-  #serveStored(
-    request: CacheRequest,
-    stored: StoredObject,
-    { usability, nowMs }: { readonly usability: Usability; readonly nowMs: number },
-  ): boolean {
-    if (usability === 'validate') return false;
-    const isBehind = usability === 'revalidate-behind';
-    if (isSliced(stored)) return this.#slices?.serve(request, stored, isBehind) ?? false;
-    if (isBehind && !this.#fetches.revalidateBehind(request, stored)) return false;
-    const { exchange } = request;
-    const status = stored.response.terms.negative ? 'nchit' : 'hit';
-    const cacheStatus = isBehind ? 'hit; detail=stale-while-revalidate' : hitWord(request);
-    const conditions = exchange.request.fields;
-    return this.#hits.serve(exchange, hitOf(request, stored, { status, cacheStatus, conditions, nowMs }));
-  }
-
   /** After waiting, restarts the request as if it had just arrived. */
-  #respondAgain(request: CacheRequest): void {
+  readonly #respondAgain = (request: CacheRequest): void => {
     const key = this.#variants.keyNowOf(request);
-    if (this.#sendResponse({ ...request, key }) === FETCH) request.exchange.forward();
-  }
+    if (this.#respond({ ...request, key }) === FETCH) request.exchange.forward();
+  };
 
   /** After a second lost body, the request bypasses the cache, so that a failing disk cannot keep it in a loop. */
   readonly #readmit = (exchange: Exchange): void => {
     const { route, backend } = exchange;
     if (!route || !backend?.policy) return;
+    // The body may have been meant to replace an error that the backend is still sending.
+    exchange.abandonFetch();
     const verdict = this.#readmitted.has(exchange)
       ? this.#pass(exchange, new BypassTap(this.#plans.of(route.rule, backend, backend.policy), 'miss'))
       : this.admit(exchange);
@@ -237,17 +234,9 @@ export class ObjectCache implements ResponseCache {
   }
 }
 
-/** Returns the `fwd` parameter of Cache-Status if the policy, a snippet or a filter keeps the request from the cache. */
-function bypassReason(
-  { request, cacheDirectives, filterEffects }: Exchange,
-  { bypass }: CachePlan,
-): string | undefined {
-  if (filterEffects?.bypassesCache === true) return 'bypass; detail=filter';
-  const mode = cacheDirectives?.mode ?? 'use';
-  if (mode === 'off') return 'bypass; detail=proxy-cache-off';
-  if (mode === 'bypass' || (mode === 'refresh' && request.method === 'HEAD'))
-    return 'bypass; detail=proxy-cache-bypass';
-  return bypass?.concerns(request.fields) === true ? 'bypass' : undefined;
+/** The `fwd` parameter of Cache-Status, which alone stands for the policy's own rules. */
+function bypassStatusOf(reason: CacheReason): string {
+  return reason === 'policy' ? 'bypass' : `bypass; detail=${reason}`;
 }
 
 /**

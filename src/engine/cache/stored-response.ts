@@ -1,4 +1,5 @@
-import type { StoringTerms } from './semantics/storability.js';
+import type { CachePolicy } from '../../shared/ir/cache-policy.js';
+import type { StoringTerms } from './sharing/verdicts.js';
 
 /**
  * The immutable metadata of a stored response, without its body. It holds everything that cache decisions
@@ -31,6 +32,9 @@ export interface StoredResponse {
   readonly selectors: readonly Selector[];
 }
 
+/** What is known about a response before its body. */
+export type Description = Omit<StoredResponse, 'length'>;
+
 export interface Selector {
   readonly name: string;
   /** Normalised; undefined when the request had no such field. */
@@ -44,12 +48,21 @@ export function currentAge({ ageAtArrivalMs, arrivedAtMs }: StoredResponse, nowM
   return ageAtArrivalMs + Math.max(0, nowMs - arrivedAtMs);
 }
 
+/** Returns the remaining freshness in ms. A negative value is how long the response has been stale. */
+export function remainingMs(
+  stored: StoredResponse,
+  { maxTtlMs = Infinity }: Pick<CachePolicy, 'maxTtlMs'>,
+  nowMs: number,
+): number {
+  return Math.min(stored.terms.lifetimeMs, maxTtlMs) - currentAge(stored, nowMs);
+}
+
 /** The first value of a field. */
-export function fieldOf({ fields }: StoredResponse, name: string): string | undefined {
+export function fieldOf({ fields }: Description, name: string): string | undefined {
   for (let i = 0; i + 1 < fields.length; i += 2) if (fields[i] === name) return fields[i + 1];
   return undefined;
 }
 
-export function isGzip(response: StoredResponse): boolean {
+export function isGzip(response: Description): boolean {
   return fieldOf(response, 'content-encoding')?.toLowerCase() === 'gzip';
 }

@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import type { TrafficSample } from '../../shared/ir/traffic-sample.js';
 import { selectorsOf } from '../cache/keys/vary.js';
 import { initialAge } from '../cache/semantics/lifetime.js';
-import { assess, isShared, type Storability, type StoringRules } from '../cache/semantics/storability.js';
+import { isShared, predictTerms, type StoringRules } from '../cache/sharing/gate.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { RELAY, type TapVerdict } from '../exchange/contracts/step-outcome.js';
 import type { Exchange, ResponseTap } from '../exchange/exchange.js';
@@ -48,9 +48,8 @@ const MAX_VARY_LENGTH = 128;
 function responseFacts({ status, fields }: ResponseHead, request: Fields, seed: number): ResponseFacts {
   const now = Date.now();
   // A cache would have fetched the whole response, and sent the 304 itself.
-  const terms = assess(
+  const terms = predictTerms(
     { status: status === 304 ? 200 : status, fields, receivedAtMs: now },
-    false,
     WITH_REMEDIES,
   );
   const lifetimeMs = remainingOf(terms, initialAge(fields, now, now - (now % 1000)));
@@ -75,17 +74,17 @@ function responseFacts({ status, fields }: ResponseHead, request: Fields, seed: 
 }
 
 /** 0 for a response that is revalidated on every request. */
-function remainingOf(terms: Storability, ageMs: number): number | undefined {
-  if ('refusal' in terms) return undefined;
+function remainingOf(terms: ReturnType<typeof predictTerms>, ageMs: number): number | undefined {
+  if (typeof terms === 'string') return undefined;
   if (terms.alwaysValidate) return 0;
   return terms.lifetimeMs === DEFAULT_MARK ? undefined : Math.max(0, terms.lifetimeMs - ageMs);
 }
 
-function refusalOf(terms: Storability, status: number): string {
-  if (!('refusal' in terms)) return status >= 400 && terms.lifetimeMs === 0 ? 'status' : '';
+function refusalOf(terms: ReturnType<typeof predictTerms>, status: number): string {
+  if (typeof terms !== 'string') return status >= 400 && terms.lifetimeMs === 0 ? 'status' : '';
   // With a default lifetime, only errors and temporary redirects still have none.
-  if (terms.refusal === 'no-lifetime' || terms.refusal === 'temporary-status') return 'status';
-  return terms.refusal === 'zero-lifetime' ? 'no-cache' : terms.refusal;
+  if (terms === 'no-lifetime' || terms === 'temporary-status') return 'status';
+  return terms === 'zero-lifetime' ? 'no-cache' : terms;
 }
 
 export type Selection = Pick<

@@ -4,7 +4,8 @@ import { hash } from 'node:crypto';
 import { hidesParentSegment } from '../../shared/formats/http/path-readings.js';
 import type { FilterHook } from '../../shared/ir/filter-program.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
-import { hasOwnKey } from '../cache/privacy.js';
+import { hasOwnKey } from '../cache/sharing/requester.js';
+import { directivesOf } from '../exchange/contracts/cache-directives.js';
 import { isIdentified } from '../exchange/exchange-record.js';
 import type { BackendEntry, Exchange } from '../exchange/exchange.js';
 import { cookieOf } from '../exchange/message/cookies.js';
@@ -13,10 +14,10 @@ import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { toFieldValue } from '../filters/literal.js';
 import { normalisePath } from '../http/normalise-path.js';
 import { OPERATION, RESPONSE_HEADERS } from './prelude.js';
+import { isPrivate } from '../cache/sharing/gate.js';
 import {
   type Audience,
   concernsPrivacy,
-  isPrivate,
   isStoredApart,
   keepPrivacy,
   losesCookie,
@@ -44,7 +45,7 @@ const FORWARDING = /^(x-forwarded-|x-original-|ssl-client-|(forwarded|x-real-ip|
 /** The parts of an exchange that a filter works on. */
 export type FilterSubject = Pick<
   Exchange,
-  'request' | 'caller' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
+  'request' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
 > & {
   readonly context?: Pick<Exchange['context'], 'settings'>;
   readonly client: Pick<Exchange['client'], 'address' | 'scheme' | 'authority'>;
@@ -64,12 +65,15 @@ export interface FilterResponse {
 export function effectsOf(subject: FilterSubject): NonNullable<Exchange['filterEffects']> {
   return (subject.filterEffects ??= {
     backend: undefined,
-    cacheKey: '',
-    bypassesCache: false,
+    cache: directivesOf(subject),
     hadAuthorization: false,
-    forbidsStoring: false,
     backendHooks: [],
   });
+}
+
+export function addToCacheKey(subject: FilterSubject, part: string): void {
+  const { cache } = effectsOf(subject);
+  cache.filterKey = (cache.filterKey ?? '') + part;
 }
 
 export function audienceOf(subject: FilterSubject): Audience {
@@ -115,8 +119,7 @@ export class FilterCall implements MessageHost {
   /** Applies what depends on the whole call. */
   finish(): void {
     const { response, keyParts } = this;
-    if (keyParts)
-      effectsOf(this.#subject).cacheKey += `.${hash('sha256', JSON.stringify(keyParts), 'base64url')}`;
+    if (keyParts) addToCacheKey(this.#subject, `.${hash('sha256', JSON.stringify(keyParts), 'base64url')}`);
     if (!response || !this.#original) return;
     const { fields } = response;
     const audience = audienceOf(this.#subject);
@@ -124,7 +127,7 @@ export class FilterCall implements MessageHost {
     keepPrivacy(this.#original, fields, audience);
     // A cache policy may replace Cache-Control, and rely on the cookie alone to keep a response out of the cache.
     if (this.#hook === 'onBackendResponse' && losesCookie(this.#original, fields, audience))
-      effectsOf(this.#subject).forbidsStoring = true;
+      effectsOf(this.#subject).cache.refusal = 'set-cookie';
     if (this.#ttl !== undefined && isStoredApart(fields, audience)) setLifetime(fields, this.#ttl);
   }
 
@@ -196,7 +199,8 @@ export class FilterCall implements MessageHost {
     // Without the header, the cache would take the request for an anonymous one.
     if (name === 'authorization' && fields.has(name)) {
       const effects = effectsOf(this.#subject);
-      effects.bypassesCache = effects.hadAuthorization = true;
+      effects.cache.bypass = 'filter';
+      effects.hadAuthorization = true;
     }
     if (operation !== OPERATION.append) removeEverySpelling(fields, name);
     if (operation !== OPERATION.delete) fields.add(name, trimmed(value));
@@ -251,7 +255,7 @@ export class FilterCall implements MessageHost {
       case OPERATION.addKey:
         return this.#addKey(first);
       case OPERATION.bypass:
-        effectsOf(this.#subject).bypassesCache = true;
+        effectsOf(this.#subject).cache.bypass = 'filter';
         return undefined;
       default:
         return this.#respond(Number(first), second);

@@ -1,12 +1,11 @@
 /** Keeps a filter from making a private response shared, in this cache and in those behind it. */
 import { cacheControlOf } from '../cache/semantics/cache-control.js';
 import { type Directives, parseDirectives } from '../cache/semantics/directives.js';
+import { isPrivate, isShared, restrictionOf } from '../cache/sharing/gate.js';
 import type { Fields } from '../exchange/message/fields.js';
 
 /** The headers from which a shared cache learns whether it may store a response. */
 const CACHING_HEADER = /cache-control$|^(surrogate-control|edge-control|x-accel-expires|expires)$/;
-const RESTRICTING = ['private', 'no-store', 'no-cache'];
-const SHARING = ['public', 's-maxage'];
 
 export function concernsPrivacy(name: string): boolean {
   return name === 'vary' || name === 'set-cookie' || CACHING_HEADER.test(name);
@@ -21,12 +20,6 @@ export interface Audience {
   readonly ignoresSetCookie: boolean;
 }
 
-export function isPrivate(fields: Fields, { isAuthenticated, ignoresSetCookie }: Audience): boolean {
-  const { directives } = cacheControlOf(fields);
-  if (hasAny(directives, RESTRICTING) || (fields.has('set-cookie') && !ignoresSetCookie)) return true;
-  return isAuthenticated && !hasAny(directives, SHARING);
-}
-
 /** The response is private, but this cache may store it under the caller's key. */
 export function isStoredApart(fields: Fields, audience: Audience): boolean {
   return (
@@ -38,10 +31,6 @@ export function isStoredApart(fields: Fields, audience: Audience): boolean {
 
 export function losesCookie(before: Fields, fields: Fields, { ignoresSetCookie }: Audience): boolean {
   return before.has('set-cookie') && !fields.has('set-cookie') && !ignoresSetCookie;
-}
-
-function hasAny(directives: Directives, names: readonly string[]): boolean {
-  return names.some((name) => directives.has(name));
 }
 
 /** Sets the lifetime for shared caches alone (RFC 9213), and keeps the backend's other directives. */
@@ -61,7 +50,7 @@ export function keepPrivacy(before: Fields, fields: Fields, audience: Audience):
   if (dropped.length > 0) fields.add('vary', dropped.join(', '));
   if (!isPrivate(before, audience)) {
     // The backend may share a response with this cache alone.
-    if (hasAny(ownDirectives(before), RESTRICTING) && !hasAny(ownDirectives(fields), ['no-store']))
+    if (restrictionOf(ownDirectives(before)) && !ownDirectives(fields).has('no-store'))
       restore('cache-control', before, fields);
     return;
   }
@@ -82,7 +71,7 @@ function stricterControl(before: Fields, fields: Fields): string | undefined {
   const own = ownDirectives(fields);
   const isStrict = own.has('no-store') || own.get('private') === true;
   if (!isStrict) return undefined;
-  if (!hasAny(own, [...SHARING, 'must-understand'])) return fields.getAll('cache-control').join(', ');
+  if (!isShared(own) && !own.has('must-understand')) return fields.getAll('cache-control').join(', ');
   return own.has('no-store') ? 'no-store' : 'private';
 }
 

@@ -1,11 +1,14 @@
 /** Evaluates the `proxy_cache…` directives of the blocks that a request has selected. */
 import { hash } from 'node:crypto';
 
+import type { CacheReason } from '../../shared/ir/cache-reasons.js';
 import type { BlockSettings, Template } from '../../shared/ir/snippet.js';
 import { parseDirectives, parseSeconds, secondsOf } from '../cache/semantics/directives.js';
 import { parseHttpDate } from '../cache/semantics/http-date.js';
 import type { ArrivedResponse } from '../cache/semantics/lifetime.js';
-import type { CacheDirectives } from '../exchange/contracts/cache-directives.js';
+import { restrictionOf } from '../cache/sharing/gate.js';
+import { directivesOf, type SnippetStoring } from '../exchange/contracts/cache-directives.js';
+import type { Exchange } from '../exchange/exchange.js';
 import type { SnippetState } from './snippet-state.js';
 import { cpuMeter } from '../../shared/util/cpu-meter.js';
 
@@ -14,46 +17,57 @@ interface SelectedBlock {
   readonly state: SnippetState;
 }
 
-type Storing = ReturnType<CacheDirectives['storing']>;
+type Storing = ReturnType<SnippetStoring['storing']>;
 
 /** For `proxy_cache_min_uses`: the misses of this worker, by key. The counts start again when the table is full. */
 const misses = new Map<string, number>();
 const MAX_COUNTED_KEYS = 8192;
 
-export class SnippetCaching implements CacheDirectives {
-  readonly mode: CacheDirectives['mode'];
-  readonly key: string;
+/** Call it after access control, because a key may use the variables of `auth_request_set`. */
+export function directCache(exchange: Exchange, selected: Iterable<SelectedBlock>): void {
+  const blocks = [...selected].filter(
+    ({ settings: one }) =>
+      one.cacheZone ?? one.cacheKey ?? one.cacheBypass ?? one.noCache ?? one.isCacheDisabled,
+  );
+  if (blocks.length === 0 && !exchange.cacheDirectives) return;
+  const directives = directivesOf(exchange);
+  const mode = modeOf(blocks);
+  // After a rewrite, the blocks of the new rule replace those of the old one. The bypass of a filter stays.
+  if (directives.bypass !== 'filter') directives.bypass = BYPASS_REASONS[mode];
+  directives.isRefresh = mode === 'refresh';
+  directives.snippetKey = mode === 'off' ? '' : keyOf(blocks);
+  directives.snippet = blocks.length > 0 ? new SnippetCaching(blocks) : undefined;
+}
+
+/** `off` and `bypass` neither read nor store. `refresh` fetches from the backend, and may store the response. */
+type Mode = 'use' | 'refresh' | 'bypass' | 'off';
+
+const BYPASS_REASONS: Partial<Record<Mode, CacheReason>> = {
+  off: 'proxy-cache-off',
+  bypass: 'proxy-cache-bypass',
+};
+
+class SnippetCaching implements SnippetStoring {
   readonly hasConditions: boolean;
   readonly #blocks: readonly SelectedBlock[];
 
-  private constructor(blocks: readonly SelectedBlock[]) {
+  constructor(blocks: readonly SelectedBlock[]) {
     this.#blocks = blocks;
-    this.mode = modeOf(blocks);
-    this.key = this.mode === 'off' ? '' : keyOf(blocks);
     this.hasConditions = blocks.some(({ settings }) => settings.noCache);
   }
 
-  /** Call it after access control, because a key may use the variables of `auth_request_set`. */
-  static of(selected: Iterable<SelectedBlock>): SnippetCaching | undefined {
-    const blocks = [...selected].filter(
-      ({ settings: one }) =>
-        one.cacheZone ?? one.cacheKey ?? one.cacheBypass ?? one.noCache ?? one.isCacheDisabled,
-    );
-    return blocks.length > 0 ? new SnippetCaching(blocks) : undefined;
-  }
-
   storing(response: ArrivedResponse, key: string): Storing {
-    if (this.#blocks.some((block) => forbidsStoring(block, response))) return { refusal: 'proxy-no-cache' };
+    if (this.#blocks.some((block) => forbidsStoring(block, response))) return 'proxy-no-cache';
     const block = this.#blocks.findLast(({ settings }) => settings.cacheZone)?.settings;
     if (!block) return undefined;
     const lifetimeMs = lifetimeOf(response, block);
-    if (typeof lifetimeMs === 'string') return { refusal: lifetimeMs };
-    if (!isUsedOftenEnough(key, block)) return { refusal: 'proxy-cache-min-uses' };
+    if (typeof lifetimeMs === 'string') return lifetimeMs;
+    if (!isUsedOftenEnough(key, block)) return 'proxy-cache-min-uses';
     return { lifetimeMs, ignoresSetCookie: block.ignoredHeaders?.includes('set-cookie') === true };
   }
 }
 
-function modeOf(blocks: readonly SelectedBlock[]): CacheDirectives['mode'] {
+function modeOf(blocks: readonly SelectedBlock[]): Mode {
   const isOff = ({ settings: { isCacheDisabled, cacheZone }, state }: SelectedBlock): boolean =>
     isCacheDisabled === true ||
     (cacheZone !== undefined && ['', 'off'].includes(state.expand(cacheZone.name)));
@@ -98,11 +112,10 @@ function isAnyTrue(state: SnippetState, conditions: readonly Template[] = []): b
 function lifetimeOf(
   response: ArrivedResponse,
   { cacheLifetimes = [], ignoredHeaders = [] }: BlockSettings,
-): number | string {
+): number | CacheReason {
   const { status, fields } = response;
   // nginx can be told to ignore these directives too. The gateway never shares such a response.
-  const control = parseDirectives(fields.getAll('cache-control'));
-  const forbidding = ['no-store', 'private', 'no-cache'].find((name) => control.has(name));
+  const forbidding = restrictionOf(parseDirectives(fields.getAll('cache-control')));
   if (forbidding !== undefined) return forbidding;
   const given = givenLifetime(response, ignoredHeaders);
   if (given !== undefined) return given > 0 ? given : 'zero-lifetime';

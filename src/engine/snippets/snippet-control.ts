@@ -28,7 +28,7 @@ import { type SelectedServer, SnippetFailure, SnippetRun, SnippetState } from '.
 import { StatementRunner } from './statement-runner.js';
 import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
 import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
-import { SnippetCaching } from './snippet-caching.js';
+import { directCache } from './snippet-caching.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;
@@ -208,7 +208,7 @@ export class ProxyHeaderControl {
       }
       for (const { settings, state } of selected.values())
         setProxyHeaders(request, settings.proxyHeaders ?? [], state);
-      if (selected.size > 0) exchange.cacheDirectives = SnippetCaching.of(selected.values());
+      if (selected.size > 0) directCache(exchange, selected.values());
       return CONTINUE;
     });
   }

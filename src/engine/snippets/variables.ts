@@ -103,8 +103,8 @@ const VARIABLES: Readonly<Record<VariableName, Read>> = {
   time_iso8601: () => `${new Date().toISOString().slice(0, 19)}+00:00`,
   upstream_addr: ({ exchange: { endpoint } }) => endpoint && `${endpoint.address}:${endpoint.port}`,
   upstream_cache_status: ({ exchange: { cacheResult, cacheDirectives } }) => {
-    if (cacheDirectives?.mode === 'off') return '';
-    return cacheDirectives?.mode === 'refresh' ? 'BYPASS' : (CACHE_STATUSES[cacheResult] ?? 'MISS');
+    if (cacheDirectives?.bypass === 'proxy-cache-off') return '';
+    return cacheDirectives?.isRefresh === true ? 'BYPASS' : (CACHE_STATUSES[cacheResult] ?? 'MISS');
   },
   upstream_status: ({ response }) => response && String(response.status),
   uri,

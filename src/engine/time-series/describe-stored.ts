@@ -1,3 +1,4 @@
+import { restoredTerms } from '../cache/sharing/restored-terms.js';
 import { cutText } from '../../shared/util/text/cut-text.js';
 import type { StoredResponse } from '../cache/stored-response.js';
 import { QUERY_FIELD } from '../cache/stores/series-key.js';
@@ -32,7 +33,7 @@ export function describeStored(
     status: 200,
     fields: [QUERY_FIELD, cutText(query, MAX_QUERY_BYTES), ...fields],
     length,
-    terms: {
+    terms: restoredTerms({
       lifetimeMs: 0,
       alwaysValidate: false,
       mustRevalidate: false,
@@ -40,7 +41,8 @@ export function describeStored(
       staleIfErrorMs: 0,
       negative: false,
       withheld: [],
-    },
+      isAnonymous: false,
+    }),
     ageAtArrivalMs: 0,
     arrivedAtMs,
     dateMs,

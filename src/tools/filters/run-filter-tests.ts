@@ -82,7 +82,7 @@ function runCase(
     if (!own) run('onBackendResponse', response);
     const stored = { ttl: ttlOf(response.fields), tags: tagsOf(response.fields, [TAG_FIELD]).map(decoded) };
     run('onResponse', response);
-    const { backend, bypassesCache = false } = subject.filterEffects ?? {};
+    const { backend, cache } = subject.filterEffects ?? {};
     return {
       ...stored,
       status: response.status,
@@ -93,7 +93,7 @@ function runCase(
       requestHeaders: subject.request.fields,
       backend: (backend && nameOfBackend(backend)) ?? null,
       cacheKey: keyParts.map(decoded),
-      bypass: bypassesCache,
+      bypass: cache?.bypass !== undefined,
     };
   } catch (error) {
     if (error instanceof CallFailed) return { error: error.message };

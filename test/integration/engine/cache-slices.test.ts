@@ -28,6 +28,7 @@ class Film {
   requests = 0;
   bytes = 0;
   readonly #server: Server;
+  readonly #held: (() => void)[] = [];
 
   constructor() {
     this.#server = createServer((request, response) => {
@@ -48,6 +49,10 @@ class Film {
     await once(this.#server, 'close');
   }
 
+  releaseAll(): void {
+    for (const release of this.#held.splice(0)) release();
+  }
+
   body(first: number, last: number): Buffer {
     const body = Buffer.alloc(last - first + 1);
     const seed = this.etag.charCodeAt(1);
@@ -63,7 +68,7 @@ class Film {
       response.writeHead(503).end();
       return;
     }
-    const fields = { ...this.headers, etag: this.etag };
+    const fields = { ...this.headers, etag: this.etag, 'x-for': String(headers.cookie) };
     if (headers['if-none-match'] === this.etag) {
       response.writeHead(304, fields).end();
       return;
@@ -84,6 +89,7 @@ class Film {
     const range = { 'content-range': `bytes ${first}-${last}/${LENGTH}`, 'content-length': body.length };
     response.writeHead(206, { ...fields, ...range });
     this.release = () => response.end(body.subarray(this.holdsAfter));
+    this.#held.push(this.release);
     response.write(body.subarray(0, this.holdsAfter));
     if (this.holdsAfter === Infinity) this.release();
   }
@@ -150,7 +156,7 @@ for (const transport of TRANSPORTS) {
       expect(digest(Buffer.from(reply.body, 'latin1'))).to.equal(digest(film.body(first, last)));
     }
 
-    it('fetches no byte twice for two viewers who seek', async () => {
+    it('fetches a missing part once for two viewers who seek', async () => {
       const viewers = [await viewer(), await viewer()];
       const seeks = [0, 1_500_000, 70_001, 900_000, 1_999_999, 65_536, 1_234_567];
       for (const first of seeks) {
@@ -158,13 +164,14 @@ for (const transport of TRANSPORTS) {
         for (const reply of await Promise.all(viewers.map((each) => get(each, `${first}-${last}`))))
           expectRange(reply, first, last);
       }
+      expect(film.requests, 'one seek finds all its slices').to.equal(seeks.length - 1);
       expectRange(await get(viewers[0]!, '5-'), 5, LENGTH - 1);
-      expect(film.bytes).to.equal(LENGTH);
+      const { bytes } = film;
       const all = await get(viewers[1]!, '');
       expect([all.status, all.field('content-length')]).to.deep.equal([200, String(LENGTH)]);
       expect(all.field('x-trickster-result')).to.match(/status=hit/);
       expect(digest(Buffer.from(all.body, 'latin1'))).to.equal(digest(film.body(0, LENGTH - 1)));
-      expect(film.bytes).to.equal(LENGTH);
+      expect(film.bytes).to.equal(bytes);
     });
 
     it('gives slow readers every byte, and others what they want meanwhile', async () => {
@@ -190,6 +197,7 @@ for (const transport of TRANSPORTS) {
     });
 
     it('puts several ranges together', async () => {
+      await get(await viewer(), '0-');
       const { status, head, body } = await get(await viewer(), '0-1,65535-65536,1999999-');
       expect(status).to.equal(206);
       expect(head).to.match(/content-type: multipart\/byteranges/i);
@@ -226,6 +234,7 @@ for (const transport of TRANSPORTS) {
       expectRange(await get(one, '0-99'), 0, 99);
       expect(film.bytes).to.equal(SLICE);
       film.isDown = false;
+      nowMs += 1_000;
       expect((await get(one, '0-99')).field('x-trickster-result'), 'not given up').to.match(/rhit/);
     });
 
@@ -244,26 +253,67 @@ for (const transport of TRANSPORTS) {
       film.isDown = true;
       expect((await get(one, '100000-200000')).status).to.equal(503);
       expectRange(await get(one, '5-6'), 5, 6);
-      expect(film.requests).to.equal(3);
+      expect(film.requests).to.equal(2);
       film.isDown = false;
       expectRange(await get(one, '100000-200000'), 100_000, 200_000);
     });
 
-    it('never mixes two versions, and drops the parts of the old one', async () => {
+    it('never mixes two versions, and completes a download that starts with stored slices of an old one', async () => {
       const one = await viewer();
       for (const first of [0, 300_000, 600_000]) await get(one, `${first}-${first + 10}`);
-      const { objects } = store.statistics;
       film.etag = '"two"';
       nowMs += 61_000;
       expectRange(await get(one, '300000-300010'), 300_000, 300_010);
-      expect(store.statistics.objects, 'the description and one slice').to.equal(objects - 2);
       expectRange(await get(one, '0-10'), 0, 10);
-      film.etag = '"three"';
-      const broken = await viewer();
-      broken.send('GET /film HTTP/1.1\r\nHost: app.test\r\nRange: bytes=0-400000\r\n\r\n');
-      await broken.closed();
-      expect(broken.received.length, 'what cannot be completed breaks off').to.be.lessThan(SLICE + 1000);
+      film.etag = '"new"';
       expectRange(await get(one, '0-400000'), 0, 400_000);
+    });
+
+    it('completes a download although the backend would refuse any further request', async () => {
+      const [one, slow] = [await viewer(), await viewer()];
+      await get(one, '0-99');
+      slow.socket.pause();
+      const all = get(slow, '0-');
+      await until(() => film.requests === 2);
+      film.isDown = true;
+      slow.socket.resume();
+      expectRange(await all, 0, LENGTH - 1);
+    });
+
+    it('continues for the others when the client of the fetch leaves', async () => {
+      film.holdsAfter = 1000;
+      const [first, second] = [await viewer(), await viewer()];
+      first.send('GET /film HTTP/1.1\r\nHost: app.test\r\nRange: bytes=0-\r\n\r\n');
+      await first.until(() => first.received.length > 1000);
+      const all = get(second, '0-');
+      await until(() => second.received.length > 1000);
+      first.destroy();
+      film.release();
+      expectRange(await all, 0, LENGTH - 1);
+      expect(film.requests).to.equal(1);
+    });
+
+    it("never gives a user another user's variant of a range", async () => {
+      film.headers = { 'cache-control': 'max-age=60', vary: 'cookie' };
+      film.holdsAfter = 1000;
+      const [ann, bob] = [await viewer(), await viewer()];
+      const forAnn = get(ann, '0-1999', 'Cookie: user=ann\r\n');
+      const forBob = get(bob, '0-1999', 'Cookie: user=bob\r\n');
+      await until(() => film.requests === 2);
+      film.releaseAll();
+      expect([(await forAnn).field('x-for'), (await forBob).field('x-for')]).to.deep.equal([
+        'user=ann',
+        'user=bob',
+      ]);
+    });
+
+    it('gives the client of the fetch its own cookie, and nobody else', async () => {
+      const one = await viewer();
+      await get(one, '0-99');
+      nowMs += 61_000;
+      film.headers = { ...film.headers, 'set-cookie': 'sid=1' };
+      expect((await get(one, '0-99')).field('set-cookie')).to.equal('sid=1');
+      expect((await get(one, '0-99')).field('set-cookie')).to.equal(undefined);
     });
 
     it('handles conditional requests, and ranges beyond the end', async () => {

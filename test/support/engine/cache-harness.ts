@@ -75,6 +75,7 @@ export class CacheHarness {
       const exchange = new FakeExchange({ target: like.request.path });
       exchange.closed = true;
       exchange.request = PlainRequestHead.of(head);
+      exchange.tap = tap;
       this.fetches++;
       this.pending.push({ exchange, tap, requests: PlainRequestHead.of(head) });
     },
@@ -149,11 +150,13 @@ function deliver(fetch: PendingFetch, response: OriginResponse, nowMs: number): 
   const isRelayed = tap.onHead(exchange, head) === RELAY && !exchange.closed;
   if (isRelayed) exchange.respondHead(head, new BodyChunk(), NO_SOURCE);
   deliverBody(fetch, response, isRelayed);
+  const last = exchange.tap;
+  exchange.tap = undefined;
   if (response.breaks !== 'within') {
-    tap.onEnd(undefined);
+    last?.onEnd(undefined);
     return;
   }
-  tap.onAbort();
+  last?.onAbort();
   if (isRelayed) exchange.respondAbort('truncated');
 }
 
@@ -170,7 +173,7 @@ function headOf({ status = 200, headers = {}, body = '' }: OriginResponse, nowMs
 }
 
 /** In two chunks; only the first when the connection breaks. */
-function deliverBody({ exchange, tap }: PendingFetch, response: OriginResponse, isRelayed: boolean): void {
+function deliverBody({ exchange }: PendingFetch, response: OriginResponse, isRelayed: boolean): void {
   const { status, body = '', breaks } = response;
   const sent = exchange.request.method === 'HEAD' || status === 304 ? '' : body;
   const middle = Math.floor(sent.length / 2);
@@ -178,7 +181,7 @@ function deliverBody({ exchange, tap }: PendingFetch, response: OriginResponse, 
     if (breaks === 'within' && index === 1) return;
     const bytes = Buffer.from(half, 'latin1');
     const chunk = new BodyChunk().set(bytes, 0, bytes.length, index === 1);
-    tap.onData(chunk);
+    exchange.tap?.onData(chunk);
     if (isRelayed) exchange.respondData(chunk);
   }
 }

@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { restoredTerms } from '../../../src/engine/cache/sharing/restored-terms.js';
 import { cacheKeyOf } from '../../../src/engine/cache/stores/cache-key.js';
 import type {
   BodyWriter,
@@ -17,7 +18,7 @@ export function storedOf(path: string, length: number, rest: Partial<StoredRespo
     status: 200,
     fields: [],
     length,
-    terms: {
+    terms: restoredTerms({
       lifetimeMs: 60_000,
       alwaysValidate: false,
       mustRevalidate: false,
@@ -25,7 +26,8 @@ export function storedOf(path: string, length: number, rest: Partial<StoredRespo
       staleIfErrorMs: 0,
       negative: false,
       withheld: [],
-    },
+      isAnonymous: false,
+    }),
     ageAtArrivalMs: 0,
     arrivedAtMs: 0,
     dateMs: 0,

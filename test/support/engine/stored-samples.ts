@@ -1,3 +1,4 @@
+import { restoredTerms } from '../../../src/engine/cache/sharing/restored-terms.js';
 import type { StoredResponse } from '../../../src/engine/cache/stored-response.js';
 
 /** With every field that there is. */
@@ -6,7 +7,7 @@ export const SAMPLE_RESPONSE: StoredResponse = {
   status: 200,
   fields: ['content-type', 'text/plain', 'x', 'ü'],
   length: 4,
-  terms: {
+  terms: restoredTerms({
     lifetimeMs: 60_000,
     alwaysValidate: false,
     mustRevalidate: true,
@@ -14,7 +15,8 @@ export const SAMPLE_RESPONSE: StoredResponse = {
     staleIfErrorMs: 5_000,
     negative: false,
     withheld: ['set-cookie'],
-  },
+    isAnonymous: false,
+  }),
   ageAtArrivalMs: 1_000,
   arrivedAtMs: 1_700_000_000_000,
   dateMs: 1_699_999_999_000,

@@ -1,5 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
 
+import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
@@ -32,6 +33,8 @@ export interface FillTarget {
   readonly address: TierAddress;
   /** Lets other requests find the growing body. Returns the reference that they read, or undefined if they cannot. */
   share(reference: BodyReference): BodyReference | undefined;
+  /** Further requests no longer find the growing body. */
+  unshare(): void;
   /** Keeps the object from being evicted. */
   touch(): void;
   /** Returns whether the complete body is stored. */
@@ -53,7 +56,7 @@ export interface FillEvents {
   /** Other requests can be served from the store. */
   onShared(): void;
   /** The body will not be stored. The client of the fetch still gets all of it. */
-  onRefused(refusal: string): void;
+  onRefused(refusal: CacheReason): void;
 }
 
 /**
@@ -109,6 +112,11 @@ export class FileFill {
     source.resume();
   }
 
+  /** Further requests do not read along. The body is still stored if it is completed. */
+  unshare(): void {
+    this.#terms.target.unshare();
+  }
+
   /** The client of the fetch has disconnected. */
   leave(): void {
     this.#hasClientLeft = true;
@@ -138,7 +146,7 @@ export class FileFill {
     this.#terms.memory.release();
   }
 
-  refuse(refusal: string): void {
+  refuse(refusal: CacheReason): void {
     if (!this.isStoring) return;
     this.#stop(BROKEN);
     if (!this.#client) this.#dequeue(this.#queue.length);

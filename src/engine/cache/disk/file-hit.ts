@@ -8,7 +8,6 @@ import type { EncodedVariants } from '../encodings/encoded-variants.js';
 import type { BodyPart } from '../hits/conditional-response.js';
 import { type Lease, StoredBodySource } from '../hits/stored-body-source.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
-import { strongValidatorOf } from '../slices/sliced-response.js';
 import { fieldOf } from '../stored-response.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { BodyReference, BROKEN, COMPLETE } from '../tiers/files/body-reference.js';
@@ -153,10 +152,7 @@ export class FileHit implements FileBody, ResponseSource, StoredBody {
   }
 
   #downloadOf(range: ByteRange): ResponseSource | undefined {
-    const { response } = this.#terms.stored;
-    const { background } = this.#services;
-    if (!background || response.status !== 200 || strongValidatorOf(response) === undefined) return undefined;
-    return new ResumedDownload(this.#exchange, background, response, range);
+    return ResumedDownload.of(this.#exchange, this.#services.background, this.#terms.stored.response, range);
   }
 
   /** The next request goes to the tier's thread, which verifies the body before it is served again. */

@@ -62,10 +62,14 @@ export class FilledObject implements FillTarget {
     return object !== undefined;
   }
 
+  unshare(): void {
+    const object = this.#current();
+    if (object) this.#request.store.unload(object);
+  }
+
   release(isStored: boolean): void {
     const { store } = this.#request;
-    const object = isStored ? undefined : this.#current();
-    if (object) store.unload(object);
+    if (!isStored) this.unshare();
     if (this.#lease) store.release(this.#lease.object, this.#lease.body);
     this.#lease = undefined;
   }

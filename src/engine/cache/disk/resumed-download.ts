@@ -4,14 +4,15 @@ import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.
 import type { Exchange, ResponseSource, ResponseTap } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import { PENDING } from '../../transport/transport.js';
-import { unconditionalGet } from '../cache-request.js';
+import { signsConditions, unconditionalGet } from '../cache-request.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
+import { strongValidatorOf } from '../slices/sliced-response.js';
 import { fieldOf, type StoredResponse } from '../stored-response.js';
 
-/**
- * Sends the rest of a response from the backend, when the file that the client was reading cannot provide it. The stored
- * response must have a strong validator, so that bytes of two versions are never joined (RFC 9110 §13.1.5).
- */
+/** Each endpoint may have a validator of its own for the same file, so this many are asked for the stored version. */
+const MAX_ATTEMPTS = 8;
+
+/** Sends the rest of a response from the backend, when the file or the slices that the client was reading cannot provide it. */
 export class ResumedDownload implements ResponseSource, ResponseTap {
   isBehind = false;
   readonly #client: Exchange;
@@ -23,8 +24,25 @@ export class ResumedDownload implements ResponseSource, ResponseTap {
   /** The offset of the backend's next byte. */
   #at = 0;
   #state: 'new' | 'fetching' | 'fetched' | 'over' = 'new';
+  #attempts = 0;
 
-  constructor(client: Exchange, background: BackgroundFetcher, response: StoredResponse, range: ByteRange) {
+  /** Returns undefined without a strong validator, because bytes of two versions must never be joined (RFC 9110 §13.1.5). */
+  static of(
+    client: Exchange,
+    background: BackgroundFetcher | undefined,
+    response: StoredResponse,
+    range: ByteRange,
+  ): ResumedDownload | undefined {
+    if (!background || response.status !== 200 || strongValidatorOf(response) === undefined) return undefined;
+    return signsConditions(client) ? undefined : new ResumedDownload(client, background, response, range);
+  }
+
+  private constructor(
+    client: Exchange,
+    background: BackgroundFetcher,
+    response: StoredResponse,
+    range: ByteRange,
+  ) {
     this.#client = client;
     this.#background = background;
     this.#response = response;
@@ -49,8 +67,18 @@ export class ResumedDownload implements ResponseSource, ResponseTap {
     this.#backend = backend;
     this.#at = head.status === 206 ? this.#range.first : 0;
     if (this.#state === 'over') this.cancel();
-    else if (!this.#isSameBody(head)) this.onAbort();
+    else if (this.#isSameBody(head)) return SWALLOW;
+    else if (head.status >= 300 || ++this.#attempts >= MAX_ATTEMPTS) this.onAbort();
+    else this.#askAnother(backend);
     return SWALLOW;
+  }
+
+  #askAnother(backend: Exchange): void {
+    backend.tap = undefined;
+    queueMicrotask(() => {
+      backend.tap = this;
+      if (this.#state === 'fetching' && !backend.forwardElsewhere()) this.onAbort();
+    });
   }
 
   onData(chunk: BodyChunk): void {

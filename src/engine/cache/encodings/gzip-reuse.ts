@@ -1,20 +1,19 @@
 import { forbidsTransform } from '../../exchange/compression/compressible-head.js';
 import { preferredCodings } from '../../exchange/message/content-codings.js';
 import { FieldList } from '../../exchange/message/fields.js';
-import { type CacheRequest, freshnessContext, hasTried, withAttempt } from '../cache-request.js';
-import { selectedOf, wholeOnly } from '../hits/selected-response.js';
+import { type CacheRequest, hasTried, withAttempt } from '../cache-request.js';
 import { gzipVariantOf } from '../keys/variants.js';
-import { usabilityOf } from '../semantics/usability.js';
+import { candidateOf, permitDecoded, permitHit, type ServePermit } from '../sharing/gate.js';
+import { wholeOnly } from '../slices/sliced-response.js';
 import { isGzip } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
-import type { StoredObject } from '../stores/cache-store.js';
 import type { EncodedVariants } from './encoded-variants.js';
 
 interface ReuseServices {
   readonly now: () => number;
   readonly encoded: EncodedVariants;
   /** Sends a fresh object. Returns false if it is gone. */
-  readonly serve: (request: CacheRequest, stored: StoredObject) => boolean;
+  readonly serve: (request: CacheRequest, permit: ServePermit) => boolean;
   /** Restarts the request as if it had just arrived. */
   readonly again: (request: CacheRequest) => void;
 }
@@ -31,10 +30,11 @@ export class GzipReuse {
   serve(request: CacheRequest): boolean {
     const { now, serve } = this.#services;
     const key = reusableKeyOf(request);
-    const source = key && wholeOnly(selectedOf({ ...request, key }));
-    if (!source || !isGzip(source.response)) return false;
-    if (usabilityOf(source.response, freshnessContext(request, now())) !== 'fresh') return false;
-    return acceptsGzip(request) ? serve(request, source) : this.#serveDecoded(request, source);
+    const other = key && { ...request, key };
+    const source = other && wholeOnly(candidateOf(other));
+    const permit = source && isGzip(source.response) ? permitHit(other, source, now()) : undefined;
+    if (permit?.grounds !== 'fresh') return false;
+    return acceptsGzip(request) ? serve(request, permit) : this.#serveDecoded(request, permit);
   }
 
   /** Looks in the second tier. Returns false if there is nothing to wait for. */
@@ -47,7 +47,8 @@ export class GzipReuse {
     });
   }
 
-  #serveDecoded(request: CacheRequest, source: StoredObject): boolean {
+  #serveDecoded(request: CacheRequest, permit: ServePermit): boolean {
+    const source = permit.stored;
     const { encoded, serve, again } = this.#services;
     const { exchange, store } = request;
     if (
@@ -56,7 +57,7 @@ export class GzipReuse {
     )
       return false;
     const decoded = encoded.find(store, source, 'identity');
-    if (decoded) return serve(request, decoded);
+    if (decoded) return serve(request, permitDecoded(permit, decoded));
     if (hasTried(request, 'decode')) return false;
     return encoded.create(store, source, 'identity', () => {
       if (!exchange.closed) again(withAttempt(request, 'decode'));

@@ -1,40 +1,29 @@
 import type { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { FileFill, type FillEvents } from '../disk/file-fill.js';
 import { FilledObject, isDownload } from '../disk/fill-target.js';
-import { type CacheRequest, storabilityOf } from '../cache-request.js';
-import { describeResponse } from '../admin/describe-response.js';
-import type { StoredResponse } from '../stored-response.js';
+import type { CacheRequest } from '../cache-request.js';
+import type { Description } from '../stored-response.js';
 import type { BodyWriter, StoredObject } from '../stores/cache-store.js';
-import { isStream } from './endless-responses.js';
 import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
-
-/** The timing and circumstances of the response's arrival. */
-export interface ArrivalTerms {
-  readonly tags: readonly string[];
-  readonly requestedAtMs: number;
-  readonly receivedAtMs: number;
-  /** The value of `CacheStore.moment` when the backend request was sent. */
-  readonly since: number;
-}
 
 /** With a disk tier, a larger body is written straight to a file. */
 const MAX_MEMORY_BYTES = 1024 * 1024;
 
 /** What is known about a response before its body. */
 interface Arrival {
-  readonly description: Omit<StoredResponse, 'length'>;
+  readonly description: Description;
   /** Undefined if it is not known in advance. */
   readonly length: number | undefined;
   readonly maxBytes: number;
+  /** The value of `CacheStore.moment` when the backend request was sent. */
   readonly since: number;
 }
 
 /** A response that is being stored. Its body is written to memory while it is forwarded, or handed to a {@link FileFill}. */
 export class ArrivingResponse {
-  readonly description: Omit<StoredResponse, 'length'>;
+  readonly description: Description;
   readonly #request: CacheRequest;
   readonly #arrival: Arrival;
   #writer: BodyWriter | undefined;
@@ -57,37 +46,21 @@ export class ArrivingResponse {
     return isDownload({ description: this.description, length: this.#arrival.length ?? -1 });
   }
 
-  /** Starts storing the response, or returns the reason why it is not stored. */
+  /** Starts storing the response. Returns undefined if it is too large. */
   static begin(
     request: CacheRequest,
-    exchange: Exchange,
-    head: ResponseHead,
-    { tags, requestedAtMs, receivedAtMs, since }: ArrivalTerms,
-  ): ArrivingResponse | string {
+    description: Description,
+    { contentLength, since }: { readonly contentLength: number; readonly since: number },
+  ): ArrivingResponse | undefined {
     const { plan, store, uriKey } = request;
-    const { status, fields, contentLength } = head;
-    const terms = storabilityOf(request, { status, fields, receivedAtMs });
-    if ('refusal' in terms) return terms.refusal;
-    if (isStream(head)) return 'stream';
-    const description = describeResponse(fields, {
-      uri: plan.keys.uriOf(request.exchange),
-      status,
-      terms,
-      tags,
-      plan,
-      // Does not use the request's own exchange, whose head is gone if the client has disconnected meanwhile.
-      requestFields: exchange.request.fields,
-      requestedAtMs,
-      receivedAtMs,
-    });
     const maxBytes = plan.policy.maxObjectBytes ?? Infinity;
     const length = contentLength < 0 ? undefined : contentLength;
-    if (length !== undefined && length > maxBytes) return 'size';
+    if (length !== undefined && length > maxBytes) return undefined;
     const arriving = new ArrivingResponse(request, { description, length, maxBytes, since });
     if (arriving.#isForDisk(length ?? 0)) return arriving;
     const key = variantKeyOf(uriKey, description.selectors);
     arriving.#writer = store.begin(key, { length, since, description, placement: 'either' });
-    return arriving.#writer ? arriving : 'size';
+    return arriving.#writer ? arriving : undefined;
   }
 
   /** Whether the body moves to a file, now that `more` bytes follow. If so, `toFile` must be called. */

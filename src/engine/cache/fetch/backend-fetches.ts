@@ -1,67 +1,87 @@
-import { FieldList } from '../../exchange/message/fields.js';
 import { type BackgroundFetcher, FETCH } from '../../exchange/contracts/response-cache.js';
-import type { TimerWheel } from '../../time/timer-wheel.js';
+import type { Fields } from '../../exchange/message/fields.js';
 import { addValidators, type CacheRequest, takeConditions, unconditionalGet } from '../cache-request.js';
-import { type Fetch, FetchTap } from './fetch-tap.js';
 import type { Flight } from '../flights/flight.js';
-import type { Flights } from '../flights/flights.js';
 import { awaitReplicas } from '../flights/replica-flight.js';
-import type { HitServer } from '../hits/hit-server.js';
+import { isSliced, wholeOnly } from '../slices/sliced-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
+import { FetchTap } from './fetch-tap.js';
+import { Fetch, type FetchServices } from './fetch.js';
 
 /** Why the request goes to the backend, and the response to validate. */
-export type FetchCause = Pick<Fetch, 'stale' | 'reason'>;
+export interface FetchCause {
+  readonly stale: StoredObject | undefined;
+  /** The `fwd` parameter of Cache-Status. */
+  readonly reason: string;
+}
 
-interface FetchServices {
-  readonly now: () => number;
-  readonly hits: HitServer;
-  readonly timers: TimerWheel;
-  readonly flights: Flights;
+/** Fetches responses in ranges, to be stored in slices. */
+export interface RangeFetcher {
+  admits(request: CacheRequest, stale: StoredObject | undefined): boolean;
+  /** Sets the range and the validators in `sent`, and returns the tap for the response. */
+  tapFor(fetch: Fetch, stale: StoredObject | undefined, sent: Fields): FetchTap;
+}
+
+interface BackendFetchServices extends FetchServices {
   /** For stale-while-revalidate. */
   readonly background: BackgroundFetcher | undefined;
+  readonly ranges: RangeFetcher;
 }
 
 /** Fetches from the backend what the store cannot serve, in a form whose response can also be stored. */
 export class BackendFetches {
-  readonly #services: FetchServices;
+  readonly #services: BackendFetchServices;
 
-  constructor(services: FetchServices) {
+  constructor(services: BackendFetchServices) {
     this.#services = services;
+  }
+
+  /** Whether the backend gets the client's own range. Its partial response is of no use to other requests. */
+  forwardsRange(request: CacheRequest, stale: StoredObject | undefined): boolean {
+    if (request.isPlain || !request.exchange.request.fields.has('range')) return false;
+    return !wholeOnly(stale) && !this.#services.ranges.admits(request, stale);
   }
 
   /** Fetches through the request's own exchange. With `flight`, the fetch also serves the collapsed requests. */
   begin(request: CacheRequest, { stale, reason }: FetchCause, flight?: Flight): typeof FETCH {
+    const { now, ranges } = this.#services;
     const { exchange } = request;
     const { fields } = exchange.request;
-    flight?.beLedBy(exchange);
+    const isRanged = ranges.admits(request, stale);
     // If the response will not be stored, keeping the client's conditional headers saves more traffic.
-    const conditions = flight || stale ? takeConditions(fields) : new FieldList();
-    if (stale) addValidators(fields, stale.response, exchange);
-    const fetch = { request, stale, conditions, flight, reason, isBackground: false };
-    exchange.tap = new FetchTap(fetch, this.#services);
+    const conditions = flight || isRanged || wholeOnly(stale) ? takeConditions(fields) : undefined;
+    const fetch = new Fetch(request, { conditions, flight, reason, isBackground: false }, now());
+    exchange.tap = isRanged ? ranges.tapFor(fetch, stale, fields) : this.#wholeTap(fetch, stale, fields);
     return FETCH;
   }
 
-  /** Starts the fetch for a request that had to wait. */
-  forward(request: CacheRequest, cause: FetchCause, flight?: Flight): void {
-    this.begin(request, cause, flight);
-    request.exchange.forward();
+  /** Sends the request as the client made it. The response may still be stored. */
+  beginUnchanged(request: CacheRequest, reason: string): typeof FETCH {
+    const terms = { conditions: undefined, flight: undefined, reason, isBackground: false };
+    request.exchange.tap = new FetchTap(new Fetch(request, terms, this.#services.now()), this.#services);
+    return FETCH;
   }
 
-  /** RFC 5861 §3. Returns whether a revalidation is in flight, started by this request or another. */
+  /** RFC 5861 §3. Returns whether the stale response may be served, because its revalidation is taken care of. */
   revalidateBehind(request: CacheRequest, stale: StoredObject): boolean {
-    const { background, flights } = this.#services;
-    if (!background) return false;
-    if (flights.of(request.key)) return true;
-    const flight = flights.begin(request);
+    const { now, background, flights, fallback, ranges } = this.#services;
+    if (!background || (isSliced(stale) && !ranges.admits(request, stale))) return false;
+    if (flights.of(request.key) || fallback.isBackingOff(request, stale)) return true;
+    const flight = flights.begin(request, request.key);
     if (!flight.isLedHere) return true;
     const { exchange } = request;
+    // The client may have left, with its request, when the other replicas have been consulted.
     const head = unconditionalGet(exchange);
-    addValidators(head.fields, stale.response, exchange);
-    const conditions = new FieldList();
-    const fetch = { request, stale, conditions, flight, reason: 'stale', isBackground: true };
     const revalidate = (): void => {
-      background.fetch(exchange, head, new FetchTap(fetch, this.#services));
+      const fetch = new Fetch(
+        request,
+        { conditions: undefined, flight, reason: 'stale', isBackground: true },
+        now(),
+      );
+      const tap = isSliced(stale)
+        ? ranges.tapFor(fetch, stale, head.fields)
+        : this.#wholeTap(fetch, stale, head.fields);
+      background.fetch(exchange, head, tap);
     };
     const isSatisfied = (): boolean =>
       request.store
@@ -69,5 +89,14 @@ export class BackendFetches {
         .some(({ response }) => response.arrivedAtMs > stale.response.arrivedAtMs);
     if (!awaitReplicas(request, flight, { isSatisfied, fetch: revalidate })) revalidate();
     return true;
+  }
+
+  /** Another worker may have replaced or evicted the stale response since the lookup. The fetch is then a plain one. */
+  #wholeTap(fetch: Fetch, stale: StoredObject | undefined, sent: Fields): FetchTap {
+    const { store, exchange } = fetch.request;
+    const object = wholeOnly(stale);
+    const body = object && store.lease(object);
+    if (body) addValidators(sent, object.response, exchange);
+    return new FetchTap(fetch, this.#services, object, body && { object, body });
   }
 }

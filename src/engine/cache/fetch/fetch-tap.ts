@@ -1,51 +1,29 @@
-import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import { RELAY, SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { TimerWheel } from '../../time/timer-wheel.js';
-import { renewWithVariants } from '../encodings/encoded-variants.js';
-import type { FileFill } from '../disk/file-fill.js';
-import { ArrivingResponse } from './arriving-response.js';
-import { OpenBodyWatch } from './endless-responses.js';
-import { type CacheRequest, freshnessContext, hitOf } from '../cache-request.js';
+import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../../exchange/message/heads.js';
 import type { CacheResult } from '../cache-result.js';
-import type { StoredObject } from '../stores/cache-store.js';
-import { isNotModified, toNotModified } from '../semantics/conditional.js';
+import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';
-import type { Flight } from '../flights/flight.js';
-import { LiveBody, type StoredBody } from '../flights/live-body.js';
-import type { HitServer } from '../hits/hit-server.js';
 import type { Lease } from '../hits/stored-body-source.js';
+import { isNotModified, toNotModified } from '../semantics/conditional.js';
+import { dateOf } from '../semantics/lifetime.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
-import { renewedResponse } from './renewed-response.js';
-import { standsInForError } from '../semantics/usability.js';
+import { isAboutRequest, permitConfirmed, permitOnError } from '../sharing/gate.js';
+import type { StoredResponse } from '../stored-response.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import { BodyFill } from './body-fill.js';
+import { type Arrival, describeResponse, ownFieldsOf, renewResponse } from './describe-response.js';
+import { isStream } from './endless-responses.js';
+import type { Fetch, FetchServices } from './fetch.js';
+import { headWaitOf, type ProgressHandler, ProgressWatch } from './progress-watch.js';
 
-/** The purpose and context of a backend fetch. */
-export interface Fetch {
-  readonly request: CacheRequest;
-  /** The stale response that is being validated. */
-  readonly stale: StoredObject | undefined;
-  /** The client's conditional headers, which were removed from the forwarded request. */
-  readonly conditions: Fields;
-  /** The collapsed requests that wait for this fetch. */
-  readonly flight: Flight | undefined;
-  /** The `fwd` parameter of Cache-Status: why the store could not serve the request. */
-  readonly reason: string;
-  /** The response is only for the store (stale-while-revalidate). */
-  readonly isBackground: boolean;
-}
-
-interface FetchServices {
-  readonly now: () => number;
-  readonly hits: HitServer;
-  readonly timers: TimerWheel;
-}
-
-/** The statuses that count as errors for stale-if-error (RFC 5861 §4). */
-const ERRORS: readonly number[] = [500, 502, 503, 504];
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
 const MAX_DRAINED_BYTES = 64 * 1024;
+
+export const REVALIDATED = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' } as const;
 
 /** The usual `Cache-Status` of a miss is a constant, which need not be built, hashed and remembered each time. */
 function storedStatusOf(reason: string, status: number): string {
@@ -53,40 +31,30 @@ function storedStatusOf(reason: string, status: number): string {
   return isUsual ? 'fwd=uri-miss; fwd-status=200; stored' : `fwd=${reason}; fwd-status=${status}; stored`;
 }
 
-/** Stores the response to a GET while it is forwarded, or revalidates the stored response. */
-export class FetchTap implements ResponseTap {
-  readonly #fetch: Fetch;
-  readonly #services: FetchServices;
-  readonly #requestedAtMs: number;
-  /** The value of `CacheStore.moment` when the backend request was sent. */
-  readonly #since: number;
-  /** The response that is being stored. */
-  #arriving: ArrivingResponse | undefined;
-  /** Replaces `#arriving` for a body that is written to disk. */
-  #fill: FileFill | undefined;
-  /** The stale response is leased so that it can be served even if it is evicted during validation. */
-  #staleLease: Lease | undefined;
-  /** For clients that receive the body while it arrives. */
-  #live: LiveBody | undefined;
-  /** Undefined once the waiting requests have been notified. */
-  #flight: Flight | undefined;
-  /** Set while a body of unknown length is being stored. */
-  #watch: OpenBodyWatch | undefined;
-  /** The exchange that receives the response, from its head on. */
-  #exchange: Exchange | undefined;
-  /** No client reads the body of this fetch: it runs for the store or for other requests. */
-  #hasNoClient: boolean;
+/** Decides what becomes of the response to a GET: it is stored, renews the stored one, is replaced by it, or only passes. */
+export class FetchTap implements ResponseTap, ProgressHandler {
+  readonly isPaused = false;
+  protected readonly fetch: Fetch;
+  protected readonly services: FetchServices;
+  /** The stored response that this fetch replaces or confirms. */
+  protected readonly stale: StoredObject | undefined;
+  /** Its body, which stays readable even if it is evicted meanwhile. Validators are sent only with this lease. */
+  #held: Lease | undefined;
+  #fill: BodyFill | undefined;
+  #headWatch: ProgressWatch | undefined;
+  /** The unwanted body is short enough to be read to its end. */
+  #isDrained = false;
 
-  constructor(fetch: Fetch, services: FetchServices) {
-    this.#fetch = fetch;
-    this.#services = services;
-    this.#flight = fetch.flight;
-    this.#hasNoClient = fetch.isBackground;
-    const { stale, request } = fetch;
-    this.#requestedAtMs = services.now();
-    this.#since = request.store.moment;
-    const body = stale && request.store.lease(stale);
-    this.#staleLease = body && { object: stale, body };
+  constructor(fetch: Fetch, services: FetchServices, stale?: StoredObject, held?: Lease) {
+    this.fetch = fetch;
+    this.services = services;
+    this.stale = stale;
+    this.#held = held;
+    const { exchange } = fetch.request;
+    if (fetch.flight && headWaitOf(exchange) === 0) {
+      this.#headWatch = new ProgressWatch(services.timers, this);
+      this.#headWatch.awaitHead(exchange);
+    }
   }
 
   get isBehind(): boolean {
@@ -94,294 +62,216 @@ export class FetchTap implements ResponseTap {
   }
 
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
-    const { request, stale } = this.#fetch;
-    const nowMs = this.#services.now();
-    this.#exchange = exchange;
-    const tags = receiveFields(request.plan, head.fields, nowMs);
-    if (stale) {
-      if (head.status === 304) return this.#renew(exchange, stale, head);
-      if (this.#isError(head.status) && this.#serveInstead(exchange, stale)) return SWALLOW;
-    }
-    return this.#arrive(exchange, head, { tags, nowMs });
+    const { request, requestedAtMs } = this.fetch;
+    const { status, fields } = head;
+    const receivedAtMs = this.services.now();
+    this.#headWatch?.stop();
+    const tags = receiveFields(request.plan, fields, receivedAtMs);
+    if (this.services.fallback.isError(request, status) && this.#serveInstead(true)) return SWALLOW;
+    return this.receive(exchange, head, {
+      status,
+      fields,
+      tags,
+      sent: exchange.request.fields,
+      requestedAtMs,
+      receivedAtMs,
+    });
   }
 
   onData(chunk: BodyChunk): void {
-    if (chunk.length === 0) return;
-    if (this.#exchange && this.#arriving?.needsFile(chunk.length) === true)
-      this.#spill(this.#exchange, this.#arriving);
-    this.#fill?.write(chunk.view());
-    this.#live?.push(chunk);
-    if (this.#arriving?.write(chunk) !== false) return;
-    this.#stopStoring('size');
-    this.#takeFlight()?.end(ALONE);
-    if (!this.#live && !chunk.last) this.#dropIfUnwanted();
+    if (chunk.length > 0) this.#fill?.write(chunk);
   }
 
   onEnd(): void {
-    this.#watch?.stop();
-    if (this.#fill) {
-      this.#fill.end();
-      this.#releaseStale();
-      return;
-    }
-    const arriving = this.#arriving;
-    const stored = arriving?.commit();
-    this.#arriving = undefined;
-    if (arriving && !stored) this.#recordLoss(arriving, 'not-kept');
-    if (stored) this.#takeFlight()?.end(STORED);
-    this.#handOver();
-    this.#live?.end(stored && this.#bodyOf(stored));
-    this.#releaseStale();
+    this.#fill?.end();
+    this.#releaseHeld();
   }
 
   onAbort(): void {
-    this.#watch?.stop();
+    this.#headWatch?.stop();
     this.#fill?.abort();
-    this.#arriving?.discard();
-    this.#arriving = undefined;
-    this.#releaseStale();
-    this.#handOver();
-    this.#live?.abort();
+    this.#releaseHeld();
+    this.fetch.handOver();
   }
 
   onFailure(exchange: Exchange, status: number): boolean {
-    const { stale } = this.#fetch;
-    if (!stale || this.#fetch.isBackground) return false;
-    const { serveOnOriginDown = true } = this.#fetch.request.plan.policy;
-    if (serveOnOriginDown && this.#serveInstead(exchange, stale)) return true;
+    const { isBackground } = this.fetch;
+    if (this.#serveInstead(false)) return !isBackground;
     // RFC 9111 §5.2.2.2: a disconnected cache responds with 504 instead of a response that it must not use.
-    if (!stale.response.terms.mustRevalidate || status === 504) return false;
+    if (isBackground || this.stale?.response.terms.mustRevalidate !== true || status === 504) return false;
     exchange.refuse(504, 'the cached response must be revalidated, but the backend is unavailable');
     return true;
   }
 
   wantsRest(): boolean {
-    this.#hasNoClient = true;
-    if (this.#watch?.isSlow === true) return false;
-    this.#fill?.leave();
-    if (this.#fill) return this.#fill.isStoring;
+    const { fetch } = this;
+    fetch.hasNoClient = true;
     return (
-      this.#arriving !== undefined ||
-      this.#fetch.isBackground ||
-      (this.#flight ?? this.#live)?.isAwaited === true
+      this.#fill?.wantsRest() ?? (this.#isDrained || fetch.isBackground || fetch.flight?.isAwaited === true)
     );
   }
 
-  #isError(status: number): boolean {
-    return (this.#fetch.request.plan.policy.staleIfErrorCodes ?? ERRORS).includes(status);
+  /** No head has arrived, and the route sets no limit for that. */
+  onStall(): void {
+    this.fetch.handOver();
   }
 
-  #arrive(
-    exchange: Exchange,
-    head: ResponseHead,
-    { tags, nowMs }: { readonly tags: readonly string[]; readonly nowMs: number },
-  ): TapVerdict {
-    const { isBackground, reason, request } = this.#fetch;
-    const terms = { tags, requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs, since: this.#since };
-    const arriving = ArrivingResponse.begin(request, exchange, head, terms);
-    if (typeof arriving === 'string') return this.#pass(exchange, head, arriving);
-    this.#arriving = arriving;
-    if (head.contentLength < 0) this.#watchBody();
-    const fill = arriving.needsFile(0) ? this.#beginFill(exchange, arriving) : undefined;
-    if (isBackground) return SWALLOW;
-    // The client already has this version, so it receives only the head. The body is still written to the store.
-    const { conditions } = this.#fetch;
-    if (head.status === 200 && isNotModified(conditions, arriving.description, nowMs)) {
-      toNotModified(head, request.plan.codings !== undefined);
-      this.#hasNoClient = true;
-    }
-    this.#mark(exchange, head, { status: 'kmiss', cacheStatus: storedStatusOf(reason, head.status) });
-    if (!fill) return this.#share(exchange, head, arriving.description) ? SWALLOW : RELAY;
-    if (this.#hasNoClient) return RELAY;
-    fill.respond(head);
-    return SWALLOW;
+  onDead(): void {
+    this.#releaseHeld();
   }
 
-  #beginFill(exchange: Exchange, arriving: ArrivingResponse): FileFill {
-    this.#arriving = undefined;
-    return (this.#fill = arriving.toFile(exchange, {
-      onShared: () => this.#takeFlight()?.end(STORED),
-      onRefused: (refusal) => {
-        this.#watch?.stop();
-        this.#recordLoss(arriving, refusal);
-        this.#takeFlight()?.end(ALONE);
-        this.#dropIfUnwanted();
-      },
-    }));
-  }
-
-  /** Continues a body of unknown length on disk. */
-  #spill(exchange: Exchange, arriving: ArrivingResponse): void {
-    if (arriving.isDownload) {
-      this.#watch?.stop();
-      this.#watch = undefined;
-    }
-    const fill = this.#beginFill(exchange, arriving);
-    if (!this.#hasNoClient) fill.divert(arriving.written);
+  protected receive(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
+    const { fetch, services } = this;
+    if (head.status === 304 && this.#held) return this.#renew(this.#held, arrival);
+    const description = describeResponse(fetch.request, arrival);
+    if (typeof description === 'string') return this.pass(exchange, head, description);
+    if (isStream(head)) return this.pass(exchange, head, 'stream');
+    const terms = { description, contentLength: head.contentLength, isRefill: this.stale !== undefined };
+    const fill = BodyFill.begin(fetch, services, exchange, terms);
+    if (typeof fill === 'string') return this.pass(exchange, head, fill);
+    this.#fill = fill;
+    this.mark(
+      exchange,
+      head.fields,
+      { status: 'kmiss', cacheStatus: storedStatusOf(fetch.reason, head.status) },
+      description.uri,
+    );
+    this.respondsNotModified(exchange, head);
+    return fill.respond(head) ? SWALLOW : RELAY;
   }
 
   /** Relays a response that is not stored. */
-  #pass(exchange: Exchange, head: ResponseHead, refusal: string): TapVerdict {
-    const { isBackground, reason } = this.#fetch;
-    this.#decline(head.status, refusal);
-    const cacheStatus = `fwd=${reason}; fwd-status=${head.status}; detail=${refusal}`;
-    this.#mark(exchange, head, { status: 'kmiss', cacheStatus });
-    const isLong = head.contentLength < 0 || head.contentLength > MAX_DRAINED_BYTES;
-    return (isLong && this.#dropIfUnwanted()) || isBackground ? SWALLOW : RELAY;
-  }
-
-  #watchBody(): void {
-    const { stale, request } = this.#fetch;
-    const terms = { hasEndedBefore: stale !== undefined, waitMs: request.plan.policy.collapseWaitMs };
-    this.#watch = new OpenBodyWatch(this.#services.timers, terms, {
-      onSlow: () => {
-        this.#takeFlight()?.end(ENDLESS);
-        this.#dropIfUnwanted();
-      },
-      onEndless: () => {
-        this.#stopStoring('stream');
-      },
-    });
-  }
-
-  #stopStoring(refusal: string): void {
-    this.#fill?.refuse(refusal);
-    const arriving = this.#arriving;
-    this.#arriving = undefined;
-    this.#watch?.stop();
-    arriving?.discard();
-    if (arriving) this.#recordLoss(arriving, refusal);
-  }
-
-  /** Ends a fetch whose body neither a client nor the store will use. Returns whether it did. */
-  #dropIfUnwanted(): boolean {
-    if (this.#hasNoClient) this.#exchange?.respondAbort('the response is not stored, and no client reads it');
-    return this.#hasNoClient;
-  }
-
-  /**
-   * Progressive collapsed forwarding: all waiting clients, including the client of this fetch, receive the
-   * body while it arrives.
-   */
-  #share(exchange: Exchange, head: ResponseHead, arriving: ArrivingResponse['description']): boolean {
-    const { contentLength: length, status } = head;
-    const isProgressive = this.#fetch.request.plan.policy.collapsedForwarding === 'progressive';
-    if (!this.#flight || !isProgressive || length <= 0 || status === 304) return false;
-    const body = LiveBody.reserve(length, arriving.namespace);
-    if (!body) return false;
-    this.#live = body;
-    body.follow(exchange, head);
-    this.#flight.share({ response: { ...arriving, length }, body, since: this.#since });
-    return true;
-  }
-
-  #bodyOf(stored: StoredObject): StoredBody | undefined {
-    const { store } = this.#fetch.request;
-    const bytes = store.lease(stored);
-    const release = (): void => {
-      if (bytes) store.release(stored, bytes);
-    };
-    if (bytes && stored.placement !== 'disk') return { bytes, release };
-    release();
-    return undefined;
-  }
-
-  #handOver(): void {
-    const { isBackground, request } = this.#fetch;
-    this.#takeFlight()?.handOver(isBackground ? undefined : request.exchange);
-  }
-
-  /** Handles a response that will not be stored. */
-  #decline(status: number, refusal: string): void {
-    const { request, stale } = this.#fetch;
-    // The response is specific to this request, so it says nothing about the stored one or those of waiting requests.
-    if (refusal === 'ignored-query') {
-      this.#handOver();
-      return;
-    }
-    // A policy is not meant to store errors, and the slice server has already looked at partial responses.
-    if (status < 400 && status !== 206) request.plan.record.recordRefusal(refusal);
-    // The stored response no longer matches the origin's.
-    if (stale && status < 400 && refusal !== 'proxy-no-cache') request.store.remove(stale);
-    if (status < 500) this.#takeFlight()?.end(refusal === 'stream' ? ENDLESS : ALONE);
-    else this.#handOver();
-  }
-
-  /** The stored response is still the current one (RFC 9111 §4.3.4). */
-  #renew(exchange: Exchange, stale: StoredObject, head: ResponseHead): TapVerdict {
-    const { request, isBackground, conditions } = this.#fetch;
-    const nowMs = this.#services.now();
-    const times = { requestedAtMs: this.#requestedAtMs, receivedAtMs: nowMs };
-    const { response, isWithdrawn } = renewedResponse(request, stale.response, head.fields, times);
-    // Another fetch may have replaced it meanwhile; the client gets what was validated.
-    const renewal = { stale, response, since: this.#since, codings: request.plan.codings ?? [] };
-    const next = renewWithVariants(request.store, renewal) ?? { response };
-    if (!isBackground) {
-      const result: CacheResult = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' };
-      const hit = hitOf(request, next, { ...result, conditions, nowMs });
-      if (!this.#services.hits.serve(exchange, hit, this.#takeStale())) {
-        exchange.refuse(502, 'the cached response was evicted during revalidation');
-      }
-    }
-    if (isWithdrawn) {
-      for (const object of [stale, next]) request.store.remove(object);
-      this.#takeFlight()?.end(ALONE);
-    } else {
-      this.#takeFlight()?.end(STORED);
-    }
+  protected pass(exchange: Exchange, head: ResponseHead, refusal: CacheReason): TapVerdict {
+    this.decline(exchange, head, refusal);
+    this.#isDrained = head.contentLength >= 0 && head.contentLength <= MAX_DRAINED_BYTES;
+    this.respondsNotModified(exchange, head);
+    if (!this.fetch.hasNoClient) return RELAY;
+    if (!this.#isDrained) exchange.abandonFetch();
     return SWALLOW;
   }
 
-  /** RFC 5861 §4: serves the stored response instead of an error. */
-  #serveInstead(exchange: Exchange, stale: StoredObject): boolean {
-    const { request, conditions, isBackground } = this.#fetch;
-    const nowMs = this.#services.now();
-    if (!standsInForError(stale.response, freshnessContext(request, nowMs))) return false;
-    if (isBackground) return true;
-    const hit = hitOf(request, stale, {
-      status: 'hit',
-      cacheStatus: 'hit; detail=stale-if-error',
-      conditions,
-      nowMs,
+  /** Draws the consequences of a response that will not be stored, and reports them in its head. */
+  protected decline(exchange: Exchange, { status, fields }: ResponseHead, refusal: CacheReason): void {
+    const { fetch } = this;
+    const { reason } = fetch;
+    this.mark(exchange, fields, {
+      status: 'kmiss',
+      cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${refusal}`,
     });
-    if (!this.#services.hits.serve(exchange, hit, this.#takeStale())) return false;
-    this.#takeFlight()?.end(STALE);
+    // These say nothing about the stored response, or about those that the waiting requests would get.
+    if (status >= 500 || refusal === 'ignored-query' || refusal === 'in-progress') {
+      fetch.handOver();
+      return;
+    }
+    // A policy is not meant to store errors.
+    if (status < 400) this.#recordRefusal(status, refusal);
+    fetch.endFlight(refusal === 'stream' ? ENDLESS : ALONE);
+  }
+
+  #recordRefusal(status: number, refusal: CacheReason): void {
+    const { request } = this.fetch;
+    // A range that is forwarded unchanged is not meant to be stored.
+    if (status !== 206 || refusal !== 'status') request.plan.record.recordRefusal(refusal);
+    // The stored response no longer matches the origin's.
+    if (this.stale && !isAboutRequest(refusal)) request.store.remove(this.stale);
+    if (refusal !== 'status') this.services.flights.recordUncacheable(request);
+  }
+
+  /**
+   * Evaluates the conditions that were removed from the request. If the client has this version, it gets a 304 at once,
+   * and the fetch no longer occupies its connection.
+   */
+  protected respondsNotModified(exchange: Exchange, head: ResponseHead): boolean {
+    const { fetch } = this;
+    const { conditions, request } = fetch;
+    if (!conditions || request.isPlain || fetch.hasNoClient || (head.status !== 200 && head.status !== 206))
+      return false;
+    const nowMs = this.services.now();
+    if (!isNotModified(conditions, validatorsIn(head.fields, nowMs), nowMs)) return false;
+    const notModified = PlainResponseHead.of(head);
+    toNotModified(notModified, request.plan.codings !== undefined);
+    fetch.hasNoClient = true;
+    exchange.respondWithoutBody(notModified);
     return true;
   }
 
-  #mark(exchange: Exchange, head: ResponseHead, result: CacheResult): void {
-    if (this.#fetch.isBackground) return;
-    const { plan, key, exchange: requested } = this.#fetch.request;
-    const uri = this.#arriving?.description.uri ?? plan.keys.uriOf(requested);
-    markMiss(exchange, head.fields, result, { plan, uri, key, nowMs: this.#services.now() });
-  }
-
-  /** The response head already reported the object as stored, before the failure was known. */
-  #recordLoss({ description: { uri, status } }: ArrivingResponse, refusal: string): void {
-    const { request, reason } = this.#fetch;
-    const { misses, record } = request.plan;
-    misses.record(
-      uri,
-      `fwd=${reason}; fwd-status=${String(status)}; detail=${refusal}`,
-      this.#services.now(),
+  /** The stored response is still the current one (RFC 9111 §4.3.4). */
+  #renew(held: Lease, arrival: Arrival): TapVerdict {
+    const { request, isBackground, conditions = arrival.sent, since } = this.fetch;
+    const { store, plan } = request;
+    const stale = held.object;
+    const next = this.confirm(stale, stale.response, arrival, (response) =>
+      renewWithVariants(store, { stale, response, since, codings: plan.codings ?? [] }),
     );
-    record.recordRefusal(refusal);
+    if (!isBackground) {
+      const outcome = { ...REVALIDATED, ownFields: ownFieldsOf(arrival.fields, next.response) };
+      this.#held = undefined;
+      this.services.serve(request, permitConfirmed(next), outcome, {
+        conditions,
+        nowMs: arrival.receivedAtMs,
+        held,
+      });
+    }
+    this.fetch.endFlight(STORED);
+    return SWALLOW;
   }
 
-  #releaseStale(): void {
-    const lease = this.#takeStale();
-    if (lease) this.#fetch.request.store.release(lease.object, lease.body);
+  /** Applies a 304 to the store through `replace`, if the result may be stored. Returns what the client of this fetch gets. */
+  protected confirm(
+    stale: StoredObject,
+    before: StoredResponse,
+    arrival: Arrival,
+    replace: (response: StoredResponse) => StoredObject | undefined,
+  ): StoredObject {
+    const { request } = this.fetch;
+    const { response, refusal } = renewResponse(request, before, arrival);
+    // Another fetch may have replaced it meanwhile. The client still gets what was validated.
+    if (refusal === undefined) return replace(response) ?? { response };
+    if (!isAboutRequest(refusal)) request.store.remove(stale);
+    this.fetch.endFlight(ALONE);
+    return { response };
   }
 
-  #takeStale(): Lease | undefined {
-    const lease = this.#staleLease;
-    this.#staleLease = undefined;
-    return lease;
+  /** `hasResponse`: the backend has sent an error, rather than nothing. */
+  #serveInstead(hasResponse: boolean): boolean {
+    const { request, conditions, isBackground } = this.fetch;
+    const { fallback, now } = this.services;
+    if (isBackground) {
+      if (this.stale) fallback.recordFailure(request, this.stale);
+      return (
+        hasResponse && this.stale !== undefined && permitOnError(request, this.stale, now()) !== undefined
+      );
+    }
+    const reserve = { conditions, held: this.#held };
+    // The lease belongs to the response from here on, which may end this fetch before the call returns.
+    this.#held = undefined;
+    const flight = this.fetch.takeFlight();
+    const isServed = hasResponse
+      ? fallback.serve(request, reserve)
+      : fallback.serveWithoutBackend(request, reserve);
+    if (isServed) flight?.end(STALE);
+    else [this.#held, this.fetch.flight] = [reserve.held, flight];
+    return isServed;
   }
 
-  #takeFlight(): Flight | undefined {
-    const flight = this.#flight;
-    this.#flight = undefined;
-    return flight;
+  protected mark(exchange: Exchange, fields: Fields, result: CacheResult, knownUri?: string): void {
+    if (this.fetch.isBackground) return;
+    const { plan, key, exchange: requested } = this.fetch.request;
+    const uri = knownUri ?? plan.keys.uriOf(requested);
+    markMiss(exchange, fields, result, { plan, uri, key, nowMs: this.services.now() });
   }
+
+  #releaseHeld(): void {
+    const lease = this.#held;
+    this.#held = undefined;
+    if (lease) this.fetch.request.store.release(lease.object, lease.body);
+  }
+}
+
+function validatorsIn(fields: Fields, nowMs: number): Parameters<typeof isNotModified>[1] {
+  return {
+    etag: fields.get('etag'),
+    lastModified: fields.get('last-modified'),
+    dateMs: dateOf(fields, nowMs),
+  };
 }

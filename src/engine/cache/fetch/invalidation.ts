@@ -5,13 +5,23 @@ import { cacheUriOf } from '../keys/cache-keys.js';
 import { normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { CachePlan } from '../cache-plan.js';
 
+/** The methods besides GET and HEAD that the HTTP Method Registry lists as safe (RFC 9110 §9.2.1). */
+const SAFE_METHODS: ReadonlySet<string> = new Set([
+  'OPTIONS',
+  'TRACE',
+  'QUERY',
+  'PROPFIND',
+  'REPORT',
+  'SEARCH',
+]);
+
 /** A tier that misses the purge reports that itself, and receives the purge later. */
 const ignore = (): void => undefined;
 
 /** Forwards a request other than GET or HEAD, and invalidates the responses that it may have changed. */
 export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number): BypassTap {
   const { method } = exchange.request;
-  if (method === 'OPTIONS' || method === 'TRACE') return new BypassTap(plan, 'method');
+  if (SAFE_METHODS.has(method)) return new BypassTap(plan, 'method');
   const uri = cacheUriOf(exchange);
   return new BypassTap(plan, 'method', ({ status, fields }) => {
     // RFC 9111 §4.4: only a non-error response invalidates.

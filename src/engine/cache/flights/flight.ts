@@ -8,8 +8,9 @@ import {
   type FlightClaim,
   type FlightOutcome,
   STALE,
+  STORED,
 } from './flight-table.js';
-import type { StoredResponse } from '../stored-response.js';
+import type { Description, StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { LiveBody } from './live-body.js';
 
@@ -28,6 +29,8 @@ export interface WaitingRequest {
   readonly waitMs: number;
   /** Called when the wait times out. */
   giveUp(): void;
+  /** Whether the response is the variant that this request selects, and is meant for its requester. */
+  suits(response: Description): boolean;
   /** Serves the arriving response. Returns false if it is unusable for this request. */
   follow(arriving: Arriving): boolean;
   /**
@@ -59,6 +62,8 @@ class Waiter extends Timer {
 
 /** How often to check whether the leader's client stalls the other requests. */
 const CHECK_INTERVAL_MS = 1_000;
+/** Requests that cannot use the arriving response are released after this time. Most bodies have ended by then. */
+const SORT_OUT_MS = 50;
 
 class LeaderWatch extends Timer {
   readonly #look: () => void;
@@ -79,6 +84,15 @@ export interface FlightOptions {
   readonly timers: TimerWheel;
   /** Called when the flight ends. Later requests start a new one. */
   readonly onEnd: (outcome: FlightOutcome) => void;
+  /** Called when the flight continues under the key of its variant. Returns false if that key has a flight. */
+  readonly onMove: (key: CacheKey) => boolean;
+}
+
+/** The head of the response that the leader receives. */
+export interface Announcement {
+  readonly response: Description;
+  /** Makes the response's variants known to all requests. Returns the key of this variant if it is a new one. */
+  readonly publishVariant: () => CacheKey | undefined;
 }
 
 /** After this many consecutive failed fetches, the remaining requests stop waiting for the next one. */
@@ -92,14 +106,19 @@ const MAX_FAILURES = 3;
 export class Flight {
   /** Set while other replicas wait for this flight. */
   endReplicaFetch: ((isUncacheable: boolean) => void) | undefined;
+  key: CacheKey;
   readonly #options: FlightOptions;
   readonly #waiters = new Set<Waiter>();
   /** Undefined while another thread fetches. */
   #claim: FlightClaim | undefined;
   #failures = 0;
   #leader: Exchange | undefined;
-  /** The number of bytes that the leader's client had received at the last check. */
-  #leaderBytes = -1;
+  /** The leader's client was holding up the response at the last check. */
+  #wasHeldUp = false;
+  /** Set while the leader's client paces the response. */
+  #isPaced = false;
+  #announced: Announcement | undefined;
+  #isSortedOut = false;
   #arriving: Arriving | undefined;
   #isOver = false;
   readonly #watch = new LeaderWatch(() => {
@@ -108,6 +127,7 @@ export class Flight {
 
   constructor(options: FlightOptions) {
     this.#options = options;
+    this.key = options.key;
     this.#claim = this.#tryClaim();
   }
 
@@ -126,22 +146,39 @@ export class Flight {
    */
   beLedBy(exchange: Exchange | undefined): void {
     this.#leader = exchange;
-    this.#leaderBytes = -1;
-    if (exchange) this.#options.timers.arm(this.#watch, CHECK_INTERVAL_MS);
+    this.#announced = undefined;
+    this.#isSortedOut = false;
+    this.#options.timers.remove(this.#watch);
+  }
+
+  /** The head has arrived, and the body is being stored. With `isPaced`, it arrives as fast as the leader's client reads. */
+  announce(announcement: Announcement, isPaced: boolean): void {
+    this.#announced = announcement;
+    this.#isPaced = isPaced;
+    this.#wasHeldUp = false;
+    this.#options.timers.arm(this.#watch, SORT_OUT_MS);
   }
 
   /** Streams the arriving response to the waiting requests that can use it. */
   share(arriving: Arriving): void {
     this.#arriving = arriving;
-    // Each client now receives the body at its own pace.
-    this.#options.timers.remove(this.#watch);
     for (const waiter of this.#waiters) {
       if (waiter.request.exchange.closed || waiter.request.follow(arriving)) this.#dismiss(waiter);
     }
   }
 
+  /** Releases the requests of this thread that can be served before the fetch has ended. */
+  serveWaiting(): void {
+    for (const waiter of [...this.#waiters])
+      if (!waiter.request.exchange.closed && waiter.request.serve(false)) this.#dismiss(waiter);
+  }
+
   join(request: WaitingRequest): void {
     if (this.#arriving && request.follow(this.#arriving)) return;
+    if (this.#isSortedOut && this.#announced && !request.suits(this.#announced.response)) {
+      request.fetchAlone();
+      return;
+    }
     const waiter = new Waiter(this, request);
     this.#waiters.add(waiter);
     if (request.waitMs > 0) this.#options.timers.arm(waiter, request.waitMs);
@@ -159,6 +196,7 @@ export class Flight {
     // Another leader has already replaced this one.
     if (leader !== this.#leader) return;
     this.#arriving = undefined;
+    this.#announced = undefined;
     const next = ++this.#failures < MAX_FAILURES ? this.#next() : undefined;
     if (next) this.#lead(next);
     else this.end(this.#next() ? ALONE : FAILED);
@@ -188,8 +226,7 @@ export class Flight {
   }
 
   #tryClaim(): FlightClaim | undefined {
-    const { sharedTable, key } = this.#options;
-    return sharedTable.claim(key, (outcome) => {
+    return this.#options.sharedTable.claim(this.key, (outcome) => {
       if (outcome === FAILED) this.#takeOver();
       else this.end(outcome);
     });
@@ -213,14 +250,32 @@ export class Flight {
     this.#options.timers.remove(waiter);
   }
 
-  /** A client that does not read must not stall the others, so one of them fetches again. */
+  /** A client that reads slowly must not hold up the others, so one of them fetches again. */
   #look(): void {
+    if (this.#announced && !this.#isSortedOut) this.#sortOut(this.#announced);
     const leader = this.#leader;
-    if (!leader || leader.closed) return;
-    const isStuck = leader.isHeldUp && leader.responseBytes === this.#leaderBytes;
-    this.#leaderBytes = leader.responseBytes;
+    if (!this.#announced || !this.#isPaced || !leader || leader.closed) return;
+    const isStuck = leader.isHeldUp && this.#wasHeldUp;
+    this.#wasHeldUp = leader.isHeldUp;
     if (isStuck && this.isAwaited) this.handOver(leader);
     else this.#options.timers.arm(this.#watch, CHECK_INTERVAL_MS);
+  }
+
+  /** Releases the requests that cannot use the arriving response. Those of other threads start again. */
+  #sortOut({ response, publishVariant }: Announcement): void {
+    this.#isSortedOut = true;
+    const key = publishVariant();
+    if (key && this.#options.onMove(key)) {
+      const claim = this.#claim;
+      this.key = key;
+      this.#claim = this.#options.sharedTable.claim(key, () => undefined);
+      claim?.end(STORED);
+    }
+    for (const waiter of [...this.#waiters]) {
+      if (waiter.request.exchange.closed || waiter.request.suits(response)) continue;
+      this.#dismiss(waiter);
+      waiter.request.fetchAlone();
+    }
   }
 
   /** Returns the longest-waiting request whose client is still connected. */

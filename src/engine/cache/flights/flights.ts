@@ -1,8 +1,8 @@
 import type { TimerWheel } from '../../time/timer-wheel.js';
 import type { CacheRequest } from '../cache-request.js';
 import { RecentKeys } from '../keys/recent-keys.js';
-import type { CacheKey } from '../stores/cache-key.js';
-import { ALONE, ENDLESS, type FlightTable } from './flight-table.js';
+import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
+import { ALONE, ENDLESS, type FlightTable, STORED } from './flight-table.js';
 import { Flight } from './flight.js';
 
 /** How long requests are not collapsed for a key whose response could not be stored. */
@@ -23,6 +23,9 @@ export class Flights {
   readonly #services: FlightServices;
   readonly #open = new Map<string, Flight>();
   readonly #uncacheable = new RecentKeys(UNCACHEABLE_MS);
+  /** The same for requests with cookies or credentials alone: anonymous clients may still get a shared response. */
+  readonly #personal = new RecentKeys(UNCACHEABLE_MS);
+  readonly #fills = new Set<string>();
 
   constructor(services: FlightServices) {
     this.#services = services;
@@ -32,25 +35,60 @@ export class Flights {
     return this.#open.get(key.text);
   }
 
-  /** Whether the most recent response for this key could not be shared. */
-  isUncacheable(key: CacheKey): boolean {
-    return this.#uncacheable.has(key.text, this.#services.now());
+  /** Whether the most recent response to such a request could not be shared. */
+  isUncacheable({ key, requester }: CacheRequest): boolean {
+    const nowMs = this.#services.now();
+    return (
+      this.#uncacheable.has(key.text, nowMs) || (requester.isPersonal && this.#personal.has(key.text, nowMs))
+    );
   }
 
-  begin({ key, plan }: CacheRequest): Flight {
+  /** Every response that is not stored extends the period, so that steady traffic never waits. */
+  recordUncacheable({ key, requester, plan }: CacheRequest): void {
+    const keys = requester.isPersonal ? this.#personal : this.#uncacheable;
+    keys.add(key.text, this.#services.now(), plan.policy.hitForMissMs);
+  }
+
+  recordStored({ key, requester }: CacheRequest): void {
+    this.#uncacheable.delete(key.text);
+    if (requester.isPersonal) this.#personal.delete(key.text);
+  }
+
+  begin({ plan }: CacheRequest, key: CacheKey): Flight {
     const { now, timers, sharedTable } = this.#services;
-    const flight = new Flight({
+    const flight: Flight = new Flight({
       key,
       sharedTable,
       timers,
       onEnd: (outcome) => {
-        if (this.of(key) === flight) this.#open.delete(key.text);
-        if (outcome === ALONE) this.#uncacheable.add(key.text, now(), plan.policy.hitForMissMs);
+        const { text } = flight.key;
+        if (this.#open.get(text) === flight) this.#open.delete(text);
+        if (outcome === ALONE) this.#uncacheable.add(text, now(), plan.policy.hitForMissMs);
         if (outcome === ENDLESS)
-          this.#uncacheable.add(key.text, now(), Math.max(STREAM_MS, plan.policy.hitForMissMs ?? 0));
+          this.#uncacheable.add(text, now(), Math.max(STREAM_MS, plan.policy.hitForMissMs ?? 0));
+      },
+      onMove: ({ text }) => {
+        if (this.#open.has(text)) return false;
+        this.#open.delete(flight.key.text);
+        this.#open.set(text, flight);
+        return true;
       },
     });
     this.#open.set(key.text, flight);
     return flight;
+  }
+
+  /** Claims the right to store a large body under the key. Returns how to give it up, or undefined if it is taken. */
+  claimFill(key: CacheKey): (() => void) | undefined {
+    const name = `${key.text}/fill`;
+    const claim = this.#fills.has(name)
+      ? undefined
+      : this.#services.sharedTable.claim(cacheKeyOf(name), () => undefined);
+    if (!claim) return undefined;
+    this.#fills.add(name);
+    return () => {
+      this.#fills.delete(name);
+      claim.end(STORED);
+    };
   }
 }

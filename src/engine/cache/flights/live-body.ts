@@ -82,6 +82,11 @@ export class LiveBody {
     this.#release();
   }
 
+  /** Aborts the clients that follow the fetch of another. */
+  abortAllBut(exchange: Exchange): void {
+    for (const follower of [...this.#followers]) if (follower.exchange !== exchange) follower.abort();
+  }
+
   #release(): void {
     if (this.isOver || this.#isAborted) this.#memory.release();
     this.#stored?.release();
@@ -92,7 +97,7 @@ export class LiveBody {
 /** Streams a live body to one client. */
 class LiveBodySource implements ResponseSource {
   readonly #live: LiveBody;
-  readonly #exchange: Exchange;
+  readonly exchange: Exchange;
   readonly #chunk = new BodyChunk();
   #head: ResponseHead | undefined;
   #sent = 0;
@@ -100,7 +105,7 @@ class LiveBodySource implements ResponseSource {
 
   constructor(live: LiveBody, exchange: Exchange, head: ResponseHead) {
     this.#live = live;
-    this.#exchange = exchange;
+    this.exchange = exchange;
     this.#head = head;
   }
 
@@ -116,7 +121,7 @@ class LiveBodySource implements ResponseSource {
 
   abort(): void {
     this.#live.leave(this);
-    this.#exchange.respondAbort('the backend aborted its response');
+    this.exchange.respondAbort('the backend aborted its response');
   }
 
   /** Sends the available bytes until the client applies backpressure. */
@@ -139,7 +144,7 @@ class LiveBodySource implements ResponseSource {
   }
 
   #send(bytes: Buffer): void {
-    const exchange = this.#exchange;
+    const exchange = this.exchange;
     const head = this.#head;
     this.#head = undefined;
     this.#sent += bytes.length;

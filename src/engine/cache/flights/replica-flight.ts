@@ -1,41 +1,33 @@
 /** Extends the collapsing of requests to all replicas that share the second tier. */
 import { hasPassedGateway } from '../../exchange/message/cdn-loop.js';
 import type { CacheRequest } from '../cache-request.js';
-import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
-import type { StoredObject } from '../stores/cache-store.js';
 import type { EndFetch } from '../tiers/lower-tier.js';
 import { STORED } from './flight-table.js';
 import type { Flight } from './flight.js';
 
 interface ReplicaClaim {
-  /** Identifies the fetch in all replicas. */
-  readonly name: string;
   /** The key under which another replica would store what the request needs. */
   readonly key: CacheKey;
   /** Whether memory now holds what makes the fetch unnecessary. */
   readonly isSatisfied: () => boolean;
 }
 
-export function isNeverFresh({ terms }: StoredResponse): boolean {
-  return terms.lifetimeMs <= 0 || terms.alwaysValidate;
-}
-
 /** Some requests need a response of their own, and one that has passed a gateway may be waiting for itself. */
-export function mayAwaitReplicas(request: CacheRequest, stale: StoredObject | undefined): boolean {
+export function mayAwaitReplicas(request: CacheRequest): boolean {
   if (request.store.below?.isShared !== true || request.terms.noCache) return false;
-  return !(stale && isNeverFresh(stale.response)) && !hasPassedGateway(request.exchange.cdnLoop);
+  return !hasPassedGateway(request.exchange.cdnLoop);
 }
 
 /** See `LowerTier.claim`. */
-export function claimAmongReplicas(
+function claimAmongReplicas(
   { store, plan, exchange }: CacheRequest,
-  { name, key, isSatisfied }: ReplicaClaim,
+  { key, isSatisfied }: ReplicaClaim,
 ): Promise<EndFetch | 'found'> | undefined {
   const { below } = store;
   if (below?.isShared !== true) return undefined;
   const uri = plan.keys.uriOf(exchange);
-  return below.claim({ key: name, uri }, async () => {
+  return below.claim({ key: key.text, uri }, async () => {
     await new Promise((resolve) => {
       if (!below.loadFromTier({ key: key.text, uri }, resolve)) resolve(false);
     });
@@ -52,8 +44,7 @@ export function awaitReplicas(
   flight: Flight,
   { isSatisfied, fetch }: Pick<ReplicaClaim, 'isSatisfied'> & { readonly fetch: () => void },
 ): boolean {
-  const { key } = request;
-  const claiming = claimAmongReplicas(request, { name: key.text, key, isSatisfied });
+  const claiming = claimAmongReplicas(request, { key: flight.key, isSatisfied });
   void claiming?.then((end) => {
     if (end === 'found') flight.end(STORED);
     else {

@@ -12,6 +12,7 @@ export interface HitTerms {
   /** Parameters of `Cache-Status` without the lifetime. */
   readonly cacheStatus: string;
   readonly explanation?: string;
+  readonly ownFields?: readonly string[] | undefined;
   readonly policy: CachePolicy;
   /** The remaining lifetime, in ms. */
   readonly remainingMs: number;
@@ -47,8 +48,8 @@ export class HitHeads {
     const added = addedFields(stored, terms);
     if (stored.length >= 0) added.push('content-length', String(stored.length));
     const flat = stored.fields.concat(added);
-    // Of the added fields, only an explanation can contain text from a request.
-    const isEncoded = lines !== undefined && terms.explanation === '';
+    // Of the added fields, only an explanation and the client's own can contain text from a peer.
+    const isEncoded = lines !== undefined && terms.explanation === '' && !terms.ownFields;
     const fields = isEncoded ? FieldList.encoded(flat, lines + fieldLinesOf(added)) : new FieldList(flat);
     return new PlainResponseHead(stored.status, fields, stored.length);
   }
@@ -149,7 +150,8 @@ function addedFields(stored: StoredResponse, terms: HitTerms): string[] {
   const { status, explanation = '' } = terms;
   const cacheStatus = `${terms.cacheStatus}; ttl=${ttlOf(terms)}`;
   const result = resultFields({ status, cacheStatus, explanation }, terms.policy.resultHeader);
-  return ['age', String(ageOf(stored, terms)), ...result];
+  const added = ['age', String(ageOf(stored, terms)), ...result];
+  return terms.ownFields ? [...terms.ownFields, ...added] : added;
 }
 
 function ageOf(stored: StoredResponse, { nowMs }: HitTerms): number {

@@ -1,15 +1,14 @@
 import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import { FileHit, type FileHitServices } from '../disk/file-hit.js';
-import { takeConditions } from '../cache-request.js';
+import { restoreConditions } from '../cache-request.js';
 import { type BodyPart, conditionalResponse } from './conditional-response.js';
 import type { Hit } from './hit.js';
 import { HitHeads } from './hit-heads.js';
 import { SendableCopies } from './sendable-copies.js';
 import { type Lease, StoredBodySource } from './stored-body-source.js';
 
-export type PlainHit = Pick<Hit, 'store' | 'stored' | 'policy' | 'nowMs'>;
+type PlainHit = Pick<Hit, 'store' | 'permit' | 'policy' | 'nowMs'>;
 
 interface HitServices extends FileHitServices {
   /** Restarts a request whose body on disk turned out to be lost. */
@@ -28,12 +27,17 @@ export class HitServer {
 
   /** Responds to an unconditional GET with the head prepared for a recent hit. Returns false if there is none. */
   serveAgain(exchange: Exchange, hit: PlainHit): boolean {
-    const head = this.#heads.prepared(hit.stored.response, hit.policy, hit.nowMs);
+    const head = this.#heads.prepared(hit.permit.stored.response, hit.policy, hit.nowMs);
     const lease = head && leaseOf(hit);
     if (!lease) return false;
     exchange.cacheResult = 'hit';
     if (lease.object.placement === 'disk') return this.#serveFile(exchange, hit, lease, { head });
-    const source = new StoredBodySource(exchange, hit, lease, this.#services.encoded);
+    const source = new StoredBodySource(
+      exchange,
+      { store: hit.store, stored: hit.permit.stored },
+      lease,
+      this.#services.encoded,
+    );
     if (this.#copies.admits(lease.object, lease.body.length) && isPlainHttp1(exchange))
       source.prefer(this.#copies);
     source.proceed(exchange.respondShared(head, source.firstChunk(), source));
@@ -45,13 +49,18 @@ export class HitServer {
     const lease = held ?? leaseOf(hit);
     if (!lease) return false;
     exchange.cacheResult = hit.status;
-    const { response, key } = hit.stored;
+    const { response, key } = hit.permit.stored;
     const { method } = exchange.request;
     const isConditional = response.status === 200 && !hit.isUnconditional;
     const layout = isConditional ? conditionalResponse(this.#heads, response, hit, method) : undefined;
     if (lease.object.placement === 'disk')
       return this.#serveFile(exchange, hit, lease, layout ?? this.#whole(hit, method));
-    const source = new StoredBodySource(exchange, hit, lease, this.#services.encoded);
+    const source = new StoredBodySource(
+      exchange,
+      { store: hit.store, stored: hit.permit.stored },
+      lease,
+      this.#services.encoded,
+    );
     if (layout) {
       source.select(layout.parts);
       source.proceed(exchange.respondHead(layout.head, source.firstChunk(), source));
@@ -68,11 +77,11 @@ export class HitServer {
   }
 
   wholeHead(hit: Hit): ResponseHead {
-    return this.#heads.full(hit.stored.response, hit, hit.stored.fieldLines);
+    return this.#heads.full(hit.permit.stored.response, hit, hit.permit.stored.fieldLines);
   }
 
   #whole(hit: Hit, method: string): FileLayout {
-    const { response, key, isTransient } = hit.stored;
+    const { response, key, isTransient } = hit.permit.stored;
     const shared = isTransient === true ? undefined : key && this.#heads.shared(response, hit, key.hash);
     const head = shared ?? this.wholeHead(hit);
     return method === 'HEAD' ? { head, parts: [] } : { head };
@@ -84,7 +93,8 @@ export class HitServer {
     lease: Lease,
     { head, parts }: FileLayout,
   ): boolean {
-    const { store, stored, conditions } = hit;
+    const { store, conditions } = hit;
+    const { stored } = hit.permit;
     if (!store.files) throw new Error('a store without files has a body on disk');
     const onLost = (): void => {
       if (conditions) restoreConditions(exchange.request.fields, conditions);
@@ -103,20 +113,12 @@ interface FileLayout {
   readonly parts?: readonly BodyPart[];
 }
 
-/** A revalidation has replaced the client's conditional headers with its own. */
-function restoreConditions(request: Fields, conditions: Fields): void {
-  if (conditions === request) return;
-  takeConditions(request);
-  const flat = conditions.toList().toFlat();
-  for (let i = 0; i + 1 < flat.length; i += 2) request.add(flat[i] ?? '', flat[i + 1] ?? '');
-}
-
 /** Other connections have to encrypt or frame the bytes. */
 function isPlainHttp1({ request, context }: Exchange): boolean {
   return request.protocol === '1.1' && !context.secure;
 }
 
-function leaseOf({ store, stored }: PlainHit): Lease | undefined {
+function leaseOf({ store, permit: { stored } }: PlainHit): Lease | undefined {
   const body = store.lease(stored);
   return body && { object: stored, body };
 }

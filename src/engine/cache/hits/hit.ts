@@ -1,12 +1,20 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { CacheResult } from '../cache-result.js';
-import type { CacheStore, StoredObject } from '../stores/cache-store.js';
+import type { ServePermit } from '../sharing/gate.js';
+import type { CacheStore } from '../stores/cache-store.js';
+
+/** How a request came by a stored response. */
+export interface HitOutcome extends CacheResult {
+  /** name, value, …: the headers of the backend's response that are only for this client, such as `Set-Cookie`. */
+  readonly ownFields?: readonly string[] | undefined;
+}
 
 /** A stored response that is being served to a client. */
 export interface Hit extends CacheResult {
   readonly store: CacheStore;
-  readonly stored: StoredObject;
+  readonly permit: ServePermit;
+  readonly ownFields: readonly string[] | undefined;
   readonly policy: CachePolicy;
   /** The remaining lifetime, in ms. */
   readonly remainingMs: number;

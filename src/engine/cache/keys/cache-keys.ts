@@ -1,9 +1,10 @@
-import { createHash } from 'node:crypto';
+import { createHash, hash as digestOf } from 'node:crypto';
 
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import { cookiesOf } from '../../exchange/message/cookies.js';
+import { cookieNameOf, cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
+import { hiddenCookiesOf, hiddenValuesOf, strippedCookieTest } from './hidden-fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
 import { type CacheKey, cacheKeyOf, RecentKeys } from '../stores/cache-key.js';
@@ -35,7 +36,10 @@ export type EntryPointOf = (exchange: Exchange) => string;
 /** The fallback if no listener names are known. Sockets have different addresses on other replicas. */
 export const socketOf: EntryPointOf = ({ context }) => context.listener;
 
-type KeyPolicy = Pick<CachePolicy, 'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode' | 'stripQuery'>;
+type KeyPolicy = Pick<
+  CachePolicy,
+  'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode' | 'stripQuery' | 'stripCookies'
+>;
 
 interface KnownKey {
   readonly beginning: string;
@@ -54,6 +58,7 @@ export class CacheKeys {
   readonly #owner: string;
   readonly #query: QueryChoice | undefined;
   readonly #isStripped: NameTest | undefined;
+  readonly #isStrippedCookie: NameTest | undefined;
   readonly #headers: readonly string[];
   readonly #cookies: readonly string[];
   /** The key depends on the whole URL and on no other part of the request. */
@@ -70,13 +75,14 @@ export class CacheKeys {
 
   constructor(
     owner: string,
-    { keyQuery, keyHeaders, keyCookies = [], corsMode, stripQuery }: KeyPolicy,
+    { keyQuery, keyHeaders, keyCookies = [], corsMode, stripQuery, stripCookies }: KeyPolicy,
     entryPointOf: EntryPointOf = socketOf,
   ) {
     this.#owner = owner;
     this.#entryPointOf = entryPointOf;
     this.#query = queryChoiceOf(keyQuery);
     this.#isStripped = stripQuery && anyNameTest(stripQuery);
+    this.#isStrippedCookie = strippedCookieTest({ keyCookies, ...(stripCookies && { stripCookies }) });
     // The backend's CORS headers may apply to only one origin, whether or not Vary names Origin.
     const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
     this.#headers = isCorsKept ? [...keyHeaders, 'origin'] : keyHeaders;
@@ -138,7 +144,25 @@ export class CacheKeys {
       key += keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, target);
     for (const name of this.#headers) key += headerPart(request.fields, name);
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
-    return cacheKeyOf(key + addedKeyOf(exchange));
+    return cacheKeyOf(key + this.hiddenPart(request.fields) + addedKeyOf(exchange));
+  }
+
+  /**
+   * Covers the values of the key's headers and cookies that a step has removed or replaced: the step may have passed them
+   * to the backend in another form. It is a digest, because they may be credentials.
+   */
+  hiddenPart(fields: Fields): string {
+    const hidden: (readonly string[])[] = [];
+    const isAllCookies = this.#headers.includes('cookie');
+    for (const name of this.#headers) {
+      const values = name === 'cookie' ? [] : hiddenValuesOf(fields, name);
+      if (values.length > 0) hidden.push([name, ...values]);
+    }
+    if (isAllCookies || this.#cookies.length > 0) {
+      for (const pair of hiddenCookiesOf(fields, this.#isStrippedCookie))
+        if (isAllCookies || this.#cookies.includes(cookieNameOf(pair))) hidden.push([pair]);
+    }
+    return hidden.length === 0 ? '' : `r${digestOf('sha256', JSON.stringify(hidden), 'base64url')}`;
   }
 
   /** A rewritten query may carry a user or tenant. It adds nothing to the key if the URL alone determines it. */
@@ -204,7 +228,10 @@ function headerPart(fields: Fields, name: string): string {
 }
 
 /** What snippets and filters add to the key. */
-function addedKeyOf({ cacheDirectives, filterEffects }: Exchange): string {
-  const directed = cacheDirectives && cacheDirectives.key !== '' ? `s${cacheDirectives.key}` : '';
-  return filterEffects ? `${directed}f${keyPart(filterEffects.cacheKey)}` : directed;
+function addedKeyOf({ cacheDirectives }: Exchange): string {
+  if (!cacheDirectives) return '';
+  const { snippetKey, filterKey } = cacheDirectives;
+  return (
+    (snippetKey === '' ? '' : `s${snippetKey}`) + (filterKey === undefined ? '' : `f${keyPart(filterKey)}`)
+  );
 }

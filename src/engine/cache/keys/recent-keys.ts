@@ -12,7 +12,11 @@ export class RecentKeys {
   }
 
   add(key: string, nowMs: number, ttlMs = this.#ttlMs): void {
-    this.#expiryByKey.set(key, nowMs + ttlMs);
+    this.#expiryByKey.set(key, Math.max(nowMs + ttlMs, this.#expiryByKey.get(key) ?? 0));
+  }
+
+  delete(key: string): void {
+    if (this.#expiryByKey.size > 0) this.#expiryByKey.delete(key);
   }
 
   has(key: string, nowMs: number): boolean {

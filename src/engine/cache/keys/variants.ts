@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
-import type { CacheRequest } from '../cache-request.js';
-import { fieldOf, isGzip, type Selector, type StoredResponse } from '../stored-response.js';
+import { type Description, fieldOf, isGzip, type Selector, type StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { keyPart } from './cache-keys.js';
@@ -13,6 +13,12 @@ export const VARIANT_INDEX_STATUS = 0;
 const KEPT_KEYS = 64;
 const CHECKS_PER_USE = 16;
 const ACCEPT_ENCODING = 'accept-encoding';
+
+interface UriLookup {
+  readonly exchange: Exchange;
+  readonly store: CacheStore;
+  readonly uriKey: CacheKey;
+}
 
 /**
  * Locates the variants of a URI (RFC 9111 §4.1). Each variant has its own key, so their number is unlimited.
@@ -35,7 +41,7 @@ export class Variants {
   }
 
   /** Recomputes the key for a request that has waited, because its URI may have gained variants meanwhile. */
-  keyNowOf({ store, uriKey, exchange }: CacheRequest): CacheKey {
+  keyNowOf({ store, uriKey, exchange }: UriLookup): CacheKey {
     return this.keyOf(store, uriKey, exchange.request.fields, store.lookup(uriKey));
   }
 
@@ -100,7 +106,7 @@ export function variantKeyOf(uriKey: CacheKey, selectors: readonly Selector[]): 
 }
 
 /** Makes sure that a variant that was just stored is found. */
-export function putVariantIndex(store: CacheStore, uriKey: CacheKey, variant: StoredResponse): void {
+export function putVariantIndex(store: CacheStore, uriKey: CacheKey, variant: Description): void {
   const names = variant.selectors.map(({ name }) => name).join(',');
   if (names === '') return;
   const [first] = store.lookup(uriKey);
@@ -123,7 +129,7 @@ export function putVariantIndex(store: CacheStore, uriKey: CacheKey, variant: St
 }
 
 /** The `Accept-Encoding` to which the backend responded with gzip. */
-function gzipSelectorOf(variant: StoredResponse): string | undefined {
+function gzipSelectorOf(variant: Description): string | undefined {
   if (!isGzip(variant)) return undefined;
   return variant.selectors.find(({ name }) => name === ACCEPT_ENCODING)?.value;
 }
@@ -133,7 +139,7 @@ export function gzipVariantOf({
   store,
   uriKey,
   exchange,
-}: CacheRequest): { key: CacheKey; acceptEncoding: string } | undefined {
+}: UriLookup): { key: CacheKey; acceptEncoding: string } | undefined {
   const index = store.lookup(uriKey)[0]?.response;
   const value = index?.status === VARIANT_INDEX_STATUS ? fieldOf(index, ACCEPT_ENCODING) : undefined;
   if (!index || value === undefined) return undefined;

@@ -1,5 +1,5 @@
 import type { Fields } from '../../exchange/message/fields.js';
-import type { Selector, StoredResponse } from '../stored-response.js';
+import type { Description, Selector } from '../stored-response.js';
 
 /** The values of the request headers that a response's Vary names (RFC 9111 §4.1). */
 export function selectorsOf(vary: readonly string[], request: Fields): readonly Selector[] {
@@ -19,7 +19,7 @@ export function selectorsOf(vary: readonly string[], request: Fields): readonly 
   });
 }
 
-export function isSelected({ selectors }: StoredResponse, request: Fields): boolean {
+export function isSelected({ selectors }: Description, request: Fields): boolean {
   for (const { name, value, line } of selectors) {
     if (line !== undefined && request.isExactly(name, line)) continue;
     if (selectingValue(request, name) !== value) return false;

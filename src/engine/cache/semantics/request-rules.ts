@@ -6,6 +6,7 @@ import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.
 import { cookieNameOf, cookiePairsOf } from '../../exchange/message/cookies.js';
 import type { RequestHead } from '../../exchange/message/heads.js';
 import { signedHeadersOf } from '../../exchange/message/request-signature.js';
+import { hasOrHad, strippedCookieTest } from '../keys/hidden-fields.js';
 import { withoutParameters } from '../keys/key-query.js';
 
 /** Matches the requests that bypass the cache under a policy. */
@@ -29,10 +30,12 @@ export class Bypass {
     return bypassHeaders.length > 0 || bypassCookies.length > 0 ? new Bypass(policy) : undefined;
   }
 
+  /** The rules hold for the request as it was received and as it is sent. */
   concerns(request: Fields): boolean {
-    if (this.#headers.some((name) => request.has(name))) return true;
-    if (!this.#isBypassCookie || !request.has('cookie')) return false;
-    return cookiePairsOf(request.getAll('cookie')).map(cookieNameOf).some(this.#isBypassCookie);
+    if (this.#headers.some((name) => hasOrHad(request, name))) return true;
+    if (!this.#isBypassCookie || !hasOrHad(request, 'cookie')) return false;
+    const lines = [...request.getAll('cookie'), ...request.removedValues('cookie')];
+    return cookiePairsOf(lines).map(cookieNameOf).some(this.#isBypassCookie);
   }
 }
 
@@ -41,10 +44,10 @@ export class RequestStripper {
   readonly #isStrippedParameter: NameTest | undefined;
   readonly #isStrippedCookie: NameTest | undefined;
 
-  private constructor({ stripQuery, stripCookies, keyCookies = [] }: CachePolicy) {
-    const isListed = stripCookies && anyNameTest(stripCookies);
+  private constructor(policy: CachePolicy) {
+    const { stripQuery } = policy;
     this.#isStrippedParameter = stripQuery && anyNameTest(stripQuery);
-    this.#isStrippedCookie = isListed && ((name) => isListed(name) && !keyCookies.includes(name));
+    this.#isStrippedCookie = strippedCookieTest(policy);
   }
 
   /** Returns undefined if the policy removes nothing. */

@@ -7,12 +7,8 @@ export interface HeldSlice {
   readonly body: Buffer;
   /** The number of bytes available. This is the whole slice unless it is still arriving. */
   readonly available: number;
-  /** The slice is still arriving. Retaining any of its bytes retains all of its memory. */
+  /** The slice is not in the store. Retaining any of its bytes retains all of its memory. */
   readonly isArriving: boolean;
-  /** The transfer failed, so no more bytes will arrive. */
-  readonly isBroken: boolean;
-  /** Calls back once, when more bytes are available or the transfer has failed. */
-  whenMore(callback: () => void): void;
   release(): void;
 }
 
@@ -22,8 +18,6 @@ export class ArrivingSlice implements HeldSlice {
   readonly body: Buffer;
   readonly isArriving = true;
   available = 0;
-  isBroken = false;
-  #waiting: (() => void)[] = [];
 
   constructor(first: number, length: number) {
     this.first = first;
@@ -31,37 +25,15 @@ export class ArrivingSlice implements HeldSlice {
     this.body = Buffer.allocUnsafeSlow(length);
   }
 
-  get isComplete(): boolean {
-    return !this.isBroken && this.available === this.body.length;
+  get missingBytes(): number {
+    return this.body.length - this.available;
   }
 
-  /** Receiving more bytes than announced marks the slice as broken. */
-  grow(bytes: Buffer): void {
-    if (this.isBroken) return;
-    if (this.available + bytes.length > this.body.length) {
-      this.break();
-      return;
-    }
+  append(bytes: Buffer): void {
     this.available = copyBytes(bytes, this.body, this.available);
-    this.#notify();
-  }
-
-  break(): void {
-    this.isBroken = true;
-    this.#notify();
-  }
-
-  whenMore(callback: () => void): void {
-    this.#waiting.push(callback);
   }
 
   release(): void {
     // The garbage collector keeps it alive while it is referenced.
-  }
-
-  #notify(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const callback of waiting) callback();
   }
 }

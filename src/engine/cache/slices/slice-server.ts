@@ -1,238 +1,320 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import type { ByteRange } from '../semantics/byte-ranges.js';
-import { type CacheRequest, freshnessContext, hasTried, hitOf, withAttempt } from '../cache-request.js';
-import type { CacheResult } from '../cache-result.js';
+import { type BackgroundFetcher, type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import {
+  addValidators,
+  type CacheRequest,
+  hitOf,
+  restoreConditions,
+  signsConditions,
+  takeConditions,
+} from '../cache-request.js';
+import { ResumedDownload } from '../disk/resumed-download.js';
+import type { RangeFetcher } from '../fetch/backend-fetches.js';
+import { Fetch, type FetchServices } from '../fetch/fetch.js';
+import type { SharedWork } from '../flights/collapsed-forwarding.js';
+import { STORED } from '../flights/flight-table.js';
 import { conditionalResponse, rangesOf } from '../hits/conditional-response.js';
 import { HitHeads } from '../hits/hit-heads.js';
+import type { HitOutcome } from '../hits/hit.js';
 import { RecentKeys } from '../keys/recent-keys.js';
+import type { ByteRange } from '../semantics/byte-ranges.js';
+import { isNotModified } from '../semantics/conditional.js';
+import type { ServePermit } from '../sharing/gate.js';
 import type { StoredResponse } from '../stored-response.js';
-import type { CacheStore, StoredObject } from '../stores/cache-store.js';
-import { standsInForError } from '../semantics/usability.js';
-import { variantKeyOf } from '../keys/variants.js';
-import { ELSEWHERE, SliceFetches, type SliceFetchServices, type WantedSlice } from './slice-fetches.js';
-import type { FetchedSlice } from './slice-tap.js';
-import type { ArrivingSlice, HeldSlice } from './held-slice.js';
-import { SlicedBodySource, type SliceSource } from './sliced-body-source.js';
-import { isSliced, sliceAt, sliceBytesOf, sliceKeyOf, versionOf, wholeOf } from './sliced-response.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import { rangeFieldOf, RangeTap, type SliceHost } from './range-tap.js';
+import { SlicedBodySource } from './sliced-body-source.js';
+import { isSliced, sliceAt, sliceBytesOf, wholeOf } from './sliced-response.js';
+import { Span } from './span.js';
 import { StoredSlices } from './stored-slices.js';
 
 /** How long range requests are passed to the backend for a resource that cannot be sliced. */
 const UNSLICED_MS = 60_000;
-/**
- * With more slice fetches in flight, or no room for a slice in the memory budget, new requests are forwarded unchanged.
- */
-const MAX_FETCHES = 128;
+/** With more open spans, or no room for a slice in the memory budget, new requests are forwarded unchanged. */
+const MAX_SPANS = 1024;
+/** A request reads along with another's span only if it need not wait for more slices than this. */
+const MAX_SLICES_AHEAD = 8;
 
-interface SliceServices extends SliceFetchServices {
-  /** Restarts the request as if it had just arrived. */
-  readonly again: (request: CacheRequest) => void;
-  /** Forwards the request to the backend unchanged. */
-  readonly forward: (request: CacheRequest) => void;
+interface SliceServices extends FetchServices {
+  readonly background: BackgroundFetcher | undefined;
+  /** Collapses a fetch. See `CollapsedForwarding.share`. */
+  readonly share: (request: CacheRequest, work: SharedWork) => CacheVerdict;
+  /** Prepares a fetch with the request as the client made it. */
+  readonly beginUnchanged: (request: CacheRequest) => void;
+}
+
+/** A request that may get a sliced response. */
+interface Reading {
+  readonly request: CacheRequest;
+  readonly permit: ServePermit;
+  readonly outcome: HitOutcome;
+  /** The client's conditional and Range headers. */
+  readonly conditions: Fields;
+  readonly slices: StoredSlices;
 }
 
 /**
- * Serves responses from slices and fetches the missing ones, each once however many requests wait for it.
- * Parts that a client skips are not fetched.
+ * Serves responses from slices. The head is sent only when every byte is either stored or part of a backend response that
+ * is already open, because a later request could reach another version.
  */
-export class SliceServer {
+export class SliceServer implements RangeFetcher, SliceHost {
   readonly #services: SliceServices;
   readonly #heads = new HitHeads();
-  readonly #fetches: SliceFetches;
   readonly #unsliced = new RecentKeys(UNSLICED_MS);
+  /** The spans that further requests can read along with, by `StoredSlices.name`. */
+  readonly #spans = new Map<string, Set<Span>>();
+  #spanCount = 0;
 
   constructor(services: SliceServices) {
     this.#services = services;
-    this.#fetches = new SliceFetches(services, ({ text }) => {
-      this.#unsliced.add(text, services.now());
-    });
   }
 
-  /**
-   * Whether a GET without a fresh response is served from slices: `stored` is sliced, or the request has a
-   * range with a start offset.
-   */
-  admits(request: CacheRequest, stored: StoredObject | undefined): boolean {
+  // — a response whose current version is unknown —
+
+  /** Whether a GET is fetched in slices: `stale` is sliced, or the request has one range with a start offset. */
+  admits(request: CacheRequest, stale: StoredObject | undefined): boolean {
+    if (stale) return isSliced(stale) && this.#mayFetch(request);
     const { fields } = request.exchange.request;
-    const isWanted = stored
-      ? isSliced(stored)
-      : firstByteOf(fields.get('range')) !== undefined && !fields.has('if-range');
-    return isWanted && this.#mayFetch(request);
+    return (
+      !request.isPlain &&
+      !fields.has('if-range') &&
+      openRangeOf(fields) !== undefined &&
+      this.#mayFetch(request)
+    );
   }
 
-  #mayFetch({ key, store, plan }: CacheRequest): boolean {
-    if (sliceBytesOf(store) === 0 || this.#fetches.size >= MAX_FETCHES) return false;
-    if (this.#unsliced.has(key.text, this.#services.now())) return false;
+  tapFor(fetch: Fetch, stale: StoredObject | undefined, sent: Fields): RangeTap {
+    const { request, conditions = new FieldList() } = fetch;
+    const sliceBytes = sliceBytesOf(request.store);
+    const [range] = stale ? this.#rangesOf(wholeOf(stale.response), conditions) : [openRangeOf(conditions)];
+    const { first = 0, last = first } = (fetch.isBackground ? undefined : range) ?? {};
+    // A response that has changed may be longer, so a range that includes the last byte stays open.
+    const isOpen = last === Infinity || (stale !== undefined && last === wholeOf(stale.response).length - 1);
+    const asked = {
+      first: sliceAt(first, sliceBytes).first,
+      last: isOpen ? Infinity : sliceAt(last, sliceBytes).last,
+    };
+    sent.set('range', rangeFieldOf(asked));
+    if (stale) addValidators(sent, stale.response, request.exchange);
+    return new RangeTap(fetch, this.#services, this, { asked, known: stale });
+  }
+
+  #mayFetch(request: CacheRequest): boolean {
+    const { exchange, key, store, plan } = request;
+    const { background, now } = this.#services;
+    if (!background || sliceBytesOf(store) === 0 || this.#spanCount >= MAX_SPANS) return false;
+    if (this.#unsliced.has(key.text, now()) || signsConditions(exchange)) return false;
     const memory = new MemoryLease('ranges', plan.namespace);
     const hasRoom = memory.grow(sliceBytesOf(store));
     memory.release();
     return hasRoom;
   }
 
-  /**
-   * Serves a usable sliced response. With `isStale`, it also revalidates it in the background. Returns false
-   * if a part would have to be fetched and cannot be now.
-   */
-  serve(request: CacheRequest, stored: StoredObject, isStale: boolean): boolean {
-    const whole = wholeOf(stored.response);
-    const result = this.#resultOf(request, whole);
-    if (result.status !== 'hit' && this.#loadFromTier(request, whole)) return true;
-    if (result.status !== 'hit' && !this.#mayFetch(request)) return false;
-    if (isStale) this.#fetches.fetch(request, this.#firstSlice(request, stored), () => undefined);
-    this.#sendResponse(request, { whole, slice: undefined }, result);
-    return true;
+  // — a response whose description is usable —
+
+  /** Returns false if a part is missing and cannot be fetched now. */
+  serve(request: CacheRequest, permit: ServePermit, outcome: HitOutcome, conditions: Fields): boolean {
+    // Any slice may be lost and have to be fetched with another range, which the signature covers.
+    if (signsConditions(request.exchange)) return false;
+    const slices = new StoredSlices(request, wholeOf(permit.stored.response));
+    const reading = { request, permit, outcome, conditions, slices };
+    return this.#serveAvailable(reading) || this.#loadFromTier(reading) || this.#fetchMissing(reading);
+  }
+
+  /** Responds if the store, or the store and an open span, have every byte. */
+  #serveAvailable(reading: Reading): boolean {
+    const [missing, ...others] = this.#missingOf(reading);
+    if (!missing) return this.#respond(reading, undefined, false);
+    const reach = MAX_SLICES_AHEAD * sliceBytesOf(reading.request.store);
+    const span = [...(this.#spans.get(reading.slices.name) ?? [])].find(
+      (each) => each.covers(missing) && missing.first <= each.position + reach,
+    );
+    if (!span || others.length > 0 || this.#wantedOf(reading).length > 1) return false;
+    return this.#respond({ ...reading, outcome: this.#partialOutcome(reading, missing) }, span, false);
   }
 
   /** Looks in the second tier before the head is sent, so that the head can say whether this is a hit. */
-  #loadFromTier(request: CacheRequest, whole: StoredResponse): boolean {
-    const { exchange, store, key } = request;
-    if (exchange.request.method === 'HEAD' || hasTried(request, 'recall-slices')) return false;
-    return slicesOf(request, whole).loadFromTier(this.#wanted(request, whole), (isFound) => {
-      const loadedFromTier = { key: key.text, from: isFound ? store.below?.name : undefined };
-      if (!exchange.closed)
-        this.#services.again({ ...withAttempt(request, 'recall-slices'), loadedFromTier });
+  #loadFromTier(before: Reading): boolean {
+    const { request, outcome, slices } = before;
+    const [missing] = this.#missingOf(before);
+    if (!missing) return false;
+    return slices.loadFromTier(missing, (found) => {
+      if (request.exchange.closed) return;
+      const isNamed = found !== 'none' && outcome.cacheStatus === 'hit';
+      const cacheStatus = isNamed ? `hit; detail=${request.store.below?.name ?? ''}` : outcome.cacheStatus;
+      const reading = { ...before, outcome: { ...outcome, cacheStatus } };
+      // A tier that has both ends most likely has the rest.
+      if (found === 'all' && this.#wantedOf(reading).length === 1) this.#respond(reading, undefined, false);
+      else if (!this.#serveAvailable(reading) && !this.#fetchMissing(reading))
+        this.#forwardUnchanged(reading);
     });
   }
 
-  /** Fetches the first requested slice, and validates `stale` with the same request. */
-  begin(request: CacheRequest, stale: StoredObject | undefined): void {
+  /** Fetches everything from the first to the last missing slice with one request, or waits for such a request. */
+  #fetchMissing(reading: Reading): boolean {
+    const { request, permit, slices, conditions } = reading;
     const { exchange } = request;
-    this.#fetches.fetch(request, this.#firstSlice(request, stale), (fetched) => {
-      if (exchange.closed) return;
-      if (fetched === ELSEWHERE) {
-        this.#services.again(request);
-        return;
-      }
-      if (!fetched) {
-        if (!stale || !this.#standsIn(request, stale)) this.#services.forward(request);
-        return;
-      }
-      const result: CacheResult = fetched.slice
-        ? { status: 'kmiss', cacheStatus: `fwd=${stale ? 'stale' : 'uri-miss'}; fwd-status=206; stored` }
-        : { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' };
-      this.#sendResponse(request, fetched, result);
-    });
-  }
-
-  #firstSlice(request: CacheRequest, stale: StoredObject | undefined): WantedSlice {
-    const offset = stale
-      ? this.#wanted(request, wholeOf(stale.response))[0]?.first
-      : firstByteOf(request.exchange.request.fields.get('range'));
-    return { slice: sliceAt(offset ?? 0, sliceBytesOf(request.store)), stale, key: request.key };
-  }
-
-  /** RFC 5861 §4: serves the stored response if the backend fails and stale-if-error allows it. */
-  #standsIn(request: CacheRequest, stale: StoredObject): boolean {
-    const nowMs = this.#services.now();
-    if (this.#unsliced.has(request.key.text, nowMs)) return false;
-    if (!standsInForError(stale.response, freshnessContext(request, nowMs))) return false;
-    const result = { status: 'hit', cacheStatus: 'hit; detail=stale-if-error' } as const;
-    this.#sendResponse(request, { whole: wholeOf(stale.response), slice: undefined }, result);
+    const [missing] = this.#missingOf(reading);
+    const isWanted = missing && permit.grounds !== 'stale-if-error' && !request.terms.onlyIfCached;
+    if (!isWanted || this.#wantedOf(reading).length > 1 || !this.#mayFetch(request)) return false;
+    restoreConditions(exchange.request.fields, conditions);
+    const hasAdvanced = (): boolean => this.#missingOf(reading)[0]?.first !== missing.first;
+    const work: SharedWork = {
+      key: slices.keyAt(missing.first),
+      isSatisfied: hasAdvanced,
+      serve: () => this.#serveAvailable(reading),
+      prepare: (flight) => {
+        this.#prepare(reading, this.#missingOf(reading)[0] ?? missing, flight);
+      },
+      fetchAlone: () => {
+        if (this.#serveAvailable(reading) || (hasAdvanced() && this.#fetchMissing(reading))) return;
+        work.prepare();
+        exchange.forward();
+      },
+    };
+    if (request.plan.policy.collapsedForwarding === 'off') work.fetchAlone();
+    else if (this.#services.share(request, work) === FETCH) exchange.forward();
     return true;
   }
 
-  #sendResponse(request: CacheRequest, { whole, slice }: FetchedSlice, result: CacheResult): void {
+  #prepare(reading: Reading, missing: ByteRange, flight: Fetch['flight']): void {
+    const { request, permit, slices } = reading;
+    const { fields } = request.exchange.request;
+    const outcome = this.#partialOutcome(reading, missing);
+    const terms = { conditions: takeConditions(fields), flight, reason: 'partial', isBackground: false };
+    const asked = missing.last === slices.whole.length - 1 ? { ...missing, last: Infinity } : missing;
+    fields.set('range', rangeFieldOf(asked));
+    const fetch = new Fetch(request, terms, this.#services.now());
+    request.exchange.tap = new RangeTap(fetch, this.#services, this, {
+      asked,
+      known: permit.stored,
+      outcome,
+    });
+  }
+
+  #partialOutcome(reading: Reading, missing: ByteRange): HitOutcome {
+    const [wanted = missing] = this.#wantedOf(reading);
+    const isPartlyStored = missing.first > wanted.first || missing.last < wanted.last;
+    const cacheStatus = 'fwd=partial; fwd-status=206; stored';
+    return { status: isPartlyStored ? 'phit' : 'rmiss', cacheStatus, ownFields: reading.outcome.ownFields };
+  }
+
+  // — for range taps —
+
+  open(fetch: Fetch, exchange: Exchange, slices: StoredSlices, range: ByteRange): Span {
+    const { name } = slices;
+    const spans = this.#spans.get(name) ?? new Set();
+    const onWithdrawn = (span: Span): void => {
+      if (spans.delete(span)) this.#spanCount--;
+      if (spans.size === 0 && this.#spans.get(name) === spans) this.#spans.delete(name);
+    };
+    const span = new Span(fetch, this.#services, exchange, { range, slices, onWithdrawn });
+    // It becomes an ordinary object, which the waiting requests get when it is complete.
+    if (slices.isOneSlice) return span;
+    this.#spans.set(name, spans.add(span));
+    this.#spanCount++;
+    // The waiting requests start again. Those of this worker find the span, and the others wait for its first slices.
+    const key = slices.keyAt(range.first);
+    const { flights } = this.#services;
+    const before = fetch.flight?.key.text === key.text ? undefined : fetch.takeFlight();
+    const flight = fetch.flight ?? (flights.of(key) ? undefined : flights.begin(fetch.request, key));
+    if (flight?.isLedHere === true && flight !== fetch.flight) fetch.lead(flight);
+    queueMicrotask(() => {
+      before?.end(STORED);
+      fetch.flight?.serveWaiting();
+    });
+    return span;
+  }
+
+  respondFrom(
+    { request, conditions = new FieldList(), hasNoClient }: Fetch,
+    permit: ServePermit,
+    outcome: HitOutcome,
+    span: Span,
+  ): boolean {
+    if (hasNoClient) return true;
+    const reading = {
+      request,
+      permit,
+      outcome,
+      conditions,
+      slices: new StoredSlices(request, permit.stored.response),
+    };
+    const missing = this.#missingOf(reading);
+    const isCovered =
+      missing.every((range) => span.covers(range)) &&
+      (missing.length === 0 || this.#wantedOf(reading).length === 1);
+    return isCovered && this.#respond(reading, span, true);
+  }
+
+  startOver({ request, conditions = new FieldList() }: Fetch): void {
+    // The backend's connection may be delivering a chunk right now.
+    queueMicrotask(() => {
+      this.#forwardUnchanged({ request, conditions });
+    });
+  }
+
+  stopSlicing({ key }: CacheRequest): void {
+    this.#unsliced.add(key.text, this.#services.now());
+  }
+
+  #forwardUnchanged({ request, conditions }: Pick<Reading, 'request' | 'conditions'>): void {
     const { exchange } = request;
-    const { fields: conditions, method } = exchange.request;
-    const hit = hitOf(request, { response: whole }, { ...result, conditions, nowMs: this.#services.now() });
-    const all = method === 'HEAD' ? [] : [{ first: 0, last: whole.length - 1 }];
-    const form = conditionalResponse(this.#heads, whole, hit, method) ?? {
+    if (exchange.closed) return;
+    exchange.abandonFetch();
+    restoreConditions(exchange.request.fields, conditions);
+    this.#services.beginUnchanged(request);
+    exchange.forward();
+  }
+
+  // — the response —
+
+  #respond(
+    { request, permit, outcome, conditions, slices }: Reading,
+    span: Span | undefined,
+    ownsSpan: boolean,
+  ): true {
+    const { exchange } = request;
+    const { method } = exchange.request;
+    const { background, now } = this.#services;
+    const { whole } = slices;
+    const hit = hitOf(request, permit, outcome, { conditions, nowMs: now() });
+    const layout = conditionalResponse(this.#heads, whole, hit, method) ?? {
       head: this.#heads.full(whole, hit),
-      parts: all,
+      parts: method === 'HEAD' ? [] : [{ first: 0, last: whole.length - 1 }],
     };
-    exchange.cacheResult = result.status;
-    new SlicedBodySource(exchange, this.#sourceOf(request, whole, slice), form).resume();
+    const continueWith = (rest: ByteRange): ResumedDownload | undefined =>
+      ResumedDownload.of(exchange, background, whole, rest);
+    exchange.cacheResult = outcome.status;
+    new SlicedBodySource(exchange, { slices, span, ownsSpan, continueWith }, layout).resume();
+    return true;
   }
 
-  /** `arriving` is a slice that is still being received, and may not fit in the store. */
-  #sourceOf(request: CacheRequest, whole: StoredResponse, arriving: ArrivingSlice | undefined): SliceSource {
-    const { store } = request;
-    const key = variantKeyOf(request.uriKey, whole.selectors);
-    let current = arriving;
-    /** The start of the slice that was last looked up in the second tier. */
-    let loadedFromTierAt = -1;
-    return {
-      take: (offset, done) => {
-        const slice = sliceAt(offset, sliceBytesOf(store), whole.length);
-        const isCurrent = current?.first === slice.first;
-        if (isCurrent && current?.isComplete === false) return current;
-        const sliceKey = sliceKeyOf(key, whole, slice);
-        const [object] = store.lookup(sliceKey);
-        const body = object && store.lease(object);
-        if (body) return leased(store, object, { first: slice.first, body });
-        // There was no room to store the slice.
-        if (isCurrent) return current;
-        const isNew = loadedFromTierAt !== slice.first;
-        loadedFromTierAt = slice.first;
-        const retry = (): void => {
-          done(true);
-        };
-        if (isNew && slicesOf(request, whole).loadFromTier([slice], retry)) return undefined;
-        this.#fetches.fetch(request, { slice, stale: undefined, key: sliceKey }, (fetched) => {
-          if (fetched === ELSEWHERE) {
-            done(true);
-            return;
-          }
-          const isSame = fetched && versionOf(fetched.whole) === versionOf(whole);
-          // The version has changed, or each endpoint has its own version. Slices of different versions cannot be
-          // combined.
-          if (fetched && !isSame) this.#unsliced.add(request.key.text, this.#services.now());
-          current = isSame ? fetched.slice : undefined;
-          done(current !== undefined);
-        });
-        return undefined;
-      },
-      startOver: () => {
-        this.#services.forward(request);
-      },
-    };
+  #missingOf(reading: Reading): readonly ByteRange[] {
+    return this.#wantedOf(reading).flatMap((range) => reading.slices.missingOf(range) ?? []);
   }
 
-  /** Reports how much of the requested range is stored. */
-  #resultOf(request: CacheRequest, whole: StoredResponse): CacheResult {
-    const coverage = slicesOf(request, whole).coverageOf(this.#wanted(request, whole));
-    const from = request.loadedFromTier?.from;
-    if (coverage === 'all')
-      return { status: 'hit', cacheStatus: from === undefined ? 'hit' : `hit; detail=${from}` };
-    return {
-      status: coverage === 'some' ? 'phit' : 'rmiss',
-      cacheStatus: 'fwd=partial; fwd-status=206; stored',
-    };
+  #wantedOf({ request, slices, conditions }: Reading): readonly ByteRange[] {
+    const { whole } = slices;
+    const hasBody =
+      request.exchange.request.method === 'GET' && !isNotModified(conditions, whole, this.#services.now());
+    return hasBody ? this.#rangesOf(whole, conditions) : [];
   }
 
-  #wanted({ exchange }: CacheRequest, whole: StoredResponse): readonly ByteRange[] {
-    const { fields: conditions, method } = exchange.request;
-    const ranges = rangesOf(whole, { conditions, nowMs: this.#services.now() }, method);
-    return ranges ?? [{ first: 0, last: whole.length - 1 }];
+  #rangesOf(whole: StoredResponse, conditions: Fields): readonly ByteRange[] {
+    return (
+      rangesOf(whole, { conditions, nowMs: this.#services.now() }, 'GET') ?? [
+        { first: 0, last: whole.length - 1 },
+      ]
+    );
   }
 }
 
-function slicesOf({ store, uriKey }: CacheRequest, whole: StoredResponse): StoredSlices {
-  return new StoredSlices(store, variantKeyOf(uriKey, whole.selectors), whole);
-}
-
-function leased(
-  store: CacheStore,
-  object: StoredObject,
-  { first, body }: { readonly first: number; readonly body: Buffer },
-): HeldSlice {
-  const release = (): void => {
-    store.release(object, body);
-  };
-  return {
-    first,
-    body,
-    available: body.length,
-    isArriving: false,
-    isBroken: false,
-    whenMore: () => undefined,
-    release,
-  };
-}
-
-/**
- * The start of a range with an explicit start. A suffix range cannot be located while the length is unknown.
- */
-function firstByteOf(range: string | undefined): number | undefined {
-  const first = /^bytes=(\d{1,15})-/i.exec(range ?? '')?.[1];
-  return first === undefined ? undefined : Number(first);
+/** The range of a request that has exactly one, with a start. A suffix range cannot be located while the length is unknown. */
+function openRangeOf(request: Fields): ByteRange | undefined {
+  const [, from, to = ''] = /^bytes=(\d{1,15})-(\d{0,15})$/i.exec(request.getAll('range').join()) ?? [];
+  const range = { first: Number(from), last: to === '' ? Infinity : Number(to) };
+  return from !== undefined && range.first <= range.last ? range : undefined;
 }

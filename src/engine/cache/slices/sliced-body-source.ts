@@ -1,48 +1,69 @@
-import { FAILED, PENDING } from '../../transport/transport.js';
+import { MemoryLease } from '../../../shared/util/memory-budget.js';
+import { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
+import { FAILED, PENDING } from '../../transport/transport.js';
+import type { BodyPart, ResponseLayout } from '../hits/conditional-response.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
-import type { ResponseLayout, BodyPart } from '../hits/conditional-response.js';
 import { MAX_VIEW_BYTES } from '../stores/limits.js';
-import type { HeldSlice } from './held-slice.js';
+import type { ArrivingSlice, HeldSlice } from './held-slice.js';
+import type { Span, SpanReader } from './span.js';
+import type { StoredSlices } from './stored-slices.js';
 
-/** Provides the slices of a response. */
-export interface SliceSource {
-  /**
-   * Returns the slice that contains `offset`. If it is neither stored nor arriving, returns undefined, starts
-   * a fetch and calls `arriving` later: with false if the fetch failed, otherwise the slice can be taken.
-   */
-  take(offset: number, arriving: (isThere: boolean) => void): HeldSlice | undefined;
-  /** Restarts the request, because a slice is unavailable and nothing was sent yet. */
-  startOver(): void;
+/** Where the bytes of a response come from, in this order. */
+export interface SliceOrigins {
+  /** Undefined for a response that is not stored. */
+  readonly slices: StoredSlices | undefined;
+  readonly span: Span | undefined;
+  /** The span was fetched for this very request. */
+  readonly ownsSpan: boolean;
+  /** Returns what sends the rest of the response if a slice is lost after the response has started. */
+  readonly continueWith: (rest: ByteRange) => ResponseSource | undefined;
 }
 
-/** A client that does not read must not keep a slice in memory beside the store. */
+/** A client that does not read retains no more than this of a slice that is outside the store. */
 const COPIED_BYTES = 64 * 1024;
 
+const EMPTY = Buffer.alloc(0);
+
 /** Sends ranges of a sliced response, one slice after the other, as fast as the client reads them. */
-export class SlicedBodySource implements ResponseSource {
+export class SlicedBodySource implements ResponseSource, SpanReader {
   readonly #exchange: Exchange;
-  readonly #source: SliceSource;
+  readonly #origins: SliceOrigins;
   readonly #chunk = new BodyChunk();
+  readonly #memory: MemoryLease;
+  #span: Span | undefined;
   #head: ResponseHead | undefined;
   #parts: readonly BodyPart[];
   /** The slice that the client has not finished reading. */
   #held: HeldSlice | undefined;
+  /** The slice at the current offset, if the store had no room for it. */
+  #unstored: ArrivingSlice | undefined;
+  /** The start of the slice that was last looked up in the second tier. */
+  #loadedAt = -1;
+  #awaitsSpan = false;
+  #continuation: ResponseSource | undefined;
   #isOver = false;
 
-  constructor(exchange: Exchange, source: SliceSource, { head, parts }: ResponseLayout) {
+  constructor(exchange: Exchange, origins: SliceOrigins, { head, parts }: ResponseLayout) {
     this.#exchange = exchange;
-    this.#source = source;
+    this.#origins = origins;
+    this.#memory = new MemoryLease('ranges', exchange.rule?.namespace);
     this.#head = head;
     this.#parts = parts;
+    this.#span = origins.span;
+    origins.span?.join(this);
   }
 
-  /** Sends until the client applies backpressure or a slice has to be fetched. */
+  /** Sends until the client applies backpressure or a slice has to be waited for. */
   resume(): void {
     this.#release();
-    let canGoOn = !this.#isOver && !this.#exchange.closed;
+    if (this.#continuation) {
+      this.#continuation.resume();
+      return;
+    }
+    if (this.#exchange.closed) this.cancel();
+    let canGoOn = !this.#isOver;
     while (canGoOn) {
       const [part, ...rest] = this.#parts;
       if (part && !Buffer.isBuffer(part)) canGoOn = this.#sendRange(part, rest);
@@ -51,20 +72,36 @@ export class SlicedBodySource implements ResponseSource {
   }
 
   cancel(): void {
-    this.#isOver = true;
+    this.#continuation?.cancel();
     this.#release();
+    this.#stop();
+  }
+
+  onProgress(): void {
+    if (!this.#awaitsSpan) return;
+    this.#awaitsSpan = false;
+    this.resume();
+  }
+
+  keep(slice: ArrivingSlice): void {
+    const [part] = this.#parts;
+    if (part && !Buffer.isBuffer(part) && contains(slice, part.first)) this.#retain(slice);
+  }
+
+  #retain(slice: ArrivingSlice | undefined): void {
+    this.#unstored = slice;
+    this.#memory.release();
+    if (slice) this.#memory.force(slice.body.length);
   }
 
   #sendRange({ first, last }: ByteRange, rest: readonly BodyPart[]): boolean {
-    const slice = this.#source.take(first, (isThere) => {
-      if (isThere) this.resume();
-      else this.#break();
-    });
-    if (!slice) return false;
-    const most = first + (slice.isArriving ? COPIED_BYTES : MAX_VIEW_BYTES);
-    const end = Math.min(last + 1, slice.first + slice.available, most);
-    if (end <= first) {
-      this.#await(slice);
+    const slice = this.#take(first);
+    const most = first + (slice?.isArriving === true ? COPIED_BYTES : MAX_VIEW_BYTES);
+    const end = slice ? Math.min(last + 1, slice.first + slice.available, most) : first;
+    if (!slice || end <= first) {
+      // The head does not wait for the body, and only an exchange that has a source tells it that the client has left.
+      if (this.#head) return this.#send(EMPTY, this.#parts);
+      this.#await({ first, last }, rest.length === 0);
       return false;
     }
     this.#held = slice;
@@ -73,19 +110,35 @@ export class SlicedBodySource implements ResponseSource {
     return this.#send(slice.isArriving ? Buffer.from(bytes) : bytes, left);
   }
 
-  #await(slice: HeldSlice): void {
-    if (slice.isBroken) this.#break();
-    else
-      slice.whenMore(() => {
-        this.resume();
-      });
+  #take(offset: number): HeldSlice | undefined {
+    if (this.#unstored && contains(this.#unstored, offset)) return this.#unstored;
+    this.#retain(undefined);
+    return this.#origins.slices?.lease(offset) ?? this.#spanWith(offset)?.demand(offset);
   }
 
-  #break(): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    if (this.#head) this.#source.startOver();
+  #spanWith(offset: number): Span | undefined {
+    const span = this.#span;
+    const isUsable = span?.covers({ first: offset, last: offset }) === true;
+    return isUsable && (this.#origins.ownsSpan || !span.isStalled) ? span : undefined;
+  }
+
+  #await(range: ByteRange, isLastPart: boolean): void {
+    this.#awaitsSpan = this.#spanWith(range.first) !== undefined;
+    if (this.#awaitsSpan || this.#loadFromTier(range.first)) return;
+    this.#stop();
+    this.#continuation = isLastPart ? this.#origins.continueWith(range) : undefined;
+    if (this.#continuation) this.#continuation.resume();
     else this.#exchange.respondAbort('a slice of the response could not be fetched');
+  }
+
+  #loadFromTier(offset: number): boolean {
+    const { slices } = this.#origins;
+    const slice = slices?.sliceAt(offset);
+    if (!slices || !slice || slice.first === this.#loadedAt) return false;
+    this.#loadedAt = slice.first;
+    return slices.loadFromTier(slice, () => {
+      this.resume();
+    });
   }
 
   /** Returns whether the client accepts more data. */
@@ -95,11 +148,21 @@ export class SlicedBodySource implements ResponseSource {
     const isLast = left.length === 0;
     this.#parts = left;
     this.#head = undefined;
-    this.#isOver = isLast;
+    if (isLast) this.#stop();
     const chunk = this.#chunk.set(bytes, 0, bytes.length, isLast);
     const outcome = head ? exchange.respondHead(head, chunk, this) : exchange.respondData(chunk);
     if (outcome !== PENDING) this.#release();
-    return outcome !== PENDING && outcome !== FAILED && !isLast;
+    if (outcome === FAILED) this.#stop();
+    return outcome !== PENDING && !this.#isOver;
+  }
+
+  #stop(): void {
+    const span = this.#span;
+    this.#isOver = true;
+    this.#awaitsSpan = false;
+    this.#span = undefined;
+    this.#retain(undefined);
+    span?.leave(this);
   }
 
   #release(): void {
@@ -108,4 +171,6 @@ export class SlicedBodySource implements ResponseSource {
   }
 }
 
-const EMPTY = Buffer.alloc(0);
+function contains({ first, body }: HeldSlice, offset: number): boolean {
+  return offset >= first && offset < first + body.length;
+}

@@ -7,7 +7,7 @@
  */
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { parseHttpDate } from '../semantics/http-date.js';
-import type { StoredResponse } from '../stored-response.js';
+import type { Description, StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 
@@ -20,6 +20,11 @@ export function sliceBytesOf({ maxObjectBytes }: CacheStore): number {
 
 export function isSliced({ response }: StoredObject): boolean {
   return response.status === 206;
+}
+
+/** Excludes sliced responses, because a backend that confirms one as current has not sent its body. */
+export function wholeOnly(stored: StoredObject | undefined): StoredObject | undefined {
+  return stored && !isSliced(stored) ? stored : undefined;
 }
 
 /** Returns the description that is stored for a response of `length` bytes before any of its slices. */
@@ -49,7 +54,7 @@ export function wholeOf(sliced: StoredResponse): StoredResponse {
  * Returns undefined without a strong validator, in which case parts of two responses cannot safely be combined (RFC
  * 9110 §15.3.7.3, §8.8.2.2).
  */
-export function strongValidatorOf({ etag, lastModified, dateMs }: StoredResponse): string | undefined {
+export function strongValidatorOf({ etag, lastModified, dateMs }: Description): string | undefined {
   if (etag !== undefined) return etag.startsWith('W/') ? undefined : etag;
   if (lastModified === undefined) return undefined;
   const modifiedMs = parseHttpDate(lastModified, dateMs);

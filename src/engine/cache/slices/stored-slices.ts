@@ -1,76 +1,126 @@
+import { putVariantIndex, variantKeyOf } from '../keys/variants.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore } from '../stores/cache-store.js';
-import { sliceAt, sliceBytesOf, sliceKeyOf } from './sliced-response.js';
+import type { HeldSlice } from './held-slice.js';
+import { sliceAt, sliceBytesOf, slicedDescription, sliceKeyOf, versionOf } from './sliced-response.js';
 
-/** A backend may declare any length, so only this many slices are checked at a time. */
+/** A backend may declare any length, so only this many slices are checked at a time. The others count as missing. */
 const MAX_SCANNED = 4096;
 /** Slices that are read from the second tier before a response starts. The others are read when the client gets to them. */
 const MAX_LOADED_SLICES = 8;
 
-/** The slices of one version of a response, in memory and in the second tier. */
-export class StoredSlices {
-  readonly #store: CacheStore;
-  readonly #key: CacheKey;
-  readonly #whole: StoredResponse;
+const EMPTY = Buffer.alloc(0);
 
-  /** `key` is that of the response's description. */
-  constructor(store: CacheStore, key: CacheKey, whole: StoredResponse) {
+/** The slices of one version of one variant of a response, in memory and in the second tier. */
+export class StoredSlices {
+  readonly whole: StoredResponse;
+  readonly #store: CacheStore;
+  readonly #uriKey: CacheKey;
+  /** The key of the response's description. */
+  readonly #key: CacheKey;
+
+  constructor(
+    { store, uriKey }: { readonly store: CacheStore; readonly uriKey: CacheKey },
+    whole: StoredResponse,
+  ) {
+    this.whole = whole;
     this.#store = store;
-    this.#key = key;
-    this.#whole = whole;
+    this.#uriKey = uriKey;
+    this.#key = variantKeyOf(uriKey, whole.selectors);
   }
 
-  /** How much of the ranges is in memory. */
-  coverageOf(ranges: readonly ByteRange[]): 'all' | 'some' | 'none' {
-    let [isAnyFound, isAnyMissing] = [false, false];
-    for (const key of this.#keysOf(ranges)) {
-      if (this.#store.lookup(key).length > 0) isAnyFound = true;
-      else isAnyMissing = true;
-      if (isAnyFound && isAnyMissing) return 'some';
-    }
-    return isAnyMissing ? 'none' : 'all';
+  /** Equal for responses whose slices are interchangeable. */
+  get name(): string {
+    return `${this.#key.text}/${versionOf(this.whole)}`;
+  }
+
+  /** Such a response is stored like any other. */
+  get isOneSlice(): boolean {
+    return this.whole.length <= sliceBytesOf(this.#store);
+  }
+
+  sliceAt(offset: number): ByteRange {
+    return sliceAt(offset, sliceBytesOf(this.#store), this.whole.length);
+  }
+
+  keyAt(offset: number): CacheKey {
+    return sliceKeyOf(this.#key, this.whole, this.sliceAt(offset));
+  }
+
+  /** The bytes from the first to the last slice of a range that memory lacks. Undefined if it has all of them. */
+  missingOf(range: ByteRange): ByteRange | undefined {
+    let first = this.sliceAt(range.first).first;
+    for (let left = MAX_SCANNED; first <= range.last && left > 0 && this.#has(first); left--)
+      first = this.sliceAt(first).last + 1;
+    if (first > range.last) return undefined;
+    let { last } = this.sliceAt(range.last);
+    const firstEnd = this.sliceAt(first).last;
+    for (let left = MAX_SCANNED; last > firstEnd && left > 0 && this.#has(last); left--)
+      last = this.sliceAt(last).first - 1;
+    return { first, last };
+  }
+
+  lease(offset: number): HeldSlice | undefined {
+    const store = this.#store;
+    const [object] = store.lookup(this.keyAt(offset));
+    const body = object && store.lease(object);
+    if (!body) return undefined;
+    const release = (): void => {
+      store.release(object, body);
+    };
+    return { first: this.sliceAt(offset).first, body, available: body.length, isArriving: false, release };
   }
 
   /**
-   * Loads the first missing slices of the ranges from the second tier, and calls back with whether any were found.
-   * Returns false if there is nothing to wait for.
+   * Loads the first slices of a range and its last one from the second tier, and calls back with how many of them were
+   * found. Returns false if there is nothing to wait for.
    */
-  loadFromTier(ranges: readonly ByteRange[], done: (isAnyFound: boolean) => void): boolean {
+  loadFromTier({ first, last }: ByteRange, done: (found: 'all' | 'some' | 'none') => void): boolean {
     const { below } = this.#store;
     if (!below) return false;
-    let [open, isAnyFound] = [0, false];
+    const offsets = new Set([this.sliceAt(last).first]);
+    for (let at = first; at <= last && offsets.size < MAX_LOADED_SLICES; at = this.sliceAt(at).last + 1)
+      offsets.add(this.sliceAt(at).first);
+    const missing = [...offsets].filter((offset) => !this.#has(offset));
+    let [open, found] = [0, 0];
     const arrived = (isFound: boolean): void => {
-      isAnyFound ||= isFound;
-      if (--open === 0) done(isAnyFound);
+      if (isFound) found++;
+      if (--open === 0) done(found === missing.length ? 'all' : found > 0 ? 'some' : 'none');
     };
-    for (const key of this.#keysOf(ranges, MAX_LOADED_SLICES)) {
-      const isMissing = this.#store.lookup(key).length === 0;
-      if (isMissing && below.loadFromTier({ key: key.text, uri: this.#whole.uri }, arrived)) open++;
-    }
+    for (const offset of missing)
+      if (below.loadFromTier({ key: this.keyAt(offset).text, uri: this.whole.uri }, arrived)) open++;
     return open > 0;
   }
 
-  /** Removes the slices of a version that has been replaced. Any that remain are unreachable, and expire or are evicted. */
-  remove(): void {
-    const { length, uri } = this.#whole;
-    for (const key of this.#keysOf([{ first: 0, last: length - 1 }])) {
-      const [object] = this.#store.lookup(key);
-      if (object) this.#store.remove(object);
-      else this.#store.below?.remove({ key: key.text, uri });
-    }
+  /**
+   * Makes this the version that requests find. The slices of an earlier one stay until they are evicted, for the clients that
+   * are reading them. `since` is the value of `CacheStore.moment` when the backend request was sent.
+   */
+  describe(since: number): void {
+    if (this.#put(this.#key, slicedDescription(this.whole), EMPTY, since))
+      putVariantIndex(this.#store, this.#uriKey, this.whole);
   }
 
-  *#keysOf(ranges: readonly ByteRange[], most = MAX_SCANNED): Generator<CacheKey, void> {
-    const sliceBytes = sliceBytesOf(this.#store);
-    let count = 0;
-    for (const { first, last } of ranges) {
-      for (let offset = first; offset <= last && count < most; count++) {
-        const slice = sliceAt(offset, sliceBytes, this.#whole.length);
-        yield sliceKeyOf(this.#key, this.#whole, slice);
-        offset = slice.last + 1;
-      }
+  /** Returns false if there is no room for the slice, or if a purge has matched it. */
+  put(first: number, body: Buffer, since: number): boolean {
+    const { whole } = this;
+    if (!this.isOneSlice) {
+      const part = { ...whole, fields: [], selectors: [], length: body.length };
+      return this.#has(first) || this.#put(this.keyAt(first), part, body, since);
     }
+    const isStored = this.#put(this.#key, whole, body, since);
+    if (isStored) putVariantIndex(this.#store, this.#uriKey, whole);
+    return isStored;
+  }
+
+  #put(key: CacheKey, response: StoredResponse, body: Buffer, since: number): boolean {
+    const writer = this.#store.begin(key, { length: body.length, since });
+    return writer?.write(body) === true && writer.commit(response) !== undefined;
+  }
+
+  #has(offset: number): boolean {
+    return this.#store.lookup(this.keyAt(offset)).length > 0;
   }
 }

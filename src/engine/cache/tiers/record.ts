@@ -4,6 +4,7 @@
  * must raise the version and be listed under "Stored data" in CONTRIBUTING.md.
  */
 import { crc32 } from 'node:zlib';
+import { restoredTerms } from '../sharing/restored-terms.js';
 import type { StoredResponse } from '../stored-response.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 
@@ -64,6 +65,8 @@ function describe(response: StoredResponse) {
     lastModified: lastModified ?? null,
     terms: {
       ...terms,
+      // Releases before 0.5.0 neither write nor read this member.
+      isAnonymous: terms.isAnonymous || undefined,
       staleWhileRevalidateMs: terms.staleWhileRevalidateMs ?? null,
       staleIfErrorMs: terms.staleIfErrorMs ?? null,
     },
@@ -76,10 +79,11 @@ function responseOf({ etag, lastModified, selectors, terms, ...rest }: Descripti
     etag: etag ?? undefined,
     lastModified: lastModified ?? undefined,
     selectors: selectors.map((selector) => ({ ...selector, value: selector.value })),
-    terms: {
+    terms: restoredTerms({
       ...terms,
+      isAnonymous: terms.isAnonymous ?? false,
       staleWhileRevalidateMs: terms.staleWhileRevalidateMs ?? undefined,
       staleIfErrorMs: terms.staleIfErrorMs ?? undefined,
-    },
+    }),
   };
 }

@@ -1,19 +1,32 @@
+import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { Fields } from '../message/fields.js';
 
-/** What the nginx cache directives of a request's snippets have decided. They apply on top of the cache policy. */
-export interface CacheDirectives {
-  /** `off` and `bypass` neither read nor store. `refresh` fetches from the backend, and may store the response. */
-  readonly mode: 'use' | 'refresh' | 'bypass' | 'off';
-  /** Added to the cache key; `''` if the URL is the whole key. */
-  readonly key: string;
+/** How the `proxy_cache…` directives of snippets store a response. */
+export interface SnippetStoring {
   /** Whether `storing` may depend on the request. */
   readonly hasConditions: boolean;
-  /** Returns how to store a response, or why it is not stored. Undefined leaves that to the policy. */
+  /** Returns the lifetime of a response, or why it is not stored. Undefined leaves that to the policy. */
   storing(
     response: { readonly status: number; readonly fields: Fields; readonly receivedAtMs: number },
     key: string,
-  ):
-    | { readonly lifetimeMs: number; readonly ignoresSetCookie: boolean }
-    | { readonly refusal: string }
-    | undefined;
+  ): { readonly lifetimeMs: number; readonly ignoresSetCookie: boolean } | CacheReason | undefined;
+}
+
+/** What the filters and snippets of a request have decided about caching. It applies on top of the cache policy. */
+export class CacheDirectives {
+  /** If set, the request neither reads nor fills the cache. */
+  bypass: CacheReason | undefined = undefined;
+  /** The request goes to the backend, and its response may be stored. */
+  isRefresh = false;
+  /** If set, the response is not stored. */
+  refusal: CacheReason | undefined = undefined;
+  /** A digest of the variables in `proxy_cache_key`; `''` if the URL is the whole key. */
+  snippetKey = '';
+  /** The versions of the filters, and a digest of what they have added to the key. */
+  filterKey: string | undefined = undefined;
+  snippet: SnippetStoring | undefined = undefined;
+}
+
+export function directivesOf(exchange: { cacheDirectives?: CacheDirectives | undefined }): CacheDirectives {
+  return (exchange.cacheDirectives ??= new CacheDirectives());
 }

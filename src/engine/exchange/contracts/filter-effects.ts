@@ -1,4 +1,5 @@
 import type { Fields } from '../message/fields.js';
+import type { CacheDirectives } from './cache-directives.js';
 
 /** A step could not finish. The request fails closed with this status. */
 export class StepFailure extends Error {
@@ -14,13 +15,10 @@ export class StepFailure extends Error {
 export interface FilterEffects<Exchange, Backend> {
   /** Replaces the choice by weight and by session. */
   backend: Backend | undefined;
-  /** Added to the cache key: the versions of the filters, and a digest of what they have added. */
-  cacheKey: string;
-  bypassesCache: boolean;
+  /** Those of the client's exchange. The fetches that the cache makes for it reach them through this member. */
+  readonly cache: CacheDirectives;
   /** A filter has changed or removed the client's `Authorization`. */
   hadAuthorization: boolean;
-  /** A filter has removed what made the backend's response private. */
-  forbidsStoring: boolean;
   /** They change a backend's response before the cache sees it. Each returns why it has failed. */
   readonly backendHooks: ((
     exchange: Exchange,

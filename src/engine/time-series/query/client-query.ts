@@ -48,7 +48,7 @@ export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query
   const { path, queryStart } = exchange.request;
   const authority = exchange.originalAuthority.toLowerCase();
   const owner = [plan.owner, plan.entryPointOf(exchange), authority, path.slice(0, queryStart)];
-  if (exchange.filterEffects) owner.push(exchange.filterEffects.cacheKey);
+  if (exchange.cacheDirectives?.filterKey !== undefined) owner.push(exchange.cacheDirectives.filterKey);
   const key = digests.get([...owner, query, tenant.key].map(keyPart).join(''), digestOf);
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;

@@ -1,5 +1,6 @@
 import type { CachePlan } from '../../cache/cache-plan.js';
 import { NO_TERMS, requestTermsOf } from '../../cache/semantics/request-terms.js';
+import { bypassOf } from '../../cache/sharing/gate.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { signedHeadersOf } from '../../exchange/message/request-signature.js';
 
@@ -15,7 +16,7 @@ const PLAIN: ClientTerms = { isReload: false, refusal: undefined };
 /** The cache directives of a request, independent of its query. */
 export function clientTermsOf(exchange: Exchange, plan: CachePlan): ClientTerms {
   const [{ fields }, { reloads }] = [exchange.request, plan];
-  const refusal = bypassOf(exchange, plan);
+  const refusal = refusalOf(exchange, plan);
   if (refusal !== undefined) return { ...PLAIN, refusal };
   const terms = reloads?.ignores(exchange) === true ? NO_TERMS : requestTermsOf(fields);
   if (terms === NO_TERMS) return PLAIN;
@@ -24,14 +25,15 @@ export function clientTermsOf(exchange: Exchange, plan: CachePlan): ClientTerms 
 }
 
 /** Returns why the request bypasses the store. Otherwise it removes what the policy strips. */
-function bypassOf(
-  { request, cacheDirectives: directives, filterEffects }: Exchange,
-  { bypass, stripper }: CachePlan,
-): string | undefined {
-  if (bypass?.concerns(request.fields) === true) return 'policy';
-  if (filterEffects?.bypassesCache === true) return 'filter';
+function refusalOf(exchange: Exchange, { bypass, stripper }: CachePlan): string | undefined {
+  const { request, cacheDirectives: directives } = exchange;
+  const reason = bypassOf(exchange, bypass);
+  if (reason !== undefined) return reason === 'policy' || reason === 'filter' ? reason : 'snippet';
   // Series are assembled from several responses, so only the plain policy can apply to them.
-  if (directives && (directives.mode !== 'use' || directives.key !== '' || directives.hasConditions))
+  if (
+    directives &&
+    (directives.isRefresh || directives.snippetKey !== '' || directives.snippet?.hasConditions === true)
+  )
     return 'snippet';
   // Fetching only the missing points changes the query, which a signature covers.
   return signedHeadersOf(request) || stripper?.apply(request) === false ? 'signed' : undefined;

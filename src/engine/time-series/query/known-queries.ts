@@ -51,7 +51,7 @@ export class KnownQueries {
       request.method,
       request.path,
       tenant.key,
-      exchange.filterEffects?.cacheKey ?? '',
+      exchange.cacheDirectives?.filterKey ?? '',
       textOf(exchange, body),
     ].join('\n');
     const known = queries.get(text, read);

@@ -45,7 +45,7 @@ describe('endless responses', () => {
     expect(harness.fetches).to.equal(1);
     harness.pass(200);
     expect(harness.fetches).to.equal(2);
-    expect(exchange.aborted).to.equal('');
+    expect(exchange.isFetchAbandoned).to.equal(false);
     harness.pass(30_000);
     harness.send();
     harness.send();
@@ -71,7 +71,7 @@ describe('endless responses', () => {
       expect(harness.pending[0]?.tap.wantsRest()).to.equal(true);
       const { exchange } = open(harness, type);
       harness.pass(3_100);
-      expect(exchange.aborted, type).to.not.equal('');
+      expect(exchange.isFetchAbandoned, type).to.equal(true);
       const second = open(harness, type);
       harness.pass(3_100);
       expect(second.tap.wantsRest(), type).to.equal(false);
@@ -86,7 +86,7 @@ describe('endless responses', () => {
     );
     harness.pass(2_000);
     harness.send();
-    expect(open(harness, 'text/event-stream').exchange.aborted).to.not.equal('');
+    expect(open(harness, 'text/event-stream').exchange.isFetchAbandoned).to.equal(true);
   });
 });
 

@@ -1,4 +1,6 @@
 import { expect } from 'chai';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import { type FlightClaim, OWN_CLAIM } from '../../../../src/engine/cache/flights/flight-table.js';
 import { backendOf, CacheHarness } from '../../../support/engine/cache-harness.js';
 import { type FakeExchange, trickResultOf } from '../../../support/engine/fake-exchange.js';
@@ -61,10 +63,10 @@ describe('ObjectCache: collapsed forwarding', () => {
       harness.send();
       const conditional = harness.send({ headers: { 'if-none-match': '"a"' } });
       const part = harness.send({ headers: { range: 'bytes=0-0', 'if-none-match': '"z"' } });
-      expect(harness.pending.length, 'a range is not worth waiting for').to.equal(2);
+      expect(harness.pending.length).to.equal(1);
       harness.reply({ headers: ETAG, body: 'hello' });
       expect(conditional.status).to.equal(304);
-      expect(part.head).to.equal(undefined);
+      expect([part.status, part.body]).to.deep.equal([206, 'h']);
     });
 
     it('lets everyone request what is not to be shared, and does not make the next ones wait', () => {
@@ -103,15 +105,18 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.pending.length).to.equal(0);
     });
 
-    it('validates for each what has to be validated each time', () => {
+    it('lets nobody wait for a response that has to be validated each time', () => {
+      const headers = { 'cache-control': 'no-cache', etag: '"a"' };
       sendMany();
-      harness.reply({ headers: { 'cache-control': 'no-cache', etag: '"a"' }, body: 'x' });
+      harness.reply({ headers, body: 'x' });
       expect(harness.pending.length).to.equal(MANY - 1);
-      expect(
-        harness.pending.every(({ requests }) => requests.fields.get('if-none-match') === '"a"'),
-      ).to.equal(true);
-      const { exchange } = harness.reply({ status: 304 });
-      expect(exchange.body).to.equal('x');
+      while (harness.pending.length > 0) harness.reply({ headers, body: 'x' });
+      harness.pass(60_000);
+      sendMany();
+      expect(harness.pending.map(({ requests }) => requests.fields.get('if-none-match'))).to.deep.equal(
+        Array(MANY).fill('"a"'),
+      );
+      expect(harness.reply({ status: 304 }).exchange.body).to.equal('x');
     });
 
     it('hands over when the leader is gone', () => {
@@ -148,18 +153,18 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.pending.length).to.equal(1);
     });
 
-    it('waits as long as a request of its own would', () => {
+    it('waits as long as a request of its own would, and then sends that request', () => {
       const backend = { ...backendOf(), awaitHeadMs: 60_000 };
       const leader = harness.send({}, backend);
       const waiting = harness.send({}, backend);
       harness.pass(59_000);
       const late = harness.send({}, backend);
-      expect(waiting.refusedWith).to.equal(undefined);
+      expect(waiting.forwarded).to.equal(0);
       harness.pass(1_100);
-      expect(waiting.refusedWith?.status).to.equal(504);
+      expect(waiting.forwarded).to.equal(1);
       harness.reply({ headers: FRESH, body: 'x' });
       expect([leader.body, late.body]).to.deep.equal(['x', 'x']);
-      expect(harness.fetches).to.equal(1);
+      expect(harness.fetches).to.equal(2);
     });
 
     it('fetches once for all who reload', () => {
@@ -201,8 +206,9 @@ describe('ObjectCache: collapsed forwarding', () => {
     it('lets another client fetch when the client of the fetch does not read', () => {
       const [leader, next, last] = sendMany();
       const slow = harness.pending.shift()!;
+      slow.tap.onHead(leader!, new PlainResponseHead(200, new FieldList(['cache-control', 'max-age=60']), 5));
       leader!.isHeldUp = true;
-      harness.pass(1_100);
+      harness.pass(100);
       expect(harness.pending.length, 'it may have begun just now').to.equal(0);
       harness.pass(1_100);
       expect(harness.pending.map(({ exchange }) => exchange)).to.deep.equal([next]);

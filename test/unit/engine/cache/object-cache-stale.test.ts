@@ -31,14 +31,20 @@ describe('ObjectCache: stale responses and other methods', () => {
       expect(harness.fetches).to.equal(3);
     });
 
-    it('survives a background fetch that fails', () => {
+    it('survives a background fetch that fails, and repeats it with a backoff', () => {
       harness.sendRequest({}, { headers: SWR, body: 'old' });
       harness.pass(2_000);
       harness.send();
       harness.reply({ breaks: 'before' });
       expect(harness.send().body).to.equal('old');
-      harness.reply({ status: 500 });
+      expect(harness.fetches).to.equal(2);
+      harness.pass(1_000);
+      expect(harness.sendRequest({}, { status: 500 }).body).to.equal('old');
+      harness.pass(1_900);
       expect(harness.send().body).to.equal('old');
+      expect(harness.fetches).to.equal(3);
+      harness.pass(100);
+      harness.send();
       expect(harness.fetches).to.equal(4);
     });
 
@@ -68,7 +74,9 @@ describe('ObjectCache: stale responses and other methods', () => {
         expect(exchange.status).to.equal(200);
         expect(exchange.body).to.equal('old');
         expect(trickResultOf(exchange)).to.equal('hit');
+        harness.pass(1_000 * 2 ** (harness.fetches - 2));
       }
+      expect(harness.fetches).to.equal(6);
       expect(harness.sendRequest({}, { status: 404 }).status).to.equal(404);
     });
 

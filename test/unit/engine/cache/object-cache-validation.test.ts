@@ -1,4 +1,6 @@
 import { expect } from 'chai';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import {
   createFlightTable,
   SharedFlightTable,
@@ -57,9 +59,10 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
         'content-type': 't',
         age: '0',
       });
-      expect(exchange.sent).to.not.have.any.keys('content-encoding', 'set-cookie');
+      expect(exchange.sent).to.include({ 'set-cookie': 'sid=1' }).and.not.have.property('content-encoding');
       harness.pass(20_000);
       const hit = harness.send();
+      expect(hit.sent).to.not.have.property('set-cookie');
       expect(trickResultOf(hit)).to.equal('hit');
       expect(hit.sent).to.include({ age: '20', 'x-foo': '2' });
     });
@@ -260,10 +263,19 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
     });
 
     it('leaves ranges to the backend when very many are being fetched', () => {
-      for (let i = 0; i < 129; i++) harness.send({ target: `/${i}`, ...range('bytes=1-2') });
-      const requests = harness.pending.map(({ requests: { fields } }) => fields.get('range'));
-      expect(requests.slice(127)).to.deep.equal(['bytes=0-65535', 'bytes=1-2']);
-      harness.reply({ status: 206, headers: { ...FRESH, 'content-range': 'bytes 0-3/4' }, body: 'abcd' });
+      const fields = { ...ETAG, 'content-range': 'bytes 0-65535/70000' };
+      const open = Array.from({ length: 1024 }, (_, i) => {
+        harness.send({ target: `/${i}`, ...range('bytes=1-2') });
+        const { exchange, tap } = harness.pending.pop()!;
+        tap.onHead(
+          exchange,
+          new PlainResponseHead(206, new FieldList(Object.entries(fields).flat()), 65_536),
+        );
+        return exchange;
+      });
+      harness.send({ target: '/more', ...range('bytes=1-2') });
+      expect(harness.pending.at(-1)?.requests.fields.get('range')).to.equal('bytes=1-2');
+      open[0]!.abandonFetch();
       harness.send({ target: '/new', ...range('bytes=1-2') });
       expect(harness.pending.at(-1)?.requests.fields.get('range')).to.equal('bytes=0-65535');
     });
@@ -278,16 +290,37 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
       expect(harness.pending.length).to.equal(1);
     });
 
+    for (const [name, headers, body] of [
+      ['is not for the store', { 'content-range': 'bytes 0-3/4' }, 'abcd'],
+      [
+        'has no strong validator',
+        { ...FRESH, 'content-range': 'bytes 0-65535/70000' },
+        'abcd'.padEnd(65_536),
+      ],
+    ] as const) {
+      it(`cuts the client's range out of a part that ${name}, without a second request`, () => {
+        const target = '/other';
+        const part = harness.send({ target, ...range('bytes=1-2') });
+        harness.reply({ status: 206, headers: { ...headers, 'set-cookie': 'a=1' }, body });
+        expect([part.status, part.body, part.ended]).to.deep.equal([206, 'bc', true]);
+        expect(part.sent).to.include({ 'content-length': '2', 'set-cookie': 'a=1' });
+        expect(part.sent['content-range']).to.match(/^bytes 1-2\//);
+        harness.send({ target, ...range('bytes=0-1') });
+        expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal([
+          'bytes=0-1',
+        ]);
+      });
+    }
+
     for (const [name, response] of [
-      ['is not for the store', { headers: { 'content-range': 'bytes 0-3/4' }, body: 'abcd' }],
       ['is another part', { headers: { ...FRESH, 'content-range': 'bytes 1-2/4' }, body: 'bc' }],
       ['has no length', { headers: { ...FRESH, 'content-range': 'bytes 0-3/*' }, body: 'abcd' }],
-      ['has no strong validator', { headers: { ...FRESH, 'content-range': 'bytes 0-65535/70000' } }],
     ] as const) {
-      it(`lets the backend serve a range when what it has ${name}`, () => {
+      it(`lets the backend serve a range when what it has ${name}`, async () => {
         const target = '/other';
         const part = harness.send({ target, ...range('bytes=0-1') });
         harness.reply({ status: 206, ...response });
+        await until(() => harness.pending.length > 0);
         expect(fieldsOf(harness.pending[0]!.requests.fields)).to.deep.equal({ range: 'bytes=0-1' });
         harness.reply({ status: 206, headers: { ...FRESH, 'content-range': 'bytes 0-1/4' }, body: 'ab' });
         expect([part.status, part.body]).to.deep.equal([206, 'ab']);

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
 import fc from 'fast-check';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
@@ -27,12 +28,15 @@ class Cinema {
     this.harness = new CacheHarness({ stores: new Map([['default', store]]) });
   }
 
-  watch(range: string | undefined): FakeExchange {
+  async watch(range: string | undefined): Promise<FakeExchange> {
     const exchange = this.harness.send({
       target: this.target,
       headers: range === undefined ? {} : { range: `bytes=${range}` },
     });
-    while (this.harness.pending.length > 0) this.#reply();
+    do {
+      while (this.harness.pending.length > 0) this.#reply();
+      await setImmediate();
+    } while (this.harness.pending.length > 0);
     return exchange;
   }
 
@@ -63,17 +67,21 @@ describe('slices', () => {
     { weight: 1, arbitrary: fc.constantFrom('all', 'expire', 'change', 'replace') },
   );
 
-  it('give each client the bytes of one version, whatever is evicted, expires or changes', () => {
-    fc.assert(
-      fc.property(fc.array(step, { maxLength: 40 }), fc.constantFrom(8_000, 3_000, 1), (steps, urlLength) => {
-        const cinema = new Cinema(urlLength);
-        for (const each of steps) {
-          if (each === 'expire') cinema.harness.pass(61_000);
-          else if (each === 'change') cinema.version++;
-          else if (each === 'replace') cinema.harness.sendRequest({ method: 'PUT', target: cinema.target });
-          else checkResponse(cinema.watch(each === 'all' ? undefined : each), each);
-        }
-      }),
+  it('give each client the bytes of one version, whatever is evicted, expires or changes', async () => {
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(step, { maxLength: 40 }),
+        fc.constantFrom(8_000, 3_000, 1),
+        async (steps, urlLength) => {
+          const cinema = new Cinema(urlLength);
+          for (const each of steps) {
+            if (each === 'expire') cinema.harness.pass(61_000);
+            else if (each === 'change') cinema.version++;
+            else if (each === 'replace') cinema.harness.sendRequest({ method: 'PUT', target: cinema.target });
+            else checkResponse(await cinema.watch(each === 'all' ? undefined : each), each);
+          }
+        },
+      ),
       { numRuns: 300 },
     );
   });
@@ -82,24 +90,26 @@ describe('slices', () => {
     const [first, last] = wanted === 'all' ? [0, LENGTH - 1] : wanted.split('-').map(Number);
     const right = bytesOf(Number(sent['etag']?.replaceAll('"', '')), first, last);
     expect(status).to.equal(wanted === 'all' ? 200 : 206);
-    // Another version appeared within the response: the client has to notice.
-    if (aborted !== '') expect(right.startsWith(body)).to.equal(true);
-    else expect(body).to.equal(right);
+    expect([body, aborted]).to.deep.equal([right, '']);
   }
 
-  it('are fetched once each, in any order of ranges', () => {
-    fc.assert(
-      fc.property(fc.array(range, { minLength: 1, maxLength: 30 }), (ranges) => {
+  it('are fetched with one request, from the first missing one to the last', async () => {
+    await fc.assert(
+      fc.asyncProperty(fc.array(range, { minLength: 1, maxLength: 30 }), async (ranges) => {
         const cinema = new Cinema(1);
-        for (const each of ranges) cinema.watch(each);
-        const slices = new Set(
-          ranges.flatMap((each) => {
-            const [first = 0, last = 0] = each.split('-').map((text) => Math.floor(Number(text) / 16));
-            return Array.from({ length: last - first + 1 }, (_, i) => first + i);
-          }),
-        );
-        const bytes = [...slices].reduce((sum, slice) => sum + Math.min(16, LENGTH - slice * 16), 0);
-        expect(cinema.bytes).to.equal(bytes);
+        const stored = new Set<number>();
+        for (const each of ranges) {
+          const [first = 0, last = 0] = each.split('-').map((text) => Math.floor(Number(text) / 16));
+          const wanted = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+          const missing = wanted.filter((slice) => !stored.has(slice));
+          const before = { bytes: cinema.bytes, fetches: cinema.harness.fetches };
+          await cinema.watch(each);
+          const bytes =
+            missing.length === 0 ? 0 : Math.min(LENGTH, (missing.at(-1)! + 1) * 16) - missing[0]! * 16;
+          expect(cinema.bytes - before.bytes).to.equal(bytes);
+          expect(cinema.harness.fetches - before.fetches).to.equal(Math.min(1, missing.length));
+          for (const slice of wanted) stored.add(slice);
+        }
       }),
       { numRuns: 300 },
     );

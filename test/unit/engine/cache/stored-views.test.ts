@@ -47,9 +47,7 @@ describe('a range request', () => {
       { status: 206, headers, body: BODY.slice(0, 16) },
     );
     harness.send({ headers: { range: 'bytes=32-' } });
-    expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal([
-      'bytes=32-47',
-    ]);
+    expect(harness.pending.map(({ requests }) => requests.fields.get('range'))).to.deep.equal(['bytes=32-']);
     harness.reply({ breaks: 'before' });
   });
 });

@@ -9,6 +9,7 @@
  */
 import { fnv1a } from '../../../../shared/util/hash.js';
 import { areWritable, fieldLinesOf } from '../../../exchange/message/fields.js';
+import { restoredTerms } from '../../sharing/restored-terms.js';
 import type { Selector, StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';
 import type { Placement } from '../cache-store.js';
@@ -46,6 +47,7 @@ const ALWAYS_VALIDATE = 1;
 const MUST_REVALIDATE = 2;
 const NEGATIVE = 4;
 const WRITABLE = 8;
+const ANONYMOUS = 16;
 
 /** The length of what follows a name and a value in a field line. */
 const SEPARATOR_LENGTH = 2;
@@ -143,6 +145,7 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
     (terms.alwaysValidate ? ALWAYS_VALIDATE : 0) |
     (terms.mustRevalidate ? MUST_REVALIDATE : 0) |
     (terms.negative ? NEGATIVE : 0) |
+    (terms.isAnonymous ? ANONYMOUS : 0) |
     (areWritable(response.fields) ? WRITABLE : 0);
   floats[at + FIELDS] = response.fields.length;
   floats[at + SELECTORS] = response.selectors.length;
@@ -228,7 +231,8 @@ export class DescriptionReader {
 
   #terms(): StoredResponse['terms'] {
     const flags = this.#number(FLAGS);
-    return {
+    return restoredTerms({
+      isAnonymous: (flags & ANONYMOUS) !== 0,
       lifetimeMs: this.#number(LIFETIME),
       alwaysValidate: (flags & ALWAYS_VALIDATE) !== 0,
       negative: (flags & NEGATIVE) !== 0,
@@ -236,7 +240,7 @@ export class DescriptionReader {
       mustRevalidate: (flags & MUST_REVALIDATE) !== 0,
       staleWhileRevalidateMs: this.#optionalNumber(WHILE_REVALIDATE),
       staleIfErrorMs: this.#optionalNumber(IF_ERROR),
-    };
+    });
   }
 
   #selectors(): readonly Selector[] {

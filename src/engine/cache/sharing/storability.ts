@@ -1,27 +1,15 @@
+/** The rules of RFC 9111 §3. Only the gate applies them. */
+import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { Fields } from '../../exchange/message/fields.js';
-import { cacheControlOf } from './cache-control.js';
-import { type Directives, fieldNamesOf, secondsOf } from './directives.js';
-import { type ArrivedResponse, type FreshnessRules, lifetimeOf, takesDefaultLifetime } from './lifetime.js';
-
-/** The caching rules for a response, determined once when it arrives. Durations are in ms. */
-export interface StoringTerms {
-  /** The freshness lifetime, measured from the response's creation at the origin. */
-  readonly lifetimeMs: number;
-  /** Set by a bare `no-cache`: the response must be validated even while it is fresh. */
-  readonly alwaysValidate: boolean;
-  /** The response is never served stale, even if the client allows it or the origin fails. */
-  readonly mustRevalidate: boolean;
-  /** From RFC 5861. Undefined if the origin does not specify it. */
-  readonly staleWhileRevalidateMs: number | undefined;
-  readonly staleIfErrorMs: number | undefined;
-  /** The lifetime comes from the negative cache. */
-  readonly negative: boolean;
-  /** Fields that must not be stored, in lower case (`private="x"`, `no-cache="x"`). */
-  readonly withheld: readonly string[];
-}
-
-/** Whether the request has `Authorization`; `'identified'` if the gateway has authenticated it. */
-export type Authorization = boolean | 'identified';
+import { cacheControlOf } from '../semantics/cache-control.js';
+import { type Directives, fieldNamesOf, secondsOf } from '../semantics/directives.js';
+import {
+  type ArrivedResponse,
+  type FreshnessRules,
+  lifetimeOf,
+  takesDefaultLifetime,
+} from '../semantics/lifetime.js';
+import type { Authorization, ResponseTerms } from './verdicts.js';
 
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */
@@ -30,9 +18,6 @@ export interface StoringRules extends FreshnessRules {
   readonly statusTtls?: Readonly<Record<string, number>>;
   readonly storesWithoutCookies?: boolean;
 }
-
-/** The terms for storing a response, or the reason for `Cache-Status` why it cannot be stored. */
-export type Storability = StoringTerms | { readonly refusal: string };
 
 /**
  * The status codes whose caching rules are implemented, so that `must-understand` may override `no-store` (RFC 9111
@@ -47,20 +32,20 @@ export function assess(
   response: ArrivedResponse,
   authorized: Authorization,
   rules: StoringRules,
-): Storability {
+): Omit<ResponseTerms, 'isAnonymous'> | CacheReason {
   const { status, fields } = response;
   const control = cacheControlOf(fields);
   const { directives } = control;
   const withheld = withheldBy(directives, rules);
   const refusal = refusalOf(response, directives, withheld) ?? authorizationRefusal(directives, authorized);
-  if (refusal !== undefined) return { refusal };
+  if (refusal !== undefined) return refusal;
   const statusTtl = rules.statusTtls?.[status] ?? rules.negativeTtls.get(status);
   const given = statusTtl ?? lifetimeOf(response, control, rules);
   const lifetimeMs = given ?? 0;
   const alwaysValidate = isBare(directives, 'no-cache');
   // A response with neither a freshness lifetime nor a validator could never be reused.
   if ((lifetimeMs === 0 || alwaysValidate) && !hasValidator(fields))
-    return { refusal: alwaysValidate ? 'no-cache' : lifetimeRefusal(status, given) };
+    return alwaysValidate ? 'no-cache' : lifetimeRefusal(status, given);
   return {
     lifetimeMs,
     alwaysValidate,
@@ -71,7 +56,7 @@ export function assess(
 }
 
 /** Each reason has another fix: `defaultTTL` changes neither a lifetime of zero nor a temporary redirect. */
-function lifetimeRefusal(status: number, givenMs: number | undefined): string {
+function lifetimeRefusal(status: number, givenMs: number | undefined): CacheReason {
   if (status >= 400) return 'no-lifetime';
   if (givenMs !== undefined) return 'zero-lifetime';
   return takesDefaultLifetime(status) ? 'no-lifetime' : 'temporary-status';
@@ -79,7 +64,7 @@ function lifetimeRefusal(status: number, givenMs: number | undefined): string {
 
 function staleTerms(
   directives: Directives,
-): Pick<StoringTerms, 'mustRevalidate' | 'staleWhileRevalidateMs' | 'staleIfErrorMs'> {
+): Pick<ResponseTerms, 'mustRevalidate' | 'staleWhileRevalidateMs' | 'staleIfErrorMs'> {
   if (directives.has('must-revalidate') || directives.has('proxy-revalidate')) {
     return { mustRevalidate: true, staleWhileRevalidateMs: 0, staleIfErrorMs: 0 };
   }
@@ -98,7 +83,7 @@ function refusalOf(
   { status, fields }: ArrivedResponse,
   directives: Directives,
   withheld: readonly string[],
-): string | undefined {
+): CacheReason | undefined {
   // Partial content is not combined, and a 304 is not a complete response.
   if (status < 200 || status === 206 || status === 304) return 'status';
   if (directives.has('must-understand')) {
@@ -123,12 +108,16 @@ export function isShared(directives: Directives): boolean {
 }
 
 /** RFC 9111 §3.5. Backends that rely on the gateway for authentication do not mean `must-revalidate` as a mark. */
-function authorizationRefusal(directives: Directives, authorized: Authorization): string | undefined {
+function authorizationRefusal(directives: Directives, authorized: Authorization): CacheReason | undefined {
   const shared = isShared(directives) || (authorized !== 'identified' && directives.has('must-revalidate'));
   return authorized !== false && !shared ? 'authorization' : undefined;
 }
 
-function withheldBy(directives: Directives, { storesWithoutCookies }: StoringRules): readonly string[] {
+/** The headers that only the requesting client gets. */
+function withheldBy(
+  directives: Directives,
+  { storesWithoutCookies }: Pick<StoringRules, 'storesWithoutCookies'>,
+): readonly string[] {
   return [
     ...fieldNamesOf(directives, 'no-cache'),
     ...fieldNamesOf(directives, 'private'),

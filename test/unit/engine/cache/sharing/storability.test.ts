@@ -1,18 +1,15 @@
 import { expect } from 'chai';
 import fc from 'fast-check';
 import SemanticsPolicy from 'http-cache-semantics';
-import {
-  assess,
-  type Storability,
-  type StoringRules,
-} from '../../../../../src/engine/cache/semantics/storability.js';
+import { assess, type StoringRules } from '../../../../../src/engine/cache/sharing/storability.js';
+import { restoredTerms } from '../../../../../src/engine/cache/sharing/restored-terms.js';
 import { initialAge } from '../../../../../src/engine/cache/semantics/lifetime.js';
 import type { StoredResponse } from '../../../../../src/engine/cache/stored-response.js';
 import {
   usabilityOf,
   standsInForError,
   type FreshnessContext,
-} from '../../../../../src/engine/cache/semantics/usability.js';
+} from '../../../../../src/engine/cache/sharing/usability.js';
 import { requestTermsOf } from '../../../../../src/engine/cache/semantics/request-terms.js';
 import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
 
@@ -30,7 +27,7 @@ interface Case {
   readonly rules?: Partial<StoringRules>;
 }
 
-function assessed({ flat, status = 200, authorized = false, rules = {} }: Omit<Case, 'name'>): Storability {
+function assessed({ flat, status = 200, authorized = false, rules = {} }: Omit<Case, 'name'>) {
   return assess({ status, fields: new FieldList([...flat]), receivedAtMs: NOW }, authorized, {
     ...RULES,
     ...rules,
@@ -88,7 +85,7 @@ describe('assess', () => {
   ];
   for (const { name, word, ...rest } of refused) {
     it(`refuses ${name}`, () => {
-      expect(assessed(rest)).to.deep.equal({ refusal: word });
+      expect(assessed(rest)).to.equal(word);
     });
   }
 
@@ -242,8 +239,8 @@ describe('assess', () => {
         const request = { method: 'GET', url: '/', headers: authorized ? { authorization: 'x' } : {} };
         const oracle = new SemanticsPolicy(request, { status, headers }, { shared: true, cacheHeuristic: 0 });
         const ours = assessed({ flat: Object.entries(headers).flat(), status, authorized });
-        expect(!('refusal' in ours), 'storable').to.equal(oracle.storable());
-        if ('refusal' in ours) return;
+        expect(typeof ours !== 'string', 'storable').to.equal(oracle.storable());
+        if (typeof ours === 'string') return;
         const fresh = ours.alwaysValidate ? 0 : ours.lifetimeMs;
         expect(fresh / 1000, 'lifetime').to.equal(oracle.maxAge());
       }),
@@ -272,13 +269,13 @@ describe('age', () => {
 describe('usability', () => {
   const stored = (directives: string, flat: string[] = []): StoredResponse => {
     const terms = assessed({ flat: ['cache-control', directives, ...ETAG, ...flat] });
-    if ('refusal' in terms) throw new Error(terms.refusal);
+    if (typeof terms === 'string') throw new Error(terms);
     return {
       uri: 'u',
       status: 200,
       fields: [],
       length: 0,
-      terms,
+      terms: restoredTerms({ ...terms, isAnonymous: true }),
       ageAtArrivalMs: 0,
       arrivedAtMs: NOW,
       dateMs: NOW,

@@ -1,0 +1,79 @@
+import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { CacheRequest } from '../cache-request.js';
+import { renewWithVariants } from '../encodings/encoded-variants.js';
+import { isAboutRequest, validatorsOf } from '../sharing/gate.js';
+import { isSliced, slicedDescription, wholeOf } from '../slices/sliced-response.js';
+import type { StoredResponse } from '../stored-response.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import { BypassTap } from './bypass-tap.js';
+import { renewResponse } from './describe-response.js';
+import type { StaleFallback } from './stale-fallback.js';
+
+/** Forwards a response without storing it, and replaces a failure with a stale response where that is allowed. */
+export class FallbackTap extends BypassTap {
+  readonly #request: CacheRequest;
+  readonly #fallback: StaleFallback;
+
+  constructor(
+    request: CacheRequest,
+    fallback: StaleFallback,
+    reason: string,
+    inspect?: (head: ResponseHead) => void,
+  ) {
+    super(request.plan, reason, inspect);
+    this.#request = request;
+    this.#fallback = fallback;
+  }
+
+  override onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
+    const isReplaced =
+      this.#fallback.isError(this.#request, head.status) && this.#fallback.serve(this.#request);
+    return isReplaced ? SWALLOW : super.onHead(exchange, head);
+  }
+
+  override onFailure(): boolean {
+    return this.#fallback.serveWithoutBackend(this.#request);
+  }
+}
+
+/** Forwards the response to a HEAD, which either refreshes a stored GET or shows that it is outdated (RFC 9111 §4.3.5). */
+export function headTap(
+  request: CacheRequest,
+  stored: StoredObject | undefined,
+  { now, fallback }: { readonly now: () => number; readonly fallback: StaleFallback },
+): FallbackTap {
+  if (!stored) return new FallbackTap(request, fallback, 'uri-miss; detail=head');
+  const { store, plan, exchange } = request;
+  const [requestedAtMs, since] = [now(), store.moment];
+  const before = isSliced(stored) ? wholeOf(stored.response) : stored.response;
+  return new FallbackTap(request, fallback, 'stale', (head) => {
+    const { status, fields } = head;
+    if (status !== 200 || before.status !== 200) return;
+    const arrival = {
+      status,
+      fields,
+      tags: [],
+      sent: exchange.request.fields,
+      requestedAtMs,
+      receivedAtMs: now(),
+    };
+    const { response, refusal } = renewResponse(request, before, arrival);
+    const { etag, lastModified } = validatorsOf(before);
+    if (refusal !== undefined && isAboutRequest(refusal)) return;
+    if (!describes(head, before) || refusal !== undefined) store.remove(stored);
+    // Without a validator, nothing has confirmed the stored body.
+    else if (etag === undefined && lastModified === undefined) return;
+    else if (isSliced(stored)) store.replace(stored, slicedDescription(response), since);
+    else renewWithVariants(store, { stale: stored, response, since, codings: plan.codings ?? [] });
+  });
+}
+
+function describes(
+  { fields, contentLength }: ResponseHead,
+  { etag, lastModified, length }: StoredResponse,
+): boolean {
+  if (contentLength >= 0 && contentLength !== length) return false;
+  return fields.get('etag') === etag && fields.get('last-modified') === lastModified;
+}

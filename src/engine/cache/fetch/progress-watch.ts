@@ -1,0 +1,63 @@
+import type { Exchange } from '../../exchange/exchange.js';
+import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
+
+/** After this long without a byte from the backend, no further request comes to depend on a fetch. */
+const STALL_MS = 5_000;
+/** After this long, a fetch is given up for everybody but its own client. It also bounds a wait for the head. */
+const DEAD_MS = 60_000;
+
+export interface ProgressHandler {
+  /** The gateway itself holds up the response, so the backend cannot send. */
+  readonly isPaused: boolean;
+  onStall(): void;
+  /** `onStall` has been called. */
+  onDead(): void;
+}
+
+/** How long the backend may take to start its response, in ms. 0 means no limit. */
+export function headWaitOf({ route, backend }: Exchange): number {
+  const headMs = backend?.awaitHeadMs ?? route?.rule.awaitHeadMs ?? 0;
+  const backendMs = route?.rule.backendRequestMs ?? 0;
+  return headMs > 0 && backendMs > 0 ? Math.min(headMs, backendMs) : headMs + backendMs;
+}
+
+/** The progress deadline of a fetch that others depend on. */
+export class ProgressWatch extends Timer {
+  readonly #timers: TimerWheel;
+  readonly #handler: ProgressHandler;
+  #stallMs: number;
+  #hasStalled = false;
+
+  /** `waitMs` is the policy's `collapse.waitTimeout`, which allows for a slow backend. */
+  constructor(timers: TimerWheel, handler: ProgressHandler, waitMs = 0) {
+    super();
+    this.#timers = timers;
+    this.#handler = handler;
+    this.#stallMs = Math.max(STALL_MS, waitMs);
+  }
+
+  /** Bounds the wait for the head of a fetch whose route sets no limit for it. */
+  awaitHead({ route }: Exchange): void {
+    this.#stallMs = Math.max(this.#stallMs, DEAD_MS, route?.rule.requestMs ?? 0);
+    this.progress();
+  }
+
+  progress(): void {
+    this.#hasStalled = false;
+    this.#timers.arm(this, this.#stallMs);
+  }
+
+  stop(): void {
+    this.#timers.remove(this);
+  }
+
+  override expire(): void {
+    if (this.#handler.isPaused) this.progress();
+    else if (this.#hasStalled) this.#handler.onDead();
+    else {
+      this.#hasStalled = true;
+      this.#timers.arm(this, Math.max(STALL_MS, DEAD_MS - this.#stallMs));
+      this.#handler.onStall();
+    }
+  }
+}

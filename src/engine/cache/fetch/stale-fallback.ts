@@ -1,0 +1,102 @@
+import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
+import type { Fields } from '../../exchange/message/fields.js';
+import type { CacheRequest, Occasion } from '../cache-request.js';
+import type { HitOutcome } from '../hits/hit.js';
+import type { Lease } from '../hits/stored-body-source.js';
+import { candidateOf, permitOnError, type ServePermit } from '../sharing/gate.js';
+import type { StoredObject } from '../stores/cache-store.js';
+
+/** Sends a permitted object, whole or sliced. Returns false if nothing was sent. `held` is a lease that the caller hands over. */
+export type ServeStored = (
+  request: CacheRequest,
+  permit: ServePermit,
+  outcome: HitOutcome,
+  occasion: Occasion & { readonly held?: Lease | undefined },
+) => boolean;
+
+/** The statuses that count as errors for stale-if-error (RFC 5861 §4). */
+const ERRORS: readonly number[] = [500, 502, 503, 504];
+/** The pause before a failing backend is asked again for a key doubles from the first value to the second. */
+const FIRST_BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 16_000;
+/** A failure is no evidence against the backend for longer than this after its pause. */
+const REMEMBERED_MS = 120_000;
+const MAX_KEYS = 4096;
+
+const STALE_IF_ERROR = { status: 'hit', cacheStatus: 'hit; detail=stale-if-error' } as const;
+
+interface Backoff {
+  /** Identifies the stale response. A newer one shows that the backend has recovered. */
+  readonly arrivedAtMs: number;
+  readonly delayMs: number;
+  readonly untilMs: number;
+}
+
+/** What a fetch has set aside for the case that it fails. */
+export interface Reserve {
+  /** The client's conditional headers, if they were removed from the request. */
+  readonly conditions?: Fields | undefined;
+  /** The stale response. The lease is handed over if it is served. */
+  readonly held?: Lease | undefined;
+}
+
+/** The one stale-if-error check (RFC 5861 §4), which every failure of a GET or HEAD passes. */
+export class StaleFallback {
+  readonly #now: () => number;
+  readonly #serve: ServeStored;
+  readonly #backoffs = new ExpiringMap<Backoff>(MAX_KEYS);
+
+  constructor(now: () => number, serve: ServeStored) {
+    this.#now = now;
+    this.#serve = serve;
+  }
+
+  isError({ plan }: CacheRequest, status: number): boolean {
+    return (plan.policy.staleIfErrorCodes ?? ERRORS).includes(status);
+  }
+
+  /** The backend has sent an error. Returns false if no stored response may replace it. */
+  serve(request: CacheRequest, reserve: Reserve = {}): boolean {
+    const stored = reserve.held?.object ?? candidateOf(request);
+    if (!stored || !this.#serveInstead(request, stored, reserve)) return false;
+    this.recordFailure(request, stored);
+    return true;
+  }
+
+  /** The backend has sent no response. */
+  serveWithoutBackend(request: CacheRequest, reserve?: Reserve): boolean {
+    return request.plan.policy.serveOnOriginDown !== false && this.serve(request, reserve);
+  }
+
+  /** Spares a backend that has just failed: until its pause is over, and while another request tries it again. */
+  serveDuringBackoff(request: CacheRequest, stored: StoredObject, isBeingRetried: boolean): boolean {
+    const backoff = this.#backoffOf(request, stored);
+    if (!backoff || (!isBeingRetried && this.#now() >= backoff.untilMs)) return false;
+    return this.#serveInstead(request, stored, {});
+  }
+
+  isBackingOff(request: CacheRequest, stored: StoredObject): boolean {
+    return this.#now() < (this.#backoffOf(request, stored)?.untilMs ?? 0);
+  }
+
+  recordFailure(request: CacheRequest, stored: StoredObject): void {
+    const nowMs = this.#now();
+    const before = this.#backoffOf(request, stored);
+    if (before && nowMs < before.untilMs) return;
+    const delayMs = before ? Math.min(MAX_BACKOFF_MS, 2 * before.delayMs) : FIRST_BACKOFF_MS;
+    const backoff = { arrivedAtMs: stored.response.arrivedAtMs, delayMs, untilMs: nowMs + delayMs };
+    this.#backoffs.set(request.key.text, backoff, backoff.untilMs + REMEMBERED_MS);
+  }
+
+  #backoffOf({ key }: CacheRequest, { response }: StoredObject): Backoff | undefined {
+    const backoff = this.#backoffs.get(key.text, this.#now());
+    return backoff?.arrivedAtMs === response.arrivedAtMs ? backoff : undefined;
+  }
+
+  #serveInstead(request: CacheRequest, stored: StoredObject, { conditions, held }: Reserve): boolean {
+    const nowMs = this.#now();
+    const permit = permitOnError(request, stored, nowMs);
+    const occasion = { conditions: conditions ?? request.exchange.request.fields, nowMs, held };
+    return permit !== undefined && this.#serve(request, permit, STALE_IF_ERROR, occasion);
+  }
+}

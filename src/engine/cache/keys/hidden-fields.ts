@@ -1,0 +1,44 @@
+/** What steps have removed from a request. Bypass rules and keys hold for the request as received and as sent. */
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
+import { cookieNameOf, cookiePairsOf } from '../../exchange/message/cookies.js';
+import type { Fields } from '../../exchange/message/fields.js';
+
+export function hasOrHad(request: Fields, name: string): boolean {
+  return request.has(name) || request.removedValues(name).length > 0;
+}
+
+/** The values that the header had, and that the backend does not receive. */
+export function hiddenValuesOf(request: Fields, name: string): readonly string[] {
+  const removed = request.removedValues(name);
+  if (removed.length === 0) return removed;
+  const sent = request.getAll(name);
+  return removed.filter((value) => !sent.includes(value));
+}
+
+/** The `name=value` pairs that the request had, and that the backend does not receive. */
+export function hiddenCookiesOf(request: Fields, isIgnored: NameTest | undefined): readonly string[] {
+  const removed = request.removedValues('cookie');
+  if (removed.length === 0) return removed;
+  const sent = new Set(cookiePairsOf(request.getAll('cookie')));
+  return [...new Set(cookiePairsOf(removed))].filter(
+    (pair) => !sent.has(pair) && isIgnored?.(cookieNameOf(pair)) !== true,
+  );
+}
+
+type CookiePolicy = Pick<CachePolicy, 'stripCookies' | 'keyCookies'>;
+
+const tests = new WeakMap<CookiePolicy, NameTest>();
+
+/** Matches the cookies that the policy itself removes. Undefined if there are none. */
+export function strippedCookieTest(policy: CookiePolicy): NameTest | undefined {
+  const { stripCookies, keyCookies = [] } = policy;
+  if (!stripCookies) return undefined;
+  let test = tests.get(policy);
+  if (!test) {
+    const isListed = anyNameTest(stripCookies);
+    test = (name) => isListed(name) && !keyCookies.includes(name);
+    tests.set(policy, test);
+  }
+  return test;
+}

@@ -1,0 +1,273 @@
+/**
+ * The one place that decides whether a response is stored, and whether a client other than the one that caused its fetch
+ * gets it. It follows RFC 9111, and is stricter where frameworks send personal responses that the RFC would share.
+ */
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import type { CacheKeys } from '../keys/cache-keys.js';
+import { hasOrHad } from '../keys/hidden-fields.js';
+import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
+import { isSelected } from '../keys/vary.js';
+import { cacheControlOf } from '../semantics/cache-control.js';
+import type { Directives } from '../semantics/directives.js';
+import type { ArrivedResponse } from '../semantics/lifetime.js';
+import type { Bypass } from '../semantics/request-rules.js';
+import type { RequestTerms } from '../semantics/request-terms.js';
+import type { Description } from '../stored-response.js';
+import type { CacheKey } from '../stores/cache-key.js';
+import type { CacheStore, StoredObject } from '../stores/cache-store.js';
+import { assess, isShared, type StoringRules } from './storability.js';
+import { graceMs, isNeverFresh, standsInForError, usabilityOf } from './usability.js';
+import type { Grounds, Permit, Requester, StoringTerms } from './verdicts.js';
+
+export { isShared, type StoringRules };
+
+export type ServePermit = Permit<StoredObject>;
+
+// — requests —
+
+/** Returns why the policy, a snippet or a filter keeps a request from the cache altogether. */
+export function bypassOf(
+  { request, cacheDirectives }: Exchange,
+  rules: Bypass | undefined,
+): CacheReason | undefined {
+  if (cacheDirectives?.bypass !== undefined) return cacheDirectives.bypass;
+  if (cacheDirectives?.isRefresh === true && request.method === 'HEAD') return 'proxy-cache-bypass';
+  return rules?.concerns(request.fields) === true ? 'policy' : undefined;
+}
+
+// — storing —
+
+/** A request whose response is offered to a store. */
+export interface StoringRequest {
+  readonly exchange: Exchange;
+  readonly requester: Requester;
+  readonly uriKey: CacheKey;
+  readonly plan: {
+    readonly policy: CachePolicy;
+    readonly rules: StoringRules;
+    readonly keys: Pick<CacheKeys, 'ignoresPartOfQuery'>;
+  };
+}
+
+/** These reasons come from the request, so they say nothing about the responses that other requests get. */
+const REQUEST_REASONS: ReadonlySet<CacheReason> = new Set([
+  'authorization',
+  'cookie',
+  'no-etag',
+  'ignored-query',
+  'proxy-no-cache',
+  'in-progress',
+]);
+
+export function isAboutRequest(reason: CacheReason): boolean {
+  return REQUEST_REASONS.has(reason);
+}
+
+/** Headers that commonly carry credentials which only the backend checks. */
+const CREDENTIAL_HEADERS = [
+  'api-key',
+  'apikey',
+  'proxy-authorization',
+  'ssl-client-cert',
+  'ssl-client-subject-dn',
+  'x-access-token',
+  'x-api-key',
+  'x-auth-token',
+  'x-forwarded-client-cert',
+];
+
+/**
+ * Returns the terms on which a response is stored, or why it is not. `sent` holds the headers of the backend request,
+ * because those of the client are gone once it has disconnected.
+ */
+export function permitStoring(
+  request: StoringRequest,
+  response: ArrivedResponse,
+  sent: Fields,
+): StoringTerms | CacheReason {
+  const { requester, plan } = request;
+  const rules = rulesFor(request, response);
+  if (typeof rules === 'string') return rules;
+  const terms = assess(response, requester.authorized, rules);
+  if (typeof terms === 'string') return terms;
+  const { fields } = response;
+  if (requiresPublic(requester, plan.policy) && !cacheControlOf(fields).directives.has('public'))
+    return 'cookie';
+  if (!isNeverFresh(terms)) return { ...terms, isAnonymous: false } as StoringTerms;
+  const isAnonymous = !requester.isPersonal && !CREDENTIAL_HEADERS.some((name) => hasOrHad(sent, name));
+  // See `validatorsOf`.
+  if (!isAnonymous && !fields.has('etag') && !isShared(cacheControlOf(fields).directives)) return 'no-etag';
+  return { ...terms, isAnonymous } as StoringTerms;
+}
+
+/** Predicts the terms for an anonymous request without filters and snippets. The result cannot be stored. */
+export function predictTerms(response: ArrivedResponse, rules: StoringRules): ReturnType<typeof assess> {
+  return assess(response, false, rules);
+}
+
+/** The response is stored only if it says `public`, because its request has cookies. */
+export function requiresPublic({ hasCookies }: Requester, { cookiesRequirePublic }: CachePolicy): boolean {
+  return hasCookies && cookiesRequirePublic === true;
+}
+
+/** Applies what filters and snippets have decided to the rules of the policy. */
+function rulesFor(
+  { exchange, plan, uriKey }: StoringRequest,
+  response: ArrivedResponse,
+): StoringRules | CacheReason {
+  const { status } = response;
+  const { cacheDirectives } = exchange;
+  if (cacheDirectives?.refusal !== undefined) return cacheDirectives.refusal;
+  // Such a redirect often leads to a URL with the same key, which would then redirect to itself.
+  if (status > 300 && status < 400 && status !== 304 && plan.keys.ignoresPartOfQuery(exchange))
+    return 'ignored-query';
+  const directed = cacheDirectives?.snippet?.storing(response, uriKey.text);
+  if (typeof directed !== 'object') return directed ?? plan.rules;
+  const { lifetimeMs, ignoresSetCookie } = directed;
+  return { ...plan.rules, statusTtls: { [status]: lifetimeMs }, storesWithoutCookies: ignoresSetCookie };
+}
+
+/** The directive by which a backend keeps a response from being shared without its consent, if there is one. */
+export function restrictionOf(directives: Directives): CacheReason | undefined {
+  return (['no-store', 'private', 'no-cache'] as const).find((name) => directives.has(name));
+}
+
+/** Whether a response is for its requester alone, whatever its lifetime. Filters cannot change that. */
+export function isPrivate(
+  fields: Fields,
+  {
+    isAuthenticated,
+    ignoresSetCookie,
+  }: { readonly isAuthenticated: boolean; readonly ignoresSetCookie: boolean },
+): boolean {
+  const { directives } = cacheControlOf(fields);
+  if (restrictionOf(directives) || (fields.has('set-cookie') && !ignoresSetCookie)) return true;
+  return isAuthenticated && !isShared(directives);
+}
+
+// — serving —
+
+/** A request that looks for a stored response. */
+export interface ServingRequest {
+  readonly exchange: Exchange;
+  readonly requester: Requester;
+  readonly store: CacheStore;
+  readonly uriKey: CacheKey;
+  /** The key of the variant that the request selects, or `uriKey` if no variant is known. */
+  readonly key: CacheKey;
+  readonly terms: RequestTerms;
+  readonly plan: { readonly policy: CachePolicy };
+}
+
+/** Selects the object that the request may get or revalidate (RFC 9111 §4.1). `found` holds the objects under its key. */
+export function candidateOf(
+  request: ServingRequest,
+  found: readonly StoredObject[] = request.store.lookup(request.key),
+): StoredObject | undefined {
+  for (const stored of found) if (isFor(request, stored)) return stored;
+  return undefined;
+}
+
+/** Permits a response that was stored before the request arrived. */
+export function permitHit(
+  request: ServingRequest,
+  stored: StoredObject,
+  nowMs: number,
+): ServePermit | undefined {
+  if (!isFor(request, stored)) return undefined;
+  const usability = usabilityOf(stored.response, {
+    nowMs,
+    request: request.terms,
+    policy: request.plan.policy,
+  });
+  return usability === 'validate' ? undefined : permit(stored, usability);
+}
+
+/**
+ * Permits a response to a request that has waited since `sinceMs`. One that arrived later will do, however slow the backend
+ * was: a separate fetch would be no newer, whatever the client demands.
+ */
+export function permitCollapsed(
+  request: ServingRequest,
+  stored: StoredObject,
+  { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
+): ServePermit | undefined {
+  const { arrivedAtMs, terms } = stored.response;
+  const isNewEnough = arrivedAtMs >= sinceMs && !isNeverFresh(terms);
+  return isNewEnough && isFor(request, stored)
+    ? permit(stored, 'collapsed')
+    : permitHit(request, stored, nowMs);
+}
+
+/** Permits a response in place of an error (RFC 5861 §4). */
+export function permitOnError(
+  request: ServingRequest,
+  stored: StoredObject,
+  nowMs: number,
+): ServePermit | undefined {
+  const context = { nowMs, request: request.terms, policy: request.plan.policy };
+  return isFor(request, stored) && standsInForError(stored.response, context)
+    ? permit(stored, 'stale-if-error')
+    : undefined;
+}
+
+/** Only for the code that receives the backend's response to this very request. */
+export function permitConfirmed(stored: StoredObject): ServePermit {
+  return permit(stored, 'confirmed');
+}
+
+/** Extends a permit to the decompressed copy of its object. */
+export function permitDecoded({ grounds }: ServePermit, decoded: StoredObject): ServePermit {
+  return permit(decoded, grounds);
+}
+
+/** Whether a response can ever be served without a backend request of its own. If not, no request waits for it. */
+export function isReusable({ terms }: Description, policy: CachePolicy): boolean {
+  return !isNeverFresh(terms) || graceMs(terms, policy, 'staleWhileRevalidateMs') > 0;
+}
+
+/** Whether the response is the variant that the request selects, and is meant for its requester. */
+export function suits({ exchange, requester }: ServingRequest, response: Description): boolean {
+  return isSelected(response, exchange.request.fields) && admits(response, requester);
+}
+
+/**
+ * The validators with which the backend can confirm a stored response. A date does not tell one user's response from
+ * another's, so it cannot confirm one that may be personal.
+ */
+export function validatorsOf(response: Description): Pick<Description, 'etag' | 'lastModified'> {
+  const { terms, etag } = response;
+  const mayBePersonal = isNeverFresh(terms) && !terms.isAnonymous && !isMarkedShared(response);
+  return mayBePersonal ? { etag, lastModified: undefined } : response;
+}
+
+function isFor(request: ServingRequest, { key, response }: StoredObject): boolean {
+  // Another thread may have put a variant index under the key since it was chosen.
+  if (response.status === VARIANT_INDEX_STATUS) return false;
+  // The key of a variant includes the selecting headers.
+  const isKeyed = request.key !== request.uriKey && key?.text === request.key.text;
+  return isKeyed ? admits(response, request.requester) : suits(request, response);
+}
+
+/** A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared. */
+function admits(response: Description, { authorized }: Requester): boolean {
+  return authorized !== 'identified' || isMarkedShared(response);
+}
+
+const sharedResponses = new WeakMap<Description, boolean>();
+
+function isMarkedShared(response: Description): boolean {
+  let isMarked = sharedResponses.get(response);
+  if (isMarked === undefined) {
+    isMarked = isShared(cacheControlOf(new FieldList([...response.fields])).directives);
+    sharedResponses.set(response, isMarked);
+  }
+  return isMarked;
+}
+
+function permit(stored: StoredObject, grounds: Grounds): ServePermit {
+  return { stored, grounds } as ServePermit;
+}

@@ -1,0 +1,80 @@
+/** The rules of RFC 9111 §4.2 and RFC 5861. Only the gate applies them. */
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { RequestTerms } from '../semantics/request-terms.js';
+import { currentAge, remainingMs, type StoredResponse } from '../stored-response.js';
+import type { ResponseTerms } from './verdicts.js';
+
+/**
+ * Whether a stored response may be served now. `fresh`: yes. `stale-allowed`: stale, but the client accepts
+ * that. `revalidate-behind`: stale, but may be served while it is validated (RFC 5861 §3). `validate`:
+ * validate first.
+ */
+export type Usability = 'fresh' | 'stale-allowed' | 'revalidate-behind' | 'validate';
+
+export interface FreshnessContext {
+  readonly nowMs: number;
+  readonly request: RequestTerms;
+  readonly policy: StalePolicy;
+}
+
+/** The policy settings for stored responses. A change takes effect immediately. */
+export type StalePolicy = Pick<CachePolicy, 'maxTtlMs' | 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
+
+/**
+ * The backend gave the response no lifetime. Frameworks send personal responses like this, with an `ETag` and without
+ * `private`, so the permission to store it is no permission to share it.
+ */
+export function isNeverFresh({
+  lifetimeMs,
+  alwaysValidate,
+}: Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>): boolean {
+  return lifetimeMs <= 0 || alwaysValidate;
+}
+
+/** How long a stale response may be served by its own directive, or else by the policy. */
+export function graceMs(
+  terms: ResponseTerms,
+  policy: StalePolicy,
+  kind: 'staleWhileRevalidateMs' | 'staleIfErrorMs',
+): number {
+  if (terms.mustRevalidate || terms.alwaysValidate) return 0;
+  return terms[kind] ?? (isNeverFresh(terms) && !terms.isAnonymous ? 0 : (policy[kind] ?? 0));
+}
+
+/** How long a stale response may be served because the client accepts it. */
+function acceptedStaleMs(terms: ResponseTerms, { maxStaleMs }: RequestTerms): number {
+  return terms.mustRevalidate || isNeverFresh(terms) ? 0 : maxStaleMs;
+}
+
+/** RFC 9111 §4.2, §5.2.1. */
+export function usabilityOf(stored: StoredResponse, context: FreshnessContext): Usability {
+  const { request, nowMs } = context;
+  const { terms } = stored;
+  if (request.noCache || terms.alwaysValidate) return 'validate';
+  if (request.maxAgeMs !== undefined && currentAge(stored, nowMs) > request.maxAgeMs) return 'validate';
+  const remaining = remainingMs(stored, context.policy, nowMs);
+  if (remaining > 0) return remaining < request.minFreshMs ? 'validate' : 'fresh';
+  return request.minFreshMs > 0 ? 'validate' : staleUsability(-remaining, stored, context);
+}
+
+function staleUsability(
+  staleMs: number,
+  { terms }: StoredResponse,
+  { request, policy }: FreshnessContext,
+): Usability {
+  const whileRevalidateMs = graceMs(terms, policy, 'staleWhileRevalidateMs');
+  if (whileRevalidateMs > 0 && staleMs <= whileRevalidateMs) return 'revalidate-behind';
+  const acceptedMs = acceptedStaleMs(terms, request);
+  return acceptedMs > 0 && staleMs <= acceptedMs ? 'stale-allowed' : 'validate';
+}
+
+/** RFC 5861 §4: whether the stored response may replace an error. */
+export function standsInForError(
+  stored: StoredResponse,
+  { request, policy, nowMs }: FreshnessContext,
+): boolean {
+  const { terms } = stored;
+  if (request.noCache) return false;
+  const allowedMs = Math.max(graceMs(terms, policy, 'staleIfErrorMs'), acceptedStaleMs(terms, request));
+  return allowedMs > 0 && -remainingMs(stored, policy, nowMs) <= allowedMs;
+}

@@ -1,0 +1,62 @@
+/**
+ * The verdicts of the gate (`gate.ts`). Their brand exists only for the compiler. A store accepts no response without
+ * {@link StoringTerms}, and nothing sends a stored response without a {@link Permit}.
+ */
+declare const VERDICT: unique symbol;
+
+export interface Verdict {
+  readonly [VERDICT]: true;
+}
+
+/** The caching rules for a response, determined once when it arrives. Durations are in ms. */
+export interface ResponseTerms {
+  /** The freshness lifetime, measured from the response's creation at the origin. */
+  readonly lifetimeMs: number;
+  /** Set by a bare `no-cache`: the response must be validated even while it is fresh. */
+  readonly alwaysValidate: boolean;
+  /** The response is never served stale, even if the client allows it or the origin fails. */
+  readonly mustRevalidate: boolean;
+  /** From RFC 5861. Undefined if the origin does not specify it. */
+  readonly staleWhileRevalidateMs: number | undefined;
+  readonly staleIfErrorMs: number | undefined;
+  /** The lifetime comes from the negative cache. */
+  readonly negative: boolean;
+  /** Fields that must not be stored, in lower case (`private="x"`, `no-cache="x"`). */
+  readonly withheld: readonly string[];
+  /** The response has no lifetime, and is known to have been fetched without cookies and credentials. */
+  readonly isAnonymous: boolean;
+}
+
+/** The permission to store a response. */
+export type StoringTerms = ResponseTerms & Verdict;
+
+/** Why a stored response may be served to a request. */
+export type Grounds =
+  | 'fresh'
+  /** It is stale, and the client accepts that. */
+  | 'stale-allowed'
+  /** It is stale, and may be served while it is revalidated (RFC 5861 §3). */
+  | 'revalidate-behind'
+  /** It arrived after the request, for another request. */
+  | 'collapsed'
+  /** The backend has sent or confirmed it for this very request. */
+  | 'confirmed'
+  /** It replaces an error (RFC 5861 §4). */
+  | 'stale-if-error';
+
+/** The permission to serve an object to one request. */
+export interface Permit<Stored> extends Verdict {
+  readonly stored: Stored;
+  readonly grounds: Grounds;
+}
+
+/** Whether the request has `Authorization`; `'identified'` if the gateway has authenticated it. */
+export type Authorization = boolean | 'identified';
+
+/** The sender of a request, as the request was received and as it is sent. */
+export interface Requester {
+  readonly authorized: Authorization;
+  readonly hasCookies: boolean;
+  /** The request has cookies or `Authorization`, or the gateway has authenticated it. */
+  readonly isPersonal: boolean;
+}

@@ -1,0 +1,202 @@
+import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
+import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../exchange/exchange.js';
+import { FieldList } from '../../exchange/message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../../exchange/message/heads.js';
+import type { CacheRequest } from '../cache-request.js';
+import { type Arrival, describeResponse, ownFieldsOf } from '../fetch/describe-response.js';
+import { FetchTap, REVALIDATED } from '../fetch/fetch-tap.js';
+import type { Fetch, FetchServices } from '../fetch/fetch.js';
+import { ALONE, STORED } from '../flights/flight-table.js';
+import type { HitOutcome } from '../hits/hit.js';
+import { type ByteRange, parseRanges } from '../semantics/byte-ranges.js';
+import { isReusable, permitConfirmed, type ServePermit } from '../sharing/gate.js';
+import type { Description } from '../stored-response.js';
+import type { StoredObject } from '../stores/cache-store.js';
+import { SlicedBodySource } from './sliced-body-source.js';
+import { sliceBytesOf, slicedDescription, strongValidatorOf, wholeOf } from './sliced-response.js';
+import { Span } from './span.js';
+import { StoredSlices } from './stored-slices.js';
+
+/** What a {@link RangeTap} needs of the slice server. */
+export interface SliceHost {
+  open(fetch: Fetch, exchange: Exchange, slices: StoredSlices, range: ByteRange): Span;
+  /** Responds from the client's own span and the store. Returns false if they lack a part. */
+  respondFrom(fetch: Fetch, permit: ServePermit, outcome: HitOutcome, span: Span): boolean;
+  /** Gives up the fetch, and forwards the request as the client made it. */
+  startOver(fetch: Fetch): void;
+  /** Range requests for the key are forwarded unchanged for a while. */
+  stopSlicing(request: CacheRequest): void;
+}
+
+export interface RangeTerms {
+  /** Aligned to slices. `last` is `Infinity` for an open end. */
+  readonly asked: ByteRange;
+  /** The stored description that is revalidated or completed. */
+  readonly known: StoredObject | undefined;
+  /** The status for a client that had some of its bytes in the store. */
+  readonly outcome?: HitOutcome | undefined;
+}
+
+interface ContentRange extends ByteRange {
+  readonly length: number;
+}
+
+/** Receives the response to a request for consecutive slices. Anything but a part or a 304 is handled like any response. */
+export class RangeTap extends FetchTap {
+  readonly #host: SliceHost;
+  readonly #terms: RangeTerms;
+
+  constructor(fetch: Fetch, services: FetchServices, host: SliceHost, terms: RangeTerms) {
+    super(fetch, services, terms.known);
+    this.#host = host;
+    this.#terms = terms;
+  }
+
+  protected override receive(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
+    const { known } = this.#terms;
+    if (head.status === 206) return this.#receivePart(exchange, head, arrival);
+    if (!known || (head.status !== 304 && head.status !== 416)) return super.receive(exchange, head, arrival);
+    // A 416 refers to a range that the client has not asked for: the file has become shorter.
+    if (head.status === 416) return this.#giveUp(exchange, head, 'status');
+    this.#renew(known, arrival);
+    return SWALLOW;
+  }
+
+  #receivePart(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
+    const { asked, known } = this.#terms;
+    const part = contentRangeOf(head);
+    if (part?.first !== asked.first || part.last !== Math.min(asked.last, part.length - 1))
+      return this.#isUnchanged()
+        ? this.#passPart(exchange, head, 'status')
+        : this.#giveUp(exchange, head, 'status');
+    const description = this.#describe(arrival, part);
+    if (typeof description !== 'string')
+      return this.#store(exchange, { ...description, length: part.length }, part, arrival);
+    if (this.#isUnchanged()) return this.#passPart(exchange, head, description);
+    return known ? this.#giveUp(exchange, head, description) : this.#trim(exchange, head, part, description);
+  }
+
+  /** Slices are stored under the same rules as the whole response. */
+  #describe(arrival: Arrival, { length }: ContentRange): Description | CacheReason {
+    const { request } = this.fetch;
+    if (length > (request.plan.policy.maxObjectBytes ?? Infinity)) return 'size';
+    const fields = arrival.fields.toList();
+    fields.remove('content-range');
+    const description = describeResponse(request, { ...arrival, status: 200, fields });
+    if (typeof description === 'string' || length <= sliceBytesOf(request.store)) return description;
+    return strongValidatorOf(description) === undefined ? 'status' : description;
+  }
+
+  #store(exchange: Exchange, whole: StoredSlices['whole'], part: ByteRange, arrival: Arrival): TapVerdict {
+    const { fetch } = this;
+    const { request, reason, isBackground, since } = fetch;
+    const slices = new StoredSlices(request, whole);
+    if (!slices.isOneSlice) slices.describe(since);
+    else if (!isReusable(whole, request.plan.policy)) fetch.endFlight(ALONE);
+    this.services.flights.recordStored(request);
+    const span = this.#host.open(fetch, exchange, slices, part);
+    const miss = { status: 'kmiss', cacheStatus: `fwd=${reason}; fwd-status=206; stored` } as const;
+    const outcome = { ...(this.#terms.outcome ?? miss), ownFields: this.#ownFields(arrival, whole) };
+    // Another version has arrived, so the stored slices that the client was to get are of no use.
+    if (
+      !isBackground &&
+      !this.#host.respondFrom(fetch, permitConfirmed({ response: whole }), outcome, span)
+    ) {
+      this.#host.stopSlicing(request);
+      this.#host.startOver(fetch);
+    }
+    return SWALLOW;
+  }
+
+  /** A revalidation may have preceded this fetch, with cookies of its own. */
+  #ownFields({ fields }: Arrival, whole: Description): readonly string[] | undefined {
+    const own = [...(this.#terms.outcome?.ownFields ?? []), ...(ownFieldsOf(fields, whole) ?? [])];
+    return own.length > 0 ? own : undefined;
+  }
+
+  #renew(known: StoredObject, arrival: Arrival): void {
+    const { fetch } = this;
+    const { request, conditions = new FieldList(), since } = fetch;
+    const { response: whole } = this.confirm(known, wholeOf(known.response), arrival, (response) => {
+      request.store.replace(known, slicedDescription(response), since);
+      return undefined;
+    });
+    fetch.endFlight(STORED);
+    if (fetch.hasNoClient) return;
+    const permit = permitConfirmed({ response: slicedDescription(whole) });
+    const outcome = { ...REVALIDATED, ownFields: ownFieldsOf(arrival.fields, whole) };
+    // Missing slices need another backend request, which cannot start before this one has ended.
+    queueMicrotask(() => {
+      if (request.exchange.closed) return;
+      request.exchange.abandonFetch();
+      if (!this.services.serve(request, permit, outcome, { conditions, nowMs: arrival.receivedAtMs }))
+        this.#host.startOver(fetch);
+    });
+  }
+
+  /** The backend has got exactly the range that the client asked for. */
+  #isUnchanged(): boolean {
+    const { conditions } = this.fetch;
+    return (
+      conditions?.has('if-range') === false && conditions.isExactly('range', rangeFieldOf(this.#terms.asked))
+    );
+  }
+
+  #passPart(exchange: Exchange, head: ResponseHead, refusal: CacheReason): TapVerdict {
+    this.#host.stopSlicing(this.fetch.request);
+    return this.pass(exchange, head, refusal);
+  }
+
+  /** Sends the client its range out of a part that is not stored. A link may be valid for only one request. */
+  #trim(exchange: Exchange, head: ResponseHead, part: ContentRange, refusal: CacheReason): TapVerdict {
+    const { fetch, services } = this;
+    const ranges = parseRanges(fetch.conditions?.get('range') ?? '', part.length);
+    const [range] = ranges === 'ignored' ? [] : ranges;
+    if (!range) return this.#giveUp(exchange, head, refusal);
+    this.#host.stopSlicing(fetch.request);
+    this.decline(exchange, head, refusal);
+    if (fetch.hasNoClient || this.respondsNotModified(exchange, head)) {
+      exchange.abandonFetch();
+      return SWALLOW;
+    }
+    const length = range.last - range.first + 1;
+    const fields = head.fields.toList();
+    fields.set('content-range', `bytes ${range.first}-${range.last}/${part.length}`);
+    fields.set('content-length', String(length));
+    const span = new Span(fetch, services, exchange, {
+      range: part,
+      slices: undefined,
+      onWithdrawn: () => undefined,
+    });
+    const origins = { slices: undefined, span, ownsSpan: true, continueWith: () => undefined };
+    new SlicedBodySource(exchange, origins, {
+      head: new PlainResponseHead(206, fields, length),
+      parts: [range],
+    }).resume();
+    return SWALLOW;
+  }
+
+  /** The response is of no use to the store or the client. */
+  #giveUp(exchange: Exchange, head: ResponseHead, refusal: CacheReason): TapVerdict {
+    const { fetch } = this;
+    this.#host.stopSlicing(fetch.request);
+    if (head.status === 416 && this.stale) fetch.request.store.remove(this.stale);
+    this.decline(exchange, head, refusal);
+    if (fetch.hasNoClient) exchange.abandonFetch();
+    else this.#host.startOver(fetch);
+    return SWALLOW;
+  }
+}
+
+export function rangeFieldOf({ first, last }: ByteRange): string {
+  return `bytes=${first}-${last === Infinity ? '' : last}`;
+}
+
+function contentRangeOf({ fields }: ResponseHead): ContentRange | undefined {
+  const match = /^bytes (\d{1,15})-(\d{1,15})\/(\d{1,15})$/.exec(fields.get('content-range') ?? '');
+  const [first, last, length] = (match ?? []).slice(1).map(Number);
+  return first === undefined || last === undefined || length === undefined || last < first
+    ? undefined
+    : { first, last, length };
+}

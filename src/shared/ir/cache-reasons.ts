@@ -1,0 +1,66 @@
+import { policyFix } from './cache-sharing.js';
+
+/** Why a response is not stored, or a request bypasses the cache: the values of `detail` in `Cache-Status`, each as `cause; fix`. */
+export const RESPONSE_REASONS = {
+  'no-lifetime': `the response has no max-age or Expires; send one from the backend${policyFix('freshness.defaultTTL', { hasDefaultTtl: true })}`,
+  'zero-lifetime':
+    'the response expires at once, by max-age=0, a past Expires or a TTL of 0s in the policy; give it a longer lifetime there if all clients may share it',
+  'temporary-status':
+    'a response with this status, such as a temporary redirect, needs its own lifetime; send max-age from the backend if all clients may share it',
+  'ignored-query':
+    'the response is a redirect, and key.query ignores or reorders parameters of the request; list tracking parameters in strip.query instead',
+  signed: 'the signature of the request covers a part that the cache would have to change',
+  policy: 'the request has a cookie or header that is listed in bypass of the policy',
+  'proxy-cache-off':
+    'a snippet has no proxy_cache for this location, or has an unsupported cache directive; see the Events of the Ingress',
+  filter: 'a TricksterFilter called request.cache.bypass(), or changed Authorization',
+  'proxy-cache-bypass': 'a proxy_cache_bypass condition of a snippet is true',
+  'proxy-no-cache': 'a proxy_no_cache condition of a snippet is true',
+  'proxy-cache-valid':
+    'the response has no lifetime, and no proxy_cache_valid of the snippet covers its status',
+  'proxy-cache-min-uses': 'the URL has been requested fewer times than proxy_cache_min_uses of the snippet',
+  snippet: 'a snippet has a cache key or a bypass condition, which time series do not support',
+  'no-store':
+    'the response has "Cache-Control: no-store"; remove it in the backend if the response may be shared',
+  'no-cache': 'the response has "Cache-Control: no-cache" and no validator; send an ETag or Last-Modified',
+  private:
+    'the response has "Cache-Control: private"; remove it in the backend if the response may be shared',
+  'set-cookie': `the response sets a cookie, so it may be personal; if all clients may share it, remove Set-Cookie in the backend${policyFix('bypass.setCookie: Ignore', { ignoresSetCookie: true }, { setsCookie: true })}`,
+  vary: 'the response has "Vary: *"; list the relevant headers instead',
+  authorization:
+    'the request is authenticated; send "Cache-Control: public" with a max-age if all users may see the response',
+  size: 'the response is too large; raise limits.maxObjectSize in the policy, or max_object_size_bytes and the size of the cache',
+  stream: 'the responses are event streams, or have no Content-Length and did not end within a minute',
+  'not-kept': 'the response was purged while it arrived, or the cache had no room for it',
+  status:
+    'the backend sent a 206 or 304, which is not a whole response; a request without Range and conditional headers is cached',
+  'must-understand': 'the response has "Cache-Control: must-understand" and an unknown status',
+  head: 'only responses to GET are cached, and this was a HEAD request; use curl without -I',
+  cookie:
+    'the request has a cookie, and the policy then requires "Cache-Control: public"; send it from the backend if all users may see the response',
+  'no-etag':
+    'the response to a request with cookies or credentials has no lifetime, and Last-Modified cannot tell users apart; send an ETag',
+  'in-progress': 'another request is already storing this response',
+  stalled: 'the backend stopped sending the body',
+} as const;
+
+/** The reasons that only the time series cache gives. */
+const SERIES_REASONS = {
+  'not-shared': 'the request waited for a response that was private or too large to share',
+  volatile: 'all points of the range may still change; see timeSeries.volatileWindow in the policy',
+  retention: 'all points of the range are older than timeSeries.retention in the policy',
+  parameters: 'the query, its start, end or step is missing or invalid',
+  window: 'the range ends before it starts, or has too many steps',
+  'content-type': 'the parameters are neither in the URL nor in a form body',
+  'form-size': 'the form body is larger than 64 KiB',
+  'at-modifier': 'the @ modifier depends on the range, or refers to points that may still change',
+  'query-not-understood': 'the query uses syntax that the time series cache does not support',
+  'query-too-complex': 'the query has more than 10,000 tokens, 32 nested brackets, or a very long number',
+  'memory-budget': 'the memory budget was used up; see engine.memory_budget_bytes in the configuration file',
+  'no-buckets': 'the query does not group by a time bucket',
+  'no-window': 'the query has no time range',
+} as const;
+
+export const CACHE_REASONS = { ...RESPONSE_REASONS, ...SERIES_REASONS } as const;
+
+export type CacheReason = keyof typeof CACHE_REASONS;

@@ -1,0 +1,151 @@
+import { expect } from 'chai';
+import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { backendOf, CacheHarness } from '../../../support/engine/cache-harness.js';
+
+const MAY_BE_STALE = {
+  headers: { 'cache-control': 'max-age=1, stale-if-error=600', etag: '"1"' },
+  body: 'old',
+};
+const FRESH = { headers: { 'cache-control': 'max-age=60' }, body: 'new' };
+
+/** Delivers the head of the oldest fetch, and no body. */
+function open(harness: CacheHarness, length: number, more: readonly string[] = []) {
+  const fetch = harness.pending.shift()!;
+  const head = new PlainResponseHead(200, new FieldList(['cache-control', 'max-age=60', ...more]), length);
+  fetch.tap.onHead(fetch.exchange, head);
+  return { ...fetch, head };
+}
+
+describe('a revalidation', () => {
+  it('sends no validators if another worker has taken the stale response away', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, MAY_BE_STALE);
+    harness.pass(2_000);
+    harness.store.lease = () => undefined;
+    const exchange = harness.send();
+    expect(harness.pending[0]!.requests.fields.has('if-none-match')).to.equal(false);
+    harness.reply(FRESH);
+    expect(exchange.body).to.equal('new');
+  });
+
+  it('by HEAD renews nothing without a validator', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, FRESH);
+    harness.pass(61_000);
+    harness.sendRequest({ method: 'HEAD' }, FRESH);
+    expect(harness.send().ended).to.equal(false);
+  });
+});
+
+describe('a client that has the current version', () => {
+  for (const control of ['private', 'no-store', 'max-age=60'])
+    it(`gets a 304 with its cookie for a response with ${control}`, () => {
+      const headers = { 'cache-control': control, etag: '"1"', 'set-cookie': 'a=1' };
+      const exchange = new CacheHarness().sendRequest(
+        { headers: { 'if-none-match': '"1"' } },
+        { headers, body: 'x' },
+      );
+      expect([exchange.status, exchange.body, exchange.sent['set-cookie']]).to.deep.equal([304, '', 'a=1']);
+    });
+});
+
+describe('stale-if-error', () => {
+  let harness: CacheHarness;
+  const backend = { ...backendOf(), awaitHeadMs: 2_000 };
+
+  beforeEach(() => {
+    harness = new CacheHarness();
+    harness.send({}, backend);
+    harness.reply(MAY_BE_STALE);
+    harness.pass(2_000);
+  });
+
+  for (const failure of [{ status: 503 }, { breaks: 'before' as const }])
+    it(`covers a HEAD after ${JSON.stringify(failure)}`, () => {
+      expect(harness.sendRequest({ method: 'HEAD' }, failure).status).to.equal(200);
+    });
+
+  it('covers a collapsed request whose wait ends', () => {
+    harness.send({}, backend);
+    const waiting = harness.send({}, backend);
+    harness.pass(2_100);
+    expect([waiting.body, waiting.forwarded]).to.deep.equal(['old', 0]);
+  });
+
+  it("covers a collapsed request whose route's timeout expires", () => {
+    harness.send({}, backend);
+    const waiting = harness.send({}, backend);
+    expect(waiting.tap?.onFailure(waiting, 504)).to.equal(true);
+    expect(waiting.body).to.equal('old');
+  });
+
+  it('asks a failing backend again after 1, 2, 4, 8 and 16 s, and notices its recovery', () => {
+    const asked: number[] = [];
+    for (let second = 0; second < 50; second++) {
+      const before = harness.fetches;
+      expect(harness.sendRequest({}, { status: 503 }).body).to.equal('old');
+      if (harness.fetches > before) asked.push(second);
+      harness.pass(1_000);
+    }
+    expect(asked).to.deep.equal([0, 1, 3, 7, 15, 31, 47]);
+    harness.pass(16_000);
+    const retry = harness.send();
+    expect(harness.send().body, 'nobody waits for the retry').to.equal('old');
+    harness.reply(FRESH);
+    expect([retry.body, harness.send().body]).to.deep.equal(['new', 'new']);
+  });
+});
+
+describe('a shared fetch', () => {
+  it('whose body stalls is replaced after 5 s, and dropped after a minute without a client', () => {
+    const harness = new CacheHarness();
+    harness.send();
+    const waiting = harness.send();
+    const { tap, exchange } = open(harness, 100);
+    expect(tap.wantsRest()).to.equal(true);
+    harness.pass(5_100);
+    harness.reply(FRESH);
+    expect([waiting.body, exchange.isFetchAbandoned]).to.deep.equal(['new', false]);
+    harness.pass(56_000);
+    expect(exchange.isFetchAbandoned).to.equal(true);
+  });
+
+  it('without a head is replaced after a minute, also if the route has no timeout', () => {
+    const harness = new CacheHarness();
+    harness.send();
+    const waiting = harness.send();
+    harness.pass(60_100);
+    expect(waiting.forwarded).to.equal(1);
+  });
+
+  it('releases the requests for other variants while its body arrives', () => {
+    const harness = new CacheHarness();
+    const [, same, other, twin] = ['a', 'a', 'b', 'b'].map((accept) => harness.send({ headers: { accept } }));
+    open(harness, 100, ['vary', 'accept']);
+    harness.pass(100);
+    const late = harness.send({ headers: { accept: 'a' } });
+    expect([same, other, twin, late].map((each) => each!.forwarded)).to.deep.equal([0, 1, 0, 0]);
+    expect(harness.fetches).to.equal(2);
+  });
+
+  it('of a large body is the only one that stores it', () => {
+    const harness = new CacheHarness({ maxObjectBytes: 1024 * 1024 });
+    for (let i = 0; i < 2; i++) harness.send({ headers: { range: 'bytes=-10' } });
+    const statuses = [open(harness, 500_000), open(harness, 500_000)].map(({ head }) =>
+      head.fields.get('cache-status'),
+    );
+    expect(statuses[0]).to.match(/; stored$/);
+    expect(statuses[1]).to.match(/detail=in-progress$/);
+  });
+});
+
+describe('a safe method', () => {
+  for (const method of ['QUERY', 'PROPFIND', 'OPTIONS'])
+    it(`such as ${method} invalidates nothing`, () => {
+      const harness = new CacheHarness();
+      harness.sendRequest({}, FRESH);
+      harness.sendRequest({ method });
+      expect(harness.send().body).to.equal('new');
+    });
+});
