@@ -28,42 +28,75 @@ interface CachePolicyFile {
   readonly targets: readonly PolicyTarget[];
 }
 
+interface Finding {
+  readonly tracked: TrackedObject;
+  readonly path: string;
+  readonly message: string;
+}
+
 /** Checks the merged settings of each rule, because the safeguard may be in another policy than the risk. */
 export function unsafeCaching(state: FilesState, configuration: ProxyConfiguration): readonly FileProblem[] {
   const policies = cachePoliciesOf(state);
-  const effective = new Map([...configuration.policies].map((policy) => [policy.key, policy]));
-  const problems = new Map<string, FileProblem>();
-  const report = (tracked: TrackedObject, path: string, message: string): void => {
-    const { found, object, key } = tracked;
-    const location = { file: found.file, line: lineOf(found, path), object: problemNameOf(object), path };
-    problems.set(`${key} ${path} ${message}`, { severity: 'warning', ...location, message });
-  };
-  for (const route of configuration.routes)
-    for (const rule of route.rules)
-      for (const key of new Set(rule.backends.map(({ policy = rule.policy ?? '' }) => policy))) {
-        const settings = effective.get(key);
-        if (settings?.handler !== 'proxycache') continue;
-        for (const { field, isSetBy, message } of risksOf(settings, rule)) {
-          const source = sourceOf(
-            policies.filter((one) => isSetBy(one.settings)),
-            route,
-            rule,
-          );
-          const ingress = state.objects.get(
-            `Ingress/${route.namespace}/${ingressOfRoute(route.name)?.name ?? ''}`,
-          );
-          if (source) report(source.tracked, `spec.${field}`, message);
-          else if (ingress && field === 'responseHeaders') report(ingress, HEADERS_ANNOTATION, message);
-        }
-      }
-  // Without its routes, a policy is checked as if no other applied.
-  for (const { tracked, settings, targets } of policies) {
-    const lacksTargets =
-      targets.length > 0 && !targets.some(({ kind, id }) => state.objects.has(`${kind}/${id}`));
-    if (settings.handler === 'proxy' || (!lacksTargets && configuration.routes.length > 0)) continue;
-    for (const { field, message } of risksOf(settings)) report(tracked, `spec.${field}`, message);
-  }
-  return [...problems.values()];
+  const findings = [
+    ...cachedRulesOf(configuration).flatMap((cached) => checkRule(cached, policies, state)),
+    ...policies
+      .filter((policy) => configuration.routes.length === 0 || lacksTargets(policy, state))
+      .flatMap(checkAlone),
+  ];
+  const distinct = new Map(findings.map((one) => [`${one.tracked.key} ${one.path} ${one.message}`, one]));
+  return [...distinct.values()].map(({ tracked: { found, object }, path, message }) => ({
+    severity: 'warning',
+    file: found.file,
+    line: lineOf(found, path),
+    object: problemNameOf(object),
+    path,
+    message,
+  }));
+}
+
+/** A rule with the merged settings of one of its backends. */
+interface CachedRule {
+  readonly route: HttpRoute;
+  readonly rule: HttpRule;
+  readonly settings: CacheSettings;
+}
+
+function cachedRulesOf({ routes, policies }: ProxyConfiguration): readonly CachedRule[] {
+  const byKey = new Map([...policies].map((policy) => [policy.key, policy]));
+  return [...routes].flatMap((route) =>
+    route.rules.flatMap((rule) =>
+      rule.backends.flatMap(({ policy = rule.policy ?? '' }) => {
+        const settings = byKey.get(policy);
+        return settings?.handler === 'proxycache' ? [{ route, rule, settings }] : [];
+      }),
+    ),
+  );
+}
+
+function checkRule(
+  { route, rule, settings }: CachedRule,
+  policies: readonly CachePolicyFile[],
+  { objects }: FilesState,
+): readonly Finding[] {
+  return risksOf(settings, rule).flatMap(({ field, isSetBy, message }) => {
+    const candidates = policies.filter((one) => isSetBy(one.settings));
+    const source = sourceOf(candidates, route, rule);
+    if (source) return [{ tracked: source.tracked, path: `spec.${field}`, message }];
+    const ingress = objects.get(`Ingress/${route.namespace}/${ingressOfRoute(route.name)?.name ?? ''}`);
+    return ingress && field === 'responseHeaders'
+      ? [{ tracked: ingress, path: HEADERS_ANNOTATION, message }]
+      : [];
+  });
+}
+
+function lacksTargets({ targets }: CachePolicyFile, { objects }: FilesState): boolean {
+  return targets.length > 0 && !targets.some(({ kind, id }) => objects.has(`${kind}/${id}`));
+}
+
+/** Without its routes, a policy is checked as if no other applied. */
+function checkAlone({ tracked, settings }: CachePolicyFile): readonly Finding[] {
+  const risks = settings.handler === 'proxy' ? [] : risksOf(settings);
+  return risks.map(({ field, message }) => ({ tracked, path: `spec.${field}`, message }));
 }
 
 const HEADERS_ANNOTATION = 'metadata.annotations["trickstercache.org/response-headers"]';
@@ -102,30 +135,34 @@ const LIFETIMES = [
 const TENANT_HEADERS = ['accountid', 'projectid', 'x-api-key', 'x-prom-label-policy', 'x-forwarded-user'];
 
 /** @param rule the rule that has these settings, if it is known. */
-function* risksOf(settings: CacheSettings, rule?: HttpRule): Generator<Risk> {
-  const risk = (setting: keyof CacheSettings, field: string, message: string): Risk => ({
-    field,
-    isSetBy: (own) => isDeepStrictEqual(own[setting], settings[setting]),
-    message,
-  });
-  if (!isSafeWithCookies(settings)) {
-    const message = `also caches personal pages that are not marked private; ${ADD_BYPASS}`;
-    for (const [setting, field] of LIFETIMES)
-      if ((settings[setting] ?? 0) > 0) yield risk(setting, field, message);
-    if (Object.entries(settings.statusTtls ?? {}).some(([status, ms]) => status.startsWith('2') && ms > 0))
-      yield risk('statusTtls', 'freshness.statusTTLs', message);
-    if (settings.vary === 'ignore')
-      yield risk(
-        'vary',
-        'key.vary',
-        `also ignores Vary: Cookie, so users share personal pages; ${ADD_BYPASS}`,
-      );
-  }
-  if (settings.storesWithoutCookies === true && (rule?.matches.some(matchesEveryPath) ?? false)) {
-    const message =
-      'stores pages that set a cookie, which are often personal, on a rule for every path; use it only on rules that serve static files';
-    yield risk('storesWithoutCookies', 'bypass.setCookie', message);
-  }
+function risksOf(settings: CacheSettings, rule?: HttpRule): readonly Risk[] {
+  return [
+    ...(isSafeWithCookies(settings) ? [] : cookieRisks(settings)),
+    ...headerRisks(settings),
+    ...otherRisks(settings, rule),
+  ];
+}
+
+function riskOf(settings: CacheSettings, setting: keyof CacheSettings, field: string, message: string): Risk {
+  return { field, isSetBy: (own) => isDeepStrictEqual(own[setting], settings[setting]), message };
+}
+
+function* cookieRisks(settings: CacheSettings): Generator<Risk> {
+  const message = `also caches personal pages that are not marked private; ${ADD_BYPASS}`;
+  for (const [setting, field] of LIFETIMES)
+    if ((settings[setting] ?? 0) > 0) yield riskOf(settings, setting, field, message);
+  if (Object.entries(settings.statusTtls ?? {}).some(([status, ms]) => status.startsWith('2') && ms > 0))
+    yield riskOf(settings, 'statusTtls', 'freshness.statusTTLs', message);
+  if (settings.vary === 'ignore')
+    yield riskOf(
+      settings,
+      'vary',
+      'key.vary',
+      `also ignores Vary: Cookie, so users share personal pages; ${ADD_BYPASS}`,
+    );
+}
+
+function* headerRisks(settings: CacheSettings): Generator<Risk> {
   for (const edit of settings.responseHeaders ?? []) {
     const message = describeEdit(edit);
     const isSetBy = ({ responseHeaders = [] }: CacheSettings): boolean =>
@@ -135,14 +172,24 @@ function* risksOf(settings: CacheSettings, rule?: HttpRule): Generator<Risk> {
   const tenantHeader = TENANT_HEADERS.find(anyNameTest(settings.seriesIgnoredHeaders ?? []));
   if (tenantHeader !== undefined) {
     const message = `covers ${tenantHeader}, so tenants that differ in this header share series; list only headers that never change a result`;
-    yield risk('seriesIgnoredHeaders', 'timeSeries.ignoreHeaders', message);
+    yield riskOf(settings, 'seriesIgnoredHeaders', 'timeSeries.ignoreHeaders', message);
   }
-  if (settings.purgeRequests?.allowFrom.some((network) => network.endsWith('/0')) === true) {
-    const isSetBy = ({ purgeRequests }: CacheSettings): boolean =>
-      isDeepStrictEqual(purgeRequests?.allowFrom, settings.purgeRequests?.allowFrom);
+}
+
+function* otherRisks(settings: CacheSettings, rule: HttpRule | undefined): Generator<Risk> {
+  if (settings.storesWithoutCookies === true && rule?.matches.some(matchesEveryPath) === true) {
+    const message =
+      'stores pages that set a cookie, which are often personal, on a rule for every path; use it only on rules that serve static files';
+    yield riskOf(settings, 'storesWithoutCookies', 'bypass.setCookie', message);
+  }
+  if (letsAllPurge(settings)) {
     const message = 'lets every client purge the cache; list the networks of the application, or use a token';
-    yield { field: 'invalidation.purgeRequests.allowFrom', isSetBy, message };
+    yield { field: 'invalidation.purgeRequests.allowFrom', isSetBy: letsAllPurge, message };
   }
+}
+
+function letsAllPurge({ purgeRequests }: CacheSettings): boolean {
+  return purgeRequests?.allowFrom.some((network) => network.endsWith('/0')) === true;
 }
 
 /** Whether no unknown cookie can shape a response that is stored for other clients. */
