@@ -35,6 +35,6 @@ export function httpConnectors(services: ConnectorServices): ConnectorFactory {
     };
     const usual = create(tls ? { tls } : {});
     const connector = upstream.tls?.isForHttpsOnly ? new SchemeConnector(create({}), usual) : usual;
-    return report ? new WatchedConnector(connector, report) : connector;
+    return report ? new WatchedConnector(connector, report, wheel) : connector;
   };
 }

@@ -6,7 +6,7 @@
  * TLS settings as real requests.
  */
 import type { Certificate } from '../../shared/ir/tls.js';
-import type { HealthCheck, Upstream } from '../../shared/ir/upstream.js';
+import { backendNameOf, type HealthCheck, type Upstream } from '../../shared/ir/upstream.js';
 import type { Connector } from '../upstream/balanced-upstream.js';
 import { addressOf } from '../upstream/endpoint-names.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
@@ -14,7 +14,7 @@ import { isUnavailable } from '../exchange/contracts/upstream.js';
 import type { StreamEndpoint } from '../l4/stream-endpoint.js';
 import type { UpstreamRegistry } from '../upstream/upstream-registry.js';
 import type { Transport } from '../transport/transport.js';
-import { ProbeLoop, type ProbeResult } from './probe-loop.js';
+import { ProbeLoop, type ProbeResult, type Verdict } from './probe-loop.js';
 import { grpcProbe, httpProbe, type Probe, tcpProbe } from './probes.js';
 
 export interface ProbedEndpoint {
@@ -33,9 +33,15 @@ export interface HealthCheckServices {
   readonly onVerdict: (probed: ProbedEndpoint, problem: string | undefined) => void;
 }
 
+interface RunningCheck {
+  readonly loop: ProbeLoop;
+  /** The backend, the endpoint and the probe. It stays the same when other settings change the key of the upstream. */
+  readonly subject: string;
+}
+
 export class HealthChecks {
   readonly #services: HealthCheckServices;
-  readonly #loops = new Map<string, ProbeLoop>();
+  readonly #loops = new Map<string, RunningCheck>();
   readonly #targets = new WeakMap<Upstream, Upstream>();
 
   constructor(services: HealthCheckServices) {
@@ -56,22 +62,25 @@ export class HealthChecks {
       certificates,
     );
     const gone = new Map(this.#loops);
-    for (const upstream of probed) {
-      for (const endpoint of upstream.endpoints) {
-        const name = addressOf(endpoint);
-        const id = `${upstream.key}|${name}`;
-        if (!gone.delete(id) && upstream.health)
-          this.#loops.set(id, this.#start({ upstream: upstream.key, endpoint: name }, upstream.health));
+    let verdicts: ReadonlyMap<string, Verdict | undefined> | undefined;
+    for (const { key, endpoints, health } of probed) {
+      for (const endpoint of endpoints.map(addressOf)) {
+        const id = `${key}|${endpoint}`;
+        if (gone.delete(id) || !health) continue;
+        verdicts ??= new Map([...this.#loops.values()].map(({ subject, loop }) => [subject, loop.verdict]));
+        const subject = JSON.stringify([backendNameOf(key), endpoint, health.probe]);
+        const loop = this.#start({ upstream: key, endpoint }, health, verdicts.get(subject));
+        this.#loops.set(id, { loop, subject });
       }
     }
-    for (const [id, loop] of gone) {
+    for (const [id, { loop }] of gone) {
       loop.stop();
       this.#loops.delete(id);
     }
   }
 
   close(): void {
-    for (const loop of this.#loops.values()) loop.stop();
+    for (const { loop } of this.#loops.values()) loop.stop();
     this.#loops.clear();
     this.#services.http.close();
     this.#services.streams.close();
@@ -94,10 +103,12 @@ export class HealthChecks {
     return target;
   }
 
-  #start(probed: ProbedEndpoint, check: HealthCheck): ProbeLoop {
+  #start(probed: ProbedEndpoint, check: HealthCheck, verdict: Verdict | undefined): ProbeLoop {
     const { onResult, onVerdict } = this.#services;
+    if (verdict) onVerdict(probed, verdict.problem);
     return new ProbeLoop({
       check,
+      verdict,
       probe: () => this.#probe(probed, check),
       onResult: (result) => {
         onResult(probed, result);

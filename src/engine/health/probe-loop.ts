@@ -11,8 +11,13 @@ export interface ProbeResult {
   readonly problem: string | undefined;
 }
 
+/** The state of an endpoint, after enough equal results. */
+export type Verdict = Pick<ProbeResult, 'problem'>;
+
 export interface ProbeLoopInit {
   readonly check: HealthCheck;
+  /** What the same probe has found so far, under earlier settings of the backend. */
+  readonly verdict?: Verdict | undefined;
   /** Creates a new probe each time, because the way to reach an endpoint may change. */
   readonly probe: () => Probe;
   readonly onResult: (result: ProbeResult) => void;
@@ -29,13 +34,18 @@ export class ProbeLoop {
   #timer: NodeJS.Timeout;
   #stopped = false;
   /** Undefined before the first response. */
-  #isOut: boolean | undefined;
+  #verdict: Verdict | undefined;
   /** The consecutive results that contradict the current state. */
   #contrary = 0;
 
   constructor(init: ProbeLoopInit) {
     this.#init = init;
+    this.#verdict = init.verdict;
     this.#timer = this.#in(Math.random() * Math.min(SPREAD_MS, init.check.intervalMs));
+  }
+
+  get verdict(): Verdict | undefined {
+    return this.#verdict;
   }
 
   stop(): void {
@@ -61,14 +71,14 @@ export class ProbeLoop {
   #evaluate(problem: string | undefined): void {
     const { check, onVerdict } = this.#init;
     const isBad = problem !== undefined;
-    if (isBad === this.#isOut) {
+    if (this.#verdict && isBad === (this.#verdict.problem !== undefined)) {
       this.#contrary = 0;
       return;
     }
     this.#contrary++;
     const needed = isBad ? check.failureThreshold : check.recoveryThreshold;
-    if (this.#isOut !== undefined && this.#contrary < needed) return;
-    this.#isOut = isBad;
+    if (this.#verdict && this.#contrary < needed) return;
+    this.#verdict = { problem };
     this.#contrary = 0;
     onVerdict(problem);
   }

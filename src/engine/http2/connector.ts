@@ -40,7 +40,7 @@ const STREAMS_BEFORE_ANOTHER = 128;
 const MAX_CONNECTIONS = 256;
 /**
  * gRPC servers allow one PING per five minutes on a quiet connection, and close connections that send more
- * (`too_many_pings`). TCP keep-alive detects a dead host sooner.
+ * (`too_many_pings`). TCP keep-alive and `SilenceWatch` detect a dead host sooner.
  */
 const QUIET_MS = 330_000;
 const LIMITS: WatchLimits = { headMs: 10_000, idleMs: 90_000, writeMs: 60_000, quietMs: QUIET_MS };

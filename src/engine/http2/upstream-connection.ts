@@ -19,6 +19,7 @@ import { Http2Connection } from './http2-connection.js';
 import { inboundGather } from './inbound-gather.js';
 import { CLIENT_PREFACE } from '../http/preface.js';
 import { readResponse, type ResponseTemplate } from './response-head.js';
+import { SilenceWatch } from './silence-watch.js';
 import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream.js';
 import { type BackendConnection, backendConnections } from '../exchange/attempts/backend-connections.js';
 
@@ -82,12 +83,14 @@ export class Http2UpstreamConnection
   #hasSettings = false;
   #unconnected: UpstreamFailure | undefined;
   readonly #watch: ConnectionWatch;
+  readonly #silence: SilenceWatch;
 
   constructor(transport: Connection, owner: UpstreamConnectionOwner, options: UpstreamConnectionOptions) {
     super(transport, false, false);
     this.#owner = owner;
     this.#secure = options.secure;
     this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
+    this.#silence = new SilenceWatch(this, options.wheel);
     if (options.maxStreams !== undefined) this.peer.maxConcurrentStreams = Math.max(options.maxStreams, 1);
     transport.handler = this;
     backendConnections.add(this);
@@ -197,6 +200,7 @@ export class Http2UpstreamConnection
     stream.sendWindow = this.peer.initialWindow;
     this.streams.add(stream);
     stream.start(head, this.#secure);
+    if (this.#connected) this.#silence.onRequest();
     if (this.#nextId >= LAST_USABLE_ID) this.finish();
   }
 
@@ -211,6 +215,14 @@ export class Http2UpstreamConnection
   finish(): void {
     this.#retire();
     this.#closeIfDone();
+  }
+
+  /**
+   * RFC 9113 §6.5.3: even empty settings are acknowledged. A PING is no option, because gRPC servers close a connection
+   * that sends several without a response in between (`too_many_pings`).
+   */
+  requestAcknowledgement(): void {
+    if (!this.stopped) this.writer.settings([]);
   }
 
   onAddressGone(): void {
@@ -241,6 +253,7 @@ export class Http2UpstreamConnection
     }
     this.#connected = true;
     this.#watch.start();
+    this.#silence.onRequest();
     this.writer.corked = false;
     this.startReading();
     this.#owner.onConnected(this);
@@ -370,6 +383,7 @@ export class Http2UpstreamConnection
   protected override onClosed(): void {
     backendConnections.delete(this);
     this.#watch.stop();
+    this.#silence.stop();
     this.#owner.onClosed(this, this.#connected);
   }
 }

@@ -3,7 +3,6 @@ import { IdleWatch, type Carrier } from '../time/idle-watch.js';
 import { Timer } from '../time/timer-wheel.js';
 import { connectOptionsOf } from '../exchange/attempts/connecting.js';
 import { Failover } from '../exchange/attempts/failover.js';
-import { attemptsOf } from '../exchange/attempts/retry-rules.js';
 import { type BalancingSubject, isUnavailable } from '../exchange/contracts/upstream.js';
 import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
 import type { BalancedUpstream } from '../upstream/balanced-upstream.js';
@@ -16,6 +15,9 @@ import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
 
 /** How long a relay continues after its endpoint was removed, in ms, so that long sessions can end by themselves. */
 const REMOVED_ENDPOINT_MS = 60_000;
+
+/** Nothing has been relayed, so every failure counts as one to connect. */
+const NOT_CONNECTED = { failure: { kind: 'connect', detail: '' }, method: '', reused: false } as const;
 
 /** The origin of a connection, and the bytes already received on it. */
 export interface Arrival {
@@ -187,8 +189,8 @@ export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
   #nextAfter({ endpoint }: StreamEndpoint): StreamEndpoint | undefined {
     const { upstream } = this.#init;
     const failover = (this.#failover ??= new Failover());
-    if (!upstream || failover.attempt >= attemptsOf(undefined)) return undefined;
-    return failover.untried(upstream, endpoint, this.#subject);
+    const decision = failover.decide(undefined, NOT_CONNECTED);
+    return upstream && failover.follow(decision, upstream, endpoint, this.#subject);
   }
 
   #recordConnection(problem: string | undefined): void {

@@ -1,7 +1,7 @@
 import type { WeightedBackend } from '../../shared/ir/http.js';
 import type { StreamApplication } from '../../shared/ir/listener.js';
-import { backendNameOf } from '../../shared/ir/upstream.js';
 import { hashText } from '../../shared/util/hash.js';
+import { backendIdentities } from '../upstream/endpoint-names.js';
 import { MaglevTable } from '../upstream/maglev.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 
@@ -13,7 +13,7 @@ export class StreamDestination {
 
   constructor({ backends, isByClient = false }: StreamApplication) {
     this.#backends = new WeightedBackends(backends);
-    if (isByClient && backends.length > 1) this.#table = new MaglevTable(backends.map(named));
+    if (isByClient && backends.length > 1) this.#table = new MaglevTable(named(backends));
   }
 
   /**
@@ -39,10 +39,7 @@ interface NamedBackend {
   readonly backend: WeightedBackend;
 }
 
-function named(backend: WeightedBackend, index: number): NamedBackend {
-  return {
-    name: backendNameOf(backend.upstream ?? `refusal ${String(index)}`),
-    weight: backend.weight,
-    backend,
-  };
+function named(backends: readonly WeightedBackend[]): readonly NamedBackend[] {
+  const names = backendIdentities(backends.map(({ upstream }) => upstream));
+  return backends.map((backend, index) => ({ name: names[index] ?? '', weight: backend.weight, backend }));
 }

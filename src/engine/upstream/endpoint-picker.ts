@@ -60,10 +60,7 @@ export function createPicker<M extends Member>(
     case 'lc':
       return new LeastLoaded(members, requests);
     case 'lt':
-      return new LeastLoaded(
-        members,
-        (member) => (member.state.latencyMs || fastestOf(members)) * requests(member),
-      );
+      return leastTime(members, requests);
     case 'hrw': {
       const find = finderOf(members, subsetSize, options);
       return {
@@ -91,12 +88,29 @@ function finderOf<M extends Member>(
 }
 
 /**
- * The latency in ms assumed for an endpoint that has not responded yet, so that it does not get all requests
+ * A latency decays until its endpoint is picked again, but not below half of the best one. Otherwise an endpoint that
+ * hangs would seem ever faster. One that has not responded yet counts as the fastest, so that it does not get all requests
  * until its first response.
  */
+function leastTime<M extends Member>(members: readonly M[], requests: Load<M>): Picker<M> {
+  let fastestMs = 1;
+  const picker = new LeastLoaded(members, (member) => {
+    const { state } = member;
+    const ms = state.latencyMs === 0 ? fastestMs : Math.max(state.decayedLatencyMs, fastestMs / 2);
+    return ms * requests(member);
+  });
+  return {
+    pick: (isExcluded) => {
+      fastestMs = fastestOf(members);
+      return picker.pick(isExcluded);
+    },
+  };
+}
+
 function fastestOf(members: readonly Member[]): number {
-  const known = members.map(({ state }) => state.latencyMs).filter((ms) => ms > 0);
-  return known.length > 0 ? Math.min(...known) : 1;
+  let fastestMs = Infinity;
+  for (const { state } of members) if (state.latencyMs > 0) fastestMs = Math.min(fastestMs, state.latencyMs);
+  return fastestMs === Infinity ? 1 : fastestMs;
 }
 
 /** Larger than any real number of requests in flight. */

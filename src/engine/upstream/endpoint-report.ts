@@ -3,6 +3,8 @@ import type { EndpointState, ErrorKind } from './endpoint-state.js';
 
 /** Records the outcomes of requests to an endpoint, and ejects it if they fail. */
 export class EndpointReport {
+  /** The requests that wait for their deadline although their clients have left. */
+  orphans = 0;
   readonly #state: EndpointState;
   readonly #ejection: Ejection | undefined;
   readonly #eject: (ejection: Ejection) => void;
@@ -11,6 +13,16 @@ export class EndpointReport {
     this.#state = state;
     this.#ejection = ejection;
     this.#eject = eject;
+  }
+
+  /** A response that takes longer to start is an error. */
+  get slowMs(): number {
+    return this.#ejection?.slowMs ?? Infinity;
+  }
+
+  /** Whether another orphan can contribute to an ejection. */
+  get wantsOrphan(): boolean {
+    return this.orphans < (this.#ejection?.errors ?? 0);
   }
 
   /** Records the start of a request or connection. `end` must follow exactly once. */
@@ -24,8 +36,7 @@ export class EndpointReport {
 
   /** The endpoint responded successfully, as far as can be seen, after `ms`. */
   succeeded(ms: number): void {
-    const slowMs = this.#ejection?.slowMs ?? Infinity;
-    if (ms > slowMs) this.failed(ms, 'too slow');
+    if (ms > this.slowMs) this.failed(ms, 'too slow');
     else this.#state.succeeded(ms, this.#ejection);
   }
 

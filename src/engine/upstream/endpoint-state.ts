@@ -1,4 +1,4 @@
-import type { Ejection } from '../../shared/ir/upstream.js';
+import type { BackendSettings, Ejection } from '../../shared/ir/upstream.js';
 import { doubledMs } from '../../shared/util/async/backoff.js';
 import {
   EJECTED,
@@ -30,8 +30,8 @@ export type ErrorKind = Exclude<(typeof ERROR_KINDS)[number], ''>;
 /** gRPC statuses are stored with this offset, above the HTTP statuses. */
 export const GRPC_STATUS = 1_000;
 
-/** The decay time of the latency average. */
-const LATENCY_MEMORY_MS = 10_000;
+/** The decay time of the latency average. Within 30 s, a sample of a minute falls below 0.1 ms. */
+const LATENCY_MEMORY_MS = 2_000;
 /**
  * An error does not count as a fast response. Otherwise an endpoint that fails at once would get all
  * requests.
@@ -65,6 +65,14 @@ export class EndpointState {
   /** In ms. 0 means unknown. */
   get latencyMs(): number {
     return this.#read(LATENCY) / 1_000;
+  }
+
+  /**
+   * The latency, decayed by the time since its last sample. An endpoint that is avoided for its latency gets no new
+   * samples, so nothing else could correct it.
+   */
+  get decayedLatencyMs(): number {
+    return this.latencyMs * this.#latencyWeight(0);
   }
 
   get ejections(): number {
@@ -103,6 +111,19 @@ export class EndpointState {
     for (let cell = 0; cell <= LAST_ERROR; cell++) this.#write(cell, 0);
     this.#write(IN_FLIGHT, inFlight);
     if (!isWarm) this.#write(WARM_SINCE, this.#sharedTable.ticks);
+  }
+
+  /** Takes over the verdicts on the same endpoint under its previous settings, as far as the new ones can revise them. */
+  inherit(before: EndpointState, { health, ejection }: BackendSettings): void {
+    const cells = [
+      LATENCY,
+      LATENCY_AT,
+      WARM_SINCE,
+      LAST_ERROR,
+      ...(health ? [PROBED_OUT] : []),
+      ...(ejection ? [ERRORS, EJECTED, EJECTED_UNTIL, STREAK, EJECTIONS] : []),
+    ];
+    for (const cell of cells) this.#write(cell, before.#read(cell));
   }
 
   begin(): void {
@@ -169,13 +190,17 @@ export class EndpointState {
 
   /** Threads may overwrite each other's updates, which is acceptable for an average. */
   #recordLatency(ms: number): void {
-    const { ticks } = this.#sharedTable;
     const before = this.#read(LATENCY);
-    const passedMs = msOf((ticks - this.#read(LATENCY_AT)) | 0);
     // A sample that arrives in the same instant as the previous one still gets a small weight.
-    const weight = before === 0 ? 1 : 1 - Math.exp(-Math.max(passedMs, 10) / LATENCY_MEMORY_MS);
+    const weight = before === 0 ? 1 : 1 - this.#latencyWeight(10);
     this.#write(LATENCY, Math.max(1, Math.min(before + weight * (ms * 1_000 - before), 2 ** 31 - 1)));
-    this.#write(LATENCY_AT, ticks);
+    this.#write(LATENCY_AT, this.#sharedTable.ticks);
+  }
+
+  /** The share of the average that remains, if at least `leastMs` have passed since its last sample. */
+  #latencyWeight(leastMs: number): number {
+    const passedMs = msOf((this.#sharedTable.ticks - this.#read(LATENCY_AT)) | 0);
+    return Math.exp(-Math.max(passedMs, leastMs) / LATENCY_MEMORY_MS);
   }
 
   #read(cell: number): number {

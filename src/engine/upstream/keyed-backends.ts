@@ -1,7 +1,8 @@
-import { backendNameOf, type RequestKey } from '../../shared/ir/upstream.js';
+import type { RequestKey } from '../../shared/ir/upstream.js';
 import type { BackendChoice, BackendEntry } from '../exchange/exchange.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { hashText } from '../../shared/util/hash.js';
+import { backendIdentities } from './endpoint-names.js';
 import { highestByWeight } from './rendezvous.js';
 import { hashOf } from './request-key.js';
 
@@ -20,8 +21,9 @@ export class KeyedBackends implements BackendChoice {
   constructor(entries: readonly BackendEntry[], key: RequestKey) {
     this.entries = entries;
     this.#key = key;
+    const names = backendIdentities(entries.map(({ upstream }) => upstream?.key));
     this.#members = entries.map((entry, index) => ({
-      hash: hashText(backendNameOf(entry.upstream?.key ?? `refusal ${String(index)}`), 3),
+      hash: hashText(names[index] ?? '', 3),
       weight: entry.weight,
       entry,
     }));

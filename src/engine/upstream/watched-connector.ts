@@ -16,7 +16,9 @@ import type {
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { TunnelEnd } from '../exchange/tunnel.js';
+import { Timer, type TimerWheel } from '../time/timer-wheel.js';
 import { FAILED, PENDING, type WriteOutcome } from '../transport/transport.js';
+import { AttemptClock } from './attempt-clock.js';
 import type { EndpointReport } from './endpoint-report.js';
 import { type ErrorKind, GRPC_STATUS } from './endpoint-state.js';
 
@@ -25,8 +27,10 @@ export class WatchedConnector implements EndpointConnector {
   readonly reachability: EndpointConnector['reachability'];
   readonly #connector: EndpointConnector;
   readonly #report: EndpointReport;
+  readonly #wheel: TimerWheel;
 
-  constructor(connector: EndpointConnector, report: EndpointReport) {
+  constructor(connector: EndpointConnector, report: EndpointReport, wheel: TimerWheel) {
+    this.#wheel = wheel;
     this.endpoint = connector.endpoint;
     this.reachability = connector.reachability;
     this.#connector = connector;
@@ -34,7 +38,7 @@ export class WatchedConnector implements EndpointConnector {
   }
 
   open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
-    const attempt = new WatchedAttempt(this.#report, handler, request.chunk.last);
+    const attempt = new WatchedAttempt(this.#report, this.#wheel, handler, request.chunk.last);
     attempt.begin(this.#connector.open(request, attempt));
     return attempt;
   }
@@ -62,9 +66,15 @@ const ERROR_OF: Readonly<Record<UpstreamFailure['kind'], ErrorKind | undefined>>
 /** UNKNOWN, INTERNAL, UNAVAILABLE and DATA_LOSS: what HTTP would call 5xx. */
 const GRPC_ERRORS: ReadonlySet<string> = new Set(['2', '13', '14', '15']);
 
-class WatchedAttempt implements UpstreamHandler, UpstreamStream {
+/** The longest time in ms that a request stays open for its verdict after the client has left. */
+const MAX_ORPHAN_MS = 10_000;
+
+/** The timer runs only with `slowerThan`, or after the client has left. */
+class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   readonly #report: EndpointReport;
-  readonly #handler: UpstreamHandler;
+  readonly #wheel: TimerWheel;
+  /** Undefined once the client has left. */
+  #handler: UpstreamHandler | undefined;
   readonly #clock: AttemptClock;
   #stream: UpstreamStream | undefined;
   #isOver = false;
@@ -75,7 +85,9 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   #isTunnel = false;
   #open = 1;
 
-  constructor(report: EndpointReport, handler: UpstreamHandler, isComplete: boolean) {
+  constructor(report: EndpointReport, wheel: TimerWheel, handler: UpstreamHandler, isComplete: boolean) {
+    super();
+    this.#wheel = wheel;
     this.#clock = new AttemptClock(performance.now(), isComplete);
     this.#report = report;
     this.#handler = handler;
@@ -84,6 +96,21 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   begin(stream: UpstreamStream): void {
     this.#stream = stream;
     this.#report.begin();
+    this.#awaitHead();
+  }
+
+  /** `slowerThan` runs from the last byte of the request. */
+  #awaitHead(): void {
+    const { slowMs } = this.#report;
+    if (slowMs !== Infinity && this.#clock.isComplete && !this.#isOver) this.#wheel.arm(this, slowMs);
+  }
+
+  override expire(): void {
+    if (this.#headMs >= 0) return;
+    const isSlow =
+      this.#handler !== undefined || this.#clock.latencyMs(performance.now()) >= this.#report.slowMs;
+    this.#failed(isSlow ? 'too slow' : 'response timeout');
+    if (!this.#handler) this.abort();
   }
 
   // — methods that the exchange calls —
@@ -99,15 +126,21 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   sendData(chunk: BodyChunk): WriteOutcome {
     const { last } = chunk;
     const outcome = this.#inner().sendData(chunk);
-    if (this.#headMs < 0) this.#clock.sent(performance.now(), last, outcome === PENDING);
+    this.#sent(last, outcome === PENDING);
     // For an ordinary request, the response is still outstanding.
     if (last && this.#isTunnel) this.#endDirection();
     return outcome;
   }
 
   sendTrailers(fields: Fields): void {
-    if (this.#headMs < 0) this.#clock.sent(performance.now(), true, false);
+    this.#sent(true, false);
     this.#inner().sendTrailers(fields);
+  }
+
+  #sent(isLast: boolean, isBlocked: boolean): void {
+    if (this.#headMs >= 0) return;
+    this.#clock.sent(performance.now(), isLast, isBlocked);
+    this.#awaitHead();
   }
 
   resume(): void {
@@ -124,10 +157,24 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     this.#inner().abort(isLate);
   }
 
+  orphan(timeoutMs: number): void {
+    const now = performance.now();
+    const fairMs = this.#clock.isEndpointLate(now) ? timeoutMs : Infinity;
+    const dueMs = Math.min(fairMs, this.#report.slowMs - this.#clock.latencyMs(now));
+    const isUndecided = !this.#isOver && !this.#isEvaluated && this.#headMs < 0 && this.#clock.isComplete;
+    if (!isUndecided || dueMs > MAX_ORPHAN_MS || !this.#report.wantsOrphan) {
+      this.abort();
+      return;
+    }
+    this.#handler = undefined;
+    this.#report.orphans++;
+    this.#wheel.arm(this, Math.max(dueMs, 0));
+  }
+
   // — callbacks from the backend —
 
   onUpstreamInformational(head: ResponseHead): void {
-    this.#handler.onUpstreamInformational(head);
+    this.#handler?.onUpstreamInformational(head);
   }
 
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
@@ -135,6 +182,11 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     this.#headMs = this.#clock.latencyMs(now);
     if (head.status >= 500 && this.#clock.isClientStalled(now)) this.#isEvaluated = true;
     this.#evaluateHead(head, chunk.last);
+    if (!this.#handler) {
+      if (chunk.last) this.#end();
+      else this.abort();
+      return FAILED;
+    }
     if (head.status === 101) {
       this.#isTunnel = true;
       this.#open = 2;
@@ -144,18 +196,18 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
 
   onUpstreamData(chunk: BodyChunk): WriteOutcome {
     if (chunk.last) this.#endDirection();
-    return this.#onProgress(this.#handler.onUpstreamData(chunk));
+    return this.#onProgress(this.#handler?.onUpstreamData(chunk) ?? FAILED);
   }
 
   onUpstreamTrailers(fields: Fields): void {
     this.#evaluateCall(fields);
     this.#end();
-    this.#handler.onUpstreamTrailers(fields);
+    this.#handler?.onUpstreamTrailers(fields);
   }
 
   onUpstreamDrain(): void {
     this.#clock.drained(performance.now());
-    this.#handler.onUpstreamDrain();
+    this.#handler?.onUpstreamDrain();
   }
 
   onUpstreamFailure(failure: UpstreamFailure): void {
@@ -163,7 +215,7 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
     if (error !== undefined) this.#failed(error);
     this.#isEvaluated = true;
     this.#end();
-    this.#handler.onUpstreamFailure(failure);
+    this.#handler?.onUpstreamFailure(failure);
   }
 
   /** A backend may close a connection that was idle, or whose client has stalled. */
@@ -216,60 +268,8 @@ class WatchedAttempt implements UpstreamHandler, UpstreamStream {
   #end(): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#wheel.remove(this);
+    if (!this.#handler) this.#report.orphans--;
     this.#report.end();
-  }
-}
-
-/** A backend may give up on a client that sends nothing for this long. */
-const STALL_MS = 1_000;
-
-/** Divides the time of one attempt between the endpoint and the client, who may be slow to send the request body. */
-export class AttemptClock {
-  readonly #startedAt: number;
-  /** When the endpoint was last given bytes of the request. */
-  #sentAt: number;
-  #isComplete: boolean;
-  /** The time since which the endpoint has been waiting for the client. Undefined while it is not waiting. */
-  #starvedSince: number | undefined;
-  #clientMs = 0;
-
-  constructor(now: number, isComplete: boolean) {
-    this.#startedAt = this.#sentAt = now;
-    this.#isComplete = isComplete;
-    this.#starvedSince = isComplete ? undefined : now;
-  }
-
-  /** Records that the client sent more. `isBlocked` means that the endpoint has not accepted the bytes yet. */
-  sent(now: number, isLast: boolean, isBlocked: boolean): void {
-    this.#clientMs += this.#starvedMs(now);
-    this.#sentAt = now;
-    this.#isComplete = isLast;
-    this.#starvedSince = isLast || isBlocked ? undefined : now;
-  }
-
-  /** Records that the endpoint has accepted all bytes. */
-  drained(now: number): void {
-    if (!this.#isComplete) this.#starvedSince ??= now;
-  }
-
-  /**
-   * The endpoint's latency, measured from the last byte of the request. It is 0 until the client has sent that byte.
-   */
-  latencyMs(now: number): number {
-    return this.#starvedSince === undefined ? now - this.#sentAt : 0;
-  }
-
-  /** Whether the client has stalled, so that an error of the endpoint may be its own read timeout. */
-  isClientStalled(now: number): boolean {
-    return this.#starvedMs(now) >= STALL_MS;
-  }
-
-  /** Whether a timeout is the fault of the endpoint: it is not waiting for the client, and had at least half the time. */
-  isEndpointLate(now: number): boolean {
-    return this.#starvedSince === undefined && 2 * this.#clientMs <= now - this.#startedAt;
-  }
-
-  #starvedMs(now: number): number {
-    return this.#starvedSince === undefined ? 0 : now - this.#starvedSince;
   }
 }

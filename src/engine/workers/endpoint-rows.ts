@@ -1,4 +1,4 @@
-import { isWatched, type Upstream } from '../../shared/ir/upstream.js';
+import { backendNameOf, isWatched, type Upstream } from '../../shared/ir/upstream.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import { addressOf } from '../upstream/endpoint-names.js';
 import { type EndpointTable, MAX_ENDPOINTS } from '../upstream/endpoint-table.js';
@@ -24,20 +24,36 @@ export class EndpointRows {
   /** Assigns rows for the upstreams of a revision that is about to be served. */
   assign({ upstreams }: ConfigurationDelta): RowsOfUpstreams {
     const watched = (upstreams?.upserts ?? []).filter(isWatched);
-    for (const upstream of watched) {
-      const before = this.#states.get(upstream.key);
-      const states = new Map(before);
-      for (const endpoint of upstream.endpoints) {
-        const name = addressOf(endpoint);
-        const state = states.get(name) ?? this.#take();
-        if (!state || states.has(name)) continue;
-        // In a new upstream all endpoints are equally new, so none needs slow start.
-        state.reset(before === undefined);
-        states.set(name, state);
-      }
-      this.#states.set(upstream.key, states);
-    }
+    const predecessors = this.#predecessorsOf(watched, upstreams?.removals ?? []);
+    for (const upstream of watched) this.#assignTo(upstream, predecessors.get(backendNameOf(upstream.key)));
     return this.of(watched);
+  }
+
+  #assignTo(upstream: Upstream, predecessor: ReadonlyMap<string, EndpointState> | undefined): void {
+    const before = this.#states.get(upstream.key);
+    const states = new Map(before);
+    for (const endpoint of upstream.endpoints) {
+      const name = addressOf(endpoint);
+      const state = states.get(name) ?? this.#take();
+      if (!state || states.has(name)) continue;
+      // In a new upstream all endpoints are equally new, so none needs slow start.
+      state.reset(before === undefined);
+      const known = before ? undefined : predecessor?.get(name);
+      if (known) state.inherit(known, upstream);
+      states.set(name, state);
+    }
+    this.#states.set(upstream.key, states);
+  }
+
+  /** An edit of the settings changes the key of an upstream. Returns the states under the old keys, by backend name. */
+  #predecessorsOf(
+    upserts: readonly Upstream[],
+    removals: readonly string[],
+  ): ReadonlyMap<string, ReadonlyMap<string, EndpointState> | undefined> {
+    if (upserts.every(({ key }) => this.#states.has(key))) return new Map();
+    // An upstream that is being replaced comes last, so it wins over one that other routes still use.
+    const keys = [...this.#states.keys(), ...removals.filter((key) => this.#states.has(key))];
+    return new Map(keys.map((key) => [backendNameOf(key), this.#states.get(key)]));
   }
 
   of(upstreams: List<Upstream>): RowsOfUpstreams {

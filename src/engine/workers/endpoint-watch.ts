@@ -169,7 +169,9 @@ export class EndpointWatch implements WatchedBackends {
     const id = `${upstream}|${endpoint}`;
     if (problem === undefined) this.#problems.delete(id);
     else this.#problems.set(id, problem);
-    this.rows.stateOf(upstream, endpoint)?.setProbedOut(problem !== undefined);
+    const state = this.rows.stateOf(upstream, endpoint);
+    if (!state || state.isProbedOut === (problem !== undefined)) return;
+    state.setProbedOut(problem !== undefined);
     this.#look();
   }
 }

@@ -11,6 +11,10 @@ import {
 } from '../contracts/upstream.js';
 import { type AttemptOutcome, attemptsOf, decideRetry, type RetryDecision } from './retry-rules.js';
 
+/** Refused connections cost no time, so without a policy they get further attempts: this many in all, within this time. */
+const MAX_QUICK_ATTEMPTS = 10;
+const QUICK_MS = 1_000;
+
 /**
  * The failed attempts of one request or connection, and the way to the next one. Every caller that reaches an endpoint
  * uses it: routes, fetches of the cache, service calls, mirrors and relays. It is created at the first failure, so a
@@ -20,6 +24,7 @@ export class Failover {
   /** A dead connection was replaced, so further attempts use new connections. */
   hasReplaced = false;
   readonly #tried: UpstreamEndpoint[] = [];
+  readonly #startedAt = performance.now();
 
   /** The number of the current attempt. Replacing a dead connection does not count. */
   get attempt(): number {
@@ -31,6 +36,8 @@ export class Failover {
     policy: RetryPolicy | undefined,
     outcome: Omit<AttemptOutcome, 'attempts' | 'replaced'>,
   ): RetryDecision {
+    const isQuick = this.attempt < MAX_QUICK_ATTEMPTS && performance.now() - this.#startedAt < QUICK_MS;
+    if (!policy && isQuick && outcome.failure.kind === 'connect') return 'failover';
     return decideRetry(policy, { ...outcome, attempts: this.attempt, replaced: this.hasReplaced });
   }
 
@@ -45,13 +52,15 @@ export class Failover {
   }
 
   /** Returns an endpoint that has not been tried, or undefined if there is none. */
-  untried<C extends Reachable>(
+  #untried<C extends Reachable>(
     upstream: EndpointSource<C>,
     failed: UpstreamEndpoint,
     subject?: BalancingSubject,
   ): C | undefined {
     const choice = this.retry(upstream, failed, subject);
     if (isUnavailable(choice)) return undefined;
+    // In an outage of all endpoints, a request makes no more than the usual attempts.
+    if (this.attempt > attemptsOf(undefined) && choice.reachability?.isAvoided === true) return undefined;
     return this.#tried.some((one) => isSameEndpoint(one, choice.endpoint)) ? undefined : choice;
   }
 
@@ -63,7 +72,7 @@ export class Failover {
     subject?: BalancingSubject,
   ): C | undefined {
     if (decision === 'give-up') return undefined;
-    if (decision !== 'replace') return this.untried(upstream, failed, subject);
+    if (decision !== 'replace') return this.#untried(upstream, failed, subject);
     // The end of an idle connection says nothing about the endpoint, and a session or hash key belongs there.
     this.hasReplaced = true;
     const choice = upstream.choose(

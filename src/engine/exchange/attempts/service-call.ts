@@ -83,7 +83,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
         chunk: body ? new BodyChunk().set(body, 0, body.length, true) : new BodyChunk().clear(true),
         reuse: this.#failover?.hasReplaced === true ? FRESH : CERTAIN,
         namespace,
-        connectLimitMs: connectLimitMs(timeoutMs, upstream, RETRIES, this.#failover?.attempt ?? 1),
+        connectLimitMs: connectLimitMs(timeoutMs, upstream, undefined, this.#failover?.attempt ?? 1),
       },
       this,
     );
@@ -91,7 +91,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
   }
 
   override expire(): void {
-    this.abandon();
+    this.#attempt?.stream.abort(true);
     this.#fail(504, 'timed out waiting for a response');
   }
 
@@ -115,7 +115,8 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     if (this.#isOver || !this.#attempt) return;
     const { request, endpoint, method, stream } = this.#attempt;
     const failover = (this.#failover ??= new Failover());
-    const decision = failover.decide(RETRIES, { failure, method, reused: stream.reused });
+    const policy = failure.kind === 'early' ? RETRIES : undefined;
+    const decision = failover.decide(policy, { failure, method, reused: stream.reused });
     const next = failover.follow(decision, request.upstream, endpoint);
     if (next) this.#send(request, next);
     else this.#fail(503, failure.detail);

@@ -86,6 +86,11 @@ export interface UpstreamStream {
    * counts against the endpoint.
    */
   abort(isLate?: boolean): void;
+  /**
+   * Replaces `abort` when the client has left. The request may stay open until its deadline has shown whether the endpoint
+   * hangs. `timeoutMs` is the time left for the response to start, or `Infinity`.
+   */
+  orphan?(timeoutMs: number): void;
 }
 
 /**

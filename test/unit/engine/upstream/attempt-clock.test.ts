@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { isFairTimeout } from '../../../../src/engine/exchange/attempts/retry-rules.js';
-import { AttemptClock } from '../../../../src/engine/upstream/watched-connector.js';
+import { AttemptClock } from '../../../../src/engine/upstream/attempt-clock.js';
 
 describe('the time of an attempt', () => {
   it('belongs to the endpoint when the request is complete from the start', () => {

@@ -9,6 +9,7 @@ import { DatagramSession } from '../../../../src/engine/l4/datagram-session.js';
 import { Relay } from '../../../../src/engine/l4/relay.js';
 import { StreamDestination } from '../../../../src/engine/l4/stream-destination.js';
 import type { StreamEndpoint } from '../../../../src/engine/l4/stream-endpoint.js';
+import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
 import { EndpointTable } from '../../../../src/engine/upstream/endpoint-table.js';
 import { EndpointReport } from '../../../../src/engine/upstream/endpoint-report.js';
 import { EndpointState } from '../../../../src/engine/upstream/endpoint-state.js';
@@ -45,7 +46,7 @@ describe('an endpoint that could not be reached', () => {
       retire: () => undefined,
       close: () => undefined,
     };
-    new UpstreamRecorder(new WatchedConnector(connector, report));
+    new UpstreamRecorder(new WatchedConnector(connector, report, new TimerWheel()));
     handler?.onUpstreamFailure({ kind, detail: '' });
   }
 

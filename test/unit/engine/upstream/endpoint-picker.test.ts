@@ -68,6 +68,39 @@ describe('createPicker', () => {
     expect(pick({ method: 'lt' }, 8)).not.to.include('c');
   });
 
+  it('lt gives an endpoint its share again within 30 s of one response that took a minute', () => {
+    members[0]!.state.succeeded(60_000, undefined);
+    const picker = createPicker(
+      members,
+      { method: 'lt' },
+      { slowStartMs: 0, usesTable: false, random: seededRandom(7) },
+    );
+    let picked = '';
+    for (let step = 0; step < 3_200; step++) {
+      now += 10;
+      const busy = Array.from({ length: 8 }, () => {
+        const member = picker.pick(() => false, undefined)!;
+        member.state.begin();
+        return member;
+      });
+      for (const { state, name } of busy) {
+        state.succeeded(1, undefined);
+        state.end();
+        if (step < 500) expect(name).not.to.equal('a');
+        if (step >= 3_000) picked += name;
+      }
+    }
+    expect(count(picked, 'a') / picked.length).to.be.within(0.2, 0.3);
+  });
+
+  it('lt does not take an endpoint that hangs for ever faster', () => {
+    for (const { state } of members) state.succeeded(20, undefined);
+    for (let waiting = 0; waiting < 3; waiting++) members[0]!.state.begin();
+    now += 50_000;
+    for (const { state } of members.slice(1)) state.succeeded(20, undefined);
+    expect(pick({ method: 'lt' }, 8)).not.to.include('a');
+  });
+
   it('p2c gives the busiest nothing and leaves out nobody else', () => {
     for (let waiting = 0; waiting < 9; waiting++) members[0]!.state.begin();
     const picked = pick({ method: 'p2c' }, 300);

@@ -36,6 +36,22 @@ describe('EndpointRows', () => {
     expect(rows.stateOf('u', '10.0.0.1:1')).to.equal(undefined);
   });
 
+  it('keep verdicts through an edit of the settings, unless nothing could revise them', () => {
+    const ejection = { errors: 1, baseMs: 60_000, maxMs: 60_000, maxPercent: 50 };
+    const times = { intervalMs: 1, timeoutMs: 1, failureThreshold: 1, recoveryThreshold: 1 };
+    const watched = { ejection, health: { probe: { type: 'tcp' }, ...times } } as const;
+    serve(upstream([1, 2, 3], { key: 'u~a', ...watched }));
+    rows.stateOf('u~a', '10.0.0.1:1')!.setProbedOut(true);
+    rows.stateOf('u~a', '10.0.0.1:2')!.eject(ejection);
+    const outOf = (key: string, settings: Partial<Upstream>): readonly boolean[] => {
+      serve(upstream([1, 2, 3], { key, ...settings }));
+      return [...rows.statesOf(key).values()].map((state) => state.isProbedOut || state.ejectedForMs > 0);
+    };
+    expect(outOf('u~b', watched)).to.deep.equal([true, true, false]);
+    expect(outOf('other~b', watched)).to.deep.equal([false, false, false]);
+    expect(outOf('u~c', {})).to.deep.equal([false, false, false]);
+  });
+
   it('let start slowly who comes later, and nobody of an upstream that is new', () => {
     serve(upstream([1]));
     expect(rows.stateOf('u', '10.0.0.1:1')!.warmth(60_000)).to.equal(1);
