@@ -13,6 +13,7 @@ import {
   isFairTimeout,
   isIdempotent,
   isRetriedStatus,
+  isUnanswered,
   mayReplay,
   type RetryDecision,
   statusOf,
@@ -46,6 +47,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   /** The codec received `PENDING` and must be resumed. */
   #owesResume = false;
   #beginning = false;
+  /** Of the endpoint of the latest attempt. */
+  #reachability: EndpointConnector['reachability'] = undefined;
   /** Undefined until an attempt has failed. */
   #failover: Failover | undefined = undefined;
 
@@ -114,6 +117,8 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       return;
     }
     this.endpoint = choice.endpoint;
+    this.#reachability = choice.reachability;
+    choice.reachability?.requested();
     this.recordAttempt(this.#beginning ? this.startedAt : performance.now());
     const { body, request: head } = this;
     body.fill(scratch);
@@ -159,6 +164,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   #attemptFailed(failure: UpstreamFailure, reused: boolean): void {
     // A backend may close an idle connection at any time, which is no failure of the endpoint.
     if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
+    if (this.body.done && isUnanswered(failure, reused)) this.#reachability?.unanswered();
     const decision = this.#decide(failure, reused);
     const isRepeated = decision === 'retry' ? this.#retryLater() : this.#repeatAtOnce(decision);
     if (!isRepeated) this.giveUp(statusOf(failure), failure.detail, failure);
@@ -275,6 +281,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     this.upstreamHeadAt = performance.now();
     if (this.trace) this.trace.backendStatus = head.status;
     this.headReceived();
+    this.#reachability?.responded();
     if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
     if (this.#retriesResponse(head.status, chunk.last)) return FAILED;
     if (this.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
@@ -384,8 +391,12 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       return;
     }
     const failure = { kind: 'timeout', detail: 'the request timed out' } as const;
-    if (this.#upstream && this.body.done) this.services.observer.onAttemptFailed?.(this, failure);
-    this.abortUpstream(isFairTimeout(this.rule?.requestMs ?? 0, performance.now() - this.startedAt));
+    const isFair = isFairTimeout(this.rule?.requestMs ?? 0, performance.now() - this.startedAt);
+    if (this.#upstream && this.body.done) {
+      this.services.observer.onAttemptFailed?.(this, failure);
+      if (isFair) this.#reachability?.unanswered();
+    }
+    this.abortUpstream(isFair);
     this.giveUp(504, failure.detail, failure);
   }
 

@@ -6,13 +6,25 @@ export const SLOW_CONNECT_MS = 1_000;
 /** How long an endpoint is avoided. The time doubles with each failed trial. */
 const FIRST_AVOIDED_MS = 1_000;
 const MAX_AVOIDED_MS = 10_000;
+/** More than one, so that a single request that breaks every endpoint does not get them avoided. */
+const UNANSWERED_LIMIT = 3;
+
+export interface ReachabilityOptions {
+  /** Outlier ejection judges the requests of this endpoint, so only its connections are judged here. */
+  readonly hasEjection?: boolean;
+  readonly now?: () => number;
+}
 
 /**
- * Whether an endpoint accepts the connections of this worker. An endpoint that refuses or ignores them is avoided for a
- * short time. Then one connection at a time is let through as a trial, and the first that succeeds ends the avoidance.
+ * Whether this worker can reach an endpoint. An endpoint that refuses or ignores connections, or accepts them and leaves
+ * request after request without a response, is avoided for a short time. Then one attempt at a time is let through as a
+ * trial, and the first that succeeds ends the avoidance.
  */
 export class Reachability {
   readonly #now: () => number;
+  readonly #hasEjection: boolean;
+  /** Consecutive requests without a response. */
+  #unanswered = 0;
   #connecting = 0;
   /** Consecutive periods of avoidance. */
   #failures = 0;
@@ -21,7 +33,8 @@ export class Reachability {
   #waitedMs = 0;
   #countedAt = 0;
 
-  constructor(now: () => number = monotonicMs) {
+  constructor({ hasEjection = false, now = monotonicMs }: ReachabilityOptions = {}) {
+    this.#hasEjection = hasEjection;
     this.#now = now;
   }
 
@@ -49,9 +62,27 @@ export class Reachability {
     if (this.#waitedMs >= SLOW_CONNECT_MS) this.failed();
   }
 
+  /** A trial counts as failed until its response arrives, because a hanging endpoint takes a whole timeout to show. */
+  requested(): void {
+    if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
+  }
+
+  responded(): void {
+    if (this.#unanswered === 0) return;
+    this.#unanswered = 0;
+    this.succeeded();
+  }
+
+  /** The endpoint got a whole request, and has closed the connection or let the request time out. */
+  unanswered(): void {
+    if (!this.#hasEjection && ++this.#unanswered === UNANSWERED_LIMIT) this.failed();
+  }
+
+  /** The endpoint has accepted a connection. */
   succeeded(): void {
     this.#count();
     this.#waitedMs = 0;
+    if (this.#unanswered >= UNANSWERED_LIMIT) return;
     this.#failures = 0;
     this.#avoidedUntil = 0;
   }

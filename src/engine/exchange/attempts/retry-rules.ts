@@ -102,6 +102,11 @@ export function isRetriedStatus(
   return !policy.onlyIdempotent || isIdempotent(method);
 }
 
+/** Whether the endpoint has left a request without a response. It may close an idle connection at any time. */
+export function isUnanswered({ kind }: UpstreamFailure, reused: boolean): boolean {
+  return kind === 'timeout' || (kind === 'early' && !reused);
+}
+
 /** The status that the client gets. A connection that cannot be made is 503, never 502. */
 export function statusOf(failure: UpstreamFailure): number {
   switch (failure.kind) {

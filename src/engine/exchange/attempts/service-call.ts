@@ -18,6 +18,7 @@ import {
 } from '../contracts/upstream.js';
 import { BodyStore } from '../body/body-store.js';
 import { connectLimitMs, Failover } from './failover.js';
+import { isUnanswered } from './retry-rules.js';
 
 /** A call also moves on if an endpoint drops an idempotent request, because no route can ask for that. */
 const RETRIES: RetryPolicy = { attempts: 2, codes: [] };
@@ -32,7 +33,7 @@ export interface ServiceRequest {
 
 interface Attempt {
   readonly request: ServiceRequest;
-  readonly endpoint: UpstreamEndpoint;
+  readonly connector: EndpointConnector;
   readonly method: string;
   readonly stream: UpstreamStream;
 }
@@ -75,8 +76,8 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
   #send(request: ServiceRequest, connector: EndpointConnector): void {
     const { upstream, headFor, body } = request;
     const { namespace, timeoutMs } = this.#options;
-    const { endpoint } = connector;
-    const head = headFor(endpoint);
+    const head = headFor(connector.endpoint);
+    connector.reachability?.requested();
     const stream = connector.open(
       {
         head,
@@ -87,11 +88,12 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
       },
       this,
     );
-    this.#attempt = { request, endpoint, method: head.method, stream };
+    this.#attempt = { request, connector, method: head.method, stream };
   }
 
   override expire(): void {
     this.#attempt?.stream.abort(true);
+    this.#attempt?.connector.reachability?.unanswered();
     this.#fail(504, 'timed out waiting for a response');
   }
 
@@ -113,11 +115,12 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
 
   onUpstreamFailure(failure: UpstreamFailure): void {
     if (this.#isOver || !this.#attempt) return;
-    const { request, endpoint, method, stream } = this.#attempt;
+    const { request, connector, method, stream } = this.#attempt;
+    if (isUnanswered(failure, stream.reused)) connector.reachability?.unanswered();
     const failover = (this.#failover ??= new Failover());
     const policy = failure.kind === 'early' ? RETRIES : undefined;
     const decision = failover.decide(policy, { failure, method, reused: stream.reused });
-    const next = failover.follow(decision, request.upstream, endpoint);
+    const next = failover.follow(decision, request.upstream, connector.endpoint);
     if (next) this.#send(request, next);
     else this.#fail(503, failure.detail);
   }
@@ -127,8 +130,13 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     this.#attempt?.stream.abort();
   }
 
-  /** @returns false if the call had already ended. */
+  /** Ends the call with a response. @returns false if it had already ended. */
   protected end(): boolean {
+    if (!this.#isOver) this.#attempt?.connector.reachability?.responded();
+    return this.#stop();
+  }
+
+  #stop(): boolean {
     if (this.#isOver) return false;
     this.#isOver = true;
     this.#options.wheel.remove(this);
@@ -136,7 +144,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
   }
 
   #fail(status: number, detail: string): void {
-    if (this.end()) this.failed(status, detail);
+    if (this.#stop()) this.failed(status, detail);
   }
 }
 

@@ -69,7 +69,7 @@ describe('createPicker', () => {
   });
 
   it('lt gives an endpoint its share again within 30 s of one response that took a minute', () => {
-    members[0]!.state.succeeded(60_000, undefined);
+    for (const { state, name } of members) state.succeeded(name === 'a' ? 60_000 : 1, undefined);
     const picker = createPicker(
       members,
       { method: 'lt' },

@@ -8,7 +8,7 @@ describe('Reachability', () => {
 
   beforeEach(() => {
     now = 1_000_000;
-    reachability = new Reachability(() => now);
+    reachability = new Reachability({ now: () => now });
   });
 
   function connect(ms: number, verdict?: 'failed' | 'succeeded'): void {
@@ -56,6 +56,27 @@ describe('Reachability', () => {
     expect(reachability.isAvoided).to.equal(false);
     connect(200);
     expect(reachability.isAvoided).to.equal(true);
+  });
+
+  it('avoids an endpoint after three requests in a row without a response, until a trial gets one', () => {
+    for (const isAnswered of [false, false, true, false, false])
+      reachability[isAnswered ? 'responded' : 'unanswered']();
+    expect(reachability.isAvoided).to.equal(false);
+    reachability.unanswered();
+    expect(reachability.isAvoided).to.equal(true);
+    now += 1_000;
+    expect(reachability.isAvoided).to.equal(false);
+    reachability.requested();
+    connect(1, 'succeeded');
+    expect(reachability.isAvoided).to.equal(true);
+    reachability.responded();
+    expect(reachability.isAvoided).to.equal(false);
+  });
+
+  it('leaves the requests to outlier ejection where that is configured', () => {
+    const ejected = new Reachability({ hasEjection: true });
+    for (let request = 0; request < 9; request++) ejected.unanswered();
+    expect(ejected.isAvoided).to.equal(false);
   });
 
   it('does not avoid a busy endpoint that keeps accepting connections', () => {
