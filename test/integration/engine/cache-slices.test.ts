@@ -286,7 +286,7 @@ for (const transport of TRANSPORTS) {
       first.send('GET /film HTTP/1.1\r\nHost: app.test\r\nRange: bytes=0-\r\n\r\n');
       await first.until(() => first.received.length > 1000);
       const all = get(second, '0-');
-      await until(() => second.received.length > 1000);
+      await until(() => second.received.length >= 1000);
       first.destroy();
       film.release();
       expectRange(await all, 0, LENGTH - 1);
