@@ -13,6 +13,8 @@ import { trafficPolicyConditions } from '../../src/control-plane/graph/condition
 import { routeConditions } from '../../src/control-plane/graph/conditions/route.js';
 import { telemetryPolicyConditions } from '../../src/control-plane/graph/conditions/telemetry-policy.js';
 import { tricksterTrafficConditions } from '../../src/control-plane/graph/conditions/trickster-traffic-policy.js';
+import type { Condition } from '../../src/control-plane/apis/meta.js';
+import { ENTRY_CONDITIONS } from '../../src/control-plane/status/merge-entries.js';
 import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { readCase, runCase } from './golden-case.js';
 
@@ -35,11 +37,18 @@ const GROUPS = {
 const folder = new URL('./testdata/', import.meta.url);
 
 /** Tested elsewhere: when a problem is over, and for what is no part of the snapshot. */
-const FROM_OTHERS = ['Resolved', 'EndpointsFailing', 'ServiceNotWritten', 'ServiceRetained'];
+const FROM_OTHERS = [
+  'Resolved',
+  'EndpointsFailing',
+  'ServiceNotWritten',
+  'ServiceRetained',
+  'StatusNotWritten',
+];
 
 describe('every condition constructor and every reason of an Event appears in a golden case', () => {
   const called = new Set<string>();
   const published = new Set<string>(FROM_OTHERS);
+  const entryTypes = new Set<string>();
 
   before(() => {
     const undo = Object.entries(GROUPS).flatMap(([group, members]) =>
@@ -53,7 +62,15 @@ describe('every condition constructor and every reason of an Event appears in a 
     );
     for (const file of readdirSync(folder).filter((name) => name.endsWith('.in.yaml'))) {
       const one = readCase(readFileSync(new URL(file, folder), 'utf8'));
-      for (const { reason } of runCase(one, one.objects).events) published.add(reason);
+      const { events, statuses } = runCase(one, one.objects);
+      for (const { reason } of events) published.add(reason);
+      const entries = statuses.flatMap(
+        ({ status }): readonly { readonly conditions: readonly Condition[] }[] => {
+          if (status.shape === 'route') return status.parents;
+          return status.shape === 'policy' ? status.ancestors : [];
+        },
+      );
+      for (const { type } of entries.flatMap(({ conditions }) => conditions)) entryTypes.add(type);
     }
     for (const restore of undo) restore();
   });
@@ -65,6 +82,10 @@ describe('every condition constructor and every reason of an Event appears in a 
       });
     }
   }
+
+  it('the status writer knows each condition type of routes and policies, so it can remove them', () => {
+    expect([...ENTRY_CONDITIONS]).to.include.members([...entryTypes]);
+  });
 
   it('reasons of Events', () => {
     expect([...published].sort()).to.deep.equal(Object.keys(EVENT_REASONS).sort());

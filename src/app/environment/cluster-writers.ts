@@ -5,6 +5,7 @@ import type { Observable } from 'rxjs';
 import type { PassOutcome } from '../../control-plane/aggregation/control-pass.js';
 import { existsIn } from '../../control-plane/apis/cluster-snapshot.js';
 import type { Kind } from '../../control-plane/apis/kinds.js';
+import { serviceAddresses } from '../../control-plane/graph/addresses/service-addresses.js';
 import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
 import { loadKubeConfig, ownNamespace } from '../../control-plane/kube/client/kube-config.js';
 import { apiVersionOf } from '../../control-plane/kube/client/resource-path.js';
@@ -25,6 +26,7 @@ import { InfrastructureWriter } from '../../control-plane/status/infrastructure-
 import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
 import { overlayServiceProblems } from '../../control-plane/status/overlay-service-problems.js';
 import type { StatusMetrics } from '../../control-plane/status/status-metrics.js';
+import { objectKey } from '../../control-plane/status/status-key.js';
 import { StatusWriter } from '../../control-plane/status/status-writer.js';
 import { tracedClient } from '../../control-plane/status/traced-client.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
@@ -42,6 +44,7 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #infrastructure: InfrastructureWriter;
   /** Undefined where nothing is written. */
   readonly #purges: PurgeStatusWriter | undefined;
+  readonly #published: ClusterConnection['options']['publishedService'];
   #outcome: PassOutcome | undefined;
 
   constructor(connection: ClusterConnection, { client, discovery, statuses }: ClusterAccess) {
@@ -50,6 +53,10 @@ export class ClusterWriters implements OutcomeWriters {
     this.#election = electionOf(connection, client, identity);
     const { leadership$ } = this.#election;
     this.leadership$ = leadership$;
+    this.#published = options.publishedService;
+    const onProblems = (): void => {
+      this.#publishReports();
+    };
     this.#statuses = new StatusWriter({
       client: tracedClient(client, clock, spanConsumer),
       findKind: (kind) => discovery.find(kind),
@@ -59,6 +66,7 @@ export class ClusterWriters implements OutcomeWriters {
       clock,
       logger: logger.child({ component: 'status' }),
       metrics: statusMetrics(metrics),
+      onProblems,
     });
     const eventLogger = logger.child({ component: 'events' });
     this.#recorder = new EventRecorder({ client, identity, clock, logger: eventLogger });
@@ -74,9 +82,7 @@ export class ClusterWriters implements OutcomeWriters {
       leadership$,
       findKind: (kind) => discovery.find(kind),
       ...(options.ingressClass !== undefined && { ingressClass: options.ingressClass }),
-      onProblems: () => {
-        this.#publishReports();
-      },
+      onProblems,
       clock,
       logger: logger.child({ component: 'infrastructure' }),
     });
@@ -106,12 +112,16 @@ export class ClusterWriters implements OutcomeWriters {
     this.#publishReports();
   }
 
-  /** The statuses and Events of the newest pass, with what the writing of Services has revealed. */
+  /** The statuses and Events of the newest pass, with what the API server has refused. */
   #publishReports(): void {
     if (!this.#outcome) return;
     const { statuses, events, cluster } = this.#outcome;
-    const { problems } = this.#infrastructure;
-    this.#statuses.publish(overlayServiceProblems(statuses, problems));
+    const addresses = ownAddresses(this.#outcome, this.#published);
+    this.#statuses.publish(overlayServiceProblems(statuses, this.#infrastructure.problems), {
+      cluster,
+      addresses,
+    });
+    const problems = [...this.#infrastructure.problems, ...this.#statuses.problems];
     this.#patientEvents.publish(problems.length > 0 ? [...events, ...problems] : events, existsIn(cluster));
   }
 
@@ -132,6 +142,19 @@ export class ClusterWriters implements OutcomeWriters {
     await this.#statuses.stop();
     await this.#election.stop();
   }
+}
+
+/** The addresses of the published Service, and of the Services that were created for Gateways. */
+function ownAddresses(
+  { cluster, infrastructure, obsoleteServices }: PassOutcome,
+  published: ClusterConnection['options']['publishedService'],
+): ReadonlySet<string> {
+  const services = [
+    published,
+    ...infrastructure.map((planned) => ('gateway' in planned ? planned.service : undefined)),
+    ...obsoleteServices.map(({ service }) => service),
+  ].flatMap((name) => (name && cluster.Service.get(objectKey(name))) ?? []);
+  return new Set(services.flatMap(serviceAddresses).map(({ value }) => value));
 }
 
 function electionOf(

@@ -73,6 +73,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     maxNamespacePatternSize: kubernetes.maxNamespacePatternSize,
     // Files have one author, the operator.
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
+    ...(input === 'cluster' && !kubernetes.isReadOnly && { recordsAddresses: true }),
     replica: replicaOf(kubernetes),
     sharedServices: kubernetes.sharedServices,
     allowsExternalNames: kubernetes.allowsExternalNames,

@@ -6,6 +6,8 @@ export interface GraphSettings {
   readonly compilesAllFilters?: boolean;
   /** For `diff`: a Gateway with its own Service is served as it will be once the leader has written that Service. */
   readonly assumesOwnServices?: boolean;
+  /** Whether a leader writes the pool addresses to the status of Gateways, where all replicas read them. */
+  readonly recordsAddresses?: boolean;
   /** `spec.controllerName` of the GatewayClasses that are ours. */
   readonly controllerName: string;
   /** Ports the operator itself listens on: no listener gets them. */

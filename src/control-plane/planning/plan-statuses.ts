@@ -207,6 +207,7 @@ export class StatusPlanner {
           ...scopeOf(gateway),
           // Also while no listener is valid: what is assigned is adopted from here after a restart.
           addresses: node.refused ? [] : address.addresses,
+          ...(address.recorded && { recordedAddresses: address.recorded }),
           listeners: listeners.map((listener, index) =>
             listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),
           ),

@@ -57,6 +57,8 @@ export interface GatewayStatus {
   readonly conditions: readonly Condition[];
   readonly addresses: readonly StatusAddress[];
   readonly listeners: readonly ListenerStatus[];
+  /** For pool addresses: those in the status that the plan was made from. It is not written to the API server. */
+  readonly recordedAddresses?: readonly string[];
   /** Absent when the field is not to be written (the ListenerSet CRD is not installed). */
   readonly attachedListenerSets?: number;
 }

@@ -3,6 +3,8 @@ import { isJsonObject, type JsonObject, listAt, numberAt, textAt } from '../kube
 import { mergeConditions } from '../status/merge-conditions.js';
 import type { ReplicaResult } from './purge-report.js';
 
+const OWNED: ReadonlySet<string> = new Set(['Complete', 'Reconciling', 'Stalled']);
+
 /** The line of one replica in the status of a CachePurge. */
 export type ReplicaLine = ReplicaResult & { readonly name: string; readonly time: string };
 
@@ -54,7 +56,7 @@ export function withVerdict(status: unknown, { condition, isFinal }: Verdict, no
     condition.status === 'True'
       ? []
       : [{ ...condition, type: isFinal ? 'Stalled' : 'Reconciling', status: 'True' }];
-  const conditions = mergeConditions(listAt(status, 'conditions'), [condition, ...progress], 'all', {
+  const conditions = mergeConditions(listAt(status, 'conditions'), [condition, ...progress], OWNED, {
     generation: 1,
     now,
   });

@@ -7,7 +7,7 @@ import type { ObjectRef } from '../apis/object-ref.js';
 import { type PlannedEvent, warning } from '../planning/events.js';
 import type { ObsoleteService, PlannedService } from '../planning/status-plan.js';
 import { backoffMs, doubledMs } from '../../shared/util/async/backoff.js';
-import { KubeApiError } from '../kube/client/kube-api-error.js';
+import { isStatus } from '../kube/client/kube-api-error.js';
 import type { KubeClient } from '../kube/client/kube-client.js';
 import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
 import { apiVersionOf } from '../kube/client/resource-path.js';
@@ -16,6 +16,7 @@ import { sameValue } from '../kube/watch/same-value.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
 import { messageOf } from '../../shared/util/errors.js';
+import { refusalOf } from './api-writes.js';
 import { conformsTo, manifestOf, ownerOf, type ServiceManifest } from './infrastructure-service.js';
 import { type ServiceOutcome, ServiceRequests, type ServiceRequestsOptions } from './service-requests.js';
 import { objectKey } from './status-key.js';
@@ -181,11 +182,10 @@ export class InfrastructureWriter {
         return await this.#requests.apply({ ...goal, observed, appliedVersion: written?.version }, term);
       return written ? { result: 'waiting' } : await this.#requests.release(goal, term);
     } catch (error) {
-      const status = error instanceof KubeApiError ? error.status : 0;
-      if (!term.isCurrent() || status === 409) return { result: 'waiting' };
+      if (!term.isCurrent() || isStatus(error, 409)) return { result: 'waiting' };
       this.#options.logger.warn({ service: key, problem: messageOf(error) }, 'failed to write a Service');
-      const isRefusal = status !== 0 && status !== 429;
-      return isRefusal ? { result: 'blocked', reason: messageOf(error) } : { result: 'waiting' };
+      const reason = refusalOf(error);
+      return reason === undefined ? { result: 'waiting' } : { result: 'blocked', reason };
     }
   }
 

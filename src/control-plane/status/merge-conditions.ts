@@ -10,11 +10,8 @@ export interface MergeTime {
   readonly now: string;
 }
 
-/**
- * The condition types that this controller owns, including those that no longer apply. `all` means the whole
- * list.
- */
-export type OwnedTypes = 'all' | ReadonlySet<string>;
+/** The condition types that this controller owns, including those that no longer apply. */
+export type OwnedTypes = ReadonlySet<string>;
 
 /** Bytes; the API allows as many characters. */
 const MAX_MESSAGE = 32_768;
@@ -44,7 +41,7 @@ export function mergeConditions(
     if (wanted !== undefined) {
       merged.push(store(wanted, before, time));
       pending.delete(type);
-    } else if (!mine.has(type) && owned !== 'all' && !owned.has(type)) merged.push(before);
+    } else if (!mine.has(type) && !owned.has(type)) merged.push(before);
   }
   for (const condition of pending.values()) merged.push(store(condition, undefined, time));
   return withinLimit(merged, mine);

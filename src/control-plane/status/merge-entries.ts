@@ -14,6 +14,21 @@ export interface EntryList {
 export const PARENTS: EntryList = { field: 'parents', refField: 'parentRef', maxItems: 32 };
 export const ANCESTORS: EntryList = { field: 'ancestors', refField: 'ancestorRef', maxItems: 16 };
 
+/** The types that this controller writes in its entries. Others may add their own, and those stay. */
+export const ENTRY_CONDITIONS: ReadonlySet<string> = new Set([
+  'Accepted',
+  'BodyLimitCapped',
+  'Conflicted',
+  'Effective',
+  'LoginConflict',
+  'PartiallyInvalid',
+  'Programmed',
+  'ResolvedRefs',
+  'UnrestrictedAudience',
+  'UnrestrictedClaim',
+  'UnrestrictedTenant',
+]);
+
 export interface EntryOwner extends MergeTime {
   readonly controllerName: string;
 }
@@ -59,7 +74,12 @@ function toStored(entry: StatusEntry, before: unknown, { refField }: EntryList, 
   const stored = {
     [refField]: entry.ref,
     controllerName: owner.controllerName,
-    conditions: mergeConditions(listAt(before, 'conditions'), entry.planned.conditions, 'all', owner),
+    conditions: mergeConditions(
+      listAt(before, 'conditions'),
+      entry.planned.conditions,
+      ENTRY_CONDITIONS,
+      owner,
+    ),
   };
   return sameValue(before, stored) ? before : stored;
 }

@@ -25,6 +25,9 @@ export interface MergeContext {
   readonly now: number;
 }
 
+/** `maxItems` of a Gateway's `status.addresses`. */
+const MAX_ADDRESSES = 16;
+
 /** The types that this controller may have written earlier, and removes when they no longer apply. */
 const OWNED = {
   gatewayclass: new Set(['Accepted', 'SupportedVersion', SOURCES_CONDITION]),
@@ -51,6 +54,8 @@ const OWNED = {
     'Ready',
   ]),
   listenerset: new Set(['Accepted', 'Programmed', 'ResolvedRefs', 'Conflicted']),
+  policy: new Set(['Stalled']),
+  filter: new Set(['Accepted', 'Healthy', 'Stalled']),
 } as const satisfies Record<string, OwnedTypes>;
 
 /**
@@ -108,17 +113,19 @@ function stalledFields(status: JsonObject, time: MergeTime): JsonObject {
   const failure = ancestors
     .flatMap((ancestor) => listAt(ancestor, 'conditions'))
     .find((one) => textAt(one, 'type') === 'Accepted' && textAt(one, 'status') === 'False');
-  if (failure === undefined) return { conditions: undefined, observedGeneration };
-  const stalled = condition(
-    'Stalled',
-    'True',
-    textAt(failure, 'reason') ?? 'Invalid',
-    textAt(failure, 'message') ?? '',
-  );
-  return {
-    conditions: mergeConditions(listAt(status, 'conditions'), [stalled], 'all', time),
-    observedGeneration,
-  };
+  const stalled =
+    failure === undefined
+      ? []
+      : [
+          condition(
+            'Stalled',
+            'True',
+            textAt(failure, 'reason') ?? 'Invalid',
+            textAt(failure, 'message') ?? '',
+          ),
+        ];
+  const conditions = mergeConditions(listAt(status, 'conditions'), stalled, OWNED.policy, time);
+  return { conditions: conditions.length > 0 ? conditions : undefined, observedGeneration };
 }
 
 function filterFields(before: JsonObject, { conditions }: FilterStatus, time: MergeTime): JsonObject {
@@ -126,7 +133,12 @@ function filterFields(before: JsonObject, { conditions }: FilterStatus, time: Me
     .filter(({ type, status }) => type === 'Accepted' && status === 'False')
     .map(({ reason, message }) => condition('Stalled', 'True', reason, message));
   return {
-    conditions: mergeConditions(listAt(before, 'conditions'), [...conditions, ...stalled], 'all', time),
+    conditions: mergeConditions(
+      listAt(before, 'conditions'),
+      [...conditions, ...stalled],
+      OWNED.filter,
+      time,
+    ),
     observedGeneration: time.generation,
   };
 }
@@ -149,7 +161,9 @@ function gatewayClassFields(before: JsonObject, desired: GatewayClassStatus, tim
 function gatewayFields(before: JsonObject, desired: GatewayStatus, time: MergeTime): JsonObject {
   const { addresses, attachedListenerSets } = desired;
   return {
-    addresses: addresses.map((address) => toStoredAddress(address, listAt(before, 'addresses'))),
+    addresses: addresses
+      .slice(0, MAX_ADDRESSES)
+      .map((address) => toStoredAddress(address, listAt(before, 'addresses'))),
     attachedListenerSets,
     conditions: mergeConditions(listAt(before, 'conditions'), desired.conditions, OWNED.gateway, time),
     listeners: mergeListeners(listAt(before, 'listeners'), desired.listeners, time),

@@ -5,7 +5,7 @@ import { textOfObject } from './status-key.js';
 /** The differences between a plan and the previous one, by object key. */
 interface PlanChanges {
   readonly changed: ReadonlyMap<string, PlannedStatus>;
-  readonly gone: readonly string[];
+  readonly gone: StatusPlan;
 }
 
 /**
@@ -30,8 +30,8 @@ export class NewestPlan {
     const { removed, added } = listDifference(this.#plan, plan);
     this.#plan = plan;
     const changed = new Map(added.map((planned) => [textOfObject(planned.object), planned]));
-    const gone = removed.map(({ object }) => textOfObject(object)).filter((text) => !changed.has(text));
-    for (const text of gone) this.#byObject.delete(text);
+    const gone = removed.filter(({ object }) => !changed.has(textOfObject(object)));
+    for (const { object } of gone) this.#byObject.delete(textOfObject(object));
     for (const [text, planned] of changed) this.#byObject.set(text, planned);
     return { changed, gone };
   }

@@ -14,6 +14,7 @@ import type { LeadershipTerm } from '../kube/election/leadership.js';
 import { decodeObject } from '../kube/watch/decode-object.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import type { ObsoleteService, PlannedService } from '../planning/status-plan.js';
+import { FIELD_MANAGER } from './api-writes.js';
 import { ownerOf, type ServiceManifest } from './infrastructure-service.js';
 
 export interface ServiceRequestsOptions {
@@ -40,7 +41,6 @@ export type ServiceOutcome =
   | { readonly result: 'blocked'; readonly reason: string };
 
 const WAITING: ServiceOutcome = { result: 'waiting' };
-const FIELD_MANAGER = 'trickster-gateway';
 const SERVICES = { group: '', version: 'v1', plural: 'services', namespaced: true };
 
 export class ServiceRequests {

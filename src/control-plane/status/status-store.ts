@@ -43,7 +43,7 @@ export class StatusStore implements StatusSink {
   publish(plan: StatusPlan): void {
     const now = this.#clock.now();
     const { changed, gone } = this.#plan.update(plan);
-    for (const key of gone) this.#held.delete(key);
+    for (const { object } of gone) this.#held.delete(textOfObject(object));
     for (const [key, planned] of changed) this.#held.set(key, { before: this.#find(key), planned, now });
   }
 

@@ -1,15 +1,18 @@
 import type { Kind } from '../apis/kinds.js';
 import type { PlannedStatus } from '../planning/status-plan.js';
 import { backoffMs } from '../../shared/util/async/backoff.js';
-import { isJsonObject, type JsonObject, valueAt } from '../kube/client/json.js';
+import { isJsonObject, type JsonObject, listAt, textAt, valueAt } from '../kube/client/json.js';
 import { isStatus, KubeApiError } from '../kube/client/kube-api-error.js';
 import type { LeadershipTerm } from '../kube/election/leadership.js';
 import { objectPath, type ServedKind } from '../kube/client/resource-path.js';
 import { textOf, type ObservedStatus, type StatusKey } from '../kube/watch/status-cache.js';
+import { sameValue } from '../kube/watch/same-value.js';
 import type { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import { messageOf } from '../../shared/util/errors.js';
+import { FIELD_MANAGER, refusalOf } from './api-writes.js';
 import { mergeStatus } from './merge-status.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
+import type { Withdrawal } from './withdrawals.js';
 
 export type StatusWriteOutcome =
   /** The status is as planned; `stored` is what the API server holds. */
@@ -18,7 +21,7 @@ export type StatusWriteOutcome =
   | { readonly result: 'dropped' }
   /** The API server does not have the object. */
   | { readonly result: 'absent' }
-  | { readonly result: 'retry'; readonly afterMs: number };
+  | { readonly result: 'retry'; readonly afterMs: number; readonly refusal?: string };
 
 /**
  * Built-in kinds, for which a status write also replaces labels, annotations and owners. Custom resources
@@ -47,8 +50,12 @@ export class StatusWrite {
     this.#limiter = limiter;
   }
 
+  forget(text: string): void {
+    this.#failures.delete(text);
+  }
+
   /** Never rejects. */
-  async attempt(key: StatusKey, planned: PlannedStatus, term: LeadershipTerm): Promise<StatusWriteOutcome> {
+  async attempt(key: StatusKey, planned: Withdrawal, term: LeadershipTerm): Promise<StatusWriteOutcome> {
     const served = this.#options.findKind(key.kind);
     if (served === undefined) return DROPPED;
     try {
@@ -62,17 +69,19 @@ export class StatusWrite {
 
   async #write(
     key: StatusKey,
-    planned: PlannedStatus,
+    planned: Withdrawal,
     { served, term }: { readonly served: ServedKind; readonly term: LeadershipTerm },
   ): Promise<StatusWriteOutcome> {
     const { client, statuses, controllerName, clock, metrics } = this.#options;
     const path = objectPath(served, planned.object);
     const current = await this.#current(key, planned, { path, term });
-    if (!isAbout(planned, current)) return DROPPED;
+    if (!isAbout(planned, current) || isOvertaken(planned, current.status)) return DROPPED;
     const status = mergeStatus(current.status, planned, { controllerName, now: clock.now() });
     if (status === undefined) return { result: 'synced', stored: current.status, wrote: false };
 
-    const metadata = WITH_METADATA.has(key.kind) ? await this.#metadataAt(path, term) : undefined;
+    const needsMetadata = WITH_METADATA.has(key.kind) || planned.requires !== undefined;
+    const metadata = needsMetadata ? await this.#metadataAt(path, term) : undefined;
+    if (planned.requires && !(await this.#isAbandoned(planned.requires, metadata, term))) return DROPPED;
     await this.#waitForToken(term.signal);
     // Last check before the write: a replica that has lost the Lease meanwhile must not write.
     if (!term.isCurrent()) return DROPPED;
@@ -80,6 +89,26 @@ export class StatusWrite {
     const stored = await statuses.learn(key, client.replace(`${path}/status`, body, term.signal));
     metrics.written(key.kind);
     return { result: 'synced', stored: stored.status, wrote: true };
+  }
+
+  /** Whether this program wrote the status, and no other installation can be responsible for it. */
+  async #isAbandoned(
+    { absentGateway }: NonNullable<Withdrawal['requires']>,
+    metadata: unknown,
+    term: LeadershipTerm,
+  ): Promise<boolean> {
+    const managers = listAt(metadata, 'managedFields').map((entry) => textAt(entry, 'manager'));
+    if (managers.length > 0 && !managers.includes(FIELD_MANAGER)) return false;
+    const served = this.#options.findKind('Gateway');
+    if (!absentGateway || !served) return true;
+    try {
+      await this.#options.client.get(objectPath(served, absentGateway), term.signal);
+      return false;
+    } catch (error) {
+      if (isStatus(error, 403)) return false;
+      if (isStatus(error, 404)) return true;
+      throw error;
+    }
   }
 
   async #metadataAt(path: string, term: LeadershipTerm): Promise<unknown> {
@@ -121,15 +150,15 @@ export class StatusWrite {
 
     metrics.failed(key.kind);
     const fields = { kind: key.kind, key: key.key, problem: messageOf(error) };
-    if (error instanceof KubeApiError && (error.status === 400 || error.status === 422)) {
-      // A retry would be rejected again, so the status stays as it is until something changes.
-      logger.error(fields, 'status update rejected by the API server');
-      this.#failures.delete(text);
-      return { result: 'synced', stored: this.#options.statuses.get(key)?.status, wrote: false };
-    }
-    logger.warn(fields, 'status update failed');
+    const isRejected = isStatus(error, 400) || isStatus(error, 422);
+    if (isRejected && failures === 0) logger.error(fields, 'status update rejected by the API server');
+    else logger.warn(fields, 'status update failed');
     const wanted = error instanceof KubeApiError ? (error.retryAfterMs ?? 0) : 0;
-    return { result: 'retry', afterMs: Math.max(wanted, backoffMs(failures, ERROR_BACKOFF, random)) };
+    const [afterMs, refusal] = [
+      Math.max(wanted, backoffMs(failures, ERROR_BACKOFF, random)),
+      refusalOf(error),
+    ];
+    return { result: 'retry', afterMs, ...(refusal !== undefined && { refusal }) };
   }
 
   async #waitForToken(signal: AbortSignal): Promise<void> {
@@ -141,6 +170,19 @@ export class StatusWrite {
 /** A status does not apply to a new object of the same name, or to a later generation. */
 function isAbout({ object, generation }: PlannedStatus, current: ObservedStatus): boolean {
   return current.uid === object.uid && current.generation === generation;
+}
+
+/**
+ * Whether the status has changed in a way that the plan did not know. Another leader may have recorded other pool
+ * addresses, which the next plan adopts.
+ */
+function isOvertaken({ status, requires }: Withdrawal, current: unknown): boolean {
+  if (requires) return !sameValue(requires.status, current);
+  if (status.shape !== 'gateway' || !status.recordedAddresses) return false;
+  const stored = listAt(current, 'addresses').map((address) => textAt(address, 'value'));
+  return ![status.recordedAddresses, status.addresses.map(({ value }) => value)].some((one) =>
+    sameValue(one, stored),
+  );
 }
 
 /** The resourceVersion is the one that the status was built from, so newer metadata causes a conflict. */

@@ -20,6 +20,8 @@ export interface StatusWriterOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: StatusMetrics;
+  /** Called when a write has changed the writer's `problems`. */
+  readonly onProblems?: () => void;
   readonly random?: () => number;
   /** Applies to all requests together. */
   readonly rateLimit?: RateLimit;

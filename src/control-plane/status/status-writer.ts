@@ -1,18 +1,27 @@
 import type { Subscription } from 'rxjs';
 
-import { isJsonObject } from '../kube/client/json.js';
+import { provesAbsence } from '../apis/source-gaps.js';
+import { type PlannedEvent, warning } from '../planning/events.js';
 import { type RateLimit, TokenBucket } from '../../shared/util/async/token-bucket.js';
 import type { LeadershipTerm } from '../kube/election/leadership.js';
 import { WorkQueue } from '../kube/queue/work-queue.js';
 import { sameValue } from '../kube/watch/same-value.js';
 import { type ObservedStatus, type StatusKey, textOf } from '../kube/watch/status-cache.js';
-import type { DesiredStatus, PlannedStatus, StatusPlan } from '../planning/status-plan.js';
+import type { PlannedStatus, StatusPlan } from '../planning/status-plan.js';
 import { mergeStatus } from './merge-status.js';
 import { NewestPlan } from './newest-plan.js';
 import { objectKey } from './status-key.js';
 import type { StatusSink } from './sinks.js';
-import { StatusWrite } from './status-write.js';
+import { StatusWrite, type StatusWriteOutcome } from './status-write.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
+import {
+  type PlanSource,
+  UNSIGNED_KINDS,
+  withdrawAddresses,
+  type Withdrawal,
+  withdrawEntries,
+  withdrawListeners,
+} from './withdrawals.js';
 
 /** A status that is as planned. */
 interface Synced {
@@ -24,6 +33,8 @@ interface Synced {
 /** Allows a thousand new routes at once. The concurrency limit is what protects a slow API server. */
 const RATE_LIMIT: RateLimit = { perSecond: 400, burst: 1_000 };
 const CONCURRENCY = 8;
+/** A missing permission refuses the status of every object, and a few Events say as much as thousands. */
+const MAX_REFUSALS = 50;
 const STOP_MS = 2_000;
 /**
  * The minimum interval between writes to one object, so that a Gateway's route count is not written for each
@@ -46,7 +57,7 @@ const ROUTE = /^\w+Route /;
 export class StatusWriter implements StatusSink {
   readonly #options: StatusWriterOptions;
   readonly #write: StatusWrite;
-  readonly #queue: WorkQueue<PlannedStatus>;
+  readonly #queue: WorkQueue<Withdrawal>;
   readonly #synced = new Map<string, Synced>();
   /** The last write of objects in the plan, in milliseconds since 1970. */
   readonly #written = new Map<string, { readonly at: number; readonly generation: number }>();
@@ -61,6 +72,11 @@ export class StatusWriter implements StatusSink {
    * to be removed.
    */
   readonly #unplanned = new Map<string, StatusKey>();
+  /** By object: the generation whose status the API server refuses, and its message. */
+  readonly #refusals = new Map<string, { readonly generation: number; readonly event: PlannedEvent }>();
+  /** The addresses of an Ingress are removed once, so that two installations with one address do not compete. */
+  #released = new WeakSet<object>();
+  #source: PlanSource | undefined;
   readonly #stop = new AbortController();
   #term: LeadershipTerm | undefined;
   #subscription: Subscription | undefined;
@@ -76,6 +92,11 @@ export class StatusWriter implements StatusSink {
       clock,
       recovered$: options.client.recovered$,
     });
+  }
+
+  /** Why statuses are not as planned. */
+  get problems(): readonly PlannedEvent[] {
+    return [...this.#refusals.values()].map(({ event }) => event);
   }
 
   start(): void {
@@ -99,26 +120,24 @@ export class StatusWriter implements StatusSink {
     );
   }
 
-  publish(plan: StatusPlan): void {
+  publish(plan: StatusPlan, source?: PlanSource): void {
     this.#isPlanned = true;
+    this.#source = source;
     const { changed, gone } = this.#plan.update(plan);
-    for (const text of gone) {
+    const left = gone.map(({ object }) => ({ kind: object.kind, key: objectKey(object) }));
+    for (const key of left) {
+      const text = textOf(key);
+      const ingress = key.kind === 'Ingress' && source?.cluster.Ingress.get(key.key);
+      if (ingress) this.#released.delete(ingress);
       this.#synced.delete(text);
       this.#written.delete(text);
+      this.#refusals.delete(text);
+      this.#write.forget(text);
       this.#queue.remove(text);
     }
     if (this.#term === undefined) return;
     this.#enqueue(new Map([...this.#takeDropped(), ...changed]));
-    const { statuses } = this.#options;
-    if (!this.#isCompared) {
-      this.#withdraw(statuses.claimed());
-      return;
-    }
-    const left = gone.flatMap((text): (readonly [string, StatusKey])[] => {
-      const key = statuses.claimed().get(text);
-      return key ? [[text, key]] : [];
-    });
-    this.#withdraw(new Map([...left, ...this.#unplanned]));
+    this.#withdraw(left);
   }
 
   /** Resolves when every planned status is written, dropped or superseded. */
@@ -148,11 +167,13 @@ export class StatusWriter implements StatusSink {
     this.#synced.clear();
     this.#unplanned.clear();
     this.#dropped.clear();
+    this.#released = new WeakSet();
     this.#isCompared = false;
     this.#queue.clear();
+    for (const text of [...this.#refusals.keys()]) this.#reportRefusal(text, undefined);
     if (term === undefined || !this.#isPlanned) return;
     this.#enqueue(this.#plan.byObject);
-    this.#withdraw(this.#options.statuses.claimed());
+    this.#withdraw([]);
   }
 
   #takeDropped(): readonly (readonly [string, PlannedStatus])[] {
@@ -166,28 +187,72 @@ export class StatusWriter implements StatusSink {
 
   #enqueue(plan: ReadonlyMap<string, PlannedStatus>): void {
     for (const [key, planned] of plan) {
+      // An edit may have removed the cause of a refusal, so it does not wait for the retry.
+      if ((this.#refusals.get(key)?.generation ?? Infinity) < planned.generation) this.#queue.remove(key);
       if (this.#synced.get(key)?.planned !== planned) this.#queue.add(key, planned);
     }
   }
 
-  /**
-   * Removes this controller's entries from objects that no longer refer to it. Otherwise they would mislead
-   * readers forever.
-   */
-  #withdraw(objects: ReadonlyMap<string, StatusKey>): void {
-    const { statuses } = this.#options;
-    this.#isCompared = true;
-    for (const [text, key] of objects) {
-      const observed = statuses.get(key);
-      const isOurs = observed !== undefined && statuses.claimed().has(text);
-      const planned = isOurs && !this.#plan.byObject.has(text) ? withdrawal(key, observed) : undefined;
-      if (planned === undefined) this.#unplanned.delete(text);
-      else {
-        // Kept until the watch confirms that the entries are gone.
-        this.#unplanned.set(text, key);
-        this.#queue.add(text, planned);
-      }
+  /** Removes this controller's part from the statuses of objects that no plan contains. */
+  #withdraw(gone: readonly StatusKey[]): void {
+    const source = this.#source;
+    if (source && !provesAbsence(source.cluster)) {
+      this.#isCompared = false;
+      return;
     }
+    const keys = this.#isCompared ? gone : this.#everyCandidate();
+    this.#isCompared = true;
+    for (const key of keys) this.#unplanned.set(textOf(key), key);
+    for (const [text, key] of [...this.#unplanned]) {
+      const observed = this.#plan.byObject.has(text) ? undefined : this.#options.statuses.get(key);
+      const isClaimed = observed !== undefined && this.#options.statuses.claimed().has(text);
+      // An object with entries is kept until the watch confirms that they are gone.
+      if (!isClaimed) this.#unplanned.delete(text);
+      const planned = isClaimed
+        ? withdrawEntries(key, observed)
+        : observed && this.#withdrawUnsigned(key, observed);
+      if (planned) this.#queue.add(text, planned);
+    }
+  }
+
+  #everyCandidate(): readonly StatusKey[] {
+    const unsigned = UNSIGNED_KINDS.flatMap((kind) =>
+      [...(this.#source?.cluster[kind].keys() ?? [])].map((key) => ({ kind, key })),
+    );
+    return [...this.#options.statuses.claimed().values(), ...unsigned];
+  }
+
+  #withdrawUnsigned(key: StatusKey, observed: ObservedStatus): Withdrawal | undefined {
+    const kind = UNSIGNED_KINDS.find((one) => one === key.kind);
+    const source = this.#source;
+    const object = kind && source?.cluster[kind].get(key.key);
+    if (!source || !object) return undefined;
+    if ((object.metadata.generation ?? 0) !== observed.generation) {
+      // The next plan has the newer generation.
+      this.#unplanned.set(textOf(key), key);
+      return undefined;
+    }
+    if (kind === 'ListenerSet') return withdrawListeners(key, observed, source.cluster);
+    const withdrawal = this.#released.has(object)
+      ? undefined
+      : withdrawAddresses(key, observed, source.addresses);
+    if (withdrawal) this.#released.add(object);
+    return withdrawal;
+  }
+
+  #reportRefusal(
+    text: string,
+    refusal: { readonly planned: PlannedStatus; readonly message: string } | undefined,
+  ): void {
+    const known = this.#refusals.get(text);
+    if (!known && (!refusal || this.#refusals.size >= MAX_REFUSALS)) return;
+    if (refusal) {
+      const { object, generation } = refusal.planned;
+      const event = warning(object, 'StatusNotWritten', `The status cannot be written: ${refusal.message}`);
+      if (sameValue(known, { generation, event })) return;
+      this.#refusals.set(text, { generation, event });
+    } else this.#refusals.delete(text);
+    this.#options.onProblems?.();
   }
 
   /**
@@ -208,7 +273,7 @@ export class StatusWriter implements StatusSink {
     else this.#synced.set(text, { ...synced, stored: observed.status });
   }
 
-  async #handle(text: string, planned: PlannedStatus): Promise<number | undefined> {
+  async #handle(text: string, planned: Withdrawal): Promise<number | undefined> {
     const term = this.#term;
     if (term?.isCurrent() !== true) return undefined;
     // A retry of what a newer plan has replaced.
@@ -218,13 +283,22 @@ export class StatusWriter implements StatusSink {
 
     const key = { kind: newest.object.kind, key: objectKey(newest.object) };
     const outcome = await this.#write.attempt(key, newest, term);
-    if (outcome.result === 'retry') return outcome.afterMs;
+    if (outcome.result === 'retry') {
+      if (outcome.refusal !== undefined && this.#plan.byObject.has(text))
+        this.#reportRefusal(text, { planned: newest, message: outcome.refusal });
+      return outcome.afterMs;
+    }
     // A change of leader meanwhile has discarded all state, including this write.
-    if (this.#term !== term) return undefined;
+    if (this.#term === term) this.#finish(key, newest, outcome);
+    return undefined;
+  }
+
+  #finish(key: StatusKey, newest: PlannedStatus, outcome: StatusWriteOutcome): void {
+    const text = textOf(key);
     if (outcome.result === 'absent') this.#unplanned.delete(text);
     if (outcome.result === 'synced') this.#markSynced(key, newest, outcome);
     else this.#dropped.add(text);
-    return undefined;
+    if (outcome.result !== 'dropped') this.#reportRefusal(text, undefined);
   }
 
   #pauseBefore(text: string, { generation }: PlannedStatus): number {
@@ -258,23 +332,4 @@ function untilStopped(term: LeadershipTerm, stop: AbortSignal): LeadershipTerm {
     signal: AbortSignal.any([term.signal, stop]),
     isCurrent: () => !stop.aborted && term.isCurrent(),
   };
-}
-
-/**
- * The status of an object that this controller no longer manages, without this controller's entries.
- * Undefined if the status has no lists.
- */
-function withdrawal({ kind, key }: StatusKey, observed: ObservedStatus): PlannedStatus | undefined {
-  const status = nothing(observed.status);
-  if (status === undefined) return undefined;
-  const slash = key.indexOf('/');
-  const namespace = slash < 0 ? '' : key.slice(0, slash);
-  const object = { kind, namespace, name: key.slice(slash + 1), uid: observed.uid };
-  return { object, generation: observed.generation, status };
-}
-
-function nothing(status: unknown): DesiredStatus | undefined {
-  if (!isJsonObject(status)) return undefined;
-  if (Array.isArray(status['parents'])) return { shape: 'route', parents: [] };
-  return Array.isArray(status['ancestors']) ? { shape: 'policy', ancestors: [] } : undefined;
 }

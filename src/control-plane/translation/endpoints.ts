@@ -66,7 +66,7 @@ function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly Ran
       conditions = {},
     } = source;
     if (address === undefined) return [];
-    const { ready = true, serving = ready, terminating = false } = conditions;
+    const { ready = true, serving = true, terminating = false } = conditions;
     return [
       {
         address,

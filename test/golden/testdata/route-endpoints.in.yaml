@@ -90,6 +90,7 @@ endpoints:
   - {addresses: [10.0.0.5], conditions: {ready: false, serving: true, terminating: true}}
   - {addresses: [10.0.0.6], conditions: {ready: false, serving: false, terminating: true}}
   - {addresses: [10.0.0.7], conditions: {ready: false}}
+  - {addresses: [10.0.0.8], conditions: {ready: false, terminating: true}}
 ---
 kind: Service
 metadata: {name: nothing, namespace: infra}

@@ -80,6 +80,8 @@ configuration:
       endpoints:
         - address: 10.0.0.5
           port: 8080
+        - address: 10.0.0.8
+          port: 8080
     - key: Service/infra/named-ports/80
       protocol: http
       endpoints:

@@ -1,5 +1,6 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Service } from '../../apis/core/service.js';
+import { isImplied } from '../../apis/ingress/implied-names.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import type { Libraries } from '../libraries.js';
 import type { Tables } from '../memory/lookup.js';
@@ -8,7 +9,7 @@ import type { Rows } from '../memory/rows.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { GraphSettings } from '../settings.js';
 import type { AddressOutcome, PublishedPorts, StatusAddress } from './address-outcome.js';
-import { assignPoolAddresses, type HeldAddresses } from './address-pool.js';
+import { assignPoolAddresses, bindRecorded, type HeldAddresses } from './address-pool.js';
 import {
   type AddressRequests,
   CLUSTER_SCOPE,
@@ -36,7 +37,10 @@ export class AddressAssigner {
   readonly #services = new AddressServiceIndex();
   readonly #assigned = new Memo<OwnServices>();
   readonly #outcomes = new StableValues<AddressOutcome>();
+  /** The assignments of the last pass, which the statuses may not show yet. */
   #held: HeldAddresses = new Map();
+  /** The Gateways of the first pass do not wait for their status, because there may be no leader to write it. */
+  #initial: ReadonlySet<string> | undefined;
 
   constructor(libraries: Libraries, settings: GraphSettings) {
     this.#libraries = libraries;
@@ -53,7 +57,10 @@ export class AddressAssigner {
     const published = publishedPorts && cluster.Service.get(publishedPorts.service);
     const services = this.#services.beside(published, cluster.Service);
     const listenerSets = owning.length > 0 ? [...input.tables.listenerSets.values()] : [];
-    const held = new Map(pooled.map(({ id }) => [id, this.#heldBy(id, cluster)]));
+    const recorded = new Map(
+      pooled.map(({ id }) => [id, cluster.Gateway.get(id)?.status?.addresses ?? NOTHING_HELD]),
+    );
+    this.#initial ??= new Set(recorded.keys());
     const inputs = [
       publishedAddresses,
       publishedPorts,
@@ -63,14 +70,11 @@ export class AddressAssigner {
       '|',
       ...pools,
       '|',
-      ...held.values(),
+      ...recorded.values(),
       services,
       ...listenerSets,
     ];
     const assigned = this.#assigned.get('all', inputs, () => {
-      const lookup = {
-        find: <K extends keyof Rows>(table: K, key: string) => input.tables[table].get(key),
-      };
       const ownServices = assignOwnServices(owning, {
         published,
         services,
@@ -82,7 +86,7 @@ export class AddressAssigner {
         assumesServices: this.#settings.assumesOwnServices === true,
         libraries: this.#libraries,
       });
-      const fromPools = assignPoolAddresses(pooled, pools, held, { lookup, libraries: this.#libraries });
+      const fromPools = this.#fromPools(pooled, recorded, input);
       const outcomes = this.#settle(gateways, (node) =>
         this.#outcomeOf(node, fromPools.get(node.id) ?? ownServices.outcomes.get(node.id), input),
       );
@@ -94,6 +98,27 @@ export class AddressAssigner {
 
   endGeneration(): void {
     this.#assigned.endGeneration();
+  }
+
+  /** The status is what all replicas see, so it takes precedence over this process's memory. */
+  #fromPools(
+    pooled: readonly GatewayNode[],
+    recorded: HeldAddresses,
+    { cluster, tables }: AddressInput,
+  ): ReadonlyMap<string, AddressOutcome> {
+    const lookup = { find: <K extends keyof Rows>(table: K, key: string) => tables[table].get(key) };
+    const libraries = this.#libraries;
+    const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), [recorded, this.#held], {
+      lookup,
+      libraries,
+    });
+    if (this.#settings.recordsAddresses !== true) return outcomes;
+    return bindRecorded(outcomes, recorded, (id, address) => {
+      const node = tables.gateways.get(id);
+      // The Gateway of Ingresses has no status.
+      if (!node || isImplied(node.ref) || this.#initial?.has(id)) return true;
+      return node.requestedAddresses.some(({ value = '' }) => libraries.canonicalAddress(value) === address);
+    });
   }
 
   /** @param own what a pool or the Gateway's own Service provides */
@@ -125,11 +150,6 @@ export class AddressAssigner {
     );
     this.#outcomes.endGeneration();
     return new Map(outcomes);
-  }
-
-  /** From this process's memory, or after a start from the status of the Gateway. */
-  #heldBy(id: string, cluster: ClusterSnapshot): readonly { readonly value: string }[] {
-    return this.#held.get(id) ?? cluster.Gateway.get(id)?.status?.addresses ?? NOTHING_HELD;
   }
 }
 

@@ -18,6 +18,8 @@ export interface AddressOutcome {
   readonly podPorts?: Readonly<Record<string, number>>;
   /** The Gateway's Service does not exist yet, so its addresses are unknown. Only `diff` serves such a Gateway. */
   readonly isAssumed?: boolean;
+  /** The addresses in the Gateway's status, if that is the record of its pool addresses. */
+  readonly recorded?: readonly string[];
   /** The Gateway's own Service. */
   readonly service?: OwnService;
 }

@@ -1,5 +1,5 @@
 import type { AddressPool } from '../../apis/infra/address-pool.js';
-import { sortedBy } from '../../../shared/util/collections/collections.js';
+import { groupBy, sortedBy } from '../../../shared/util/collections/collections.js';
 import { notUsable } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
 import { gatewayConditions } from '../conditions/gateway.js';
@@ -25,19 +25,55 @@ interface Pool {
  * Mode `pool`: every Gateway gets its own address. First each Gateway keeps its current addresses, then
  * requests in `spec.addresses` are met, then the first free address is assigned. Within each step, older
  * Gateways come first.
+ *
+ * @param held what Gateways hold, by decreasing authority
  */
 export function assignPoolAddresses(
   gateways: readonly GatewayNode[],
   pools: Iterable<AddressPool>,
-  held: HeldAddresses,
+  held: readonly HeldAddresses[],
   { lookup, libraries }: { readonly lookup: GraphLookup; readonly libraries: Libraries },
 ): ReadonlyMap<string, AddressOutcome> {
   const allocation = new Allocation(toPools(pools, libraries), lookup, libraries);
   const ordered = [...gateways].sort(compareAge);
-  for (const gateway of ordered) allocation.keep(gateway, held.get(gateway.id) ?? []);
+  for (const one of held) for (const gateway of ordered) allocation.keep(gateway, one.get(gateway.id) ?? []);
   for (const gateway of ordered) allocation.takeRequested(gateway);
   for (const gateway of ordered) allocation.takeAny(gateway);
   return new Map(ordered.map((gateway) => [gateway.id, allocation.outcomeOf(gateway)]));
+}
+
+/**
+ * Replicas see new Gateways in different orders, and so assign different addresses until the leader has recorded its
+ * choice. An automatically assigned address is therefore bound once the Gateway's status has it. No address is bound
+ * while the status of another Gateway has it, because clients of that Gateway still connect to it.
+ *
+ * @param isExempt whether the address needs no record in the Gateway's own status
+ */
+export function bindRecorded(
+  outcomes: ReadonlyMap<string, AddressOutcome>,
+  statuses: HeldAddresses,
+  isExempt: (gateway: string, address: string) => boolean,
+): ReadonlyMap<string, AddressOutcome> {
+  const entries = [...statuses].flatMap(([gateway, addresses]) =>
+    addresses.map(({ value }) => ({ gateway, value })),
+  );
+  const holders = groupBy(entries, ({ value }) => value);
+  return new Map(
+    [...outcomes].map(([id, outcome]) => {
+      const isSettled = (address: string): boolean =>
+        holders.get(address)?.every(({ gateway }) => gateway === id) ?? isExempt(id, address);
+      const waiting = outcome.bind.find((address) => !isSettled(address));
+      const pending = waiting !== undefined && {
+        bind: outcome.bind.filter(isSettled),
+        problem:
+          outcome.problem ??
+          gatewayConditions.addressNotAssigned(
+            `Address ${waiting} is served once the status of this Gateway, and of no other, has it`,
+          ),
+      };
+      return [id, { ...outcome, ...pending, recorded: (statuses.get(id) ?? []).map(({ value }) => value) }];
+    }),
+  );
 }
 
 function toPools(

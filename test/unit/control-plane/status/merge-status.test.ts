@@ -52,6 +52,22 @@ describe('status/merge-status', () => {
     });
   });
 
+  it("keeps another controller's condition inside its own entry, and removes its own that no longer apply", () => {
+    const foreign = { type: 'example.com/Audited', status: 'True' };
+    const conditions = [foreign, { type: 'PartiallyInvalid', status: 'True' }];
+    const before = { parents: [{ parentRef: ref('edge'), controllerName: CONTROLLER, conditions }] };
+    const [entry] = listAt(merge(before, routeStatus(['edge', condition('Accepted')])), 'parents');
+    expect(listAt(entry, 'conditions')).to.have.length(2).and.to.include(foreign);
+  });
+
+  it('writes the first 16 addresses of a Gateway, because the API server refuses more', () => {
+    const addresses = Array.from({ length: 17 }, (_, index) => ({
+      type: 'IPAddress' as const,
+      value: `192.0.2.${index}`,
+    }));
+    expect(listAt(merge(undefined, { ...gatewayStatus(), addresses }), 'addresses')).to.have.length(16);
+  });
+
   it('returns nothing when nothing differs, whatever the time', () => {
     const status = routeStatus(['edge', condition('Accepted'), condition('ResolvedRefs')]);
     const first = merge(undefined, status);
@@ -295,7 +311,10 @@ describe('status/merge-status', () => {
           wanted.map(([name]) => name).sort(),
         );
         for (const one of ours.flatMap((entry) => [...listAt(entry, 'conditions')])) {
-          expect(valueAt(one, 'observedGeneration')).to.equal(generation);
+          // Only another controller writes the type Y.
+          expect(valueAt(one, 'observedGeneration')).to.equal(
+            textAt(one, 'type') === 'Y' ? undefined : generation,
+          );
         }
       }),
     );

@@ -309,27 +309,31 @@ describe('status/status-writer', () => {
     expect(counted).to.deep.equal([]);
   });
 
-  it('backs off on errors, counts them, and gives up what is refused until something changes', async () => {
+  it('backs off on errors, counts them, and reports and retries what is refused', async () => {
     route('x');
     route('y');
     let down = true;
     api.intercept = (call) => {
-      if (call.includes('/y')) return new KubeApiError('PUT', { status: 422, reason: 'Invalid' });
+      if (call.includes('/y'))
+        return new KubeApiError('denied by policy', { status: 422, reason: 'Invalid' });
       return down ? new KubeApiError('PUT', { status: 503, reason: '503' }) : undefined;
     };
     leadership$.next(term(1).leadership);
     const bad = plan('y');
     await publish(plan('x'), bad);
     await clock.advance(1_000);
-    expect(counted.filter((text) => text.startsWith('failed')).length).to.be.within(3, 4);
+    expect(counted.filter((text) => text.startsWith('failed')).length).to.equal(6);
     down = false;
     await clock.advance(10_000);
-    await writer.idle();
     expect(messageOf('x')).to.equal('fine');
-    const before = api.calls.length;
-    await publish(plan('x'), bad);
-    expect(api.calls.length).to.equal(before);
     expect(logs.filter(({ msg }) => msg === 'status update rejected by the API server')).to.have.length(1);
+    expect(writer.problems.map(({ object, message }) => `${object.name}: ${message}`)).to.deep.equal([
+      'y: The status cannot be written: denied by policy',
+    ]);
+    api.intercept = () => undefined;
+    await clock.advance(60_000);
+    expect(messageOf('y')).to.equal('fine');
+    expect(writer.problems).to.deep.equal([]);
   });
 
   it('waits as long as the API server requests', async () => {

@@ -1,0 +1,82 @@
+/** What becomes of the status of an object that this controller no longer manages. It would mislead readers forever. */
+
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import type { ObjectRef } from '../apis/object-ref.js';
+import { condition } from '../graph/conditions/condition.js';
+import { parentOf } from '../graph/nodes/listener-set.js';
+import { listAt, textAt } from '../kube/client/json.js';
+import type { ObservedStatus, StatusKey } from '../kube/watch/status-cache.js';
+import type { DesiredStatus, PlannedStatus } from '../planning/status-plan.js';
+
+/** What a plan was made from. */
+export interface PlanSource {
+  readonly cluster: Pick<ClusterSnapshot, 'gaps' | 'Gateway' | 'Ingress' | 'ListenerSet'>;
+  /** The addresses at which this installation serves. */
+  readonly addresses: ReadonlySet<string>;
+}
+
+export interface Withdrawal extends PlannedStatus {
+  /** For a status that does not name its controller: what must still be true when it is written. */
+  readonly requires?: {
+    readonly status: unknown;
+    readonly absentGateway?: Pick<ObjectRef, 'namespace' | 'name'>;
+  };
+}
+
+/** The kinds whose status does not name its controller. */
+export const UNSIGNED_KINDS = ['Ingress', 'ListenerSet'] as const;
+
+/** The status of a route or policy without this controller's entries. */
+export function withdrawEntries(key: StatusKey, observed: ObservedStatus): Withdrawal {
+  const isRoute = listAt(observed.status, 'parents').length > 0;
+  return toWithdrawal(
+    key,
+    observed,
+    isRoute ? { shape: 'route', parents: [] } : { shape: 'policy', ancestors: [] },
+  );
+}
+
+/** Undefined unless the Ingress reports only addresses of this installation. */
+export function withdrawAddresses(
+  key: StatusKey,
+  observed: ObservedStatus,
+  own: ReadonlySet<string>,
+): Withdrawal | undefined {
+  const addresses = listAt(observed.status, 'loadBalancer', 'ingress');
+  const isOwn = (one: unknown): boolean => own.has(textAt(one, 'ip') ?? textAt(one, 'hostname') ?? '');
+  if (addresses.length === 0 || !addresses.every(isOwn)) return undefined;
+  const withdrawal = toWithdrawal(key, observed, { shape: 'ingress', addresses: [], conditions: [] });
+  return { ...withdrawal, requires: { status: observed.status } };
+}
+
+/** A ListenerSet without its Gateway belongs to no controller, so its conditions return to the CRD's defaults. */
+export function withdrawListeners(
+  key: StatusKey,
+  observed: ObservedStatus,
+  { Gateway, ListenerSet }: PlanSource['cluster'],
+): Withdrawal | undefined {
+  const set = ListenerSet.get(key.key);
+  const parent = set && parentOf(set);
+  const isDecided = listAt(observed.status, 'conditions').some(
+    (one) => textAt(one, 'type') === 'Accepted' && textAt(one, 'status') !== 'Unknown',
+  );
+  if (parent === undefined || Gateway.has(parent) || !isDecided) return undefined;
+  const conditions = ['Accepted', 'Programmed'].map((type) =>
+    condition(type, 'Unknown', 'Pending', `Gateway ${parent} does not exist`),
+  );
+  const withdrawal = toWithdrawal(key, observed, { shape: 'listenerset', conditions, listeners: [] });
+  return { ...withdrawal, requires: { status: observed.status, absentGateway: nameOf(parent) } };
+}
+
+function toWithdrawal(
+  { kind, key }: StatusKey,
+  { uid, generation }: ObservedStatus,
+  status: DesiredStatus,
+): Withdrawal {
+  return { object: { kind, ...nameOf(key), uid }, generation, status };
+}
+
+function nameOf(key: string): Pick<ObjectRef, 'namespace' | 'name'> {
+  const slash = key.indexOf('/');
+  return { namespace: slash < 0 ? '' : key.slice(0, slash), name: key.slice(slash + 1) };
+}
