@@ -2,6 +2,7 @@
 import { messageOf } from '../../src/shared/util/errors.js';
 import { Checklist } from '../testing/checklist.js';
 import { containerRegistry } from './container-registry.js';
+import { express } from './express.js';
 import { git } from './git.js';
 import { keycloak } from './keycloak.js';
 import { grpc } from './grpc.js';
@@ -9,6 +10,7 @@ import { s3 } from './s3.js';
 import { type Application, TestRun } from './support/test-run.js';
 import { uploads } from './uploads.js';
 import { mediawiki } from './mediawiki.js';
+import { nextjs } from './nextjs.js';
 import { registry } from './registry.js';
 import { wordpress } from './wordpress.js';
 import { webdav } from './webdav.js';
@@ -20,6 +22,8 @@ const APPLICATIONS: readonly Application[] = [
   uploads,
   wordpress,
   mediawiki,
+  express,
+  nextjs,
   registry,
   keycloak,
   containerRegistry,

@@ -45,6 +45,15 @@ export function installPython(...packages: readonly string[]): string {
   });
 }
 
+/** Installs npm packages, written as `name@version`. Returns their `node_modules` directory. */
+export function installNpm(...packages: readonly string[]): string {
+  const directory = cachedDirectory(packages.join(' '), (prefix) => {
+    const options = ['--prefix', prefix, '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
+    install('npm', ['install', ...options, ...packages]);
+  });
+  return path.join(directory, 'node_modules');
+}
+
 /** Installs conda-forge packages, written as `name=version`. Returns the directory of their programs. */
 export function installConda(...packages: readonly string[]): string {
   const directory = cachedDirectory(packages.join(' '), (parent) => {
