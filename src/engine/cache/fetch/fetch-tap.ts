@@ -83,7 +83,8 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   }
 
   onEnd(): void {
-    this.#fill?.end();
+    if (this.#fill) this.#fill.end();
+    else this.fetch.handOver();
     this.#releaseHeld();
   }
 
@@ -238,6 +239,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const { fallback, now } = this.services;
     if (isBackground) {
       if (this.stale) fallback.recordFailure(request, this.stale);
+      this.fetch.handOver();
       return (
         hasResponse && this.stale !== undefined && permitOnError(request, this.stale, now()) !== undefined
       );

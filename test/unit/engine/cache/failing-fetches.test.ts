@@ -29,6 +29,17 @@ describe('a revalidation', () => {
     expect(exchange.body).to.equal('new');
   });
 
+  it('in the background that fails releases the requests that wait for it', () => {
+    const harness = new CacheHarness({ policy: { staleWhileRevalidateMs: 60_000 } });
+    harness.sendRequest({}, MAY_BE_STALE);
+    harness.pass(2_000);
+    harness.send();
+    const reload = harness.send({ headers: { 'cache-control': 'no-cache' } });
+    harness.reply({ status: 503 });
+    harness.reply(FRESH);
+    expect(reload.body).to.equal('new');
+  });
+
   it('by HEAD renews nothing without a validator', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, FRESH);
