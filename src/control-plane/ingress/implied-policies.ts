@@ -6,6 +6,7 @@ import type { TricksterTrafficPolicy } from '../apis/policy/traffic/trickster-tr
 import type { TricksterCachePolicy } from '../apis/policy/trickster-cache-policy.js';
 import { readFlag } from './annotations/annotation-reader.js';
 import type { IngressFeatures } from './annotations/ingress-features.js';
+import { NGINX_BACKEND_DEFAULTS } from './annotations/nginx/proxying.js';
 
 export const POLICY_API_VERSION = 'trickstercache.org/v1alpha1';
 
@@ -65,7 +66,10 @@ const HEADERS = {
   'X-Scheme': '${scheme}',
 };
 
-/** Applications trust these headers, so the gateway always overwrites them. */
+/**
+ * What ingress-nginx does for every Ingress. Applications trust the headers, so the gateway always overwrites them.
+ * Annotations and policies override the backend settings.
+ */
 export function impliedHeaders(
   { metadata }: Gateway,
   settings: Readonly<Record<string, string>>,
@@ -77,6 +81,7 @@ export function impliedHeaders(
     metadata,
     spec: {
       targetRefs: [{ group: GATEWAY_GROUP, kind: 'Gateway', name }],
+      backends: NGINX_BACKEND_DEFAULTS,
       // CGI backends read `X_User` as `X-User`.
       ...(readFlag(settings['enable-underscores-in-headers'] ?? '') !== true && {
         nginx: { dropUnderscoreHeaders: true },

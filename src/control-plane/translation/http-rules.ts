@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import type { RequestTrace } from '../../shared/ir/http-filter.js';
 import type * as ir from '../../shared/ir/http.js';
 import { fnv1a } from '../../shared/util/hash.js';
@@ -66,8 +68,8 @@ function toHttpRule(
       toBackend(backend, (target) => upstreams.http(target, settingsAt(settings, index)), upstreams),
     ),
     ...toBalancingKey(rule, settings),
-    timeouts: toTimeouts(timeouts ?? {}, features),
-    ...toRetries(retry, rule, settings),
+    timeouts: withSendTimeout(toTimeouts(timeouts ?? {}, features), settings),
+    ...toRetries(retry, settings),
     ...toSessions(rule, { ...base, route }, settings),
   };
 }
@@ -88,8 +90,8 @@ function toGrpcRule(
       toBackend(backend, (target) => upstreams.grpc(target, settingsAt(settings, index)), upstreams),
     ),
     ...toBalancingKey(rule, settings),
-    timeouts: toTimeouts({}, features),
-    ...toRetries(undefined, rule, settings),
+    timeouts: withSendTimeout(toTimeouts({}, features), settings),
+    ...toRetries(undefined, settings),
     ...toSessions(rule, { ...base, route }, settings),
   };
 }
@@ -119,19 +121,30 @@ function refuse(rule: RuleBase, fault: RuleFault, { regexProblem }: RuleFeatures
 }
 
 function toBackend(
-  { weight, backend, filters }: BackendNode,
+  { weight, backend, filters, retryBudget }: BackendNode,
   name: UpstreamNames['http'],
   upstreams: UpstreamNames,
 ): ir.WeightedBackend {
   const common = { weight, filters: toFilters(filters, upstreams) };
   return 'target' in backend
-    ? { ...common, upstream: name(backend.target) }
+    ? { ...common, upstream: name(backend.target), ...(retryBudget && { retryBudget }) }
     : { ...common, refusal: { status: 500, reason: backend.problem.message } };
 }
 
-/** Those of the backend's Service, or of the rule. */
+/** Those of the backend's Service, or of the rule. The rule's send timeout is among its timeouts, and needs no upstream of its own. */
 function settingsAt(settings: RuleBackendSettings | undefined, index: number): BackendSettings | undefined {
-  return settings?.backends.get(index) ?? settings?.rule;
+  if (!settings) return undefined;
+  const merged = settings.backends.get(index) ?? settings.rule;
+  const { sendTimeout, ...others } = merged;
+  return sendTimeout === settings.rule.sendTimeout ? others : merged;
+}
+
+function withSendTimeout(
+  timeouts: ir.HttpTimeouts,
+  settings: RuleBackendSettings | undefined,
+): ir.HttpTimeouts {
+  const sendMs = parseDuration(settings?.rule.sendTimeout ?? '');
+  return sendMs === undefined ? timeouts : { ...timeouts, sendMs };
 }
 
 /** Affinity to an endpoint implies affinity to the backend of that endpoint. */
@@ -167,27 +180,17 @@ function toTimeouts(
 const MAX_ATTEMPTS = 10;
 
 type Retry = HttpRuleNode['options']['retry'];
-type Budget = Pick<HttpRuleNode, 'retryBudget'>;
 
-/**
- * The rule's own retry settings. Otherwise those of its policies, or of the first of its Services that has
- * any.
- */
-function toRetries(
-  own: Retry,
-  rule: Budget,
-  settings: RuleBackendSettings | undefined,
-): Pick<ir.HttpRule, 'retry'> {
-  if (own) return { retry: toRetry(own, rule) };
-  const all = settings ? [settings.rule, ...settings.backends.values()] : [];
-  const retry = all.find((one) => one.retry)?.retry;
-  return retry ? { retry: toRetryOfPolicy(retry, rule) } : {};
+/** The rule's own retry settings. Otherwise those of the first of its Services that has any, or those of its policies. */
+function toRetries(own: Retry, settings: RuleBackendSettings | undefined): Pick<ir.HttpRule, 'retry'> {
+  if (own) return { retry: toRetry(own) };
+  if (!settings) return {};
+  const { rule, backends } = settings;
+  const { retry } = [...backends.values()].find((one) => !isDeepStrictEqual(one.retry, rule.retry)) ?? rule;
+  return retry ? { retry: toRetryOfPolicy(retry) } : {};
 }
 
-function toRetryOfPolicy(
-  retry: NonNullable<RuleBackendSettings['rule']['retry']>,
-  { retryBudget }: Budget,
-): ir.RetryPolicy {
+function toRetryOfPolicy(retry: NonNullable<RuleBackendSettings['rule']['retry']>): ir.RetryPolicy {
   const { attempts = 1, statuses: codes = [], methods = 'idempotent', within = '' } = retry;
   const withinMs = parseDuration(within) ?? 0;
   return {
@@ -195,21 +198,16 @@ function toRetryOfPolicy(
     codes,
     ...(methods === 'idempotent' && { onlyIdempotent: true }),
     ...(withinMs > 0 && { withinMs }),
-    ...(retryBudget && { budget: retryBudget }),
   };
 }
 
 /** GEP-1731. With `attempts: 0`, not even a failed connection is retried. */
-function toRetry(
-  { attempts = 1, codes = [], backoff }: NonNullable<Retry>,
-  { retryBudget }: Budget,
-): ir.RetryPolicy {
+function toRetry({ attempts = 1, codes = [], backoff }: NonNullable<Retry>): ir.RetryPolicy {
   const backoffMs = backoff === undefined ? undefined : parseDuration(backoff);
   return {
     attempts: Math.min(attempts, MAX_ATTEMPTS),
     codes,
     ...(backoffMs !== undefined && { backoffMs }),
-    ...(retryBudget && { budget: retryBudget }),
   };
 }
 

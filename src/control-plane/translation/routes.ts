@@ -303,23 +303,11 @@ export class RouteWriter {
     });
     return {
       ref: route.ref,
-      route: { key, kind, namespace, name, createdAt, rules: this.#share(rules) },
+      route: { key, kind, namespace, name, createdAt, rules: this.#interner.of(rules) },
       requests: this.#interner.of([...upstreams.requests, ...requests]),
       policies: affected.policies,
       controls,
     };
-  }
-
-  /**
-   * Workers receive shared parts once. A retry budget belongs to its policy object, so every rule keeps its
-   * own policy.
-   */
-  #share(rules: readonly HttpRule[]): readonly HttpRule[] {
-    if (!rules.some(({ retry }) => retry)) return this.#interner.of(rules);
-    return rules.map((rule) => ({
-      ...this.#interner.parts(rule),
-      ...(rule.retry && { retry: rule.retry }),
-    }));
   }
 }
 

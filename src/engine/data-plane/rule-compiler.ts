@@ -1,6 +1,8 @@
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../shared/ir/http.js';
 import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../exchange/exchange.js';
+import { RetryBudget } from '../exchange/attempts/retry-budget.js';
+import { countsOf } from '../exchange/shared-counts.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import {
   type CompiledFilters,
@@ -64,6 +66,7 @@ export class RuleCompiler {
       retry: rule.retry,
       backendRequestMs: timeouts.backendRequestMs ?? 0,
       awaitHeadMs: awaitHeadMsOf(timeouts, policy),
+      sendTimeoutMs: timeouts.sendMs,
       route: route.key,
       namespace: route.namespace,
       index: rule.index,
@@ -93,6 +96,7 @@ export class RuleCompiler {
         ownResponseSteps: NO_FILTERS.responseSteps,
         awaitHeadMs: undefined,
         policy,
+        retryBudget: undefined,
       };
       shared = new WeightedBackends([plain]);
       this.#plain.set(upstream, shared);
@@ -110,8 +114,9 @@ export class RuleCompiler {
     refusal,
     filters,
     policy,
+    retryBudget,
   }: WeightedBackend): UpstreamTarget | undefined {
-    const isPlain = weight > 0 && !refusal && filters.length === 0 && policy === undefined;
+    const isPlain = weight > 0 && !refusal && filters.length === 0 && policy === undefined && !retryBudget;
     return isPlain && upstream !== undefined ? this.#services.upstream(upstream) : undefined;
   }
 }
@@ -188,6 +193,7 @@ function compileBackend(
     ownResponseSteps: joined(compileOwnResponseHeaders(policy), filters.responseSteps),
     awaitHeadMs: own && awaitHeadMsOf(rule.timeouts, own),
     policy,
+    retryBudget: backend.retryBudget && new RetryBudget(backend.retryBudget, countsOf(backend.retryBudget)),
   };
 }
 

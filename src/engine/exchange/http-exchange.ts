@@ -370,6 +370,10 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
       this.detach('client', detail);
       return;
     }
+    if (this.#upstream?.orphan) {
+      this.#upstream.orphan(this.timeLeftMs());
+      this.#upstream = undefined;
+    }
     this.abandon();
     this.finish('client', detail);
   }

@@ -1,10 +1,10 @@
 /**
- * Per-rule counters that all workers share: the number of retries, and the counter that selects requests for
- * mirroring. The main thread allocates shared memory for each route that counts anything, and sends it with
- * the route. Every worker maps the same part of the route to the same part of that memory.
+ * Counters that all workers share: the retry budget of a Service, and the counter of a rule that selects requests for
+ * mirroring. The main thread allocates shared memory for each such Service and route, and sends it with the route. Every
+ * worker maps the same part of the route to the same part of that memory.
  */
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
-import type { HttpRoute } from '../../shared/ir/http.js';
+import type { HttpRoute, RetryBudgetPolicy } from '../../shared/ir/http.js';
 
 /** The number of 32-bit cells for each part. */
 const CELLS = 16;
@@ -25,6 +25,20 @@ export function joinCounts(route: HttpRoute, memory: SharedArrayBuffer): void {
   }
 }
 
+/** The retry budgets of a route's backends. */
+export function budgetsOf({ rules }: HttpRoute): readonly RetryBudgetPolicy[] {
+  return rules.flatMap(({ backends }) => backends.flatMap(({ retryBudget }) => retryBudget ?? []));
+}
+
+export function memoryOfBudget(): SharedArrayBuffer {
+  return new SharedArrayBuffer(PART_BYTES);
+}
+
+/** Makes this thread count a budget in the `memory` of its Service. */
+export function joinBudget(budget: RetryBudgetPolicy, memory: SharedArrayBuffer): void {
+  joined.set(budget, new Int32Array(memory));
+}
+
 /** Returns the counters of a part of a route. They are private if no other thread knows the route. */
 export function countsOf(part: object): Int32Array {
   return joined.get(part) ?? new Int32Array(CELLS);
@@ -32,8 +46,7 @@ export function countsOf(part: object): Int32Array {
 
 /** Returns the parts in an order that is the same in every thread. */
 function countingParts({ rules }: HttpRoute): readonly object[] {
-  return rules.flatMap(({ retry, filters, backends }) => [
-    ...(retry?.budget ? [retry] : []),
+  return rules.flatMap(({ filters, backends }) => [
     ...filters.filter(isShare),
     ...backends.flatMap((backend) => backend.filters.filter(isShare)),
   ]);

@@ -16,7 +16,6 @@ import type { RequestHead } from './message/heads.js';
 import type { BodyChunk } from './body/body-chunk.js';
 import { InboundBody, NO_BODY } from './body/inbound-body.js';
 import type { Exchange, BackendEntry, RouteEntry, RuleEntry } from './exchange.js';
-import { budgetOf } from './attempts/retry-budget.js';
 import type { TraceContext } from './message/trace-context.js';
 import type { Credentials } from './client/credentials.js';
 import type { CacheDirectives } from './contracts/cache-directives.js';
@@ -122,7 +121,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   }
 
   protected recordAttempt(now: number): void {
-    if (this.attempts++ === 0) budgetOf(this.rule?.retry)?.recordRequest();
+    if (this.attempts++ === 0) this.backend?.retryBudget?.recordRequest();
     this.upstreamStartedAt = now;
     this.#awaitAttempt(now);
   }
@@ -131,7 +130,15 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   protected takeRetry(): boolean {
     const policy = this.rule?.retry;
     if (performance.now() - this.startedAt > (policy?.withinMs ?? Infinity)) return false;
-    return budgetOf(policy)?.take() !== false;
+    return this.backend?.retryBudget?.take() !== false;
+  }
+
+  /** The time until the response head is late by the route's own timeouts, or `Infinity`. A client's deadline does not count. */
+  protected timeLeftMs(): number {
+    const { attempt = 0, head = 0 } = this.#deadlines ?? {};
+    const requestMs = this.rule?.requestMs ?? 0;
+    const deadlines = [attempt, head, requestMs > 0 ? this.startedAt + requestMs : 0].filter((at) => at > 0);
+    return Math.min(...deadlines) - performance.now();
   }
 
   /** How long a response may take to begin. */
@@ -188,7 +195,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
 
   /** Called when the backend stops accepting the request body. */
   protected awaitDrain(): void {
-    const ms = this.backend?.upstream?.sendTimeoutMs ?? 0;
+    const ms = this.backend?.upstream?.sendTimeoutMs ?? this.rule?.sendTimeoutMs ?? 0;
     if (ms === 0) return;
     const now = performance.now();
     const deadlines = this.#awaited();

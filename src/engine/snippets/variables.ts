@@ -1,3 +1,4 @@
+import { authorityOf } from '../upstream/endpoint-names.js';
 import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 
@@ -101,7 +102,7 @@ const VARIABLES: Readonly<Record<VariableName, Read>> = {
   status: ({ response }) => response && String(response.status),
   the_real_ip: clientAddress,
   time_iso8601: () => `${new Date().toISOString().slice(0, 19)}+00:00`,
-  upstream_addr: ({ exchange: { endpoint } }) => endpoint && `${endpoint.address}:${endpoint.port}`,
+  upstream_addr: ({ exchange: { endpoint } }) => endpoint && authorityOf(endpoint),
   upstream_cache_status: ({ exchange: { cacheResult, cacheDirectives } }) => {
     if (cacheDirectives?.bypass === 'proxy-cache-off') return '';
     return cacheDirectives?.isRefresh === true ? 'BYPASS' : (CACHE_STATUSES[cacheResult] ?? 'MISS');

@@ -1,11 +1,18 @@
+import type { HttpRoute } from '../../shared/ir/http.js';
 import { stepOfControl } from '../../controls/steps.js';
 import type { ControlStep } from '../access/compiled-control.js';
 import { createControlMemory, joinControlMemory } from '../access/control-memory.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { SectionDelta } from '../data-plane/section-delta.js';
-import { joinCounts, memoryOfCounts } from '../exchange/shared-counts.js';
+import {
+  budgetsOf,
+  joinBudget,
+  joinCounts,
+  memoryOfBudget,
+  memoryOfCounts,
+} from '../exchange/shared-counts.js';
 
-/** Memory by the key of the route or access control that counts in it. */
+/** Memory by the key of the route, access control or Service that counts in it. */
 export type CounterBuffers = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
 
 /**
@@ -15,20 +22,50 @@ export type CounterBuffers = readonly (readonly [key: string, memory: SharedArra
 export class SharedBuffers {
   readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
   readonly #ofControls = new Map<string, SharedArrayBuffer>();
+  /** The retry budgets that each route counts in. A budget lasts as long as any route uses it. */
+  readonly #budgetsOfRoutes = new Map<string, CounterBuffers>();
   readonly #steps = new Map<string, ControlStep>();
 
   /** Allocates memory for the routes and controls of a revision that is about to be served. */
   allocate({ routes, accessControls }: ConfigurationDelta): CounterBuffers {
     return [
       ...create(routes, memoryOfCounts),
+      ...this.#allocateBudgets(routes?.upserts ?? []),
       ...create(accessControls, (control) => createControlMemory(control, this.ofControl(control.key))),
     ];
+  }
+
+  #allocateBudgets(routes: readonly HttpRoute[]): CounterBuffers {
+    const services = new Set(routes.flatMap(budgetsOf).map(({ service }) => service));
+    if (services.size === 0) return [];
+    const known = this.#budgets();
+    return [...services].map((service) => [service, known.get(service) ?? memoryOfBudget()]);
+  }
+
+  #budgets(): ReadonlyMap<string, SharedArrayBuffer> {
+    return new Map([...this.#budgetsOfRoutes.values()].flat());
+  }
+
+  #keepBudgets(
+    { upserts, removals }: SectionDelta<HttpRoute>,
+    created: ReadonlyMap<string, SharedArrayBuffer>,
+  ): void {
+    for (const key of removals) this.#budgetsOfRoutes.delete(key);
+    for (const route of upserts) {
+      const budgets = budgetsOf(route).flatMap(({ service }) => {
+        const memory = created.get(service);
+        return memory ? [[service, memory] as const] : [];
+      });
+      if (budgets.length > 0) this.#budgetsOfRoutes.set(route.key, budgets);
+      else this.#budgetsOfRoutes.delete(route.key);
+    }
   }
 
   /** Called once the revision is served. */
   keep({ routes, accessControls }: ConfigurationDelta, buffers: CounterBuffers): void {
     const created = new Map(buffers);
     replace(this.#ofRoutes, routes, created);
+    if (routes) this.#keepBudgets(routes, created);
     replace(this.#ofControls, accessControls, created);
     for (const key of accessControls?.removals ?? []) this.#steps.delete(key);
     for (const control of accessControls?.upserts ?? []) this.#steps.set(control.key, stepOfControl(control));
@@ -39,7 +76,7 @@ export class SharedBuffers {
   }
 
   all(): CounterBuffers {
-    return [...this.#ofRoutes, ...this.#ofControls];
+    return [...this.#ofRoutes, ...this.#ofControls, ...this.#budgets()];
   }
 
   /** The requests of a lost worker have ended, but it can no longer report that. */
@@ -54,6 +91,10 @@ export function joinBuffers(parts: readonly ConfigurationDelta[], buffers: Count
   for (const route of parts.flatMap(({ routes }) => routes?.upserts ?? [])) {
     const memory = byKey.get(route.key);
     if (memory) joinCounts(route, memory);
+    for (const budget of budgetsOf(route)) {
+      const ofService = byKey.get(budget.service);
+      if (ofService) joinBudget(budget, ofService);
+    }
   }
   for (const control of parts.flatMap(({ accessControls }) => accessControls?.upserts ?? [])) {
     const memory = byKey.get(control.key);

@@ -117,6 +117,7 @@ export interface WeightedBackend {
   readonly filters: readonly HttpFilter[];
   /** Key into `ProxyConfiguration.policies`: the effective policy of this backend. */
   readonly policy?: string;
+  readonly retryBudget?: RetryBudgetPolicy;
 }
 
 /**
@@ -133,6 +134,8 @@ export interface HttpTimeouts {
    * engine's.
    */
   readonly answerMs?: number;
+  /** How long a backend may accept no more of a request body, whatever else is set. An upstream's `sendTimeoutMs` overrides it. */
+  readonly sendMs?: number;
 }
 
 /** GEP-1731. Connection errors and attempt timeouts are always retried, responses only with these codes. */
@@ -146,12 +149,15 @@ export interface RetryPolicy {
   readonly withinMs?: number;
   /** Pause in ms before the first retry; absent means the engine's default. */
   readonly backoffMs?: number;
-  /** Share of the active requests that may be retries, in percent, over `intervalMs`. */
-  readonly budget?: {
-    readonly percent: number;
-    readonly intervalMs: number;
-    readonly minRetriesPerSecond: number;
-  };
+}
+
+/** GEP-3388: the share of the requests to a Service that may be retries, in percent, over `intervalMs`. */
+export interface RetryBudgetPolicy {
+  /** `Service/namespace/name`. All routes to the Service count together. */
+  readonly service: string;
+  readonly percent: number;
+  readonly intervalMs: number;
+  readonly minRetriesPerSecond: number;
 }
 
 /** GEP-1619. Table persistence is an extension of this gateway. */

@@ -205,7 +205,7 @@ export class Behaviors {
         ]),
         'traffic policy': mergedSettings(others),
         timeouts: this.#settings(timeouts),
-        retries: this.#settings({ ...retry }),
+        retries: new Map([...this.#settings({ ...retry }), ...this.#perBackend(backends, budgetOf)]),
         compression: this.#settings({ ...compression }),
         'session persistence': this.#settings({ sessionPersistence, balancingKey }),
         'backend settings': this.#perBackend(backends, ({ upstream = '' }) => this.#upstream(upstream)),
@@ -352,6 +352,10 @@ function ownResponseOf({ refusal, filters }: HttpRule, controls: readonly Guard[
 }
 
 /** Weights are relative, so only the shares count. */
+function budgetOf({ retryBudget }: WeightedBackend): object {
+  return { budget: retryBudget && { ...retryBudget, service: undefined } };
+}
+
 function targetOf(backends: readonly WeightedBackend[]): Target {
   const byName = Map.groupBy(backends, ({ upstream, refusal }) =>
     upstream === undefined ? `status ${refusal?.status ?? 500}` : backendName(upstream),

@@ -38,15 +38,16 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/infra/v1/80
+              retryBudget:
+                service: Service/infra/v1
+                percent: 30
+                intervalMs: 5000
+                minRetriesPerSecond: 2
           timeouts: {}
           retry:
             attempts: 2
             codes:
               - 503
-            budget:
-              percent: 30
-              intervalMs: 5000
-              minRetriesPerSecond: 2
           sessionPersistence:
             type: cookie
             name: from-policy
@@ -65,6 +66,11 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/infra/v1/80
+              retryBudget:
+                service: Service/infra/v1
+                percent: 30
+                intervalMs: 5000
+                minRetriesPerSecond: 2
           timeouts: {}
           sessionPersistence:
             type: cookie

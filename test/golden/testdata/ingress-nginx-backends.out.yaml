@@ -42,7 +42,12 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/shop/web/80/cluster-ip
-          timeouts: {}
+          timeouts:
+            sendMs: 60000
+          retry:
+            attempts: 2
+            codes: []
+            onlyIdempotent: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx
@@ -64,7 +69,12 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/shop/web/80~mm0ggu
-          timeouts: {}
+          timeouts:
+            sendMs: 60000
+          retry:
+            attempts: 2
+            codes: []
+            onlyIdempotent: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx

@@ -73,7 +73,12 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/shop/web/80
-          timeouts: {}
+          timeouts:
+            sendMs: 60000
+          retry:
+            attempts: 2
+            codes: []
+            onlyIdempotent: true
           accessControls:
             - underscore-headers
             - ip-acl/shop/ingress:closed
@@ -117,7 +122,12 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/shop/web/80
-          timeouts: {}
+          timeouts:
+            sendMs: 60000
+          retry:
+            attempts: 2
+            codes: []
+            onlyIdempotent: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx
@@ -136,7 +146,12 @@ configuration:
                 value: /api/start?
               status: 302
           backends: []
-          timeouts: {}
+          timeouts:
+            sendMs: 60000
+          retry:
+            attempts: 2
+            codes: []
+            onlyIdempotent: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx
@@ -159,7 +174,12 @@ configuration:
               scheme: https
               status: 308
           backends: []
-          timeouts: {}
+          timeouts:
+            sendMs: 60000
+          retry:
+            attempts: 2
+            codes: []
+            onlyIdempotent: true
           accessControls:
             - underscore-headers
             - ip-acl/shop/ingress:web
@@ -187,7 +207,12 @@ configuration:
             - weight: 1
               filters: []
               upstream: Service/shop/web/80
-          timeouts: {}
+          timeouts:
+            sendMs: 60000
+          retry:
+            attempts: 2
+            codes: []
+            onlyIdempotent: true
           accessControls:
             - underscore-headers
             - ip-acl/shop/ingress:web

@@ -17,6 +17,10 @@ describe('timeouts and further attempts of ingress-nginx', function () {
     fixture.ingress(name, annotations, { service: fixture.service(name, reply) });
   const read = served('read', 'proxy-read-timeout: 1', silent);
   const plain = served('plain', '{proxy-next-upstream: error timeout, proxy-read-timeout: 1}', broken);
+  const bare = served('bare', '', broken);
+  const half = fixture.ingress('half', '', {
+    service: fixture.service('half', broken, (_request, response) => response.end()),
+  });
   const off = served('off', 'proxy-next-upstream: "off"', broken);
   const tries = served('tries', 'proxy-next-upstream-tries: 2', broken);
   const status = served('status', 'proxy-next-upstream: error http_502', failing);
@@ -41,6 +45,12 @@ describe('timeouts and further attempts of ingress-nginx', function () {
     expect(await attemptsOf(plain)).to.deep.equal([503, 3]);
     expect(await attemptsOf(tries)).to.deep.equal([503, 2]);
     expect(await attemptsOf(off)).to.deep.equal([503, 1]);
+  });
+
+  it('send a request again without any annotation, but no POST', async () => {
+    expect(await attemptsOf(bare)).to.deep.equal([503, 3]);
+    expect(await attemptsOf(bare, 'POST')).to.deep.equal([503, 1]);
+    for (let request = 0; request < 4; request++) expect((await half.sendRequest()).status).to.equal(200);
   });
 
   it('send a request again for a status that is named, and a POST only when that is configured', async () => {

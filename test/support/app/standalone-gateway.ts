@@ -10,6 +10,8 @@ import { until } from '../until.js';
 export interface StandaloneGateway {
   /** Base URL of the management port. */
   readonly mgmt: string;
+  /** Base URL of the metrics port. */
+  readonly metrics: string;
   /** Changes the objects. The gateway applies them a little later. */
   edit(change: (objects: string) => string): void;
   stop(): Promise<void>;
@@ -39,6 +41,7 @@ export async function startStandalone(objects: string, options: object = {}): Pr
   await until(() => isServing, 5, 60_000);
   return {
     mgmt: `http://127.0.0.1:${gateway.ports.management}`,
+    metrics: `http://127.0.0.1:${gateway.ports.metrics}`,
     edit: (change) => {
       renameSync(directory.write('next.yaml', change(objects)), directory.at('objects/all.yaml'));
     },

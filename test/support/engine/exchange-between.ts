@@ -136,6 +136,7 @@ interface Options {
   readonly limit?: number;
   readonly streamIdleMs?: number;
   readonly retry?: RetryPolicy;
+  readonly retryBudget?: BackendEntry['retryBudget'];
   readonly reused?: boolean;
   readonly isGrpc?: boolean;
   readonly grpcTimeout?: string;
@@ -175,6 +176,7 @@ export function exchangeBetween(options: Options = {}) {
     upstream: 'upstream' in options ? undefined : { key: 'u', choose },
     refusal: undefined,
     policy: undefined,
+    retryBudget: options.retryBudget,
   };
   const rule: RuleEntry = {
     ...NO_STEPS,

@@ -38,9 +38,8 @@ function resolveRule(rule: GrpcRouteRule, index: number, route: GrpcRoute, scope
     ...(rule.name !== undefined && { name: rule.name }),
     matches: rule.matches ?? [],
     filters: resolveFilters(rule.filters ?? [], owner, scope),
-    backends,
+    backends: traffic.backends,
     options: {},
     ...(sessionPersistence && { sessionPersistence }),
-    ...(traffic.retryBudget && { retryBudget: traffic.retryBudget }),
   };
 }

@@ -47,12 +47,11 @@ function resolveRule(rule: HttpRouteRule, index: number, route: HttpRoute, scope
     ...(rule.name !== undefined && { name: rule.name }),
     matches: rule.matches,
     filters: resolveFilters(rule.filters ?? [], owner, scope),
-    backends,
+    backends: traffic.backends,
     options: {
       ...(rule.timeouts && { timeouts: rule.timeouts }),
       ...(rule.retry && { retry: rule.retry }),
     },
     ...(sessionPersistence && { sessionPersistence }),
-    ...(traffic.retryBudget && { retryBudget: traffic.retryBudget }),
   };
 }

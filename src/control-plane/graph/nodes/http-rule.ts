@@ -2,7 +2,7 @@ import type { HttpRouteFilter } from '../../apis/gateway/http-filter.js';
 import type { SessionPersistence } from '../../apis/gateway/session-persistence.js';
 import type { Condition } from '../../apis/meta.js';
 import type { ResolvedBackend } from '../references/resolved-backend.js';
-import type { RetryBudgetSpec } from '../policies/retry-budget-spec.js';
+import type { RetryBudgetPolicy } from '../../../shared/ir/http.js';
 import type { FilterControl } from '../../../controls/filter/config.js';
 
 /** A rule of an HTTPRoute or GRPCRoute with its references resolved. */
@@ -15,7 +15,6 @@ export interface RuleNode<Match, Options> {
   /** The options that only one of the kinds has: timeouts and retries. */
   readonly options: Options;
   readonly sessionPersistence?: SessionPersistence;
-  readonly retryBudget?: RetryBudgetSpec;
   /** Why matching requests must get 500. */
   readonly fault?: RuleFault;
 }
@@ -33,6 +32,7 @@ export interface BackendNode {
   readonly weight: number;
   readonly backend: ResolvedBackend;
   readonly filters: readonly FilterNode[];
+  readonly retryBudget?: RetryBudgetPolicy;
 }
 
 export interface RuleFault {

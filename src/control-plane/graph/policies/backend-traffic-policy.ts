@@ -6,28 +6,31 @@ import type { Checked, PolicyCheck } from '../checks/checked.js';
 import { compareAge, createdAtOf } from '../conflicts/precedence.js';
 import type { Scope } from '../context.js';
 import type { BackendNode } from '../nodes/http-rule.js';
-import type { RetryBudgetSpec } from './retry-budget-spec.js';
+import type { RetryBudgetPolicy } from '../../../shared/ir/http.js';
 
 interface TrafficSettings {
-  readonly retryBudget?: RetryBudgetSpec;
+  /** With the retry budgets of their Services. */
+  readonly backends: readonly BackendNode[];
   readonly sessionPersistence?: SessionPersistence;
 }
 
 /**
- * The settings from the XBackendTrafficPolicies of a rule's Services. A rule has one retry budget and one
+ * The settings from the XBackendTrafficPolicies of a rule's Services. A rule has one
  * session persistence, so the first backend that sets one decides. The rule's own sessionPersistence
  * overrides all (GEP-1619).
  */
 export function trafficSettingsOf(backends: readonly BackendNode[], { lookup }: Scope): TrafficSettings {
-  let found: TrafficSettings = {};
-  for (const { backend } of backends) {
-    if (!('target' in backend)) continue;
-    const { namespace, service, backend: own } = backend.target;
-    if (own?.sessionPersistence) found = { sessionPersistence: own.sessionPersistence, ...found };
+  let sessionPersistence: SessionPersistence | undefined;
+  const budgeted = backends.map((node): BackendNode => {
+    if (!('target' in node.backend)) return node;
+    const { namespace, service, backend: own } = node.backend.target;
     const winner = winnerOf(lookup.find('trafficPolicies', `${namespace}/${service}`) ?? []);
-    if (winner && faultOf(winner) === undefined) found = { ...settingsOf(winner), ...found };
-  }
-  return found;
+    const spec = winner && faultOf(winner) === undefined ? winner.spec : undefined;
+    sessionPersistence ??= own?.sessionPersistence ?? spec?.sessionPersistence;
+    const retryBudget = toBudget(`Service/${namespace}/${service}`, spec?.retryConstraint);
+    return retryBudget ? { ...node, retryBudget } : node;
+  });
+  return { backends: budgeted, ...(sessionPersistence && { sessionPersistence }) };
 }
 
 /** The policy that applies among several of a Service: the oldest. */
@@ -46,19 +49,15 @@ function agedOf(policy: BackendTrafficPolicy) {
   return { createdAt: createdAtOf(policy), id: `${namespace}/${name}` };
 }
 
-function settingsOf({ spec }: BackendTrafficPolicy): TrafficSettings {
-  const budget = toBudget(spec.retryConstraint);
-  return {
-    ...(budget && { retryBudget: budget }),
-    ...(spec.sessionPersistence && { sessionPersistence: spec.sessionPersistence }),
-  };
-}
-
-function toBudget(constraint: BackendTrafficPolicy['spec']['retryConstraint']): RetryBudgetSpec | undefined {
+function toBudget(
+  service: string,
+  constraint: BackendTrafficPolicy['spec']['retryConstraint'],
+): RetryBudgetPolicy | undefined {
   if (!constraint) return undefined;
   const { count = 10, interval = '1s' } = constraint.minRetryRate;
   const rateMs = parseDuration(interval) ?? 1_000;
   return {
+    service,
     percent: constraint.budget.percent,
     intervalMs: parseDuration(constraint.budget.interval) ?? 10_000,
     minRetriesPerSecond: rateMs === 0 ? 0 : (count * 1_000) / rateMs,

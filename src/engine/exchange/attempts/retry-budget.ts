@@ -1,7 +1,6 @@
-import type { RetryPolicy } from '../../../shared/ir/http.js';
-import { countsOf } from '../shared-counts.js';
+import type { RetryBudgetPolicy } from '../../../shared/ir/http.js';
 
-type BudgetPolicy = NonNullable<RetryPolicy['budget']>;
+type BudgetPolicy = Omit<RetryBudgetPolicy, 'service'>;
 
 /** The counters of an interval, as offsets of its cells. */
 const INTERVAL = 0;
@@ -12,7 +11,7 @@ const INTERVAL_CELLS = 3;
 const INTERVALS = 3;
 
 /**
- * Limits the retries of a rule to a share of its requests across all workers, so that a failing backend does
+ * Limits the retries to a Service to a share of its requests, across all routes and workers, so that a failing backend does
  * not get even more load. It counts the current interval plus the previous one, weighted by its overlap with
  * the window.
  */
@@ -74,17 +73,4 @@ export class RetryBudget {
 
 function cellOf(interval: number): number {
   return (interval % INTERVALS) * INTERVAL_CELLS;
-}
-
-const budgets = new WeakMap<RetryPolicy, RetryBudget>();
-
-/** The budget of a rule's policy, or undefined when it has none. */
-export function budgetOf(policy: RetryPolicy | undefined): RetryBudget | undefined {
-  if (!policy?.budget) return undefined;
-  let budget = budgets.get(policy);
-  if (!budget) {
-    budget = new RetryBudget(policy.budget, countsOf(policy));
-    budgets.set(policy, budget);
-  }
-  return budget;
 }

@@ -1,4 +1,5 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { RetryBudget } from '../attempts/retry-budget.js';
 import type { UpstreamTarget } from './upstream.js';
 
 /** The information about a rule for logs, metrics and traces. */
@@ -10,6 +11,8 @@ export interface RuleInfo {
   readonly index: number;
   readonly name: string | undefined;
   readonly isUnlogged?: boolean | undefined;
+  /** See `HttpTimeouts.sendMs`. */
+  readonly sendTimeoutMs?: number | undefined;
 }
 
 /** The information about a backend for logs, metrics and traces. */
@@ -21,4 +24,6 @@ export interface BackendInfo {
    * cache.
    */
   readonly policy: CachePolicy | undefined;
+  /** The budget of its Service, which all routes share. */
+  readonly retryBudget?: RetryBudget | undefined;
 }

@@ -23,16 +23,8 @@ describe('equal rules of several routes', () => {
   }
 
   it('are one object', () => {
-    const [a, b] = rulesOfTwins({});
+    const [a, b] = rulesOfTwins({ retry: { attempts: 2 } });
     expect(a).to.have.length(1);
     expect(b).to.equal(a);
-  });
-
-  it('have retry policies of their own, which retry budgets belong to', () => {
-    const [a, b] = rulesOfTwins({ retry: { attempts: 2 } }).flat();
-    expect(a?.retry).to.deep.equal({ attempts: 2, codes: [] });
-    expect(b).to.deep.equal(a);
-    expect(b?.retry === a?.retry).to.equal(false);
-    expect(b?.matches).to.equal(a?.matches);
   });
 });

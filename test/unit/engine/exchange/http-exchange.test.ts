@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import { RetryBudget } from '../../../../src/engine/exchange/attempts/retry-budget.js';
 import type { RetryPolicy } from '../../../../src/shared/ir/http.js';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
@@ -164,14 +165,20 @@ describe('HttpExchange', () => {
     });
 
     it('must be within the budget', () => {
-      const budget = { percent: 0, intervalMs: 10_000, minRetriesPerSecond: 0 };
-      const hasResponse = setUp({ retry: policy({ budget }) });
+      const budgeted = (minRetriesPerSecond: number) => ({
+        retry: policy({}),
+        retryBudget: new RetryBudget(
+          { percent: 0, intervalMs: 10_000, minRetriesPerSecond },
+          new Int32Array(16),
+        ),
+      });
+      const hasResponse = setUp(budgeted(0));
       hasResponse.exchange.onUpstreamHead(response(503), part('', true));
       expect(hasResponse.ended).to.deep.equal(['complete 503']);
-      const failed = setUp({ retry: policy({ budget }) });
+      const failed = setUp(budgeted(0));
       failed.exchange.onUpstreamFailure(failure('timeout'));
       expect(failed.ended).to.deep.equal(['gateway 504']);
-      const granted = setUp({ retry: policy({ budget: { ...budget, minRetriesPerSecond: 1 } }) });
+      const granted = setUp(budgeted(1));
       granted.exchange.onUpstreamFailure(failure('early'));
       granted.tick();
       expect(granted.attempts).to.have.length(2);

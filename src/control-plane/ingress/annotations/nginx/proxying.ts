@@ -4,6 +4,10 @@ import type { IngressFeatures } from '../ingress-features.js';
 /** The default of ingress-nginx. */
 const DEFAULT_TRIES = 3;
 const MAX_ATTEMPTS = 10;
+
+/** What ingress-nginx does without `proxy-next-upstream…` and `proxy-send-timeout`. */
+export const NGINX_BACKEND_DEFAULTS = { retry: { attempts: DEFAULT_TRIES - 1 }, sendTimeout: '60s' } as const;
+
 const WORDS = new Set(['error', 'timeout', 'invalid_header', 'non_idempotent', 'off']);
 
 /** `proxy-next-upstream` and its limits: when a request is retried, on another endpoint if there is one. */

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { budgetOf, RetryBudget } from '../../../../../src/engine/exchange/attempts/retry-budget.js';
+import { RetryBudget } from '../../../../../src/engine/exchange/attempts/retry-budget.js';
 
 const policy = { percent: 50, intervalMs: 1000, minRetriesPerSecond: 0 };
 
@@ -48,13 +48,5 @@ describe('RetryBudget', () => {
     ];
     for (let i = 0; i < 2; i++) one.recordRequest();
     expect([other.take(), one.take(), other.take()]).to.deep.equal([true, false, false]);
-  });
-
-  it('is one for each policy, where the policy has one', () => {
-    const retry = { attempts: 1, codes: [], budget: policy };
-    expect(budgetOf(undefined)).to.equal(undefined);
-    expect(budgetOf({ attempts: 1, codes: [] })).to.equal(undefined);
-    expect(budgetOf(retry)).to.be.instanceOf(RetryBudget).and.equal(budgetOf(retry));
-    expect(budgetOf({ ...retry })).not.to.equal(budgetOf(retry));
   });
 });

@@ -1,0 +1,106 @@
+/** Manifests of Services with several endpoints in the namespace `shop`, and a client for the routes to them. */
+import { type Agent, type IncomingMessage, request } from 'node:http';
+import { text } from 'node:stream/consumers';
+
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
+}
+
+const GATEWAY_API = 'gateway.networking.k8s.io';
+const PROJECT_API = 'trickstercache.org/v1alpha1';
+
+export function shopObject(apiVersion: string, kind: string, name: string, fields: object): object {
+  return { apiVersion, kind, metadata: { name, namespace: 'shop' }, ...fields };
+}
+
+/** Each endpoint has its own EndpointSlice, so the ports may differ. */
+export function serviceOf(name: string, endpoints: readonly Endpoint[], appProtocol?: string): object[] {
+  return [
+    shopObject('v1', 'Service', name, { spec: { ports: [{ name: 'web', port: 80, appProtocol }] } }),
+    ...endpoints.map(({ address, port }, index) => ({
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata: {
+        name: `${name}-${index}`,
+        namespace: 'shop',
+        labels: { 'kubernetes.io/service-name': name },
+      },
+      addressType: address.includes(':') ? 'IPv6' : 'IPv4',
+      ports: [{ name: 'web', port, appProtocol }],
+      endpoints: [{ addresses: [address] }],
+    })),
+  ];
+}
+
+/** The Gateway `gw`, with the HTTP listener `http`. It accepts ListenerSets. */
+export function gatewayOf(port: number): object {
+  const listeners = [{ name: 'http', port, protocol: 'HTTP' }];
+  const allowedListeners = { namespaces: { from: 'Same' } };
+  return shopObject(`${GATEWAY_API}/v1`, 'Gateway', 'gw', {
+    spec: { gatewayClassName: 'trickster', listeners, allowedListeners },
+  });
+}
+
+/** Serves the host `NAME.test` from a Service. */
+export function routeOf(name: string, service = name, rule: object = {}): object {
+  return shopObject(`${GATEWAY_API}/v1`, 'HTTPRoute', name, {
+    spec: {
+      parentRefs: [{ name: 'gw', sectionName: 'http' }],
+      hostnames: [`${name}.test`],
+      rules: [{ backendRefs: [{ name: service, port: 80 }], ...rule }],
+    },
+  });
+}
+
+export function policyOf(
+  kind: 'Service' | 'HTTPRoute',
+  name: string,
+  spec: object,
+  type = 'Traffic',
+): object {
+  return shopObject(PROJECT_API, `Trickster${type}Policy`, `${name}-${kind.toLowerCase()}`, {
+    spec: { targetRefs: [{ kind, name }], ...spec },
+  });
+}
+
+export function manifestsOf(objects: readonly object[]): string {
+  return objects.map((object) => JSON.stringify(object)).join('\n---\n');
+}
+
+export interface SiteRequest {
+  readonly port: number;
+  readonly name: string;
+  readonly path?: string;
+  /** Makes it a POST. */
+  readonly body?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly agent?: Agent;
+  /** The client leaves after this time. */
+  readonly patienceMs?: number;
+}
+
+/** Status 0 stands for no complete response. */
+export async function requestSite({
+  name,
+  body,
+  headers,
+  patienceMs,
+  ...options
+}: SiteRequest): Promise<{ readonly status: number; readonly body: string }> {
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const settings = {
+        ...options,
+        host: '127.0.0.1',
+        method: body === undefined ? 'GET' : 'POST',
+        headers: { host: `${name}.test`, ...headers },
+        ...(patienceMs !== undefined && { signal: AbortSignal.timeout(patienceMs) }),
+      };
+      request(settings, resolve).on('error', reject).end(body);
+    });
+    return { status: response.statusCode ?? 0, body: await text(response) };
+  } catch {
+    return { status: 0, body: '' };
+  }
+}
