@@ -65,6 +65,8 @@ export class SliceServer implements RangeFetcher, SliceHost {
   readonly #unsliced = new RecentKeys(UNSLICED_MS);
   /** The spans that further requests can read along with, by `StoredSlices.name`. */
   readonly #spans = new Map<string, Set<Span>>();
+  /** The requests that the slices could not serve. If their fetch fails too, the second tier is not searched again. */
+  readonly #forwarded = new WeakSet<Exchange>();
   #spanCount = 0;
 
   constructor(services: SliceServices) {
@@ -139,7 +141,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
   #loadFromTier(before: Reading): boolean {
     const { request, outcome, slices } = before;
     const [missing] = this.#missingOf(before);
-    if (!missing) return false;
+    if (!missing || this.#forwarded.has(request.exchange)) return false;
     return slices.loadFromTier(missing, (found) => {
       if (request.exchange.closed) return;
       const isNamed = found !== 'none' && outcome.cacheStatus === 'hit';
@@ -263,6 +265,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
   #forwardUnchanged({ request, conditions }: Pick<Reading, 'request' | 'conditions'>): void {
     const { exchange } = request;
     if (exchange.closed) return;
+    this.#forwarded.add(exchange);
     exchange.abandonFetch();
     restoreConditions(exchange.request.fields, conditions);
     this.#services.beginUnchanged(request);

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
 import { backendOf, CacheHarness } from '../../../support/engine/cache-harness.js';
+import { until } from '../../../support/until.js';
 
 const MAY_BE_STALE = {
   headers: { 'cache-control': 'max-age=1, stale-if-error=600', etag: '"1"' },
@@ -105,6 +106,23 @@ describe('stale-if-error', () => {
     expect(harness.send().body, 'nobody waits for the retry').to.equal('old');
     harness.reply(FRESH);
     expect([retry.body, harness.send().body]).to.deep.equal(['new', 'new']);
+  });
+});
+
+describe('a stale response whose slices are neither in memory nor in the second tier', () => {
+  it("gives the client the backend's error", async () => {
+    const harness = new CacheHarness({ maxObjectBytes: 16 });
+    const headers = { ...MAY_BE_STALE.headers, 'content-range': 'bytes 0-15/100' };
+    harness.sendRequest({ headers: { range: 'bytes=0-3' } }, { status: 206, headers, body: 'x'.repeat(16) });
+    harness.pass(2_000);
+    const loadFromTier = (_: unknown, done: (isFound: boolean) => void) => Boolean(setImmediate(done, false));
+    Object.assign(harness.store, { below: { isShared: false, loadFromTier } });
+    const exchange = harness.send();
+    await until(() => {
+      if (harness.pending.length > 0) harness.reply({ status: 503 });
+      return exchange.ended || harness.fetches > 5;
+    });
+    expect([exchange.status, harness.fetches]).to.deep.equal([503, 3]);
   });
 });
 
