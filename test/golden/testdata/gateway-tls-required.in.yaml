@@ -14,6 +14,8 @@ spec:
     - {name: passthrough, port: 443, protocol: HTTPS, hostname: b.test, tls: {mode: Passthrough}}
     - {name: no-certificate, port: 443, protocol: HTTPS, hostname: c.test, tls: {mode: Terminate}}
     - {name: options, port: 443, protocol: HTTPS, hostname: d.test, tls: {certificateRefs: [{name: cert}], options: {example.net/min-version: '1.3'}}}
+    - {name: alpn, port: 443, protocol: HTTPS, hostname: f.test, tls: {certificateRefs: [{name: cert}], options: {trickstercache.org/alpn: postgresql}}}
+    - {name: empty-alpn, port: 5432, protocol: TLS, tls: {mode: Terminate, certificateRefs: [{name: cert}], options: {trickstercache.org/alpn: 'a,'}}}
     - {name: http-with-tls, port: 80, protocol: HTTP, tls: {certificateRefs: [{name: cert}]}}
     - {name: good, port: 443, protocol: HTTPS, hostname: e.test, tls: {certificateRefs: [{name: cert}]}}
 ---

@@ -24,7 +24,7 @@ statuses:
     generation: 1
     shape: gateway
     conditions:
-      - "Accepted True ListenersNotValid: Listeners no-tls, passthrough, options, http-with-tls are invalid, and the others are served; see the listener conditions"
+      - "Accepted True ListenersNotValid: Listeners no-tls, passthrough, options, alpn, empty-alpn, http-with-tls are invalid, and the others are served; see the listener conditions"
       - "Programmed True Programmed: The Gateway is programmed"
       - "ResolvedRefs False ListenersNotResolved: Listeners no-certificate have unresolved references; see the listener conditions"
       - "AddressesAssigned True AddressesAssigned: The Gateway has its addresses"
@@ -68,6 +68,24 @@ statuses:
           - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
           - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
         sockets: []
+      - name: alpn
+        supportedKinds: GRPCRoute, HTTPRoute
+        attachedRoutes: 0
+        conditions:
+          - 'Accepted False UnsupportedValue: tls.options: "trickstercache.org/alpn" is not allowed with protocol HTTPS; use protocol TLS'
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
+        sockets: []
+      - name: empty-alpn
+        supportedKinds: TLSRoute
+        attachedRoutes: 0
+        conditions:
+          - 'Accepted False UnsupportedValue: tls.options: "trickstercache.org/alpn" must be protocol names separated by commas, such as "postgresql", not "a,"'
+          - "Conflicted False NoConflicts: The listener has no conflicts"
+          - "ResolvedRefs True ResolvedRefs: All references of the listener are resolved"
+          - "Programmed False Invalid: The listener is invalid and is not served; see its other conditions"
+        sockets: []
       - name: http-with-tls
         supportedKinds: GRPCRoute, HTTPRoute
         attachedRoutes: 0
@@ -94,6 +112,8 @@ statuses:
       - "Accepted True Accepted: The GatewayClass is accepted by this controller"
 events:
   - "Warning Gateway infra/edge InvalidCertificate: Listener no-certificate: tls.certificateRefs is empty; add a Secret with the certificate"
+  - 'Warning Gateway infra/edge Rejected: Listener alpn: tls.options: "trickstercache.org/alpn" is not allowed with protocol HTTPS; use protocol TLS'
+  - 'Warning Gateway infra/edge Rejected: Listener empty-alpn: tls.options: "trickstercache.org/alpn" must be protocol names separated by commas, such as "postgresql", not "a,"'
   - "Warning Gateway infra/edge Rejected: Listener http-with-tls: tls must not be set with protocol HTTP"
   - "Warning Gateway infra/edge Rejected: Listener no-tls: tls is required with protocol HTTPS"
   - 'Warning Gateway infra/edge Rejected: Listener options: tls.options: "example.net/min-version" is not supported'
