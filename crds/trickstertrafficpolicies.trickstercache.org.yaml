@@ -2062,6 +2062,28 @@ spec:
                           enum:
                             - idempotent
                             - all
+                    concurrency:
+                      description: Limits concurrent HTTP requests and queues the excess. Cache hits do not count.
+                      type: object
+                      properties:
+                        maxRequests:
+                          description: The requests that each replica sends to the Service port at once. Unlimited by default.
+                          minimum: 1
+                          maximum: 1000000
+                          type: integer
+                        queueSize:
+                          description: The requests that can wait in each replica. Defaults to 1000.
+                          minimum: 0
+                          maximum: 100000
+                          type: integer
+                        queueTimeout:
+                          description: How long a request can wait. Defaults to 30s.
+                          maxLength: 64
+                          pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
+                          type: string
+                        waitForEndpoints:
+                          description: Whether requests also wait while the Service has no ready endpoint. Defaults to false.
+                          type: boolean
                     sessionCookie:
                       description: Attributes of the sticky session cookie.
                       type: object

@@ -26,6 +26,8 @@ export interface TrafficById {
   readonly atMs: number;
   /** By the id of a route or backend. */
   readonly byId: ReadonlyMap<string, Traffic>;
+  /** The backends that have a concurrency limit. */
+  readonly queues: TrafficReport['queues'];
   /** Oldest first. */
   readonly intervals: readonly Interval[];
   /** Some routes are counted together. */
@@ -42,7 +44,7 @@ export function useTraffic(): TrafficById | undefined {
 
 function withReport(
   previous: TrafficById | undefined,
-  { atMs, routes, backends }: TrafficReport,
+  { atMs, routes, backends, queues }: TrafficReport,
 ): TrafficById {
   const totals = [...routes, ...backends].filter(({ id }) => id !== 'other');
   const startMs = atMs - RECENT_SECONDS * 1000;
@@ -66,5 +68,5 @@ function withReport(
       return [total.id, { total, recent, rate: seconds > 0 ? recent.requests / seconds : undefined }];
     }),
   );
-  return { atMs, byId, intervals, isPartial: routes.some(({ id }) => id === 'other') };
+  return { atMs, byId, queues, intervals, isPartial: routes.some(({ id }) => id === 'other') };
 }

@@ -8,6 +8,7 @@ import type { ObjectSummary, RelatedObjects } from '../../src/tools/management/a
 import { type Listed, ObjectList, type Row, TRAFFIC_COLUMNS } from '../components/object-list.js';
 import { Card, type Column, Empty, Failure, ObjectNames, Settings } from '../components/parts.js';
 import { ProblemList } from '../components/problem-list.js';
+import { QueueTable } from '../components/queue-table.js';
 import type { Location } from '../data/location.js';
 import { useJson } from '../data/use-polling.js';
 import type { TrafficById } from '../data/use-traffic.js';
@@ -63,6 +64,7 @@ export function ObjectsView({ kind, location: { id, query }, overview, traffic }
       <Failure error={error} />
       {problems.length > 0 && <ProblemList problems={problems} total={problems.length} />}
       {data && id && selected.length === 0 && <Empty>The gateway does not use this {noun[0]}.</Empty>}
+      {kind === 'backends' && <QueueTable traffic={traffic} id={id} />}
       {selected.map((item) => (
         <Details key={item.id} item={item} kind={kind} id={id} />
       ))}

@@ -76,7 +76,7 @@ export async function openManagementPort(
         }),
         problems: () => diagnostics.problems(),
         samples: (sinceMs) => history.since(sinceMs),
-        traffic: () => trafficReport(engine, clock.now()),
+        traffic: () => trafficReport(engine, engine.queues.states(), clock.now()),
         routes: () => diagnostics.routes(),
         route: (id) => diagnostics.route(id),
         objects: () => diagnostics.objects(),

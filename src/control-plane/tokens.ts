@@ -8,6 +8,7 @@ import type { FailureReport } from '../engine/sandbox/failure-report.js';
 import type { MessageBus } from '../engine/threads/message-bus.js';
 import type { TierState } from '../engine/cache/tiers/tier-state.js';
 import type { CacheInspector } from '../shared/ir/cache-survey.js';
+import type { QueueState } from '../shared/ir/backend-queue.js';
 import type { WatchedBackends } from '../shared/ir/endpoint-health.js';
 import type { ProxyEngine } from '../shared/ir/proxy-engine.js';
 import type { CachePurger } from '../shared/ir/purge-request.js';
@@ -38,6 +39,7 @@ export const TOKENS = {
         readonly livenessProblem: string | undefined;
         readonly bus: MessageBus;
         readonly endpoints: WatchedBackends;
+        readonly queues: { states(): readonly QueueState[] };
         caches(): readonly TierState[];
       }
   >('Engine'),

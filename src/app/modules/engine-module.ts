@@ -11,6 +11,7 @@ import type { Tracing } from '../../shared/telemetry/tracing/tracing.js';
 import { SPANS } from '../../engine/tracing/request-tracing.js';
 import { TOKENS } from '../../control-plane/tokens.js';
 import type { Options } from '../../options/options.js';
+import { registerQueues } from '../../tools/diagnostics/report-queues.js';
 import { registerEndpoints } from '../../tools/diagnostics/report-endpoints.js';
 import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
 import { memoryBudget } from '../../shared/util/memory-budget.js';
@@ -52,6 +53,7 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
           registerTraffic(metrics.registry, pool);
           registerCaches(metrics.registry, () => pool.caches());
           registerEndpoints(metrics.registry, pool.endpoints);
+          registerQueues(metrics.registry, () => pool.queues.states());
           pool.bus.subscribe(SPANS, ({ tracer, spans }) => {
             tracing.add(tracer, spans);
           });

@@ -15,6 +15,7 @@ export interface ConfiguredHealthChecks {
 const TIMES = { intervalMs: 5_000, timeoutMs: 3_000, failureThreshold: 3, recoveryThreshold: 3 } as const;
 /** A redirect also counts as healthy. */
 const GOOD_STATUSES = [[200, 399]] as const;
+const QUEUE = { size: 1_000, timeoutMs: 30_000 } as const;
 const EJECTION = { errors: 5, baseMs: 30_000, maxMs: 300_000, maxPercent: 50 } as const;
 
 /** The protocol used with the endpoints. */
@@ -60,13 +61,32 @@ function toBalancing(settings: BackendSettings): Pick<ir.BackendSettings, 'balan
 
 /** How requests are sent, as far as it concerns the protocol. */
 function toRequestSettings(
-  { fastCGI, sendTimeout, keepAlive }: BackendSettings,
+  { fastCGI, sendTimeout, keepAlive, concurrency }: BackendSettings,
   { protocol }: BackendProtocol,
 ): ir.BackendSettings {
   return {
     ...(protocol !== 'stream' && sendTimeout !== undefined && { sendTimeoutMs: msOf(sendTimeout, 0) }),
     ...(protocol === 'http' && keepAlive === false && { isSingleUse: true }),
     ...(protocol === 'fastcgi' && fastCGI && { fastCgi: fastCGI }),
+    ...(protocol !== 'stream' && concurrency && toConcurrency(concurrency)),
+  };
+}
+
+function toConcurrency({
+  maxRequests,
+  queueSize = QUEUE.size,
+  queueTimeout,
+  waitForEndpoints: waitsForEndpoints = false,
+}: NonNullable<BackendSettings['concurrency']>): Pick<ir.BackendSettings, 'concurrency'> {
+  if (maxRequests === undefined && !waitsForEndpoints) return {};
+  const queueTimeoutMs = msOf(queueTimeout, QUEUE.timeoutMs);
+  return {
+    concurrency: {
+      ...(maxRequests !== undefined && { maxRequests }),
+      queueSize,
+      queueTimeoutMs,
+      waitsForEndpoints,
+    },
   };
 }
 

@@ -10,6 +10,7 @@ import type { ExchangeServices } from '../exchange/exchange-services.js';
 import type { RuleEntry } from '../exchange/exchange.js';
 import { HttpExchangeRunner } from '../exchange/http-exchange-runner.js';
 import { hostnameOf } from '../exchange/message/heads.js';
+import { BackendQueues } from '../exchange/queue/backend-queues.js';
 import { compileFilters, type FilterServices } from '../filters/compile-filters.js';
 import { compileExternalAuth } from '../filters/external-auth/external-auth.js';
 import { MirrorClient } from '../filters/mirror-client.js';
@@ -67,6 +68,7 @@ export class HttpPlane {
   readonly #mirror: MirrorClient;
   readonly #controls: AccessControls;
   readonly #upstreams: UpstreamRegistry;
+  readonly #queues: BackendQueues;
   readonly #routing: RoutingCompiler<RuleEntry>;
   /** The tables that rules are compiled against. */
   #compiling = new ConfigurationTables(undefined, {});
@@ -88,6 +90,7 @@ export class HttpPlane {
       httpConnectors({ transport, wheel, counters: counters.cells, buffers }),
       endpoints,
     );
+    this.#queues = new BackendQueues(wheel, init.share?.thread ?? 0, (key) => this.#upstreams.get(key));
     const ruleServices = this.#ruleServices(init);
     const rules = new RuleCompiler(ruleServices);
     this.#router = new TableRouter(new RoutingTables(new Map()), guardMerger(this.#controls, ruleServices));
@@ -102,9 +105,10 @@ export class HttpPlane {
   }
 
   /** Requests that begin from now on follow these rules. */
-  serve({ accessControls }: ConfigurationTables, routing: RoutingTables<RuleEntry>): void {
+  serve({ accessControls, upstreams }: ConfigurationTables, routing: RoutingTables<RuleEntry>): void {
     this.#controls.apply(accessControls);
     this.#router.swap(routing);
+    this.#queues.serve(upstreams);
   }
 
   /** Ignores the upstreams of TCP, TLS and UDP routes. */
@@ -199,6 +203,7 @@ export class HttpPlane {
       // late.
       cache: undefined as ResponseCache | undefined,
       sampler: new TrafficSampler(bus),
+      queues: this.#queues,
       observer,
       counters: counters.cells,
       deadlines: new DeadlineTimers(wheel),

@@ -3,6 +3,7 @@ import type { DeadlineTimers } from '../time/deadlines.js';
 import type { ExchangeObserver } from './exchange-record.js';
 import type { ResponseCache } from './contracts/response-cache.js';
 import type { Router } from './contracts/router.js';
+import type { BackendQueues } from './queue/backend-queues.js';
 import type { Exchange } from './exchange.js';
 
 /** The services that the exchanges of a worker share. */
@@ -17,6 +18,7 @@ export interface ExchangeServices {
   /** If undefined, nothing is cached. */
   readonly cache: ResponseCache | undefined;
   readonly sampler?: ExchangeSampler;
+  readonly queues?: BackendQueues;
   readonly observer: ExchangeObserver;
   readonly counters: Counters;
   readonly deadlines: DeadlineTimers;

@@ -194,6 +194,11 @@ export interface InboundExchange {
   onRequestTrailers(fields: Fields): void;
   /** The client disconnected, or sent invalid framing. No call to the stream follows. */
   onRequestAbort(detail: string): void;
+  /**
+   * The client's connection has ended. Returns true if the exchange goes on to deliver the request, and then needs no
+   * `onRequestAbort`: it ends when it fails to send the response.
+   */
+  outlivesClient?(): boolean;
   /** The `PENDING` write has been sent. */
   onResponseDrain(): void;
 }

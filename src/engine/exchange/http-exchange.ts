@@ -6,6 +6,7 @@ import type { ExchangeServices } from './exchange-services.js';
 import type { Exchange, InboundExchange, ResponseTap } from './exchange.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead } from './message/heads.js';
+import { keepUnattendedUpload } from './body/unattended-uploads.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { connectLimitMs, Failover } from './attempts/failover.js';
 import {
@@ -18,7 +19,7 @@ import {
   type RetryDecision,
   statusOf,
 } from './attempts/retry-rules.js';
-import { StagedExchange } from './staged-exchange.js';
+import { QueuedExchange } from './queued-exchange.js';
 import { Tunnel } from './tunnel.js';
 import {
   ANY,
@@ -40,7 +41,7 @@ const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upst
 const scratch = new BodyChunk();
 
 /** The implementation of {@link Exchange}. `HttpExchangeRunner` creates one per request. */
-export class HttpExchange extends StagedExchange implements InboundExchange, UpstreamHandler {
+export class HttpExchange extends QueuedExchange implements InboundExchange, UpstreamHandler {
   #upstream: UpstreamStream | undefined = undefined;
   /** The codec has paused the body, or waits for the signal to deliver it. */
   #held: boolean;
@@ -99,6 +100,7 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
     if (this.closed || this.responded || this.#upstream) return;
     if (this.checks && this.#forwardAfterChecks(this)) return;
     this.restartFetch();
+    if (this.awaitSlot()) return;
     this.#attempt(this.backend?.upstream?.choose(this.preferred, undefined, this) ?? NO_UPSTREAM);
   }
 
@@ -361,6 +363,14 @@ export class HttpExchange extends StagedExchange implements InboundExchange, Ups
   }
 
   // — ends —
+
+  outlivesClient(): boolean {
+    return keepUnattendedUpload(this, {
+      isComplete: this.body.done && this.body.bytes > 0,
+      isDelivered: this.#upstream !== undefined && this.#upstream.isSending !== true,
+      hasResponse: this.isCommitted,
+    });
+  }
 
   onRequestAbort(detail: string): void {
     if (this.closed) return;

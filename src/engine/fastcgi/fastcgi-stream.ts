@@ -53,6 +53,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   rosterIndex = -1;
   readonly namespace: string | undefined;
   readonly reused = false;
+  isSending = true;
   readonly readsAfterWriteFailure = true;
   readonly endpoint: UpstreamEndpoint;
   readonly #options: FastCgiOptions;
@@ -90,7 +91,9 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
       this.#refuseWhenTooLong();
       return WRITTEN;
     }
-    return (this.#connection ??= this.#connect()).write(bytes);
+    const outcome = (this.#connection ??= this.#connect()).write(bytes);
+    this.isSending = outcome === PENDING || !this.#isConnected;
+    return outcome;
   }
 
   #connect(): Connection {
@@ -160,6 +163,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   }
 
   onDrain(): void {
+    this.isSending = false;
     this.#request.release();
     this.#handler?.onUpstreamDrain();
   }

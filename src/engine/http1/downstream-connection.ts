@@ -127,7 +127,8 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
     if (this.#requests.phase === SERVING) {
       if (this.#requests.body.tunnel) this.#stream.endTunnelInput();
       // A client that has half-closed the connection may still read the response.
-      else if (!this.#response.done) this.#lose('the client closed before the response');
+      else if (!this.#response.done && !this.#stream.outlivesClient())
+        this.#lose('the client closed before the response');
     } else if (this.#requests.phase !== CLOSED && !this.#response.pending) {
       this.#close();
     }
@@ -145,6 +146,7 @@ export class Http1DownstreamConnection extends Timer implements StreamConnection
   onClose(error: TransportError | undefined): void {
     if (this.#requests.phase === CLOSED) return;
     this.#leave();
+    if (error && this.#stream.outlivesClient()) return;
     this.#stream.lose(error ? `the client's connection failed: ${error.code}` : 'the client closed');
   }
 

@@ -100,6 +100,11 @@ export class Http1DownstreamStream implements DownstreamStream {
     this.#exchange?.onResponseDrain();
   }
 
+  /** Called when the client has closed. Returns true if the exchange continues, to deliver the request. */
+  outlivesClient(): boolean {
+    return this.#exchange?.outlivesClient?.() ?? false;
+  }
+
   /** The exchange gets no further calls after this returns. */
   lose(detail: string): void {
     const exchange = this.#exchange;
@@ -118,7 +123,7 @@ export class Http1DownstreamStream implements DownstreamStream {
   // — the exchange —
 
   sendInformational(head: ResponseHead): void {
-    this.#response.informational(head);
+    if (this.#requests.phase === SERVING) this.#response.informational(head);
   }
 
   sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {

@@ -103,6 +103,10 @@ export class Http1UpstreamConnection
     return this.#response.keepAliveSeconds;
   }
 
+  get isSending(): boolean {
+    return this.#request.pending;
+  }
+
   /** How long it has been idle. */
   get idleMs(): number {
     return this.#worker.wheel.elapsedMs - this.#parkedAt;

@@ -6,7 +6,7 @@ import type { RequestHead, ResponseHead } from '../exchange/message/heads.js';
 import type { BodyChunk } from '../exchange/body/body-chunk.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../transport/transport.js';
 import { INTERNAL_ERROR, NO_ERROR } from './frame.js';
-import { Http2Stream, type StreamHost } from './http2-stream.js';
+import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
 import { RefusedUpload } from './refused-upload.js';
 import { isGrpc } from '../exchange/responses/grpc-response.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
@@ -172,8 +172,9 @@ export class Http2DownstreamStream extends Http2Stream implements DownstreamStre
     this.#exchange?.onRequestAbort(`the client reset the stream with code ${code}`);
   }
 
-  override onLost(detail: string): void {
+  override onLost(detail: string, why: Loss): void {
     this.#refusedUpload?.cancel();
+    if (why === 'ended' && this.#exchange?.outlivesClient?.() === true) return;
     this.#exchange?.onRequestAbort(detail);
   }
 

@@ -83,6 +83,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return this.#owner.endpoint;
   }
 
+  get isSending(): boolean {
+    return !this.localClosed;
+  }
+
   get hasHead(): boolean {
     return this.#hasHead;
   }

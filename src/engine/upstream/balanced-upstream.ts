@@ -74,6 +74,10 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     return this.#state.upstream.protocol === 'h2c';
   }
 
+  get hasQueue(): boolean {
+    return this.#state.upstream.concurrency !== undefined;
+  }
+
   get sendTimeoutMs(): number | undefined {
     return this.#state.upstream.sendTimeoutMs;
   }

@@ -115,6 +115,10 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
 
   // — methods that the exchange calls —
 
+  get isSending(): boolean {
+    return this.#stream?.isSending ?? false;
+  }
+
   get reused(): boolean {
     return this.#stream?.reused ?? false;
   }

@@ -10,6 +10,7 @@ import type { CacheShare } from '../cache/stores/open-stores.js';
 import type { TierConnection } from '../cache/tiers/tier-protocol.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
+import type { QueueBuffers } from '../exchange/queue/queue-memory.js';
 import { ThreadMethod } from '../threads/thread-channel.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
 import type { CounterBuffers } from './shared-buffers.js';
@@ -22,6 +23,7 @@ export interface PreparedRevision {
   readonly rows: readonly (readonly [listener: string, row: number])[];
   /** The shared memory for the changed routes and access controls that keep counts. */
   readonly counts: CounterBuffers;
+  readonly queues: QueueBuffers;
   /** The shared table rows for the endpoints of the changed upstreams that are watched. */
   readonly endpoints: RowsOfUpstreams;
 }

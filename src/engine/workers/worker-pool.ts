@@ -21,6 +21,7 @@ import { MEMORY_STATE, type TierState } from '../cache/tiers/tier-state.js';
 import { configurationDelta, isEmptyDelta } from '../data-plane/configuration-delta.js';
 import type { DataPlaneOptions, LiveOptions } from '../data-plane/data-plane-options.js';
 import { logHttp3Problems } from '../data-plane/http3-problems.js';
+import { QueueMemory } from '../exchange/queue/queue-memory.js';
 import { BusNode, type MessageBus } from '../threads/message-bus.js';
 import type { ThreadMethod } from '../threads/thread-channel.js';
 import { SessionTable } from '../upstream/session-table.js';
@@ -69,6 +70,8 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   readonly #sessions = SessionTable.allocate();
   /** The health of the endpoints of upstreams that have their own settings. */
   readonly endpoints: EndpointWatch;
+  /** The concurrency limits of backends. */
+  readonly queues: QueueMemory;
   readonly #transportChoice = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #bus = new BusNode();
   readonly #watchdog: Watchdog;
@@ -84,6 +87,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     this.#options = options;
     this.#dataPlane = options.dataPlane;
     this.endpoints = new EndpointWatch(options);
+    this.queues = new QueueMemory(options.workers);
     this.#caches = new SharedCaches(options.dataPlane.caches, options.workers, (cache, bytes) => {
       options.logger.warn({ cache, bytes }, 'the cache has less memory than configured');
     });
@@ -213,10 +217,11 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     const revision = this.#revision + 1;
     const rows = this.#rows.assign(delta, this.blocks());
     const counts = this.#buffers.allocate(delta);
+    const queues = this.queues.allocate(delta.upstreams);
     const endpoints = this.endpoints.rows.assign(delta);
     const workers = this.#liveWorkers();
     const prepared = await Promise.allSettled(
-      workers.map((worker) => worker.prepare({ revision, delta, rows, counts, endpoints })),
+      workers.map((worker) => worker.prepare({ revision, delta, rows, counts, queues, endpoints })),
     );
     const refusal = prepared.find(isRefusal);
     if (refusal) {
@@ -227,6 +232,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     // From here on a replacement starts with the new configuration.
     this.#serving = configuration;
     this.#buffers.keep(delta, counts);
+    this.queues.keep(delta.upstreams, queues);
     this.#replicas?.follow(configuration.accessControls, (control) => this.#buffers.ofControl(control));
     this.endpoints.rows.settle(delta);
     this.endpoints.apply(configuration.upstreams, configuration.certificates);
@@ -296,6 +302,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       slot.counters.resetLevels();
       this.endpoints.sharedTable.forget(slot.thread);
       this.#buffers.workerLost();
+      this.queues.workerLost(slot.thread);
       if (this.#closing) return;
       metrics.increment('workerRestarts');
       logger.error({ err: lost, cause: messageOf(lost.cause) }, 'worker thread crashed, restarting it');
@@ -333,6 +340,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
         delta: configurationDelta(EMPTY_CONFIGURATION, this.#serving),
         rows: this.#rows.all(),
         counts: this.#buffers.all(),
+        queues: this.queues.all(),
         endpoints: this.endpoints.rows.of(this.#serving.upstreams),
       });
       await worker.commit(this.#revision);

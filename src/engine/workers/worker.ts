@@ -7,6 +7,7 @@ import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
 import { collectWhenIdle, compactHeap } from '../../shared/util/process/heap.js';
 import { flushAccessLog } from '../access-log/access-log-writer.js';
 import { DataPlane } from '../data-plane/data-plane.js';
+import { joinQueues } from '../exchange/queue/queue-memory.js';
 import { EndpointTable, joinRows } from '../upstream/endpoint-table.js';
 import { BusNode } from '../threads/message-bus.js';
 import { ThreadChannel } from '../threads/thread-channel.js';
@@ -76,13 +77,14 @@ channel.respond(STAGE, async (part) => {
   // Otherwise Node would read the next message, if it has already arrived, before any socket.
   await setImmediate();
 });
-channel.respond(PREPARE, async ({ revision, delta, rows, counts, endpoints: endpointRows }) => {
+channel.respond(PREPARE, async ({ revision, delta, rows, counts, queues, endpoints: endpointRows }) => {
   try {
     const parts = [...staged.splice(0), delta];
     joinBuffers(parts, counts);
     const rowsOf = new Map(endpointRows);
-    for (const upstream of parts.flatMap(({ upstreams }) => upstreams?.upserts ?? []))
-      joinRows(upstream, rowsOf.get(upstream.key));
+    const changed = parts.flatMap(({ upstreams }) => upstreams?.upserts ?? []);
+    joinQueues(changed, queues);
+    for (const upstream of changed) joinRows(upstream, rowsOf.get(upstream.key));
     await dataPlane.prepare(revision, parts, rows);
   } catch (error) {
     logger.error({ err: error }, 'revision cannot be served');

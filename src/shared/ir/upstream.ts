@@ -1,3 +1,4 @@
+import type { Concurrency } from './backend-queue.js';
 import type { UpstreamTls } from './tls.js';
 
 /** One port of a backend with its endpoints. A change of endpoints affects only this element. */
@@ -64,6 +65,7 @@ export interface BackendSettings {
    */
   readonly panicPercent?: number;
   readonly fastCgi?: FastCgi;
+  readonly concurrency?: Concurrency;
 }
 
 /** The parameters passed to a FastCGI application in addition to the request. */
@@ -160,6 +162,12 @@ export interface Ejection {
 export function backendNameOf(upstream: string): string {
   const end = upstream.indexOf('~');
   return end < 0 ? upstream : upstream.slice(0, end);
+}
+
+/** `Service/shop/cart/80`, without the suffixes for protocol and settings. */
+export function backendPortOf(upstream: string): string {
+  const name = backendNameOf(upstream);
+  return name.split('/', name.startsWith('XBackend/') ? 3 : 4).join('/');
 }
 
 /** Whether the upstream needs per-endpoint state in addition to the addresses. */

@@ -66,6 +66,36 @@ export const METRICS = {
     ),
     buckets: [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 20],
   },
+  backendActiveRequests: metric(
+    'gauge',
+    'backend_active_requests',
+    ['backend'],
+    'Requests that count towards the concurrency limit of a backend',
+  ),
+  backendConcurrencyLimit: metric(
+    'gauge',
+    'backend_concurrency_limit',
+    ['backend'],
+    'The requests that this replica may send to a backend at once',
+  ),
+  backendQueueLength: metric(
+    'gauge',
+    'backend_queue_length',
+    ['backend'],
+    'Requests that wait in the queue of a backend',
+  ),
+  backendQueueRequests: metric(
+    'counter',
+    'backend_queue_requests_total',
+    ['backend', 'result'],
+    'Requests that found no free slot, by result: admitted, full, timeout or cancelled',
+  ),
+  backendQueueWait: metric(
+    'counter',
+    'backend_queue_wait_seconds_total',
+    ['backend'],
+    'Time that requests have waited in the queue of a backend',
+  ),
   backendRequests: metric(
     'counter',
     'backend_requests_total',

@@ -6,7 +6,7 @@ import {
   shownName,
 } from '../../control-plane/apis/ingress/implied-names.js';
 import type { ObjectRef } from '../../control-plane/apis/object-ref.js';
-import { backendNameOf } from '../../shared/ir/upstream.js';
+import { backendNameOf, backendPortOf } from '../../shared/ir/upstream.js';
 
 export function objectId({ kind, namespace, name }: Pick<ObjectRef, 'kind' | 'namespace' | 'name'>): string {
   return namespace === '' ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
@@ -36,7 +36,7 @@ export function routeKeyPrefixes(text: string): readonly string[] | undefined {
 /** `Service/shop/cart/80`, without the suffixes for protocol and settings. */
 export function backendId(upstream: string): string {
   const name = backendNameOf(upstream);
-  return name.startsWith('Service/') ? name.split('/', 4).join('/') : name;
+  return name.startsWith('Service/') ? backendPortOf(name) : name;
 }
 
 /** `Gateway/infra/edge/https` → `Gateway infra/edge, listener https`. Other text is unchanged. */

@@ -27,7 +27,7 @@ const PUBLIC_FIELDS: readonly RegExp[] = [
   /^authentication\.\w+\.(realm|userHeader|userClaim|audiences|algorithms|scopes|requiredScopes|leeway)$/,
   /^authentication\.\w+\.(required|timeout|failOpen|sessionLifetime|forwardCredentials|forwardToken)$/,
   /^authentication\.\w+\.(usersFrom\.name|caFrom\.name|requiredClaims\.claim)$/,
-  /^backends\.(balancing|ejection|retry|sessionCookie)\./,
+  /^backends\.(balancing|concurrency|ejection|retry|sessionCookie)\./,
   /^backends\.(routingMode|protocol|proxyProtocol|connectTimeout|sendTimeout|keepAlive|slowStart|panicThreshold)$/,
   /^backends\.healthCheck\.(interval|timeout|failureThreshold|recoveryThreshold|http\.(method|expectedStatuses))$/,
   /^validation\.(hostname|wellKnownCACertificates|caCertificateRefs\.(kind|name))$/,

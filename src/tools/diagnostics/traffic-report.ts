@@ -6,6 +6,7 @@ import {
   type TrafficReport,
   type TrafficTotals,
 } from '../management/api/traffic.js';
+import type { QueueState } from '../../shared/ir/backend-queue.js';
 import { DURATION_BUCKETS } from '../../shared/telemetry/duration-buckets.js';
 import {
   CACHE_HITS,
@@ -43,11 +44,22 @@ export function trafficTotals(source: TrafficSource): TrafficTotals {
   };
 }
 
-export function trafficReport(source: TrafficSource, atMs: number): TrafficReport {
+export function trafficReport(
+  source: TrafficSource,
+  queues: readonly QueueState[],
+  atMs: number,
+): TrafficReport {
   return {
     atMs,
     routes: trafficOf(source, 'routes', routeId),
     backends: trafficOf(source, 'backends', backendId),
+    queues: queues.map(({ backend, limit, active, waiting, results }) => ({
+      id: backend,
+      ...(limit !== undefined && { limit }),
+      active,
+      waiting,
+      rejected: results.full + results.timeout,
+    })),
   };
 }
 

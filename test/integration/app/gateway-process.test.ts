@@ -284,6 +284,9 @@ spec:
       // no backend that is probed, or balanced by load,
       ...(['memberInFlight', 'memberAvailable', 'memberEjections'] as const),
       ...(['poolAdmitsFailing', 'probeLatency'] as const),
+      // no concurrency limit,
+      ...(['backendActiveRequests', 'backendConcurrencyLimit', 'backendQueueLength'] as const),
+      ...(['backendQueueRequests', 'backendQueueWait'] as const),
       // no configuration file that was changed, and nothing went wrong.
       ...(['configRestartRequired', 'reconcileErrors', 'tracingSpans'] as const),
     ];

@@ -69,6 +69,8 @@ export interface UpstreamStream {
    * backend.
    */
   readonly reused: boolean;
+  /** Some of what the stream was given still waits for the connection, and `abort` would lose it. */
+  readonly isSending?: boolean;
   readonly endpoint: UpstreamEndpoint;
   /**
    * If it returns `PENDING`, `onUpstreamDrain` follows. In a tunnel, `last` closes only the sending
@@ -157,6 +159,8 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly sendTimeoutMs?: number | undefined;
   /** Whether its endpoints speak HTTP/2, as gRPC requires. */
   readonly isHttp2?: boolean;
+  /** Whether requests need a slot of the backend's concurrency limit. */
+  readonly hasQueue?: boolean;
 }
 
 /** There is no endpoint (503), or no request may be sent (the status of the refusal). */

@@ -10,6 +10,7 @@ import {
   combineTotals,
   plus,
   sumById,
+  sumQueues,
   type TrafficReport,
   type TrafficSample,
 } from '../../management/api/traffic.js';
@@ -211,6 +212,7 @@ function mergeTraffic(responses: Responses<TrafficReport>): TrafficReport {
     atMs: Date.now(),
     routes: sumById(responses.flatMap(({ value }) => value.routes)),
     backends: sumById(responses.flatMap(({ value }) => value.backends)),
+    queues: sumQueues(responses.flatMap(({ value }) => value.queues ?? [])),
   };
 }
 

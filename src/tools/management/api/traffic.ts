@@ -42,6 +42,35 @@ export interface TrafficReport {
   readonly atMs: number;
   readonly routes: readonly NamedTraffic[];
   readonly backends: readonly NamedTraffic[];
+  /** Absent in the report of an older replica. */
+  readonly queues?: readonly QueueView[];
+}
+
+/** A backend with a concurrency limit or a queue. */
+export interface QueueView {
+  readonly id: string;
+  /** Absent: unlimited. */
+  readonly limit?: number;
+  readonly active: number;
+  readonly waiting: number;
+  /** Requests that found the queue full or timed out in it, since the queue was configured. */
+  readonly rejected: number;
+}
+
+/** Each replica has its own limit, so the limits add up too. */
+export function sumQueues(queues: readonly QueueView[]): readonly QueueView[] {
+  const sums = new Map<string, QueueView>();
+  for (const queue of queues) {
+    const { limit = 0, active = 0, waiting = 0, rejected = 0 } = sums.get(queue.id) ?? {};
+    sums.set(queue.id, {
+      id: queue.id,
+      ...(queue.limit !== undefined && { limit: queue.limit + limit }),
+      active: queue.active + active,
+      waiting: queue.waiting + waiting,
+      rejected: queue.rejected + rejected,
+    });
+  }
+  return [...sums.values()];
 }
 
 export interface NamedTraffic extends TrafficCounts {

@@ -176,6 +176,33 @@ const retry = Type.Object(
   { description: 'Retries for route rules that have no retry setting of their own.' },
 );
 
+const concurrency = Type.Object(
+  {
+    maxRequests: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 1_000_000,
+        description:
+          'The requests that each replica sends to the Service port at once. Unlimited by default.',
+      }),
+    ),
+    queueSize: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        maximum: 100_000,
+        description: 'The requests that can wait in each replica. Defaults to 1000.',
+      }),
+    ),
+    queueTimeout: tricksterDuration('How long a request can wait. Defaults to 30s.'),
+    waitForEndpoints: Type.Optional(
+      Type.Boolean({
+        description: 'Whether requests also wait while the Service has no ready endpoint. Defaults to false.',
+      }),
+    ),
+  },
+  { description: 'Limits concurrent HTTP requests and queues the excess. Cache hits do not count.' },
+);
+
 const sessionCookie = Type.Object(
   {
     path: Type.Optional(
@@ -255,6 +282,7 @@ const backendsGroup = Type.Object(
       }),
     ),
     retry: Type.Optional(retry),
+    concurrency: Type.Optional(concurrency),
     sessionCookie: Type.Optional(sessionCookie),
     slowStart: tricksterDuration(
       'The time over which a new or recovered endpoint ramps up to its full share of requests.',

@@ -19,6 +19,7 @@ export interface BackendSettings {
   readonly sendTimeout?: string;
   readonly keepAlive?: boolean;
   readonly retry?: NonNullable<BackendsSpec['retry']>;
+  readonly concurrency?: NonNullable<BackendsSpec['concurrency']>;
   readonly slowStartMs?: number;
   readonly routingMode?: 'service' | 'endpoint';
   readonly protocol?: NonNullable<BackendsSpec['protocol']>;
@@ -114,7 +115,8 @@ function settingsOfBalancing({
 /** The more specific settings over the less specific ones, field by field. */
 export function mergeBackendSettings<T extends BackendSettings>(base: T, specific: Partial<T>): T {
   const ejection = specific.ejection && { ...base.ejection, ...specific.ejection };
-  return { ...base, ...specific, ...(ejection && { ejection }) };
+  const concurrency = specific.concurrency && { ...base.concurrency, ...specific.concurrency };
+  return { ...base, ...specific, ...(ejection && { ejection }), ...(concurrency && { concurrency }) };
 }
 
 const CLASS_SETTINGS = [

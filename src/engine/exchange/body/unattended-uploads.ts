@@ -1,0 +1,38 @@
+import type { Exchange } from '../exchange.js';
+import { isGrpc } from '../responses/grpc-response.js';
+
+/** Per worker. These requests may have no connection any more, so no limit on connections bounds them. */
+const MAX_UNATTENDED = 256;
+const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
+
+const unattended = new Set<Exchange>();
+
+interface UploadState {
+  /** The client has sent a body, and all of it. */
+  readonly isComplete: boolean;
+  /** The backend's connection has taken all of it. */
+  readonly isDelivered: boolean;
+  readonly hasResponse: boolean;
+}
+
+/**
+ * Some clients close their connection as soon as an upload is sent, as ffmpeg does. Returns true if the request
+ * continues without its client. One that the backend already has is cancelled, so that the backend sees the close as it
+ * would without a gateway.
+ */
+export function keepUnattendedUpload(exchange: Exchange, state: UploadState): boolean {
+  if (exchange.closed || state.hasResponse) return false;
+  if (unattended.has(exchange)) return true;
+  if (!state.isComplete || state.isDelivered || !isWrite(exchange) || unattended.size >= MAX_UNATTENDED)
+    return false;
+  unattended.add(exchange);
+  exchange.atEnd(() => {
+    unattended.delete(exchange);
+  });
+  return true;
+}
+
+/** The end of its connection cancels a gRPC call, and a query that the time-series cache serves. */
+function isWrite({ request, backend }: Exchange): boolean {
+  return !SAFE_METHODS.has(request.method) && !isGrpc(request) && backend?.policy?.provider === undefined;
+}

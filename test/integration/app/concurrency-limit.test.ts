@@ -1,0 +1,219 @@
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
+import { connect as connectHttp2 } from 'node:http2';
+import { type AddressInfo, connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+import { expect } from 'chai';
+
+import type { QueueView, TrafficReport } from '../../../src/tools/management/api/traffic.js';
+import { gatewayOf, manifestsOf, policyOf, routeOf, serviceOf } from '../../support/app/endpoint-sites.js';
+import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
+import { freePort } from '../../support/free-port.js';
+import { until } from '../../support/until.js';
+
+const LIMITS = {
+  crowd: { maxRequests: 20 },
+  single: { maxRequests: 1, queueSize: 3 },
+  brief: { maxRequests: 1, queueTimeout: '100ms' },
+  asleep: { waitForEndpoints: true },
+};
+type Site = keyof typeof LIMITS;
+
+describe('The concurrency limit of a backend, with two workers', function () {
+  this.timeout(60_000);
+
+  let gateway: StandaloneGateway;
+  let [port, metricsPort, active, peak] = [0, 0, 0, 0];
+  /** Responses to `/hold…`, which the tests end. */
+  const held: ServerResponse[] = [];
+  const seen: string[] = [];
+  const tunnels: Socket[] = [];
+  const origin = createServer((incoming, response) => {
+    const { url = '' } = incoming;
+    peak = Math.max(peak, ++active);
+    response.on('close', () => active--);
+    void text(incoming).then((body) => {
+      seen.push(body === '' ? url : `${url} ${body.length}`);
+      const rules = { '/stale': 'max-age=1, stale-if-error=60', '/strict': 'max-age=1, must-revalidate' };
+      response.setHeader('cache-control', new Map(Object.entries(rules)).get(url) ?? 'max-age=600');
+      if (url.startsWith('/hold')) held.push(response);
+      else setTimeout(() => response.end('ok'), 10);
+    });
+  }).on('upgrade', (_incoming, socket: Socket) => {
+    tunnels.push(socket.on('error', () => undefined));
+    socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n');
+  });
+
+  function objects(limits: Record<Site, object> = LIMITS, isAwake = false): string {
+    const endpoints = [{ address: '127.0.0.1', port: (origin.address() as AddressInfo).port }];
+    const sites = Object.entries(limits).flatMap(([name, concurrency]) => [
+      ...serviceOf(name, name === 'asleep' && !isAwake ? [] : endpoints),
+      routeOf(name),
+      policyOf('Service', name, { backends: { concurrency } }),
+      policyOf('HTTPRoute', name, { handler: 'proxycache' }, 'Cache'),
+    ]);
+    return manifestsOf([...BASIC_OBJECTS, gatewayOf(port), ...sites]);
+  }
+
+  async function get(site: Site, path: string, signal?: AbortSignal): Promise<IncomingMessage> {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const options = { port, host: '127.0.0.1', path, headers: { host: `${site}.test` }, agent: false };
+      request({ ...options, ...(signal && { signal }) }, resolve)
+        .on('error', reject)
+        .end();
+    });
+    await text(response);
+    return response;
+  }
+
+  const statusesOf = async (responses: readonly Promise<IncomingMessage>[]): Promise<unknown[]> =>
+    (await Promise.all(responses)).map(({ statusCode }) => statusCode);
+
+  const queueIs = (site: Site, wanted: Partial<QueueView>): Promise<void> =>
+    until(async () => {
+      const { queues } = (await (await fetch(`${gateway.mgmt}/trickster/traffic`)).json()) as TrafficReport;
+      const queue = queues?.find(({ id }) => id === `Service/shop/${site}/80`);
+      return JSON.stringify({ ...queue, ...wanted }) === JSON.stringify(queue);
+    });
+
+  /** Takes the only slot of a site. The result releases it. */
+  async function occupy(site: Site): Promise<() => Promise<unknown>> {
+    const response = get(site, `/hold/${Math.random()}`);
+    await until(() => held.length > 0);
+    const holder = held.pop();
+    seen.length = 0;
+    return () => {
+      holder?.end();
+      return response;
+    };
+  }
+
+  before(async () => {
+    await once(origin.listen(0, '127.0.0.1'), 'listening');
+    [port, metricsPort] = [await freePort(), await freePort()];
+    gateway = await startStandalone(objects(), {
+      engine: { workers: 2 },
+      metrics: { listen_address: '127.0.0.1', listen_port: metricsPort },
+    });
+  });
+
+  after(async () => {
+    await gateway.stop();
+    for (const socket of tunnels) socket.destroy();
+    origin.close().closeAllConnections();
+  });
+
+  it('serves 200 simultaneous misses with no more than 20 at the backend', async () => {
+    const responses = Array.from({ length: 200 }, (_, i) => get('crowd', `/hold/${i}`));
+    await queueIs('crowd', { limit: 20, active: 20, waiting: 180 });
+    const metrics = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
+    expect(metrics).to.include('trickster_backend_queue_length{backend="Service/shop/crowd/80"} 180');
+    await until(() => {
+      for (const response of held.splice(0)) response.end();
+      return seen.length === 200;
+    });
+    expect(await statusesOf(responses)).to.deep.equal(Array(200).fill(200));
+    expect(peak).to.equal(20);
+    await queueIs('crowd', { active: 0, waiting: 0, rejected: 0 });
+  });
+
+  it('serves hits at once, forwards the others in order, and rejects those that do not fit', async () => {
+    await get('single', '/hit');
+    const release = await occupy('single');
+    const waiting: Promise<IncomingMessage>[] = [];
+    for (const path of ['/1', '/2', '/3']) {
+      waiting.push(get('single', path));
+      await queueIs('single', { waiting: waiting.length });
+    }
+    expect((await get('single', '/hit')).statusCode).to.equal(200);
+    const { statusCode, headers } = await get('single', '/4');
+    expect([statusCode, headers['retry-after']]).to.deep.equal([503, '1']);
+    expect(headers['proxy-status']).to.include('connection_limit_reached');
+    await release();
+    expect(await statusesOf(waiting)).to.deep.equal([200, 200, 200]);
+    expect(seen).to.deep.equal(['/1', '/2', '/3']);
+  });
+
+  it('sends a stale response when the wait ends, or else 503', async () => {
+    for (const path of ['/stale', '/strict']) await get('brief', path);
+    const release = await occupy('brief');
+    await until(async () => (await get('brief', '/strict')).statusCode !== 200, 100);
+    for (const path of ['/strict', '/never-stored']) {
+      const { statusCode, headers } = await get('brief', path);
+      expect([statusCode, headers['retry-after']]).to.deep.equal([503, '1']);
+    }
+    expect((await get('brief', '/stale')).statusCode).to.equal(200);
+    expect(seen).to.deep.equal([]);
+    await release();
+  });
+
+  it('frees the place of a client that leaves', async () => {
+    const release = await occupy('single');
+    const client = new AbortController();
+    const left = get('single', '/left', client.signal).catch(() => undefined);
+    await queueIs('single', { waiting: 1 });
+    client.abort();
+    await Promise.all([left, queueIs('single', { waiting: 0 })]);
+    await release();
+    await queueIs('single', { active: 0 });
+    expect(seen).to.deep.equal([]);
+  });
+
+  it('delivers complete uploads whose clients have closed', async () => {
+    const release = await occupy('single');
+    const upload = (path: string, length: number): Socket => {
+      const client = connect(port, '127.0.0.1').on('error', () => undefined);
+      client.write(
+        `PUT ${path} HTTP/1.1\r\nHost: single.test\r\nContent-Length: ${length}\r\n\r\n${'x'.repeat(length)}`,
+      );
+      return client;
+    };
+    const small = upload('/small', 10);
+    await queueIs('single', { waiting: 1 });
+    small.resetAndDestroy();
+    upload('/large', 300_000).end().resume();
+    await queueIs('single', { waiting: 2 });
+    const socket = connect(port, '127.0.0.1');
+    const session = connectHttp2(`http://127.0.0.1:${port}`, { createConnection: () => socket });
+    session.on('error', () => undefined);
+    session
+      .request({ ':method': 'PUT', ':authority': 'single.test', ':path': '/h2' })
+      .on('error', () => undefined)
+      .end('abc');
+    await queueIs('single', { waiting: 3 });
+    socket.destroy();
+    await release();
+    await queueIs('single', { waiting: 0, active: 0 });
+    expect(seen).to.deep.equal(['/small 10', '/large 300000', '/h2 3']);
+  });
+
+  it('counts a WebSocket only until its handshake is complete', async () => {
+    const socket = connect(port, '127.0.0.1');
+    tunnels.push(socket.on('error', () => undefined));
+    socket.write('GET / HTTP/1.1\r\nHost: single.test\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n');
+    expect(String(await once(socket, 'data'))).to.include(' 101 ');
+    expect((await get('single', '/beside')).statusCode).to.equal(200);
+  });
+
+  it('keeps its count and its waiting requests when the policy is edited', async () => {
+    const release = await occupy('single');
+    const waiting = ['/hold/a', '/hold/b'].map((path) => get('single', path));
+    await queueIs('single', { waiting: 2 });
+    gateway.edit(() => objects({ ...LIMITS, single: { maxRequests: 2 } }));
+    await queueIs('single', { limit: 2, active: 2, waiting: 1 });
+    gateway.edit(() => objects({ ...LIMITS, single: {} }));
+    await until(() => held.length === 2);
+    for (const response of held.splice(0)) response.end();
+    expect(await statusesOf(waiting)).to.deep.equal([200, 200]);
+    await release();
+  });
+
+  it('waits for the first endpoint of a Service', async () => {
+    const waiting = ['/a', '/b'].map((path) => get('asleep', path));
+    await queueIs('asleep', { waiting: 2 });
+    gateway.edit(() => objects(LIMITS, true));
+    expect(await statusesOf(waiting)).to.deep.equal([200, 200]);
+  });
+});
