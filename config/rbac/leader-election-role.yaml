@@ -1,5 +1,5 @@
-# Permissions in the pods' namespace: the leader Lease, the shared session keys, discovery of the other replicas,
-# and deletion of Services that were created for a Gateway.
+# Permissions in the pods' namespace: the leader Lease, the shared session keys, the record of hostnames,
+# discovery of the other replicas, and deletion of Services that were created for a Gateway.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -19,6 +19,13 @@ rules:
     resources: [secrets]
     resourceNames: [trickster-gateway-session-keys]
     verbs: [get, update]
+  - apiGroups: ['']
+    resources: [configmaps]
+    verbs: [create]
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [trickster-gateway-hostnames]
+    verbs: [get, list, watch, update]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]

@@ -3,6 +3,7 @@ import type { Discovery } from '../../control-plane/kube/discovery/discovery.js'
 import type { HttpKubeClient } from '../../control-plane/kube/client/http-kube-client.js';
 import type { KubeClient } from '../../control-plane/kube/client/kube-client.js';
 import type { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
+import type { HostRecordLocation } from '../../control-plane/status/host-record-writer.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { Clock } from '../../shared/util/async/clock.js';
@@ -15,6 +16,7 @@ export interface ClusterAccess {
   readonly discovery: Discovery;
   /** The statuses as last read, for writers that amend them. */
   readonly statuses: StatusCache;
+  readonly hostRecord: HostRecordLocation;
 }
 
 export interface ClusterConnection {

@@ -22,6 +22,7 @@ import { NO_REPORTS, type PurgeReports } from '../../control-plane/purges/purge-
 import { PurgeStatusWriter } from '../../control-plane/purges/purge-status-writer.js';
 import { replicaNames } from '../../control-plane/purges/replica-names.js';
 import { DelayedEventSink } from '../../control-plane/status/delayed-event-sink.js';
+import { HostRecordWriter } from '../../control-plane/status/host-record-writer.js';
 import { InfrastructureWriter } from '../../control-plane/status/infrastructure-writer.js';
 import { KubeEventSink } from '../../control-plane/status/kube-event-sink.js';
 import { overlayServiceProblems } from '../../control-plane/status/overlay-service-problems.js';
@@ -42,12 +43,13 @@ export class ClusterWriters implements OutcomeWriters {
   readonly #events: KubeEventSink;
   readonly #patientEvents: DelayedEventSink;
   readonly #infrastructure: InfrastructureWriter;
+  readonly #hostRecord: HostRecordWriter;
   /** Undefined where nothing is written. */
   readonly #purges: PurgeStatusWriter | undefined;
   readonly #published: ClusterConnection['options']['publishedService'];
   #outcome: PassOutcome | undefined;
 
-  constructor(connection: ClusterConnection, { client, discovery, statuses }: ClusterAccess) {
+  constructor(connection: ClusterConnection, { client, discovery, statuses, hostRecord }: ClusterAccess) {
     const { options, clock, logger, metrics, spanConsumer } = connection;
     const identity = `${hostname()}_${randomUUID()}`;
     this.#election = electionOf(connection, client, identity);
@@ -86,6 +88,7 @@ export class ClusterWriters implements OutcomeWriters {
       clock,
       logger: logger.child({ component: 'infrastructure' }),
     });
+    this.#hostRecord = new HostRecordWriter({ client, location: hostRecord, leadership$, clock, logger });
     this.#purges = options.isReadOnly
       ? undefined
       : new PurgeStatusWriter({
@@ -108,6 +111,7 @@ export class ClusterWriters implements OutcomeWriters {
   publish(outcome: PassOutcome): void {
     this.#purges?.follow(outcome.cluster.CachePurge);
     this.#outcome = outcome;
+    this.#hostRecord.publish(outcome);
     this.#infrastructure.publish(outcome);
     this.#publishReports();
   }
@@ -126,6 +130,7 @@ export class ClusterWriters implements OutcomeWriters {
   }
 
   start(): void {
+    this.#hostRecord.start();
     this.#infrastructure.start();
     this.#statuses.start();
     this.#events.start();
@@ -134,6 +139,7 @@ export class ClusterWriters implements OutcomeWriters {
   }
 
   async stop(): Promise<void> {
+    this.#hostRecord.stop();
     this.#infrastructure.stop();
     this.#patientEvents.stop();
     this.#events.stop();

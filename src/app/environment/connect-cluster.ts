@@ -15,6 +15,7 @@ import { decodeObject } from '../../control-plane/kube/watch/decode-object.js';
 import { watchForeignPolicies } from '../../control-plane/kube/watch/foreign-policies.js';
 import { KubeSources, type NamespaceScope } from '../../control-plane/kube/watch/kube-sources.js';
 import { StatusCache } from '../../control-plane/kube/watch/status-cache.js';
+import { hostRecordIn, hostRecordLocation } from '../../control-plane/status/host-record-writer.js';
 import { findMissingListeners } from '../../control-plane/status/missing-listeners.js';
 import type { KubernetesOptions } from '../../options/sections/kubernetes.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
@@ -32,6 +33,7 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
     client,
     discovery: new Discovery({ client, logger: logger.child({ component: 'discovery' }) }),
     statuses: new StatusCache(options.controllerName),
+    hostRecord: hostRecordLocation(ownNamespace(loadKubeConfig(input)), options.controllerName),
   };
   const report = reportGatewayApi(access.discovery.served$, {
     client,
@@ -93,7 +95,7 @@ function findMissing(
 /** Watches the objects of the API server. */
 function clusterSources(
   { input, options, logger, metrics }: ClusterConnection,
-  { client, discovery, statuses }: ClusterAccess,
+  { client, discovery, statuses, hostRecord }: ClusterAccess,
 ): ObjectSources {
   const published = options.publishedService;
   const sources = new KubeSources({
@@ -105,6 +107,7 @@ function clusterSources(
     metrics: kubeMetrics(metrics),
     logger: logger.child({ component: 'reflector' }),
     ...(published && { publishedServices: [`${published.namespace}/${published.name}`] }),
+    ...(!options.isReadOnly && { ownConfigMaps: [`${hostRecord.namespace}/${hostRecord.name}`] }),
     resyncMs: options.resyncMs,
   });
   const discovered$ = discovery.served$.pipe(
@@ -132,6 +135,7 @@ function clusterSources(
         ...faults.map(({ kind, key, problem }) => `${kind} ${key}: ${problem}`),
       ]),
     ),
+    hostRecordIn: (cluster) => hostRecordIn(cluster, hostRecord),
     requestSecrets: (keys) => sources.requestNamedSecrets(keys),
   };
 }

@@ -47,6 +47,8 @@ export interface ObjectSources {
   readonly gaps$: Observable<readonly SourceGap[]>;
   /** State: the problems of the input that no status reports, one sentence each. */
   readonly problems$: Observable<readonly string[]>;
+  /** The record of hostnames in a snapshot. Absent without a cluster. */
+  readonly hostRecordIn?: (cluster: ClusterSnapshot) => string;
   /** Sets the Secrets (`namespace/name`) that something refers to. Resolves once they are read, with the newest Secrets. */
   requestSecrets(keys: ReadonlySet<string>): Promise<ClusterSnapshot['Secret']>;
 }

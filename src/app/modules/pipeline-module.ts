@@ -100,14 +100,18 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
   });
 }
 
-function createTranslate({ options$, libraries }: PipelineParts): Translate {
+function createTranslate({ options$, libraries, sources }: PipelineParts): Translate {
   const { publishedService: published } = options$.value.kubernetes;
   let current: { readonly settings: TranslationSettings; readonly translator: Translator } | undefined;
   return (input) => {
     const { settings } = input;
     if (current?.settings !== settings)
       current = { settings, translator: createTranslator(settings, libraries) };
-    return current.translator({ ...input, ...publishedService(input.cluster, published) });
+    return current.translator({
+      ...input,
+      ...publishedService(input.cluster, published),
+      ...(sources.hostRecordIn && { hostRecord: sources.hostRecordIn(input.cluster) }),
+    });
   };
 }
 

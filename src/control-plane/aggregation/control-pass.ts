@@ -43,6 +43,8 @@ export interface PassOutcome {
   readonly events: readonly PlannedEvent[];
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: Translation['obsoleteServices'];
+  /** Absent if the configuration is not served. */
+  readonly planHostRecord?: Translation['planHostRecord'];
   /** Undefined if the engine rejected the configuration. The last good one then stays in service. */
   readonly result: ApplyResult | undefined;
 }
@@ -110,6 +112,7 @@ export class ControlPass {
         events,
         infrastructure,
         obsoleteServices,
+        planHostRecord: translation.planHostRecord,
         result,
       };
     } catch (error) {

@@ -19,7 +19,8 @@ import {
   resolveListeners,
   type ListenerResolution,
 } from './conflicts/resolve-listeners.js';
-import { RouteResolver } from './conflicts/resolve-routes.js';
+import { HostRecord } from './conflicts/host-record.js';
+import { RouteResolver, servedHosts } from './conflicts/resolve-routes.js';
 import { createContext } from './context.js';
 import { GraphTables } from './graph-tables.js';
 import type { Graph, ResolvedGateway, ResolvedListener, ResolvedListenerSet } from './graph.js';
@@ -40,6 +41,7 @@ interface GraphInput {
   readonly cluster: ClusterSnapshot;
   readonly publishedAddresses: PublishedAddresses;
   readonly publishedPorts?: PublishedPorts | undefined;
+  readonly hostRecord?: string;
   /** Absent: all. */
   readonly installedKinds?: ReadonlySet<Kind>;
 }
@@ -59,6 +61,7 @@ export class GraphBuilder {
   readonly #setResults = this.#caches.keep(new Memo<ResolvedListenerSet>());
   readonly #nearMisses = this.#caches.keep(new StableValues<readonly NearMiss[]>());
   readonly #http3 = this.#caches.keep(new Memo<ReadonlySet<string>>());
+  #record = HostRecord.EMPTY;
   #published: Pick<GraphInput, 'publishedAddresses' | 'publishedPorts'> | undefined;
   #last: { readonly inputs: readonly unknown[]; readonly graph: Graph } | undefined;
 
@@ -72,10 +75,11 @@ export class GraphBuilder {
 
   /** The graph of the pass before (the same object) when nothing but endpoints changed. */
   build(input: GraphInput): Graph {
-    const { publishedAddresses, publishedPorts } = input;
+    const { publishedAddresses, publishedPorts, hostRecord = '' } = input;
+    if (hostRecord !== this.#record.text) this.#record = new HostRecord(hostRecord);
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
     const stable = { ...input, ...this.#published };
-    const inputs = inputsOf(stable);
+    const inputs = [this.#record, ...inputsOf(stable)];
     const last = this.#last;
     const graph = last && sameItems(last.inputs, inputs) ? last.graph : this.#build(stable);
     this.#last = { inputs, graph };
@@ -89,11 +93,13 @@ export class GraphBuilder {
     const listenerSets = sortedValues(tables.listenerSets);
     const { outcomes: addresses, dedicatedPorts } = this.#addresses.assign(gateways, { ...input, tables });
     const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
-    const inputs = [...gateways, ...listenerSets, ...withheld, ...dedicatedPorts];
+    const record = this.#record;
+    const inputs = [record, ...gateways, ...listenerSets, ...withheld, ...dedicatedPorts];
     const resolution = this.#listeners.get('all', inputs, () =>
       resolveListeners(gateways, listenerSets, {
         withheld: new Set(withheld),
         dedicatedPorts: new Set(dedicatedPorts),
+        record,
       }),
     );
     const { routes: resolved, foreignParentRoutes } = this.#routeNodes.resolve(cluster, tables);
@@ -121,6 +127,7 @@ export class GraphBuilder {
       attachedListenerSets: countAccepted(resolvedSets),
       backends: sortedValues(tables.backends),
       filters: sortedValues(tables.filters),
+      hosts: { record, served: () => servedHosts(resolution, routes) },
       nearMisses,
     };
   }

@@ -3,6 +3,7 @@ import type { AddressOutcome } from './addresses/address-outcome.js';
 import type { XBackendNode } from './nodes/backend-node.js';
 import type { ClassNode } from './nodes/class-node.js';
 import type { GatewayNode } from './nodes/gateway-node.js';
+import type { HostRecord, HostUse } from './conflicts/host-record.js';
 import type { Verdict } from './conflicts/listener-conflicts.js';
 import type { ListenerNode } from './nodes/listener-node.js';
 import type { ListenerSetNode } from './nodes/listener-set-node.js';
@@ -31,6 +32,8 @@ export interface Graph {
   readonly backends: readonly XBackendNode[];
   readonly filters: readonly TricksterFilterNode[];
   readonly policies: Policies;
+  /** The record that ranked the claims to hostnames, and the uses that result. `served` visits every route. */
+  readonly hosts: { readonly record: HostRecord; readonly served: () => readonly HostUse[] };
   readonly nearMisses: readonly NearMiss[];
   readonly unappliedPolicies: readonly UnappliedPolicy[];
 }

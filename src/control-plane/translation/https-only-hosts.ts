@@ -14,6 +14,7 @@ import {
   servesChallenges,
   trustedByHttps,
 } from '../graph/conflicts/challenge-routes.js';
+import type { HostRecord } from '../graph/conflicts/host-record.js';
 import { compareAge } from '../graph/conflicts/precedence.js';
 import type { Graph } from '../graph/graph.js';
 import { sameItems } from '../graph/memory/memo.js';
@@ -65,9 +66,9 @@ export class HttpsOnlyHosts {
     }
 
     const listeners = isolatingListeners(graph);
-    const inputs = [attached, ...listeners];
+    const inputs = [attached, graph.hosts.record, ...listeners];
     if (this.#last && sameItems(this.#last.inputs, inputs)) return this.#last.result;
-    const intrusions = findIntrusions(listeners, attached);
+    const intrusions = findIntrusions(listeners, attached, graph.hosts.record);
     const result =
       intrusions.length === 0
         ? { attached, events: NO_EVENTS }
@@ -77,7 +78,11 @@ export class HttpsOnlyHosts {
   }
 }
 
-function findIntrusions(listeners: readonly ListenerNode[], attached: Attached): readonly Intrusion[] {
+function findIntrusions(
+  listeners: readonly ListenerNode[],
+  attached: Attached,
+  record: HostRecord,
+): readonly Intrusion[] {
   const plain = usesByHostname(
     listeners.filter(({ port, protocol }) => port === HTTP_PORT && protocol === 'http'),
     attached,
@@ -95,7 +100,7 @@ function findIntrusions(listeners: readonly ListenerNode[], attached: Attached):
       plain.has(name) ? [plain.get(name)] : [],
     );
     return owner
-      ? closest.filter((use) => intrudes(use, owners)).map((intruder) => ({ intruder, owner }))
+      ? closest.filter((use) => intrudes(use, owners, record)).map((intruder) => ({ intruder, owner }))
       : [];
   });
 }
@@ -147,12 +152,15 @@ function isolatingListeners({ gateways, listenerSets }: Graph): readonly Listene
   );
 }
 
-function intrudes({ route, hostname }: Use, owners: readonly Use[]): boolean {
+function intrudes(use: Use, owners: readonly Use[], record: HostRecord): boolean {
+  const { route, hostname } = use;
+  const rankOf = (one: Use): number =>
+    record.rankOf({ ...one.route, hostname: one.hostname, port: one.listener.port, address: '' });
   // An older wildcard owns the hosts below it. A route without hostnames owns nothing.
   const isOwner =
     hostname !== '' &&
     route.wildcardKind === undefined &&
-    owners.every((owner) => compareAge(route, owner.route) < 0);
+    owners.every((owner) => (rankOf(use) - rankOf(owner) || compareAge(route, owner.route)) < 0);
   return (
     !isOwner &&
     mayRespondToChallenges(route) &&

@@ -35,6 +35,7 @@ import { IngressTranslation } from '../ingress/ingress-translation.js';
 import type { IngressSettings } from '../ingress/settings.js';
 import { EventSet } from '../planning/event-set.js';
 import { ObsoleteServices } from '../planning/obsolete-services.js';
+import { planHostRecord } from '../planning/plan-host-record.js';
 import { InfrastructurePlanner } from '../planning/plan-infrastructure.js';
 import { type PlannedStatuses, StatusPlanner } from '../planning/plan-statuses.js';
 import type { PlannedService } from '../planning/status-plan.js';
@@ -72,6 +73,8 @@ export interface TranslationInput {
   /** Of the published Service; undefined when none is configured. */
   readonly publishedAddresses: PublishedAddresses;
   readonly publishedPorts?: PublishedPorts;
+  /** The text of the record of hostnames. Absent where none is kept: age then decides. */
+  readonly hostRecord?: string;
   /** Kinds whose CRD is there. */
   readonly installedKinds: ReadonlySet<Kind>;
   /** Those of the configuration file, by key; what has not changed is the same object. */
@@ -113,6 +116,7 @@ interface Written {
   readonly requests: List<UpstreamRequest>;
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: Translation['obsoleteServices'];
+  readonly planHostRecord: () => string;
 }
 
 class TranslatorState {
@@ -181,6 +185,7 @@ class TranslatorState {
       events: this.#events.events,
       infrastructure,
       obsoleteServices,
+      ...(input.hostRecord !== undefined && { planHostRecord: written.planHostRecord }),
     };
   }
 
@@ -232,6 +237,7 @@ class TranslatorState {
       requests: withElements(routes.requests, listeners.requests),
       infrastructure: this.#infrastructure.plan(graph),
       obsoleteServices: this.#obsoleteServices.find(graph, cluster, publishedPorts),
+      planHostRecord: () => planHostRecord(graph, cluster),
     };
   }
 

@@ -11,4 +11,6 @@ export interface Translation {
   /** Of Gateways that are served and have `spec.infrastructure`; sorted by namespace and name. */
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly ObsoleteService[];
+  /** Computes the next record of hostnames, if the input has one. The same function while the graph is the same. */
+  readonly planHostRecord?: (() => string) | undefined;
 }

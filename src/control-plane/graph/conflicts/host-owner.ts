@@ -1,6 +1,7 @@
 import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
 import { compareText } from '../../../shared/util/collections/collections.js';
 import { coversHostname } from '../references/hostname.js';
+import { UNRECORDED } from './host-record.js';
 
 /**
  * A claim to a hostname on a port of a shared address. A request does not say which object it is meant for,
@@ -31,6 +32,8 @@ export interface HostClaim {
   readonly trusts?: readonly string[];
   /** A route on port 80 that could respond to an ACME challenge, in a class that isolates namespaces. */
   readonly needsTrust?: boolean;
+  /** Its position in the record of hostnames, which takes precedence over its age. Absent: not recorded. */
+  readonly rank?: number;
   readonly createdAt: number;
   /** Breaks ties between claims of the same age. */
   readonly id: string;
@@ -53,7 +56,8 @@ export interface Owner {
 }
 
 export function byPrecedence(a: HostClaim, b: HostClaim): number {
-  return a.createdAt - b.createdAt || compareText(a.id, b.id) || a.position - b.position;
+  const byRecord = (a.rank ?? UNRECORDED) - (b.rank ?? UNRECORDED);
+  return byRecord || a.createdAt - b.createdAt || compareText(a.id, b.id) || a.position - b.position;
 }
 
 /** The owner of a hostname after a claim is applied. */

@@ -3,7 +3,7 @@ import { Links } from '../../../shared/util/collections/links.js';
 import type { List } from '../../../shared/util/collections/list.js';
 import { GATEWAY_NAMESPACE, isImplied } from '../../apis/ingress/implied-names.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
-import type { HostRefusal, RouteNode } from '../nodes/route.js';
+import type { HostRefusal, ResolvedRoute, RouteNode } from '../nodes/route.js';
 import { hostnameChain } from '../references/hostname.js';
 import {
   HTTP_PORT,
@@ -14,6 +14,7 @@ import {
 } from './challenge-routes.js';
 import { HostClaims } from './host-claims.js';
 import type { HostClaim } from './host-owner.js';
+import { HostRecord, type HostUse } from './host-record.js';
 
 /** The listeners of each Gateway and port. Only the most specific one serves a host. */
 class Isolation {
@@ -63,7 +64,7 @@ export interface SharedListener {
 export type SharedListeners = ReadonlyMap<string, SharedListener>;
 
 /** A claim of a listener, or of a route at a listener. */
-interface Claim extends HostClaim {
+interface Claim extends HostClaim, Pick<HostUse, 'namespace'> {
   readonly listener: string;
   /** Key of the route. */
   readonly route?: string;
@@ -72,6 +73,7 @@ interface Claim extends HostClaim {
 /** Incrementally tracks the listeners and routes that are refused a hostname. */
 export class HostOwnership {
   #listeners: SharedListeners = new Map();
+  #record = HostRecord.EMPTY;
   readonly #isolation = new Isolation();
   readonly #ofListeners = new Map<string, Claim>();
   readonly #claims = new HostClaims<Claim>();
@@ -88,12 +90,18 @@ export class HostOwnership {
     listeners: SharedListeners,
     routes: List<RouteNode>,
     { removed, added }: ListDifference<RouteNode>,
+    record: HostRecord,
   ): ReadonlySet<string> {
+    const reranked = this.#followRecord(record);
     const concerned = this.#watchListeners(listeners);
     const moved = concerned.size === 0 ? [] : routes.filter((route) => isAttachedTo(concerned, route));
     for (const { key } of removed) this.#replaceClaims(key, []);
-    for (const route of new Set([...added, ...moved])) this.#replaceClaims(route.key, this.#claimsOf(route));
-    const changed = new Set(moved.map(({ key }) => key));
+    for (const route of new Set([...added, ...moved]))
+      this.#replaceClaims(
+        route.key,
+        claimsOf(route, listeners, this.#isolation).map((claim) => this.#ranked(claim)),
+      );
+    const changed = new Set([...reranked, ...moved.map(({ key }) => key)]);
     for (const claim of this.#claims.settle()) {
       if (claim.route === undefined) this.#recordListener(claim);
       else changed.add(claim.route);
@@ -107,6 +115,31 @@ export class HostOwnership {
       const refusal = this.#claims.refusalOf(claim);
       return refusal ? [{ listener: claim.listener, hostname: claim.hostname, ...refusal }] : [];
     });
+  }
+
+  /** Returns the keys of the routes whose claims have another rank now. */
+  #followRecord(record: HostRecord): readonly string[] {
+    if (record === this.#record) return [];
+    this.#record = record;
+    const isOutdated = (claim: Claim): boolean => claim.rank !== record.rankOf(claim);
+    for (const claim of [...this.#ofListeners.values()].filter(isOutdated)) {
+      const ranked = this.#ranked(claim);
+      this.#claims.remove(claim);
+      this.#lost.delete(claim.listener);
+      this.#ofListeners.set(claim.listener, ranked);
+      this.#claims.add(ranked);
+    }
+    const outdated = [...this.#ofRoutes].filter(([, claims]) => claims.some(isOutdated));
+    for (const [route, claims] of outdated)
+      this.#replaceClaims(
+        route,
+        claims.map((claim) => this.#ranked(claim)),
+      );
+    return outdated.map(([route]) => route);
+  }
+
+  #ranked(claim: Claim): Claim {
+    return { ...claim, rank: this.#record.rankOf(claim) };
   }
 
   /** Returns the keys of the listeners whose routes may have changed claims. */
@@ -125,7 +158,7 @@ export class HostOwnership {
     for (const member of come) {
       this.#isolation.add(member.listener);
       if (member.listener.hostname === '') continue;
-      const claim = claimOfListener(member);
+      const claim = this.#ranked(claimOfListener(member));
       this.#ofListeners.set(member.listener.key, claim);
       this.#claims.add(claim);
     }
@@ -146,20 +179,31 @@ export class HostOwnership {
     if (refusal) this.#lost.set(claim.listener, `Hostname ${claim.hostname} ${refusal.message}`);
     else this.#lost.delete(claim.listener);
   }
+}
 
-  #claimsOf(route: RouteNode): readonly Claim[] {
-    const attached = route.parents.flatMap((parent) => parent.attached);
-    const wanted = attached.flatMap(({ listener, hostnames }) => {
-      const member = this.#listeners.get(listener.key);
-      // A hostname that a more specific listener of the Gateway covers is never served here, so it is not
-      // claimed.
-      const served = hostnames.filter((hostname) => member && this.#isolation.serves(listener, hostname));
-      return member ? served.map((hostname) => ({ member, hostname })) : [];
-    });
-    return wanted.map(({ member, hostname }, position) =>
-      claimOfRoute(route, { hostname, position }, member),
-    );
-  }
+/** The claims that were granted, given the listeners that kept their hostnames. */
+export function grantedClaims(listeners: SharedListeners, routes: List<ResolvedRoute>): readonly HostUse[] {
+  const isolation = new Isolation();
+  for (const { listener } of listeners.values()) isolation.add(listener);
+  const ofRoutes = routes.flatMap(({ route, refusals }) =>
+    claimsOf(route, listeners, isolation).filter(
+      ({ listener, hostname }) =>
+        !refusals.some((one) => one.listener === listener && one.hostname === hostname),
+    ),
+  );
+  const named = [...listeners.values()].filter(({ listener }) => listener.hostname !== '');
+  return [...named.map(claimOfListener), ...ofRoutes];
+}
+
+function claimsOf(route: RouteNode, listeners: SharedListeners, isolation: Isolation): readonly Claim[] {
+  const attached = route.parents.flatMap((parent) => parent.attached);
+  const wanted = attached.flatMap(({ listener, hostnames }) => {
+    const member = listeners.get(listener.key);
+    // A hostname that a more specific listener of the Gateway covers is never served here, so it is not claimed.
+    const served = hostnames.filter((hostname) => member && isolation.serves(listener, hostname));
+    return member ? served.map((hostname) => ({ member, hostname })) : [];
+  });
+  return wanted.map(({ member, hostname }, position) => claimOfRoute(route, { hostname, position }, member));
 }
 
 /** The entries of `wanted` that are missing or different in `listeners`. */
@@ -191,6 +235,7 @@ function claimOfListener({ listener, address, crossNamespacePaths }: SharedListe
   const { createdAt, namespace, name, kind } = listener.owner;
   const isOfIngresses = isImplied(listener.owner);
   return {
+    namespace,
     port: listener.port,
     address,
     hostname: listener.hostname,
@@ -217,6 +262,7 @@ function claimOfRoute(
     route.wildcardKind === 'pattern' ||
     (route.namespace === listener.owner.namespace && servesChallenges(route));
   return {
+    namespace: route.namespace,
     port: listener.port,
     address,
     hostname,

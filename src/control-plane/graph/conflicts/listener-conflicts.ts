@@ -4,6 +4,7 @@ import { portKeyOf as servicePortOf } from '../addresses/socket.js';
 import { listenerConditions } from '../conditions/listener.js';
 import { printHostname } from '../references/hostname.js';
 import type { ListenerNode, TerminationSpec } from '../nodes/listener-node.js';
+import type { HostRecord } from './host-record.js';
 
 /** Why a listener is not served although it is valid on its own. */
 export interface Verdict {
@@ -74,6 +75,41 @@ function sameHostname(listener: ListenerNode, competitor: ListenerNode): Verdict
   return hostnameConflict(`${describeLocation(listener)} is also used by ${nameOf(competitor)}`);
 }
 
+export interface AddressedListener {
+  readonly listener: ListenerNode;
+  readonly address: string;
+}
+
+/**
+ * The listeners whose hostname another namespace's listener had first, according to the record. Without this, the older
+ * Gateway would win. A Gateway still takes precedence over its own ListenerSets (GEP-1713).
+ */
+export function findDisplaced(
+  listeners: readonly AddressedListener[],
+  record: HostRecord,
+): Map<string, Verdict> {
+  const verdicts = new Map<string, Verdict>();
+  const rankOf = ({ listener: { owner, hostname, port }, address }: AddressedListener): number =>
+    record.rankOf({ ...owner, hostname, port, address });
+  const groups = groupBy(
+    listeners,
+    ({ listener, address }) => `${address} ${transportPortOf(listener)} ${listener.hostname}`,
+  );
+  for (const group of [...groups.values()].filter(({ length }) => length > 1)) {
+    const holder = group.reduce((first, one) => (rankOf(one) < rankOf(first) ? one : first));
+    for (const { listener } of group.filter((one) => rankOf(holder) < rankOf(one))) {
+      const isParent = listener.owner.kind === 'Gateway' && listener.gateway === holder.listener.gateway;
+      if (!isParent && !canShare(holder.listener, listener))
+        verdicts.set(listener.key, alreadyUsed(listener, holder.listener));
+    }
+  }
+  return verdicts;
+}
+
+function alreadyUsed(listener: ListenerNode, holder: ListenerNode): Verdict {
+  return hostnameConflict(`${describeLocation(listener)} is already used by ${nameOf(holder)}`);
+}
+
 /** A listener of a protocol that is not served takes part in nothing. */
 function canConflict(listener: ListenerNode): boolean {
   return listener.protocol !== undefined && listener.notAccepted?.reason !== 'PortUnavailable';
@@ -114,9 +150,7 @@ export class PortClaims {
       );
     }
     const same = holder.byHostname.get(listener.hostname);
-    return same && !canShare(same, listener)
-      ? hostnameConflict(`${describeLocation(listener)} is already used by ${nameOf(same)}`)
-      : undefined;
+    return same && !canShare(same, listener) ? alreadyUsed(listener, same) : undefined;
   }
 
   /** Claims for a listener that is not refused. */

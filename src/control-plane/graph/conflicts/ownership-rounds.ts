@@ -1,6 +1,7 @@
 import type { ListDifference } from '../../../shared/util/collections/differences.js';
 import type { HostRefusal, RouteNode } from '../nodes/route.js';
 import { HostOwnership, type SharedListeners } from './host-ownership.js';
+import type { HostRecord } from './host-record.js';
 import type { List } from '../../../shared/util/collections/list.js';
 
 const NONE: ReadonlyMap<string, string> = new Map();
@@ -26,13 +27,14 @@ export class OwnershipRounds {
     listeners: SharedListeners,
     routes: List<RouteNode>,
     difference: ListDifference<RouteNode>,
+    record: HostRecord,
   ): Iterable<string> {
     const rounds: HostOwnership[] = [];
     const lost = new Map<string, string>();
     const last = this.#rounds.at(-1);
     for (let left = listeners; ; left = new Map([...listeners].filter(([key]) => !lost.has(key)))) {
       const round = this.#rounds[rounds.length] ?? new HostOwnership();
-      const changed = round.follow(left, routes, difference);
+      const changed = round.follow(left, routes, difference, record);
       rounds.push(round);
       for (const [key, problem] of round.lostListeners) lost.set(key, problem);
       if (round.lostListeners.size > 0) continue;

@@ -19,6 +19,10 @@ function agedOf({ owner, key }: ListenerNode): Aged {
 /** The latest possible time, so that an object that is being deleted loses every conflict. */
 const LEAVING = 8.64e15;
 
+export function isLeaving({ createdAt }: Pick<Aged, 'createdAt'>): boolean {
+  return createdAt === LEAVING;
+}
+
 /** Creation time in ms since 1970; 0 when the object carries none, so such objects are the oldest. */
 export function createdAtOf({ metadata }: KubernetesObject): number {
   if (metadata.deletionTimestamp !== undefined) return LEAVING;

@@ -1,8 +1,16 @@
+import { isImplied } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import { listenerSetConditions } from '../conditions/listener-set.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
-import { conflictsWithin, PortClaims, type Verdict } from './listener-conflicts.js';
+import type { HostRecord } from './host-record.js';
+import {
+  type AddressedListener,
+  conflictsWithin,
+  findDisplaced,
+  PortClaims,
+  type Verdict,
+} from './listener-conflicts.js';
 import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerSetNode } from '../nodes/listener-set-node.js';
 import { compareAge } from './precedence.js';
@@ -17,10 +25,11 @@ export interface ListenerResolution {
   readonly joined: ReadonlySet<string>;
   /** The Gateways that are refused their address. They take no port or hostname from others. */
   readonly withheld: ReadonlySet<string>;
+  readonly record: HostRecord;
 }
 
 /** What is decided before listeners are compared. */
-interface ListenerConstraints extends Pick<ListenerResolution, 'withheld'> {
+interface ListenerConstraints extends Pick<ListenerResolution, 'withheld' | 'record'> {
   /** The pod ports (`20000/TCP`) that the Services of Gateways lead to. */
   readonly dedicatedPorts: ReadonlySet<string>;
 }
@@ -32,9 +41,9 @@ interface ListenerConstraints extends Pick<ListenerResolution, 'withheld'> {
 export function resolveListeners(
   gateways: readonly GatewayNode[],
   listenerSets: readonly ListenerSetNode[],
-  { withheld, dedicatedPorts }: ListenerConstraints,
+  { withheld, dedicatedPorts, record }: ListenerConstraints,
 ): ListenerResolution {
-  const verdicts = new Map<string, Verdict>();
+  const verdicts = findDisplaced(namedListeners(gateways, listenerSets, withheld), record);
   const nodes = new Map(gateways.map((node) => [node.id, node]));
   const claims = new Map<string, PortClaims>();
   const claimsOf = (node: GatewayNode): PortClaims => {
@@ -55,7 +64,36 @@ export function resolveListeners(
     joined.add(set.id);
     admitAll(set.listeners, claimsOf(parent), verdicts);
   }
-  return { gateways, listenerSets, verdicts, joined, withheld };
+  return { gateways, listenerSets, verdicts, joined, withheld, record };
+}
+
+/** The valid listeners with a hostname, on addresses where hostnames have owners. */
+function namedListeners(
+  gateways: readonly GatewayNode[],
+  listenerSets: readonly ListenerSetNode[],
+  withheld: ReadonlySet<string>,
+): readonly AddressedListener[] {
+  const addresses = new Map(
+    gateways.map((node) => [node.id, withheld.has(node.id) ? undefined : ownedAddressOf(node)]),
+  );
+  return [...gateways, ...listenerSets.filter(({ allowed }) => allowed)].flatMap(({ listeners }) =>
+    listeners.flatMap((listener) => {
+      const address = addresses.get(listener.gateway);
+      return address === undefined || listener.hostname === '' || listener.notAccepted
+        ? []
+        : [{ listener, address }];
+    }),
+  );
+}
+
+/**
+ * The address of a Gateway, if its hostnames have owners: `''` for the shared one. That also applies to Ingresses on
+ * another address, because the owner of that address has not specified which tenants may serve there.
+ */
+export function ownedAddressOf({ id, ref, refused, parameters }: GatewayNode): string | undefined {
+  if (refused) return undefined;
+  if (parameters.addressing === 'shared') return '';
+  return isImplied(ref) ? id : undefined;
 }
 
 /**
@@ -68,7 +106,7 @@ function admitAll(
   verdicts: Map<string, Verdict>,
 ): void {
   const left = listeners.filter((listener) => {
-    const verdict = claims.refuse(listener);
+    const verdict = verdicts.get(listener.key) ?? claims.refuse(listener);
     if (verdict) verdicts.set(listener.key, verdict);
     return !verdict;
   });

@@ -2,17 +2,17 @@ import { listDifference, type ListDifference } from '../../../shared/util/collec
 import type { List } from '../../../shared/util/collections/list.js';
 import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import { updateSorted } from '../../../shared/util/collections/update-sorted.js';
-import { isImplied } from '../../apis/ingress/implied-names.js';
 import { sameItems } from '../memory/memo.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { type HostRefusal, type ResolvedRoute, resolveRoute, type RouteNode } from '../nodes/route.js';
 import { ChallengeAccess } from './challenge-access.js';
 import { mayRespondToChallenges, servesChallenges } from './challenge-routes.js';
-import type { SharedListener, SharedListeners } from './host-ownership.js';
+import { grantedClaims, type SharedListener, type SharedListeners } from './host-ownership.js';
+import type { HostUse } from './host-record.js';
 import { hostnameConflict, type Verdict } from './listener-conflicts.js';
 import { MixedRoutes } from './mixed-routes.js';
 import { OwnershipRounds } from './ownership-rounds.js';
-import type { ListenerResolution } from './resolve-listeners.js';
+import { type ListenerResolution, ownedAddressOf } from './resolve-listeners.js';
 
 export interface RouteResolution {
   readonly routes: List<ResolvedRoute>;
@@ -88,7 +88,7 @@ export class RouteResolver {
       before === listenerConflicts || sameItems([...(before?.mixing ?? [])], [...listenerConflicts.mixing]);
     this.#listenerConflicts = listenerConflicts;
     const wanting = withoutSameWants(difference);
-    const decided = [...this.#ownership.follow(listenerConflicts.shared, routes, wanting)];
+    const decided = [...this.#ownership.follow(listenerConflicts.shared, routes, wanting, resolution.record)];
     if (!isSame) this.#mixed = new MixedRoutes();
     const mixed = this.#mixed.follow(
       routes,
@@ -172,14 +172,19 @@ function withoutSameWants({ removed, added }: ListDifference<RouteNode>): ListDi
   };
 }
 
+/** The hostnames that namespaces serve. It visits every route. */
+export function servedHosts(
+  resolution: ListenerResolution,
+  { routes, verdicts }: RouteResolution,
+): readonly HostUse[] {
+  return grantedClaims(sharedListeners({ ...resolution, verdicts }), routes);
+}
+
 function listenerConflictsOf(resolution: ListenerResolution): ListenerConflicts {
   return { resolution, shared: sharedListeners(resolution), mixing: mixingListeners(resolution) };
 }
 
-/**
- * The listeners served on the shared address, in a stable order. Ingress listeners on other addresses are
- * included, because the owner of such an address has not specified which tenants may serve there.
- */
+/** The listeners served on addresses where hostnames have owners, in a stable order. */
 function sharedListeners({
   gateways,
   listenerSets,
@@ -190,9 +195,8 @@ function sharedListeners({
   const members = new Map<string, SharedListener>();
   const parents = new Map<string, GatewayNode>();
   const add = (node: { readonly listeners: GatewayNode['listeners'] }, parent: GatewayNode): void => {
-    const isShared = parent.parameters.addressing === 'shared';
-    if (parent.refused || withheld.has(parent.id) || !(isShared || isImplied(parent.ref))) return;
-    const address = isShared ? '' : parent.id;
+    const address = ownedAddressOf(parent);
+    if (address === undefined || withheld.has(parent.id)) return;
     for (const listener of node.listeners) {
       // A TCP or UDP port belongs to one listener and is served by its oldest route, so there is no hostname
       // to own.

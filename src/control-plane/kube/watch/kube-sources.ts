@@ -62,6 +62,8 @@ export interface KubeSourcesOptions {
    * Service.
    */
   readonly publishedServices?: readonly string[];
+  /** ConfigMaps that are read in the same way. One that is forbidden counts as absent. */
+  readonly ownConfigMaps?: readonly string[];
   readonly resyncMs?: number;
   readonly backoff?: BackoffLimits;
   readonly scheduler?: SchedulerLike;
@@ -150,9 +152,11 @@ export class KubeSources {
       this.#options.discovery.served$,
       (served) => {
         const inScope$ = this.#narrowed(served, this.#openAll(kind, served));
-        const published = kind === 'Service' ? (this.#options.publishedServices ?? []) : [];
-        if (this.#options.scope.mode === 'all' || published.length === 0) return inScope$;
-        return mergeSnapshots([inScope$, ...published.map((key) => this.#openOne(kind, served, key))]);
+        const { publishedServices = [], ownConfigMaps = [], scope } = this.#options;
+        const others =
+          (kind === 'ConfigMap' && ownConfigMaps) || (kind === 'Service' && publishedServices) || [];
+        if (scope.mode === 'all' || others.length === 0) return inScope$;
+        return mergeSnapshots([inScope$, ...others.map((key) => this.#openOne(kind, served, key))]);
       },
       this.#options.scheduler,
     );
@@ -244,7 +248,7 @@ export class KubeSources {
       proceedsAfter: (error) =>
         isStatus(error, 403) &&
         part.namespace !== undefined &&
-        (part.name === undefined || kind === 'Secret'),
+        (part.name === undefined || kind !== 'Service'),
       onMissing: () => {
         discovery.probeSoon();
       },

@@ -1,0 +1,92 @@
+/**
+ * The order in which namespaces began to serve hostnames. The age of an object does not tell that, because an edit can
+ * add a hostname to an old object. The leader stores this record in the cluster, so that all replicas agree.
+ *
+ * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. Other lines are ignored.
+ */
+
+import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
+import { isLeaving } from './precedence.js';
+
+/** A namespace's use of a hostname. */
+export interface HostUse {
+  readonly namespace: string;
+  readonly hostname: string;
+  readonly port: number;
+  /** `''` is the shared one. */
+  readonly address: string;
+  /** A use that never owns the hostname gives no precedence to one that does. */
+  readonly isGuest?: boolean;
+}
+
+interface Entry extends Pick<HostUse, 'namespace' | 'hostname'> {
+  readonly place: string;
+  readonly rank: number;
+}
+
+/** After every recorded use. */
+export const UNRECORDED = Number.MAX_SAFE_INTEGER;
+
+/** A ConfigMap holds 1 MiB. */
+export const MAX_RECORD_BYTES = 900_000;
+
+const EVERY_HOST = '*';
+const LINE = /^(\d{1,15}) (\S+) (\S+) (\S+)$/;
+
+export class HostRecord {
+  static readonly EMPTY = new HostRecord('');
+
+  readonly text: string;
+  readonly #entries = new Map<string, Entry>();
+
+  constructor(text: string) {
+    this.text = text;
+    for (const line of text.split('\n')) {
+      const [, rank, namespace = '', hostname = '', places = ''] = LINE.exec(line) ?? [];
+      for (const place of rank === undefined ? [] : places.split(',')) {
+        const entry = { rank: Number(rank), namespace, hostname, place };
+        this.#entries.set(keyOf(entry), entry);
+      }
+    }
+  }
+
+  /** A lower rank takes precedence. An object that is being deleted has none, so that it loses every conflict. */
+  rankOf(use: HostUse & { readonly createdAt: number }): number {
+    if (this.#entries.size === 0 || isLeaving(use)) return UNRECORDED;
+    return this.#entries.get(keyOf(toEntry(use, 0)))?.rank ?? UNRECORDED;
+  }
+
+  /**
+   * The text of the next record. New uses rank after all recorded ones, and are left out if the record is full.
+   *
+   * @param isNamed whether a namespace still names a hostname. It then keeps its rank while it is not served, so that a
+   * missing certificate or Gateway does not hand the hostname to another namespace.
+   */
+  next(served: readonly HostUse[], isNamed: (namespace: string, hostname: string) => boolean): string {
+    let last = 0;
+    for (const { rank } of this.#entries.values()) last = Math.max(last, rank);
+    const entries = new Map(
+      served.map((use) => toEntry(use, last + 1)).map((entry) => [keyOf(entry), entry]),
+    );
+    for (const [key, entry] of this.#entries)
+      if (entries.has(key) || isNamed(entry.namespace, entry.hostname)) entries.set(key, entry);
+    const sorted = [...entries].sort(([a, x], [b, y]) => x.rank - y.rank || compareText(a, b));
+    const lines = groupBy(
+      sorted.map(([, entry]) => entry),
+      ({ rank, namespace, hostname }) => `${rank} ${namespace} ${hostname}`,
+    );
+    const text = [...lines]
+      .map(([head, group]) => `${head} ${group.map(({ place }) => place).join()}\n`)
+      .join('');
+    return text.slice(0, text.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
+  }
+}
+
+function toEntry({ namespace, hostname, port, address, isGuest = false }: HostUse, rank: number): Entry {
+  const place = `${port}${address === '' ? '' : `@${address}`}${isGuest ? '+guest' : ''}`;
+  return { rank, namespace, hostname: hostname === '' ? EVERY_HOST : hostname, place };
+}
+
+function keyOf({ namespace, hostname, place }: Entry): string {
+  return `${namespace} ${hostname} ${place}`;
+}

@@ -1,0 +1,168 @@
+import type { Observable, Subscription } from 'rxjs';
+
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { provesAbsence } from '../apis/source-gaps.js';
+import { MAX_RECORD_BYTES } from '../graph/conflicts/host-record.js';
+import { isJsonObject, textAt, valueAt } from '../kube/client/json.js';
+import { isStatus } from '../kube/client/kube-api-error.js';
+import type { KubeClient } from '../kube/client/kube-client.js';
+import { collectionPath, objectPath } from '../kube/client/resource-path.js';
+import type { Leadership, LeadershipTerm } from '../kube/election/leadership.js';
+import { WorkQueue } from '../kube/queue/work-queue.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import { backoffMs } from '../../shared/util/async/backoff.js';
+import type { Clock } from '../../shared/util/async/clock.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { objectKey } from './status-key.js';
+
+/** Where the record of hostnames is: a ConfigMap with one key for each installation of the namespace. */
+export interface HostRecordLocation {
+  readonly namespace: string;
+  readonly name: string;
+  readonly key: string;
+}
+
+export function hostRecordLocation(namespace: string, controllerName: string): HostRecordLocation {
+  const key = `v1.${controllerName.replaceAll(/[^\w.-]/g, '_')}`.slice(0, 253);
+  return { namespace, name: 'trickster-gateway-hostnames', key };
+}
+
+export function hostRecordIn(
+  { ConfigMap }: Pick<ClusterSnapshot, 'ConfigMap'>,
+  at: HostRecordLocation,
+): string {
+  return ConfigMap.get(objectKey(at))?.data?.[at.key] ?? '';
+}
+
+export interface HostRecordWriterOptions {
+  readonly client: Pick<KubeClient, 'get' | 'create' | 'replace' | 'recovered$'>;
+  readonly location: HostRecordLocation;
+  readonly leadership$: Observable<Leadership>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface HostRecordPlan {
+  readonly cluster: Pick<ClusterSnapshot, 'ConfigMap' | 'gaps'>;
+  /** The same function while its result cannot have changed. */
+  readonly planHostRecord?: (() => string) | undefined;
+}
+
+const CONFIG_MAPS = { group: '', version: 'v1', plural: 'configmaps', namespaced: true };
+const KEY = 'record';
+const RETRY = { initialMs: 500, maxMs: 60_000 };
+/** Planning, writing and reading the record cost in proportion to its size, so the interval grows with it. */
+const INTERVAL = { minMs: 100, bytesPerMs: 40 };
+/** No line is longer. */
+const LINE_BYTES = 2_000;
+
+/** While this process leads, keeps the record of hostnames in line with what is served. */
+export class HostRecordWriter {
+  readonly #options: HostRecordWriterOptions;
+  readonly #queue: WorkQueue<undefined>;
+  #plan: HostRecordPlan | undefined;
+  /** The plan that needs no further write. */
+  #done: HostRecordPlan['planHostRecord'];
+  #failures = 0;
+  #term: LeadershipTerm | undefined;
+  #subscription: Subscription | undefined;
+
+  constructor(options: HostRecordWriterOptions) {
+    this.#options = options;
+    const { clock, client } = options;
+    this.#queue = new WorkQueue({
+      handle: () => this.#handle(),
+      concurrency: 1,
+      clock,
+      recovered$: client.recovered$,
+    });
+  }
+
+  start(): void {
+    const { leadership$, logger } = this.#options;
+    this.#subscription = leadership$.subscribe({
+      next: (leadership) => {
+        this.#term = leadership.leading ? leadership.term : undefined;
+        this.#done = undefined;
+        this.#queue.clear();
+        if (this.#plan) this.publish(this.#plan);
+      },
+      error: (problem: unknown) => {
+        logger.error({ problem: String(problem) }, 'hostname writer stopped: its input stream failed');
+      },
+    });
+  }
+
+  stop(): void {
+    this.#subscription?.unsubscribe();
+    this.#term = undefined;
+    this.#queue.stop();
+  }
+
+  publish(plan: HostRecordPlan): void {
+    const { location } = this.#options;
+    // The watch has caught up, so the backoff is over.
+    if (
+      this.#failures > 0 &&
+      this.#plan &&
+      hostRecordIn(this.#plan.cluster, location) !== hostRecordIn(plan.cluster, location)
+    )
+      this.#queue.remove(KEY);
+    this.#plan = plan;
+    if (this.#term && plan.planHostRecord !== this.#done) this.#queue.add(KEY, undefined);
+  }
+
+  async #handle(): Promise<number | undefined> {
+    const [term, plan] = [this.#term, this.#plan];
+    if (!term?.isCurrent() || !plan?.planHostRecord || plan.planHostRecord === this.#done) return undefined;
+    if (!provesAbsence(plan.cluster)) return undefined;
+    const [observed, text] = [hostRecordIn(plan.cluster, this.#options.location), plan.planHostRecord()];
+    const intervalMs = INTERVAL.minMs + text.length / INTERVAL.bytesPerMs;
+    // A write is done once the watch shows it, which causes another plan.
+    if (text === observed) this.#done = plan.planHostRecord;
+    const isInOrder = text === observed || (await this.#replace(observed, text, term));
+    this.#failures = isInOrder ? 0 : this.#failures + 1;
+    return isInOrder ? intervalMs : Math.max(intervalMs, backoffMs(this.#failures - 1, RETRY, Math.random));
+  }
+
+  /** Writes only over the record that the plan was made from, so a leader with an old view changes no rank. */
+  async #replace(observed: string, text: string, term: LeadershipTerm): Promise<boolean> {
+    const { client, location, logger } = this.#options;
+    const { namespace, name, key } = location;
+    try {
+      const live = await this.#read(term);
+      if ((textAt(live, 'data', key) ?? '') !== observed || !term.isCurrent()) return false;
+      const others = valueAt(live, 'data');
+      const data = { ...(isJsonObject(others) && others), [key]: text };
+      if (isJsonObject(live))
+        await client.replace(objectPath(CONFIG_MAPS, location), { ...live, data }, term.signal);
+      else {
+        const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name }, data };
+        await client.create(collectionPath(CONFIG_MAPS, namespace), body, term.signal);
+      }
+      if (text.length > MAX_RECORD_BYTES - LINE_BYTES)
+        logger.warn(
+          { configMap: objectKey(location) },
+          'the record of hostnames is full; age decides about further hostnames',
+        );
+      return true;
+    } catch (error) {
+      if (term.isCurrent() && !isStatus(error, 409))
+        logger.warn(
+          { configMap: objectKey(location), problem: messageOf(error) },
+          'failed to record the owners of hostnames',
+        );
+      return false;
+    }
+  }
+
+  async #read({ signal }: LeadershipTerm): Promise<unknown> {
+    const { client, location } = this.#options;
+    try {
+      return await client.get(objectPath(CONFIG_MAPS, location), signal);
+    } catch (error) {
+      if (isStatus(error, 404)) return undefined;
+      throw error;
+    }
+  }
+}
