@@ -31,6 +31,23 @@ rules:
       - get
       - update
   - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    verbs:
+      - create
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - trickster-gateway-hostnames
+    verbs:
+      - get
+      - list
+      - watch
+      - update
+  - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices
