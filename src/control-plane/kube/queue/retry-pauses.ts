@@ -18,6 +18,7 @@ const HEALTHY_MS = 10_000;
 const SHORT_MS = 1000;
 /** A server that says when to retry is up again, so the backoff of an outage before no longer applies. */
 const MAX_THROTTLED_MS = 4000;
+const FAILURES_AFTER_RECOVERY = 2;
 
 /** How long lists and watches of one kind wait before the next attempt. */
 export class RetryPauses {
@@ -43,6 +44,11 @@ export class RetryPauses {
     this.#watchingSince = this.#now();
   }
 
+  /** The source has caught up, so another outage may end its pause early again. */
+  caughtUp(): void {
+    this.#wokenEarly = false;
+  }
+
   /** Counts a failure and returns the number of consecutive failures. */
   failed(): number {
     this.#forgetAfterHealthyWatch();
@@ -66,6 +72,8 @@ export class RetryPauses {
     if (this.#wokenEarly || !isUnreached(status)) return due$;
     const woken = tap(() => {
       this.#wokenEarly = true;
+      // A server that has just started may fail once more, and changes wait for the slowest kind.
+      this.#failures = Math.min(this.#failures, FAILURES_AFTER_RECOVERY);
     });
     return race(due$, recovered$.pipe(woken));
   }

@@ -215,6 +215,7 @@ class ReflectorRun<T extends KubernetesObject> {
     const { synced, isCurrent, lastError } = this.#health$.value;
     this.#replayMs = REPLAY_MS.renewed;
     this.#missingSince = undefined;
+    this.#pauses.caughtUp();
     if (!synced || !isCurrent || lastError !== undefined)
       this.#health$.next({ synced: true, isCurrent: true });
   }
