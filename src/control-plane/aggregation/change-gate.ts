@@ -76,18 +76,30 @@ function admitKind(kind: Kind, before: ClusterSnapshot, observed: Objects, isBlo
   let waits = false;
   for (const key of changedKeys(served, observed)) {
     const [old, next] = [served.get(key), observed.get(key)];
-    const applies =
-      !((old && isBlocked(old)) === true || (next && isBlocked(next)) === true) ||
-      (role === 'exposes' && !next) ||
-      (kind === 'TricksterTrafficPolicy' && !old && next !== undefined && !isRequired(next, before));
-    if (applies) changes.set(key, next);
-    else waits = true;
-    // The served object was deleted, and another took its name.
-    if (!applies && role === 'exposes' && old && old.metadata.uid !== next?.metadata.uid)
-      changes.set(key, undefined);
+    const isInScope = [old, next].some((object) => object !== undefined && isBlocked(object));
+    if (!isInScope || onlyCloses(kind, old, next, before)) changes.set(key, next);
+    else {
+      waits = true;
+      if (role === 'exposes' && isReplaced(old, next)) changes.set(key, undefined);
+    }
   }
   if (!waits) return observed;
   return changes.size === 0 ? served : updateMap(served, changes);
+}
+
+function onlyCloses(
+  kind: Kind,
+  old: KubernetesObject | undefined,
+  next: KubernetesObject | undefined,
+  served: ClusterSnapshot,
+): boolean {
+  if (!next) return ACCESS_ROLES[kind] === 'exposes';
+  return kind === 'TricksterTrafficPolicy' && !old && !isRequired(next, served);
+}
+
+/** Whether the served object was deleted, and another took its name. */
+function isReplaced(old: KubernetesObject | undefined, next: KubernetesObject | undefined): boolean {
+  return old !== undefined && old.metadata.uid !== next?.metadata.uid;
 }
 
 /** A route that requires a missing policy is closed, so that policy would open it. */
@@ -101,7 +113,7 @@ function isRequired({ metadata: { namespace, name } }: KubernetesObject, served:
       .some(({ spec }) => someField(spec, namesIt)) ||
     [...served.Ingress.values()]
       .filter(isNeighbor)
-      .flatMap(({ metadata }) => Object.values(metadata.annotations ?? {}))
+      .map(({ metadata }) => metadata.annotations?.['trickstercache.org/required-policies'] ?? '')
       .some((value) => value.split(/[\s,]+/).includes(name))
   );
 }

@@ -48,12 +48,15 @@ export function withoutUnfounded(
 
 /** The corrected message, if it says that an object does not exist although its source is not current. */
 function unknownObjectIn(message: string, gaps: readonly SourceGap[]): string | undefined {
-  if (message.endsWith(' does not exist')) {
-    const { kind = '', key = '', context = '' } = absentObjectOf(message) ?? {};
-    const [namespace = '', name = ''] = key.includes('/') ? key.split('/') : ['', key];
-    const gap = gapOf({ gaps }, { kind, namespace, name });
-    return gap && `${context}${kind} ${key} is unknown, because its source is ${gap.state}`;
-  }
+  const absent = message.endsWith(' does not exist') ? absentObjectOf(message) : undefined;
+  if (!absent) return unknownGrantsIn(message, gaps);
+  const { kind, key, context } = absent;
+  const [namespace = '', name = ''] = key.includes('/') ? key.split('/') : ['', key];
+  const gap = gapOf({ gaps }, { kind, namespace, name });
+  return gap && `${context}${kind} ${key} is unknown, because its source is ${gap.state}`;
+}
+
+function unknownGrantsIn(message: string, gaps: readonly SourceGap[]): string | undefined {
   const [, context = '', namespace] = /^(.*)no ReferenceGrant in namespace (\S+)/i.exec(message) ?? [];
   const gap = namespace === undefined ? undefined : gapOf({ gaps }, { kind: 'ReferenceGrant', namespace });
   return gap && `${context}the ReferenceGrants of namespace ${namespace ?? ''} are ${gap.state}`;
