@@ -25,7 +25,7 @@ stress: install ## the stress tests, long; STRESS_{REQUESTS,CONNECTIONS,DEATHS,C
 	@unshare --net sh -c 'ip link set lo up && sysctl -qw $(TINY_SOCKETS) && \
 	  STRESS_REQUESTS=$${STRESS_REQUESTS:-20000} STRESS_CONNECTIONS=$${STRESS_CONNECTIONS:-5000} STRESS_DEATHS=$${STRESS_DEATHS:-300} \
 	  npx --no-install mocha test/integration/engine/*-stress.test.ts'
-	@$(MAKE) --no-print-directory integrity stress-isolation
+	@$(MAKE) --no-print-directory integrity stress-isolation stress-control-plane
 	@ZERO_LOSS_SECONDS=$${ZERO_LOSS_SECONDS:-300} CASES=19-zero-loss $(MAKE) --no-print-directory e2e
 
 .PHONY: integrity
@@ -37,6 +37,16 @@ integrity: build ## random traffic that must arrive byte for byte, with small so
 .PHONY: stress-isolation
 stress-isolation: build ## one hostile team beside another in 1 GiB (redis-server); ATTACK_SECONDS=40
 	@$(NODE) --import ./hack/register-typescript.mjs hack/stress/hostile-team/main.ts
+
+.PHONY: stress-control-plane
+stress-control-plane: install ## two replicas under random edits and faults, simulated and on a real API server; STRESS_{SEQUENCES,REAL_SEQUENCES,SEED}=n
+	@STRESS_SEED=$${STRESS_SEED:-$$RANDOM} STRESS_SEQUENCES=$${STRESS_SEQUENCES:-300} \
+	  npx --no-install mocha test/integration/simulation/random-sequences.test.ts
+	@state=$(CURDIR)/build/control-plane; trap 'hack/cluster/cluster down -state $$state' EXIT; \
+	  hack/cluster/cluster up -state $$state && \
+	  hack/cluster/cluster exec-in -state $$state -- sh -c "kubectl apply --server-side -k crds && kubectl wait --for condition=Established crd --all && \
+	    STRESS_SEED=$${STRESS_SEED:-$$RANDOM} STRESS_REAL_SEQUENCES=$${STRESS_REAL_SEQUENCES:-4} \
+	    $(NODE) --import ./hack/register-typescript.mjs hack/stress/control-plane.ts $$state/kubeconfig"
 
 .PHONY: soak
 soak: build ## churn, aborts, certificate rotation; MINUTES=30 SEED=n

@@ -1,0 +1,293 @@
+import { expect } from 'chai';
+
+import { listAt, textAt } from '../../../src/control-plane/kube/client/json.js';
+import { selfSigned } from '../../support/certificates.js';
+import { pathOf } from '../../support/simulation/api-paths.js';
+import { MemoryCluster } from '../../support/simulation/memory-cluster.js';
+import { accessOf, servedRoutes } from '../../support/simulation/model.js';
+import type { Replica } from '../../support/simulation/replica.js';
+import { Simulation } from '../../support/simulation/simulation.js';
+import type { TeamGateway, TeamRoute } from '../../support/simulation/teams.js';
+import { inVirtualTime } from '../../support/simulation/virtual-time.js';
+
+const [SHOP, BLOG] = ['shop-1', 'blog-1'];
+const POLICIES = 'trickstertrafficpolicies';
+const FORBIDDEN = { effect: { status: 403 }, on: 'reads' } as const;
+
+interface Stage {
+  readonly api: MemoryCluster;
+  readonly simulation: Simulation;
+  readonly replica: Replica;
+  readonly gateway: TeamGateway;
+  readonly open: TeamRoute;
+  readonly guarded: TeamRoute;
+}
+
+/** One replica serves an open and a guarded route of `shop`. */
+function scenario(watchesByName: boolean, run: (stage: Stage) => Promise<void>): () => Promise<void> {
+  return () =>
+    inVirtualTime(1, async () => {
+      const api = new MemoryCluster();
+      const simulation = new Simulation({ api, id: 1, watchesByName });
+      try {
+        await simulation.install();
+        const gateway = await simulation.teams.addGateway(SHOP, simulation.release, false);
+        const open = await simulation.teams.addRoute(SHOP, gateway, 'open');
+        const guarded = await simulation.teams.addRoute(SHOP, gateway, 'guarded');
+        const replica = simulation.start(simulation.slots[0]);
+        await simulation.pass(5_000);
+        await run({ api, simulation, replica, gateway, open, guarded });
+      } finally {
+        await simulation.close();
+      }
+    });
+}
+
+async function statusOf(
+  api: MemoryCluster,
+  kind: string,
+  { namespace, name }: TeamRoute | TeamGateway,
+): Promise<string> {
+  return JSON.stringify(Reflect.get(Object(await api.get(pathOf(kind, namespace, name))), 'status') ?? {});
+}
+
+async function sourcesCondition(api: MemoryCluster, { namespace, name }: TeamGateway): Promise<unknown> {
+  const conditions = listAt(await api.get(pathOf('Gateway', namespace, name)), 'status', 'conditions');
+  return conditions.find((one) => textAt(one, 'type') === 'SourcesCurrent');
+}
+
+/** The endpoints of the published Service. */
+function announce({ teams, release }: Simulation, pods: readonly string[]): Promise<void> {
+  return teams.apply('EndpointSlice', teams.system, release.name, {
+    metadata: { labels: { 'kubernetes.io/service-name': release.name } },
+    addressType: 'IPv4',
+    endpoints: pods.map((name) => ({ addresses: ['198.51.100.1'], targetRef: { name } })),
+  });
+}
+
+/** Two probes, because the first starts the lookup of the other replicas. */
+async function probe(simulation: Simulation, { readiness }: Replica): Promise<string> {
+  const first = readiness.state;
+  await simulation.pass(1_000);
+  return first === 'ready' ? first : readiness.state;
+}
+
+describe('a replica whose view of the cluster is incomplete', () => {
+  const podName = process.env['POD_NAME'];
+  before(() => (process.env['POD_NAME'] = 'gateway-7d9f8b6c5d-x2k4p'));
+  after(() => {
+    if (podName === undefined) delete process.env['POD_NAME'];
+    else process.env['POD_NAME'] = podName;
+  });
+
+  for (const [status, reason] of [
+    [429, 'Stale'],
+    [403, 'Unreadable'],
+  ] as const)
+    it(
+      `opens nothing while policies get ${status}, keeps endpoints current, and names the source`,
+      scenario(false, async ({ api, simulation, replica, gateway, open, guarded }) => {
+        const { teams } = simulation;
+        simulation.inject(simulation.slots, { effect: { status }, on: 'reads', plural: POLICIES });
+        await simulation.pass(100);
+        const added = await teams.addRoute(SHOP, gateway, 'guarded');
+        await teams.moveEndpoint(SHOP);
+        await simulation.pass(80_000);
+        expect([open, guarded, added].map((route) => accessOf(replica.served, route))).to.deep.equal([
+          'open',
+          'guarded',
+          'closed',
+        ]);
+        expect(servedRoutes(replica.served)[0]?.endpoints).to.equal(teams.endpoints.get(SHOP));
+        expect(await sourcesCondition(api, gateway))
+          .to.include({ status: 'False', reason })
+          .and.have.property('message')
+          .that.contains('TricksterTrafficPolicy');
+        expect(await statusOf(api, 'HTTPRoute', added)).to.equal('{}');
+        simulation.endFaults();
+        await simulation.settle(5_000);
+      }),
+    );
+
+  it(
+    'catches up within seconds of a restart of the API server, however long it was away',
+    scenario(false, async ({ simulation, replica, gateway }) => {
+      simulation.inject(simulation.slots, { effect: { status: 0 }, on: 'all' }, 120_000);
+      simulation.inject(
+        simulation.slots,
+        { effect: { status: 503 }, on: 'reads', plural: POLICIES },
+        123_000,
+      );
+      await simulation.pass(120_000);
+      const added = await simulation.teams.addRoute(SHOP, gateway, 'guarded');
+      await simulation.pass(9_000);
+      expect(accessOf(replica.served, added)).to.equal('guarded');
+    }),
+  );
+
+  it(
+    'keeps the policy of a route whose deletion it cannot see',
+    scenario(false, async ({ simulation, replica, guarded }) => {
+      simulation.inject(simulation.slots, { ...FORBIDDEN, plural: 'httproutes' });
+      await simulation.pass(100);
+      await simulation.teams.deleteRoute(guarded);
+      await simulation.pass(10_000);
+      expect(accessOf(replica.served, guarded)).to.equal('guarded');
+    }),
+  );
+
+  it(
+    'still applies new restrictions and the deletion of routes',
+    scenario(false, async ({ simulation, replica, open, guarded }) => {
+      simulation.inject(simulation.slots, { ...FORBIDDEN, plural: 'referencegrants' });
+      await simulation.pass(100);
+      await simulation.teams.addPolicy(open);
+      await simulation.teams.deleteRoute(guarded);
+      await simulation.pass(1_000);
+      expect([open, guarded].map((route) => accessOf(replica.served, route))).to.deep.equal([
+        'guarded',
+        'closed',
+      ]);
+    }),
+  );
+
+  it(
+    'holds back only the affected namespace and the routes of its Gateways',
+    scenario(true, async ({ simulation, replica, gateway }) => {
+      const { teams, release } = simulation;
+      simulation.inject(simulation.slots, { ...FORBIDDEN, plural: POLICIES, namespace: SHOP });
+      await simulation.pass(100);
+      const independent = await teams.addRoute(BLOG, await teams.addGateway(BLOG, release, false), 'open');
+      const attached = await teams.addRoute(BLOG, gateway, 'open');
+      await simulation.pass(5_000);
+      expect([independent, attached].map((route) => accessOf(replica.served, route))).to.deep.equal([
+        'open',
+        'closed',
+      ]);
+    }),
+  );
+
+  it(
+    'waits for its role, says so, and then respects the policies of other implementations',
+    scenario(false, async ({ simulation, open }) => {
+      const targetRefs = [{ group: 'gateway.networking.k8s.io', kind: 'HTTPRoute', name: open.name }];
+      await simulation.teams.apply('SecurityPolicy', SHOP, 'login', { spec: { targetRefs, jwt: {} } });
+      simulation.inject([simulation.slots[1]], FORBIDDEN, 15_000);
+      const replica = simulation.start(simulation.slots[1]);
+      await simulation.pass(10_000);
+      expect(replica.readiness.state).to.match(/^not programmed, waiting for:\n.*: unreadable \(/);
+      for (let elapsed = 0; elapsed < 40_000; elapsed += 10) {
+        await simulation.pass(10);
+        expect(accessOf(replica.served, open)).to.equal('closed');
+      }
+      expect(replica.readiness.state).to.equal('ready');
+    }),
+  );
+
+  it(
+    'starts although a foreign kind that restricts nothing cannot be listed',
+    scenario(false, async ({ simulation, open }) => {
+      simulation.inject(simulation.slots, {
+        effect: { status: 500 },
+        on: 'reads',
+        plural: 'ratelimitpolicies',
+      });
+      const replica = simulation.start(simulation.slots[1]);
+      await simulation.pass(1_000);
+      expect([replica.readiness.state, accessOf(replica.served, open)]).to.deep.equal(['ready', 'open']);
+    }),
+  );
+
+  it(
+    'resumes when the CRD of a foreign kind is deleted',
+    scenario(false, async ({ simulation, replica, gateway }) => {
+      simulation.inject(simulation.slots, {
+        effect: { status: 404 },
+        on: 'reads',
+        plural: 'securitypolicies',
+      });
+      const added = await simulation.teams.addRoute(SHOP, gateway, 'open');
+      await simulation.pass(60_000);
+      expect(accessOf(replica.served, added)).to.equal('open');
+    }),
+  );
+
+  it(
+    'treats a deleted namespace as empty, also during a rollout',
+    scenario(true, async ({ api, simulation, gateway, open }) => {
+      await announce(simulation, ['gateway-5c6b7d8f9g-b2c4d']);
+      await simulation.deleteNamespace(BLOG);
+      const replica = simulation.restart(simulation.slots[0], 'graceful');
+      await simulation.pass(5_000);
+      expect([replica.readiness.state, accessOf(replica.served, open)]).to.deep.equal(['ready', 'open']);
+      expect(await sourcesCondition(api, gateway)).to.equal(undefined);
+    }),
+  );
+
+  it(
+    'pauses a rollout for an unreadable namespace, but not scaling, and leaves its objects alone',
+    scenario(true, async ({ api, simulation, open }) => {
+      const { teams, release } = simulation;
+      const route = await teams.addRoute(BLOG, await teams.addGateway(BLOG, release, true), 'guarded');
+      await announce(simulation, ['gateway-5c6b7d8f9g-b2c4d']);
+      await simulation.pass(5_000);
+      const status = await statusOf(api, 'HTTPRoute', route);
+      simulation.inject(simulation.slots, { ...FORBIDDEN, plural: POLICIES, namespace: BLOG });
+      const replica = simulation.restart(simulation.slots[0], 'graceful');
+      await simulation.pass(30_000);
+      expect([open, route].map((one) => accessOf(replica.served, one))).to.deep.equal(['open', 'closed']);
+      expect(await probe(simulation, replica)).to.contain(
+        `TricksterTrafficPolicy in namespace ${BLOG}: unreadable`,
+      );
+      expect([replica.isLeading, await statusOf(api, 'HTTPRoute', route)]).to.deep.equal([true, status]);
+      await announce(simulation, ['gateway-7d9f8b6c5d-b2c4d']);
+      expect(await probe(simulation, replica)).to.equal('ready');
+    }),
+  );
+
+  it(
+    'pauses a rollout for a deleted certificate, but not scaling',
+    scenario(false, async ({ simulation }) => {
+      const { teams, release } = simulation;
+      const { certificate, privateKey } = selfSigned(['blog.test']);
+      await teams.apply('Secret', BLOG, 'tls', {
+        type: 'kubernetes.io/tls',
+        data: { 'tls.crt': btoa(certificate), 'tls.key': btoa(privateKey) },
+      });
+      const listeners = [
+        { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }] } },
+      ];
+      await teams.apply('Gateway', BLOG, 'secure', { spec: { gatewayClassName: release.name, listeners } });
+      teams.gateways.push({
+        namespace: BLOG,
+        name: 'secure',
+        release,
+        isDedicated: false,
+        createdMs: 0,
+        isDeleted: false,
+      });
+      await simulation.pass(5_000);
+      await teams.delete('Secret', { namespace: BLOG, name: 'tls' });
+      await announce(simulation, ['gateway-5c6b7d8f9g-b2c4d']);
+      const replica = simulation.start(simulation.slots[1]);
+      await simulation.pass(5_000);
+      expect(await probe(simulation, replica)).to.contain(`Secret ${BLOG}/tls does not exist`);
+      await announce(simulation, ['gateway-7d9f8b6c5d-b2c4d']);
+      expect(await probe(simulation, replica)).to.equal('ready');
+    }),
+  );
+
+  it(
+    'does not call a Service missing that it cannot know',
+    scenario(false, async ({ api, simulation, gateway }) => {
+      await simulation.teams.delete('Service', { namespace: BLOG, name: 'origin' });
+      await simulation.pass(100);
+      simulation.inject(simulation.slots, { ...FORBIDDEN, plural: 'services' });
+      const route = await simulation.teams.addRoute(BLOG, gateway, 'open');
+      await simulation.pass(5_000);
+      expect(await statusOf(api, 'HTTPRoute', route)).to.contain(
+        `Service ${BLOG}/origin is unknown, because its source is unreadable`,
+      );
+    }),
+  );
+});
