@@ -110,7 +110,7 @@ module.exports = {
     {
       name: 'terms-restored-only-by-decoders',
       severity: 'error',
-      from: { path: '^src/', pathNot: '/(description-codec|tiers/record|time-series/describe-stored)[.]ts$' },
+      from: { path: '^src/', pathNot: '/(description-codec|tiers/record)[.]ts$' },
       to: { path: '/cache/sharing/restored-terms[.]ts$' },
     },
     {

@@ -12,6 +12,7 @@ import {
 } from '../../src/engine/access-log/access-log-tokens.js';
 import { JSON_FIELDS } from '../../src/engine/access-log/access-log-format.js';
 import { TERMINATIONS } from '../../src/engine/exchange/exchange-record.js';
+import { IRRELEVANT_HEADERS } from '../../src/engine/cache/sharing/irrelevant-headers.js';
 import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';
 import { TricksterTrafficPolicySchema } from '../../src/control-plane/apis/policy/traffic/trickster-traffic-policy.js';
@@ -65,6 +66,16 @@ export const GENERATED_TABLES: Readonly<Record<string, Readonly<Record<string, (
   'docs/reference/cache-policy.md': { 'policy fields': () => fields(cachePolicySettings) },
   'docs/reference/traffic-policy.md': {
     'policy fields': () => fields(TricksterTrafficPolicySchema.properties.spec.properties),
+  },
+  'docs/reference/time-series-providers.md': {
+    'irrelevant headers': () =>
+      table(
+        ['Source', 'Headers'],
+        Object.entries(IRRELEVANT_HEADERS).map(([source, names]) => [
+          source,
+          names.map((name) => `\`${name}\``).join(', '),
+        ]),
+      ),
   },
   'ARCHITECTURE.md': {
     layers: () => boundaries(BOUNDARIES.layers),

@@ -4,6 +4,7 @@ import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import { CacheAdministration } from '../cache/admin/cache-administration.js';
 import { MissReasons } from '../cache/admin/miss-reasons.js';
 import { STORING, type StoringUpdate } from '../cache/admin/storing-record.js';
+import { ProgressWatch } from '../cache/fetch/progress-watch.js';
 import { SharedFlightTable } from '../cache/flights/shared-flight-table.js';
 import type { EntryPointOf } from '../cache/keys/cache-keys.js';
 import { ObjectCache } from '../cache/object-cache.js';
@@ -61,7 +62,12 @@ export class ThreadCaches {
     const sharedTable = share && new SharedFlightTable(share.flights, share.thread);
     return new CacheSelection(
       new ObjectCache({ ...options, timers, ...(sharedTable && { sharedTable }) }),
-      new DeltaCache({ ...options, sharedTable, counters: counters.cells }),
+      new DeltaCache({
+        ...options,
+        watchProgress: (handler, waitMs) => new ProgressWatch(timers, handler, waitMs),
+        sharedTable,
+        counters: counters.cells,
+      }),
       new PurgeResponder({
         purge: (request) => this.administration.purge(request),
         isShared: (name) => this.#opened.stores.get(name)?.below?.isShared === true,

@@ -8,6 +8,7 @@
 import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../shared/telemetry/engine-counters.js';
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightTable, OWN_TABLE } from '../cache/flights/flight-table.js';
+import { permitQuery } from '../cache/sharing/gate.js';
 import type { Exchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainResponseHead } from '../exchange/message/heads.js';
@@ -18,11 +19,11 @@ import {
   type CacheVerdict,
 } from '../exchange/contracts/response-cache.js';
 import { FetchDelays } from './fetch/fetch-delays.js';
-import { SeriesSharing } from './fetch/series-sharing.js';
+import { RecentRefusals } from './fetch/recent-refusals.js';
+import type { RecordingServices } from './fetch/recording-tap.js';
 import { HeaderMisses } from './query/header-misses.js';
 import { PreliminaryResponses } from './query/preliminary-responses.js';
 import { type ClientQuery, identityOf, pass, passUnchanged } from './query/client-query.js';
-import { clientTermsOf } from './query/client-terms.js';
 import { KnownQueries, type KnownQuery } from './query/known-queries.js';
 import type { Provider, Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
@@ -36,7 +37,7 @@ const MAX_FORM_BYTES = 64 * 1024;
 /** Counters for callers that do not read them. */
 const UNREAD = new Float64Array(COUNTERS_LENGTH);
 
-export interface DeltaCacheOptions extends CacheStores {
+export interface DeltaCacheOptions extends CacheStores, Pick<RecordingServices, 'watchProgress'> {
   readonly background: BackgroundFetcher;
   /** The counters to increment. */
   readonly counters?: Counters;
@@ -62,11 +63,17 @@ export class DeltaCache {
   readonly #now: () => number;
 
   constructor(options: DeltaCacheOptions) {
-    const { background, sharedTable = OWN_TABLE, now = Date.now, counters = UNREAD } = options;
+    const { background, watchProgress, sharedTable = OWN_TABLE, now = Date.now, counters = UNREAD } = options;
     this.#counters = counters;
     this.#plans = new CachePlans(options);
     this.#now = now;
-    const services = { sharedTable, now, delays: new FetchDelays(), sharing: new SeriesSharing(now) };
+    const services = {
+      sharedTable,
+      now,
+      delays: new FetchDelays(),
+      refusals: new RecentRefusals(now),
+      watchProgress,
+    };
     const headerMisses = new HeaderMisses();
     this.#ranges = new RangeResponder({ ...services, background, counters, headerMisses });
     this.#objects = new ObjectResponder({ ...services, background, headerMisses });
@@ -82,11 +89,10 @@ export class DeltaCache {
     if (!backend || !policy || !route || !provider?.concerns(request.method, path)) return PASS;
     const plan = this.#plans.of(route.rule, backend, policy);
     if (!plan.store) return PASS;
-    const { isReload, refusal } = clientTermsOf(exchange, plan);
-    if (refusal !== undefined) return passUnchanged({ exchange, plan }, refusal);
-    const tenant = this.#known.tenantOf(plan, exchange);
-    if (!tenant) return pass({ exchange, plan }, 'authorization');
-    return this.#readQuery({ exchange, plan, store: plan.store, tenant, cookies: [], isReload, provider });
+    const permit = permitQuery(exchange, plan);
+    if (permit === 'authorization') return pass({ exchange, plan }, permit);
+    if (typeof permit === 'string') return passUnchanged({ exchange, plan }, permit);
+    return this.#readQuery({ exchange, plan, store: plan.store, permit, cookies: [], provider });
   }
 
   #readQuery(client: ProviderQuery): CacheVerdict {

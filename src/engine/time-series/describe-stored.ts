@@ -1,4 +1,3 @@
-import { restoredTerms } from '../cache/sharing/restored-terms.js';
 import { cutText } from '../../shared/util/text/cut-text.js';
 import type { StoredResponse } from '../cache/stored-response.js';
 import { QUERY_FIELD } from '../cache/stores/series-key.js';
@@ -12,37 +11,26 @@ export const SERIES_VERSION = 1;
 
 const MAX_QUERY_BYTES = 500;
 
-interface StoredSeriesRecord extends Pick<StoredResponse, 'length' | 'fields'> {
+interface StoredSeriesRecord extends Pick<StoredResponse, 'length' | 'fields' | 'terms'> {
   /** When its oldest data was requested: purges compare with this. */
   readonly arrivedAtMs: number;
   /** When the record was written. This distinguishes two versions of it. */
   readonly dateMs: number;
-  /** How long after `arrivedAtMs` the second tier keeps it. */
-  readonly keepMs: number;
   /** The query text, shown to operators. */
   readonly query: string;
 }
 
-/** Describes a record of the time series cache to a store. It is never fresh by the rules of HTTP: its reader decides. */
+/** Describes a record of the time series cache to a store. */
 export function describeStored(
   { uri, namespace, tags = [] }: SeriesIdentity,
-  { length, arrivedAtMs, dateMs, fields, keepMs, query }: StoredSeriesRecord,
+  { length, arrivedAtMs, dateMs, fields, terms, query }: StoredSeriesRecord,
 ): StoredResponse {
   return {
     uri,
     status: 200,
     fields: [QUERY_FIELD, cutText(query, MAX_QUERY_BYTES), ...fields],
     length,
-    terms: restoredTerms({
-      lifetimeMs: 0,
-      alwaysValidate: false,
-      mustRevalidate: false,
-      staleWhileRevalidateMs: keepMs,
-      staleIfErrorMs: 0,
-      negative: false,
-      withheld: [],
-      isAnonymous: false,
-    }),
+    terms,
     ageAtArrivalMs: 0,
     arrivedAtMs,
     dateMs,

@@ -46,6 +46,8 @@ export const RESPONSE_REASONS = {
 
 /** The reasons that only the time series cache gives. */
 const SERIES_REASONS = {
+  'series-vary':
+    'Vary names a header that is not in the key of series; add it to key.headers, or set key.vary: Ignore if it never changes a result',
   'not-shared': 'the request waited for a response that was private or too large to share',
   volatile: 'all points of the range may still change; see timeSeries.volatileWindow in the policy',
   retention: 'all points of the range are older than timeSeries.retention in the policy',

@@ -91,7 +91,7 @@ describe('sharing of time series', function () {
         ['cache-control', 'max-age=60, Private', 'private'],
         ['cache-control', 'no-store', 'no-store'],
         ['cdn-cache-control', 'private', 'private'],
-        ['vary', 'Origin, X-Request-ID', 'vary'],
+        ['vary', 'Origin, X-Request-ID', 'series-vary'],
         ['vary', '*', 'vary'],
       ] as const) {
         it(`are not stored with ${header}: ${value}`, async () => {

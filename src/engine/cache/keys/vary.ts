@@ -4,6 +4,15 @@ import type { Description, Selector } from '../stored-response.js';
 /** The values of the request headers that a response's Vary names (RFC 9111 §4.1). */
 export function selectorsOf(vary: readonly string[], request: Fields): readonly Selector[] {
   if (vary.length === 0) return [];
+  return varyNamesOf(vary).map((name) => {
+    const [line, ...others] = request.getAll(name);
+    const value = selectingValue(request, name);
+    return line !== undefined && others.length === 0 ? { name, value, line } : { name, value };
+  });
+}
+
+/** The distinct names in the lines of a Vary header, sorted and in lower case. */
+export function varyNamesOf(vary: readonly string[]): readonly string[] {
   const names = new Set(
     vary
       .join(',')
@@ -12,11 +21,7 @@ export function selectorsOf(vary: readonly string[], request: Fields): readonly 
       .map((name) => name.trim()),
   );
   names.delete('');
-  return [...names].sort().map((name) => {
-    const [line, ...others] = request.getAll(name);
-    const value = selectingValue(request, name);
-    return line !== undefined && others.length === 0 ? { name, value, line } : { name, value };
-  });
+  return [...names].sort();
 }
 
 export function isSelected({ selectors }: Description, request: Fields): boolean {

@@ -11,6 +11,8 @@ import {
 } from '../semantics/lifetime.js';
 import type { Authorization, ResponseTerms } from './verdicts.js';
 
+export type SentResponse = Pick<ArrivedResponse, 'status' | 'fields'>;
+
 export interface StoringRules extends FreshnessRules {
   /** Status → lifetime in ms. It applies whether or not the response specifies a lifetime itself. */
   readonly negativeTtls: ReadonlyMap<number, number>;
@@ -55,6 +57,16 @@ export function assess(
   };
 }
 
+/**
+ * Like {@link assess}, for the result of a database query. Databases give it no lifetime, and a load balancer may add
+ * a cookie to each one. Returns the headers to withhold, or why the result is not shared.
+ */
+export function assessResult(response: SentResponse): readonly string[] | CacheReason {
+  const { directives } = cacheControlOf(response.fields);
+  const withheld = withheldBy(directives, { storesWithoutCookies: true });
+  return refusalOf(response, directives, withheld) ?? withheld;
+}
+
 /** Each reason has another fix: `defaultTTL` changes neither a lifetime of zero nor a temporary redirect. */
 function lifetimeRefusal(status: number, givenMs: number | undefined): CacheReason {
   if (status >= 400) return 'no-lifetime';
@@ -80,7 +92,7 @@ function staleTerms(
 }
 
 function refusalOf(
-  { status, fields }: ArrivedResponse,
+  { status, fields }: SentResponse,
   directives: Directives,
   withheld: readonly string[],
 ): CacheReason | undefined {

@@ -2,6 +2,9 @@
  * The verdicts of the gate (`gate.ts`). Their brand exists only for the compiler. A store accepts no response without
  * {@link StoringTerms}, and nothing sends a stored response without a {@link Permit}.
  */
+import type { FieldList } from '../../exchange/message/fields.js';
+import type { Tenant } from './tenants.js';
+
 declare const VERDICT: unique symbol;
 
 export interface Verdict {
@@ -59,4 +62,20 @@ export interface Requester {
   readonly hasCookies: boolean;
   /** The request has cookies or `Authorization`, or the gateway has authenticated it. */
   readonly isPersonal: boolean;
+}
+
+/**
+ * The permission to use the series of one tenant: those that are stored, being fetched, or remembered as a whole response.
+ * No key of a series can be computed without it.
+ */
+export interface QueryPermit extends Verdict {
+  readonly tenant: Tenant;
+  /** The client demands a fetch, whose result replaces the stored data. */
+  readonly isReload: boolean;
+}
+
+/** The permission to give the response to a query to other requests of its tenant, and to store it for them. */
+export interface SharedResult extends Verdict {
+  /** The headers that they may get. */
+  readonly fields: FieldList;
 }

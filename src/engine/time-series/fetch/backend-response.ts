@@ -1,12 +1,11 @@
 import type { Transform } from 'node:stream';
 import { constants, createGunzip, createZstdDecompress } from 'node:zlib';
 
-import type { FieldList } from '../../exchange/message/fields.js';
+import type { SharedResult } from '../../cache/sharing/verdicts.js';
 
-/** A complete response of a backend, without content coding. */
-export interface BackendResponse {
+/** A complete response of a backend, without content coding, that the gate permits sharing. */
+export interface BackendResponse extends SharedResult {
   readonly status: number;
-  readonly fields: FieldList;
   readonly body: Buffer;
 }
 

@@ -9,13 +9,11 @@ import {
 import { cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { type FetchDelays, MAX_BACKOFF_MS } from './fetch-delays.js';
-import type { SeriesSharing } from './series-sharing.js';
 
 export interface FetchServices {
   /** The table in which workers agree on which of them fetches. */
   readonly sharedTable: FlightTable;
   readonly delays: FetchDelays;
-  readonly sharing: SeriesSharing;
   readonly now: () => number;
 }
 
@@ -43,7 +41,7 @@ const MAX_RETRY_MS = 30_000;
  * worker, and the first response serves all. The delay grows with each fetch, so a slow backend gets only a few.
  */
 export class CollapsedFetch<T> {
-  readonly #services: Omit<FetchServices, 'sharing'>;
+  readonly #services: FetchServices;
   readonly #job: FetchJob<T>;
   readonly #callbacks: ((outcome: T) => void)[] = [];
   /** The requests that wait for another request's fetch. A request without followers is never sent twice. */
@@ -56,7 +54,7 @@ export class CollapsedFetch<T> {
   #timer: NodeJS.Timeout | undefined;
   #isOver = false;
 
-  constructor(services: Omit<FetchServices, 'sharing'>, job: FetchJob<T>) {
+  constructor(services: FetchServices, job: FetchJob<T>) {
     this.#services = services;
     this.#job = job;
     this.#firstStartMs = services.now();

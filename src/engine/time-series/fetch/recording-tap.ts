@@ -1,12 +1,16 @@
+import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
+import type { ProgressHandler, ProgressWatch } from '../../cache/fetch/progress-watch.js';
+import { permitResult } from '../../cache/sharing/gate.js';
+import type { SharedResult } from '../../cache/sharing/verdicts.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
 import type { ResponseTap, Exchange } from '../../exchange/exchange.js';
 import { RELAY, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { FieldList } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { ClientQuery } from '../query/client-query.js';
 import { type BackendResponse, decodeBody } from './backend-response.js';
-import type { SeriesSharing } from './series-sharing.js';
+import type { FetchServices } from './collapsed-fetch.js';
+import type { RecentRefusals } from './recent-refusals.js';
 
 /** How a request to the backend has ended. */
 export type Recorded =
@@ -14,7 +18,7 @@ export type Recorded =
   /** The response is not kept. It still reaches its client, if it has one. */
   | { readonly type: 'too-large'; readonly reason: 'size' | 'memory-budget' | 'encoding' }
   /** The response is only for the client whose request caused it. */
-  | { readonly type: 'refused'; readonly reason: string; readonly status: number }
+  | { readonly type: 'refused'; readonly reason: CacheReason; readonly status: number }
   /** No complete response arrived. The client receives this status instead. */
   | { readonly type: 'failed'; readonly status: number }
   /** The client disconnected before a response arrived. */
@@ -25,6 +29,12 @@ export function isFailure(recorded: Recorded): boolean {
   return recorded.type === 'response' ? recorded.response.status >= 500 : recorded.type !== 'too-large';
 }
 
+export interface RecordingServices extends FetchServices {
+  readonly refusals: RecentRefusals;
+  /** Makes the progress deadline of a fetch. `waitMs` is the policy's `collapse.waitTimeout`. */
+  readonly watchProgress: (handler: ProgressHandler, waitMs: number | undefined) => ProgressWatch;
+}
+
 export interface RecordingOptions {
   /** The size limit for the body, both before and after decoding. */
   readonly maxBytes: number;
@@ -32,24 +42,28 @@ export interface RecordingOptions {
   readonly client: ClientQuery;
   /** The key of the query. */
   readonly key: string;
-  readonly sharing: SeriesSharing;
+  readonly services: Pick<RecordingServices, 'refusals' | 'watchProgress'>;
   /** Called once. The copies count towards the memory budget until it returns. */
   readonly done: (recorded: Recorded) => void;
   /** Changes the head that the client gets, if the request is its own. The backend's own head is recorded. */
-  readonly onHead?: ((head: ResponseHead, refusal: string | undefined) => void) | undefined;
+  readonly onHead?: ((head: ResponseHead, refusal: CacheReason | undefined) => void) | undefined;
 }
 
 /** A body exists as chunks, in one buffer, and as the blocks that are stored. */
 const COPIES = 3;
 
 /** Records a response while it is forwarded, as far as the memory budget allows, and decodes it. */
-export class RecordingTap implements ResponseTap {
+export class RecordingTap implements ResponseTap, ProgressHandler {
   readonly #options: RecordingOptions;
   readonly #lease: MemoryLease;
+  readonly #watch: ProgressWatch;
   #chunks: Buffer[] = [];
   #bytes = 0;
   #status = 0;
-  #fields: FieldList | undefined;
+  #shared: SharedResult | undefined;
+  #exchange: Exchange | undefined;
+  /** A client receives the response while it is recorded. */
+  #hasClient: boolean;
   #coding = 'identity';
   #failure: Recorded = { type: 'lost' };
   #isOver = false;
@@ -57,23 +71,31 @@ export class RecordingTap implements ResponseTap {
   constructor(options: RecordingOptions) {
     this.#options = options;
     this.#lease = new MemoryLease('time-series', options.client.plan.namespace);
+    this.#watch = options.services.watchProgress(this, options.client.plan.policy.collapseWaitMs);
+    this.#hasClient = options.onHead !== undefined;
   }
 
-  onHead(_exchange: Exchange, head: ResponseHead): TapVerdict {
-    const { client, key, sharing, onHead } = this.#options;
-    const shared = sharing.check(client, key, head);
-    if ('refusal' in shared) {
-      if (onHead) client.plan.record.recordRefusal(shared.refusal);
-      onHead?.(head, shared.refusal);
-      this.#finish({ type: 'refused', reason: shared.refusal, status: head.status });
+  get isPaused(): boolean {
+    return this.#exchange?.isHeldUp === true;
+  }
+
+  onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
+    const { client, key, services, onHead } = this.#options;
+    const shared = permitResult(client, exchange, head);
+    if (typeof shared === 'string') {
+      if (head.status === 200) services.refusals.add(key, shared, client.plan.policy);
+      if (onHead) client.plan.record.recordRefusal(shared);
+      onHead?.(head, shared);
+      this.#finish({ type: 'refused', reason: shared, status: head.status });
       return RELAY;
     }
     if (!onHead) client.cookies.push(...head.fields.getAll('set-cookie'));
-    const { fields } = shared;
+    this.#exchange = exchange;
+    this.#watch.progress();
     this.#status = head.status;
     this.#coding = (head.fields.get('content-encoding') ?? 'identity').toLowerCase();
-    for (const name of ['content-encoding', 'content-length', 'etag']) fields.remove(name);
-    this.#fields = fields;
+    for (const name of ['content-encoding', 'content-length', 'etag']) shared.fields.remove(name);
+    this.#shared = shared;
     this.#failure = { type: 'failed', status: 502 };
     onHead?.(head, undefined);
     // With a known length, a response that cannot be kept is not copied at all.
@@ -83,12 +105,14 @@ export class RecordingTap implements ResponseTap {
 
   onData(chunk: BodyChunk): void {
     if (this.#isOver) return;
+    this.#watch.progress();
     if (this.#grow(chunk.length)) this.#chunks.push(chunk.copy());
     else this.#finish(this.#failure);
   }
 
   onEnd(): void {
     if (this.#isOver) return;
+    this.#watch.stop();
     if (this.#coding === 'identity') {
       this.#complete(this.#chunks);
       return;
@@ -111,8 +135,19 @@ export class RecordingTap implements ResponseTap {
     this.#finish(this.#failure);
   }
 
-  /** Other requests may wait for the response, and it is worth storing. */
+  onStall(): void {
+    // The requests that wait for this fetch have started another one by now: see `CollapsedFetch`.
+  }
+
+  /** The waiting requests go to the backend themselves. The fetch's own client decides how long it waits. */
+  onDead(): void {
+    this.#finish({ type: 'refused', reason: 'stalled', status: 504 });
+    if (!this.#hasClient) this.#exchange?.abandonFetch();
+  }
+
+  /** The client has disconnected. Other requests may wait for the response, and it is worth storing. */
   wantsRest(): boolean {
+    this.#hasClient = false;
     return !this.#isOver;
   }
 
@@ -130,18 +165,19 @@ export class RecordingTap implements ResponseTap {
   }
 
   #complete(chunks: readonly Buffer[]): void {
-    const fields = this.#fields;
+    const shared = this.#shared;
     const body = (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
     // The chunks are garbage now, which leaves room for the responses that `done` sends.
     this.#lease.shrink(body.length);
     this.#finish(
-      fields ? { type: 'response', response: { status: this.#status, fields, body } } : this.#failure,
+      shared ? { type: 'response', response: { ...shared, status: this.#status, body } } : this.#failure,
     );
   }
 
   #finish(recorded: Recorded): void {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#watch.stop();
     this.#chunks = [];
     if (recorded.type !== 'response') this.#lease.release();
     try {

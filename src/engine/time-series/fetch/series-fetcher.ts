@@ -1,4 +1,5 @@
 import { FAILED, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
+import { resultTerms } from '../../cache/sharing/gate.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
@@ -11,8 +12,13 @@ import { commonSteps, lengthOf, overlapOf, type StepRange, timeOf } from '../ste
 import { cropPart, type SeriesPart } from '../store/series-part.js';
 import type { StoredSeries } from '../store/stored-series.js';
 import type { BackendResponse } from './backend-response.js';
-import { CollapsedFetch, type FetchServices } from './collapsed-fetch.js';
-import { type Recorded, type RecordingOptions, RecordingTap } from './recording-tap.js';
+import { CollapsedFetch } from './collapsed-fetch.js';
+import {
+  type Recorded,
+  type RecordingOptions,
+  type RecordingServices,
+  RecordingTap,
+} from './recording-tap.js';
 import {
   type FlightOutcome,
   isOutage,
@@ -46,7 +52,7 @@ const CLAIM_ENDS = {
   lost: FAILED,
 } as const;
 
-interface FetcherOptions extends FetchServices {
+interface FetcherOptions extends RecordingServices {
   readonly stored: StoredSeries;
   readonly background: BackgroundFetcher;
 }
@@ -144,7 +150,7 @@ export class SeriesFetcher {
       maxBytes: MAX_RESPONSE_BYTES,
       client: requested,
       key,
-      sharing: this.#options.sharing,
+      services: this.#options,
       onHead,
       done: (recorded) => {
         done(this.#outcomeOf(recorded, { requested, range, since }));
@@ -162,7 +168,11 @@ export class SeriesFetcher {
       const part = partOf(response, range, seriesQuery, requestedAtMs);
       const final = commonSteps(part, storable);
       if (final) {
-        this.#options.stored.keep(identity, seriesQuery, { part: cropPart(part, final, seriesQuery), since });
+        this.#options.stored.keep(identity, seriesQuery, {
+          part: cropPart(part, final, seriesQuery),
+          since,
+          terms: resultTerms(response, identity.ttlMs),
+        });
         plan.record.recordStored();
       }
       return { type: 'part', part };

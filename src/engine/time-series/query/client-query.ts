@@ -10,18 +10,16 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
 import { withScopeTag } from '../../cache/semantics/response-tags.js';
-import type { Tenant } from './tenants.js';
+import type { QueryPermit } from '../../cache/sharing/verdicts.js';
 
 /** A client's query, and the scope in which its response may be shared. */
 export interface ClientQuery {
   readonly exchange: Exchange;
   readonly plan: CachePlan;
   readonly store: CacheStore;
-  readonly tenant: Tenant;
+  readonly permit: QueryPermit;
   /** Collects the `Set-Cookie` values of the responses to the subqueries that were sent for this client. */
   readonly cookies: string[];
-  /** Forces a fetch from the backend, whose result replaces the stored data. */
-  readonly isReload: boolean;
 }
 
 /** Identifies the stored data of a query. */
@@ -44,12 +42,12 @@ const DEFAULT_TTL_MS = 6 * 3_600_000;
 const digests = new TextMemo<string>(4096);
 
 /** @param query everything that the response depends on, except the window and the caller. */
-export function identityOf({ exchange, plan, store, tenant }: ClientQuery, query: string): SeriesIdentity {
+export function identityOf({ exchange, plan, store, permit }: ClientQuery, query: string): SeriesIdentity {
   const { path, queryStart } = exchange.request;
   const authority = exchange.originalAuthority.toLowerCase();
   const owner = [plan.owner, plan.entryPointOf(exchange), authority, path.slice(0, queryStart)];
   if (exchange.cacheDirectives?.filterKey !== undefined) owner.push(exchange.cacheDirectives.filterKey);
-  const key = digests.get([...owner, query, tenant.key].map(keyPart).join(''), digestOf);
+  const key = digests.get([...owner, query, permit.tenant.key].map(keyPart).join(''), digestOf);
   const [uri = ''] = cacheUriOf(exchange).split('?', 1);
   const ttlMs = plan.policy.seriesTtlMs ?? DEFAULT_TTL_MS;
   return { store, key, uri, namespace: plan.namespace, tags: withScopeTag([], plan.policy), ttlMs };

@@ -1,6 +1,9 @@
+import { hash } from 'node:crypto';
+
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { fnv1a } from '../../../shared/util/hash.js';
-import { type ClientQuery, identityOf } from './client-query.js';
+import { cacheUriOf, keyPart } from '../../cache/keys/cache-keys.js';
+import type { ClientQuery } from './client-query.js';
 
 const MAX_QUERIES = 1000;
 /** The limits for the headers that are remembered for one query, and for those that one reason names. */
@@ -14,9 +17,11 @@ export class HeaderMisses {
   readonly #last = new BoundedMap<ReadonlyMap<string, number>>(MAX_QUERIES);
 
   /** Called when nothing is stored for a query. */
-  record(client: ClientQuery, query: string, nowMs: number): void {
-    const { tenant, plan } = client;
-    const { key, uri } = identityOf({ ...client, tenant: { ...tenant, key: tenant.callerKey } }, query);
+  record({ exchange, plan, permit }: ClientQuery, query: string, nowMs: number): void {
+    if (permit.isReload) return;
+    const { tenant } = permit;
+    const [uri = ''] = cacheUriOf(exchange).split('?', 1);
+    const key = hash('sha256', [plan.owner, uri, query, tenant.callerKey].map(keyPart).join(''), 'base64url');
     const hashes = new Map<string, number>();
     for (const [name, value] of tenant.headers.slice(0, MAX_HEADERS))
       if (name.length <= MAX_NAME_LENGTH) hashes.set(name, fnv1a(`${String(hashes.get(name))}:${value}`));

@@ -2,10 +2,9 @@ import type { CachePlan } from '../../cache/cache-plan.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Provider, Reading } from '../provider.js';
 import { TextMemo } from '../text-memo.js';
-import type { SeriesIdentity } from './client-query.js';
+import type { ClientQuery, SeriesIdentity } from './client-query.js';
 import { queryRequestOf } from './query-request.js';
 import { readQuery } from './read-query.js';
-import { type Tenant, Tenants } from './tenants.js';
 
 /** A previously seen request, with its cached analysis. */
 export interface KnownQuery {
@@ -16,24 +15,14 @@ export interface KnownQuery {
   times: number;
 }
 
-interface KnownOfPlan {
-  readonly tenants: Tenants;
-  readonly queries: TextMemo<KnownQuery>;
-}
-
 const KEPT_QUERIES = 1024;
 
 /** Caches parsed queries, because the viewers of a dashboard send the same ones. */
 export class KnownQueries {
-  readonly #plans = new WeakMap<CachePlan, KnownOfPlan>();
-
-  /** See {@link Tenants.of}. */
-  tenantOf(plan: CachePlan, exchange: Exchange): Tenant | undefined {
-    return this.#of(plan).tenants.of(exchange);
-  }
+  readonly #plans = new WeakMap<CachePlan, TextMemo<KnownQuery>>();
 
   find(
-    { exchange, plan, tenant, provider }: RequestedQuery,
+    { exchange, plan, permit, provider }: RequestedQuery,
     body: Buffer | undefined,
     requestedAtMs: number,
   ): KnownQuery {
@@ -43,14 +32,14 @@ export class KnownQueries {
     });
     if (provider.isTimeless !== true) return { ...read(), times: 1 };
     const { request, context, originalAuthority } = exchange;
-    const { queries } = this.#of(plan);
+    const queries = this.#of(plan);
     // Only the body can contain a line feed.
     const text = [
       context.listener,
       originalAuthority,
       request.method,
       request.path,
-      tenant.key,
+      permit.tenant.key,
       exchange.cacheDirectives?.filterKey ?? '',
       textOf(exchange, body),
     ].join('\n');
@@ -59,19 +48,14 @@ export class KnownQueries {
     return known;
   }
 
-  #of(plan: CachePlan): KnownOfPlan {
-    const known = this.#plans.get(plan);
-    if (known) return known;
-    const made = { tenants: new Tenants(plan.policy), queries: new TextMemo<KnownQuery>(KEPT_QUERIES) };
-    this.#plans.set(plan, made);
-    return made;
+  #of(plan: CachePlan): TextMemo<KnownQuery> {
+    const queries = this.#plans.get(plan) ?? new TextMemo<KnownQuery>(KEPT_QUERIES);
+    this.#plans.set(plan, queries);
+    return queries;
   }
 }
 
-interface RequestedQuery {
-  readonly exchange: Exchange;
-  readonly plan: CachePlan;
-  readonly tenant: Tenant;
+interface RequestedQuery extends Pick<ClientQuery, 'exchange' | 'plan' | 'permit'> {
   readonly provider: Provider;
 }
 

@@ -1,8 +1,8 @@
 import { FAILED, OWN_TABLE } from '../../cache/flights/flight-table.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
-import { CollapsedFetch, type FetchServices } from '../fetch/collapsed-fetch.js';
-import { isFailure, type Recorded, RecordingTap } from '../fetch/recording-tap.js';
+import { CollapsedFetch } from '../fetch/collapsed-fetch.js';
+import { isFailure, type Recorded, type RecordingServices, RecordingTap } from '../fetch/recording-tap.js';
 import type { PreliminaryQuery } from '../provider.js';
 import type { ClientQuery } from './client-query.js';
 import { subRequestHead } from './query-request.js';
@@ -26,12 +26,12 @@ interface Remembered {
 /** The responses to the small queries that a provider needs before it can read a request. Each worker has its own. */
 export class PreliminaryResponses {
   readonly #background: BackgroundFetcher;
-  readonly #services: FetchServices;
+  readonly #services: RecordingServices;
   readonly #remembered = new Map<string, Remembered>();
   readonly #fetches = new Map<string, CollapsedFetch<Recorded>>();
   #bytes = 0;
 
-  constructor(background: BackgroundFetcher, services: FetchServices) {
+  constructor(background: BackgroundFetcher, services: RecordingServices) {
     this.#background = background;
     this.#services = { ...services, sharedTable: OWN_TABLE };
   }
@@ -51,7 +51,7 @@ export class PreliminaryResponses {
     queries: readonly RequestedPreliminary[],
     done: (responses: readonly Buffer[] | undefined) => void,
   ): void {
-    if (queries.some(({ identity }) => this.#services.sharing.recentRefusal(identity) !== undefined)) {
+    if (queries.some(({ identity }) => this.#services.refusals.find(identity) !== undefined)) {
       queueMicrotask(() => {
         done(undefined);
       });
@@ -71,7 +71,6 @@ export class PreliminaryResponses {
 
   #fetch(client: ClientQuery, { query, identity }: RequestedPreliminary, settle: () => void): void {
     const { exchange } = client;
-    const { sharing } = this.#services;
     const head = subRequestHead(exchange, query, false);
     const start = (like: typeof exchange, done: (outcome: Recorded) => void): void => {
       const remember = (recorded: Recorded): void => {
@@ -79,7 +78,13 @@ export class PreliminaryResponses {
           this.#remember(identity, recorded.response.body);
         done(recorded);
       };
-      const tap = new RecordingTap({ maxBytes: MAX_BYTES, client, key: identity, sharing, done: remember });
+      const tap = new RecordingTap({
+        maxBytes: MAX_BYTES,
+        client,
+        key: identity,
+        services: this.#services,
+        done: remember,
+      });
       this.#background.fetch(like, PlainRequestHead.of(head), tap, query.body);
     };
     const fetch = new CollapsedFetch<Recorded>(this.#services, {

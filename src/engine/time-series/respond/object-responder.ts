@@ -1,6 +1,7 @@
 import type { ResultStatus } from '../../cache/cache-result.js';
 import { ALONE, FAILED, type FlightOutcome, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
 import { addResult } from '../../cache/semantics/received-fields.js';
+import { resultTerms } from '../../cache/sharing/gate.js';
 import { type CacheKey, cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { StoredObject } from '../../cache/stores/cache-store.js';
 import type { LowerTier } from '../../cache/tiers/lower-tier.js';
@@ -14,8 +15,14 @@ import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import { describeStored, storedFields } from '../describe-stored.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
-import { CollapsedFetch, type FetchServices } from '../fetch/collapsed-fetch.js';
-import { isFailure, type Recorded, RecordingTap, type RecordingOptions } from '../fetch/recording-tap.js';
+import { CollapsedFetch } from '../fetch/collapsed-fetch.js';
+import {
+  isFailure,
+  type Recorded,
+  RecordingTap,
+  type RecordingOptions,
+  type RecordingServices,
+} from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import type { ObjectQuery } from '../provider.js';
 import { acceptedCodings } from '../query/accepted-codings.js';
@@ -42,7 +49,7 @@ interface RequestedObject extends ClientQuery {
   readonly body: Buffer | undefined;
 }
 
-interface ObjectResponderOptions extends FetchServices {
+interface ObjectResponderOptions extends RecordingServices {
   readonly background: BackgroundFetcher;
   readonly headerMisses: HeaderMisses;
 }
@@ -58,7 +65,7 @@ export class ObjectResponder {
 
   sendResponse(client: ClientQuery, query: ObjectQuery, body: Buffer | undefined): CacheVerdict {
     const identity = identityOf(client, query.key);
-    const refusal = this.#options.sharing.recentRefusal(identity.key);
+    const refusal = this.#options.refusals.find(identity.key);
     if (refusal !== undefined) return pass(client, refusal);
     const requested = {
       ...client,
@@ -67,7 +74,7 @@ export class ObjectResponder {
       key: blockKey(identity.key, 'object'),
       body,
     };
-    if (client.isReload) return this.#fetch(requested, false);
+    if (client.permit.isReload) return this.#fetch(requested, false);
     if (this.#respondStored(requested)) return TAKEN;
     const { below } = client.store;
     if (!below || this.#fetches.has(identity.key)) return this.#fetch(requested, false);
@@ -136,8 +143,7 @@ export class ObjectResponder {
       });
       return TAKEN;
     }
-    if (!requested.isReload)
-      this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
+    this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
     stripConditionalHeaders(exchange.request);
     exchange.tap = this.#tap(requested, done, ({ status, fields }, refusal) => {
       plan.responseOperations?.apply(fields);
@@ -188,7 +194,7 @@ export class ObjectResponder {
       maxBytes: store.maxObjectBytes,
       client: requested,
       key: identity.key,
-      sharing: this.#options.sharing,
+      services: this.#options,
       onHead,
       done: (recorded) => {
         const response = recorded.type === 'response' ? recorded.response : undefined;
@@ -199,7 +205,8 @@ export class ObjectResponder {
     });
   }
 
-  #keep(requested: RequestedObject, { fields, body }: BackendResponse, since: number): void {
+  #keep(requested: RequestedObject, response: BackendResponse, since: number): void {
+    const { fields, body } = response;
     const { store, key, identity, plan, seriesQuery } = requested;
     const writer = store.begin(key, { length: body.length, since });
     if (!writer?.write(body)) return;
@@ -208,7 +215,7 @@ export class ObjectResponder {
       length: body.length,
       arrivedAtMs: nowMs,
       dateMs: nowMs,
-      keepMs: lifetimeOf(requested, nowMs),
+      terms: resultTerms(response, lifetimeOf(requested, nowMs)),
       query: seriesQuery.text,
       fields: [
         'content-type',

@@ -9,10 +9,10 @@ import {
 } from '../../exchange/contracts/response-cache.js';
 import { FieldList } from '../../exchange/message/fields.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
-import type { FetchServices } from '../fetch/collapsed-fetch.js';
+import type { RecentRefusals } from '../fetch/recent-refusals.js';
+import type { RecordingServices } from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';
 import { type RequestedRangeQuery, SeriesFetcher } from '../fetch/series-fetcher.js';
-import type { SeriesSharing } from '../fetch/series-sharing.js';
 import type { RangeQuery } from '../provider.js';
 import { acceptedCodings, type Coding } from '../query/accepted-codings.js';
 import { addOwnCookies, type ClientQuery, forwardUncached, identityOf, pass } from '../query/client-query.js';
@@ -52,7 +52,7 @@ type RepeatedRange = Pick<
   'known' | 'seriesQuery' | 'identity' | 'accepted' | 'requestedAtMs'
 >;
 
-interface RangeResponderOptions extends FetchServices {
+interface RangeResponderOptions extends RecordingServices {
   readonly background: BackgroundFetcher;
   readonly counters: Counters;
   readonly headerMisses: HeaderMisses;
@@ -67,13 +67,13 @@ export class RangeResponder {
   readonly #uncacheable = new UncacheableQueries();
   readonly #now: () => number;
   readonly #counters: Counters;
-  readonly #sharing: SeriesSharing;
+  readonly #refusals: RecentRefusals;
   readonly #headerMisses: HeaderMisses;
 
   constructor(options: RangeResponderOptions) {
     const { now, counters } = options;
     this.#counters = counters;
-    this.#sharing = options.sharing;
+    this.#refusals = options.refusals;
     this.#headerMisses = options.headerMisses;
     const stored = new StoredSeries(new BlockStore(now));
     this.#now = now;
@@ -87,10 +87,10 @@ export class RangeResponder {
     if (isUnsettled(query, settledMs)) return pass(client, 'at-modifier');
     const identity = (known.identity ??= identityOf(client, query.key));
     const uncacheable =
-      this.#uncacheable.find(identity.key, requestedAtMs) ?? this.#sharing.recentRefusal(identity.key);
+      this.#uncacheable.find(identity.key, requestedAtMs) ?? this.#refusals.find(identity.key);
     if (uncacheable !== undefined) return pass(client, uncacheable);
     const [accepted] = acceptedCodings(client.exchange.request.fields.get('accept-encoding'));
-    const isAgain = known.times > 1 && !client.isReload;
+    const isAgain = known.times > 1 && !client.permit.isReload;
     if (isAgain && this.#repeat(client, { known, seriesQuery: query, identity, accepted, requestedAtMs }))
       return TAKEN;
     const requested = {
@@ -103,7 +103,9 @@ export class RangeResponder {
       storable: storableSteps(query, policy, { requestedAtMs, settledMs }),
       servePartial: policy.servePartial === true && query.warn !== undefined,
     };
-    return client.store.below && !client.isReload ? this.#loadFirst(requested) : this.#request(requested);
+    return client.store.below && !client.permit.isReload
+      ? this.#loadFirst(requested)
+      : this.#request(requested);
   }
 
   #loadFirst(requested: RequestedRange): CacheVerdict {
@@ -128,7 +130,7 @@ export class RangeResponder {
 
   #request(requested: RequestedRange): CacheVerdict {
     const { exchange, identity, requestedAtMs, known, seriesQuery } = requested;
-    const isAgain = known.times > 1 && !requested.isReload;
+    const isAgain = known.times > 1 && !requested.permit.isReload;
     const stamp = isAgain ? this.#services.stored.stampOf(identity, seriesQuery.steps) : undefined;
     const respond = (outcome: RangeOutcome): boolean => {
       if (outcome.type === 'response') this.#uncacheable.remove(identity.key);
@@ -147,13 +149,12 @@ export class RangeResponder {
           respondOtherwise(requested, { type: 'whole', reason: 'changing-series', isLasting: false });
       }).fetch();
     });
-    return !requested.isReload && response.begin() ? TAKEN : this.#fetchAll(requested, response);
+    return !requested.permit.isReload && response.begin() ? TAKEN : this.#fetchAll(requested, response);
   }
 
   /** Called when no part of the window is stored. */
   #fetchAll(requested: RequestedRange, response: RangeResponse): CacheVerdict {
-    if (!requested.isReload)
-      this.#headerMisses.record(requested, requested.seriesQuery.key, requested.requestedAtMs);
+    this.#headerMisses.record(requested, requested.seriesQuery.key, requested.requestedAtMs);
     if (requested.seriesQuery.isRewritten === true) {
       response.fetch();
       return TAKEN;

@@ -1,3 +1,4 @@
+import type { StoringTerms } from '../../cache/sharing/verdicts.js';
 import { cacheKeyOf, type CacheKey } from '../../cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
 import type { SeriesIdentity } from '../query/client-query.js';
@@ -21,6 +22,7 @@ interface WrittenBlock {
   readonly query: string;
   /** The value of `CacheStore.moment` when the fetch began. */
   readonly since: number;
+  readonly terms: StoringTerms;
 }
 
 interface NearBlock {
@@ -66,12 +68,21 @@ export class BlockStore {
     return (await Promise.all(tierLoads)).includes(true) || isNew;
   }
 
+  /** The terms on which a block was stored. They also cover the stored steps that are added to it. */
+  termsOf({ store, key }: SeriesIdentity, name: string): StoringTerms | undefined {
+    return store.lookup(blockKey(key, name))[0]?.response.terms;
+  }
+
   remove({ store, key }: SeriesIdentity, name: string): void {
     const [stored] = store.lookup(blockKey(key, name));
     if (stored) store.remove(stored);
   }
 
-  keep(identity: SeriesIdentity, name: string, { parts, separator, query, since }: WrittenBlock): void {
+  keep(
+    identity: SeriesIdentity,
+    name: string,
+    { parts, separator, query, since, terms }: WrittenBlock,
+  ): void {
     const { store, key } = identity;
     const bytes = encodeBlock(parts, separator);
     const room = store.maxObjectBytes - CHUNK_HEAD_BYTES;
@@ -83,7 +94,7 @@ export class BlockStore {
     const arrivedAtMs = Math.min(...parts.map(({ fetchedAtMs }) => fetchedAtMs));
     // The random fraction distinguishes two writes within the same ms.
     const dateMs = this.#now() + Math.random();
-    const record = { arrivedAtMs, dateMs, keepMs: identity.ttlMs, query, fields: [] };
+    const record = { arrivedAtMs, dateMs, terms, query, fields: [] };
     // The first chunk is written last, so a reader that finds it also finds the others.
     for (let chunk = count - 1; chunk >= 0; chunk--) {
       const body = bytes.subarray(chunk * room, (chunk + 1) * room);

@@ -1,3 +1,4 @@
+import type { StoringTerms } from '../../cache/sharing/verdicts.js';
 import type { CacheKey } from '../../cache/stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../../cache/stores/cache-store.js';
 import { blockKey, type BlockStore } from './block-store.js';
@@ -21,11 +22,19 @@ export function holds({ keys, objects }: Stamp, store: CacheStore): boolean {
   return keys.every((key, index) => store.lookup(key)[0] === objects[index]);
 }
 
-interface BlockChange {
-  readonly name: string;
-  readonly parts: readonly SeriesPart[];
+interface Write {
   /** The value of `CacheStore.moment` when the parts were requested or read. */
   readonly since: number;
+  readonly terms: StoringTerms;
+}
+
+interface NewPart extends Write {
+  readonly part: SeriesPart;
+}
+
+interface BlockChange extends Write {
+  readonly name: string;
+  readonly parts: readonly SeriesPart[];
 }
 
 /**
@@ -79,22 +88,17 @@ export class StoredSeries {
     return (await Promise.all(tierLoads)).includes(true);
   }
 
-  /** @param since the value of `CacheStore.moment` when the part was requested. */
-  keep(
-    identity: SeriesIdentity,
-    query: RangeQuery,
-    { part, since }: { readonly part: SeriesPart; readonly since: number },
-  ): void {
+  keep(identity: SeriesIdentity, query: RangeQuery, { part, ...write }: NewPart): void {
     for (const number of blocksOf(part)) {
       const range = commonSteps(part, stepsOf(number));
-      if (range) this.#keep(identity, query, { number, part: cropPart(part, range, query), since });
+      if (range) this.#keep(identity, query, { number, part: cropPart(part, range, query), ...write });
     }
   }
 
   #keep(
     identity: SeriesIdentity,
     query: RangeQuery,
-    { number, part, since }: { readonly number: number; readonly part: SeriesPart; readonly since: number },
+    { number, part, ...write }: NewPart & { readonly number: number },
   ): void {
     const written = this.#blocks.find(identity, String(number));
     const added = isWhole(written) ? [] : this.#blocks.find(identity, addedTo(number));
@@ -102,7 +106,7 @@ export class StoredSeries {
     const isFew = written.length > 0 && !isWhole(written) && steps <= MAX_ADDED_STEPS;
     const others = isFew ? added : overlay(written, added, query);
     const parts = [...withoutSteps(others, [part], query), part].sort((a, b) => a.from - b.from);
-    this.#write(identity, query, { name: isFew ? addedTo(number) : String(number), parts, since });
+    this.#write(identity, query, { name: isFew ? addedTo(number) : String(number), parts, ...write });
     if (!isFew && added.length > 0) this.#blocks.remove(identity, addedTo(number));
   }
 
@@ -133,16 +137,17 @@ export class StoredSeries {
     if (!hasBlock && !hasAdded) return false;
     const after = this.#blockOf(identity, query, number);
     const parts = overlay(before, after, query);
-    if (parts.some((part) => !after.includes(part))) {
-      this.#write(identity, query, { name, parts, since });
+    const terms = this.#blocks.termsOf(identity, name);
+    if (terms && parts.some((part) => !after.includes(part))) {
+      this.#write(identity, query, { name, parts, since, terms });
       this.#blocks.remove(identity, addedTo(number));
     }
     return true;
   }
 
-  #write(identity: SeriesIdentity, query: RangeQuery, { name, parts, since }: BlockChange): void {
+  #write(identity: SeriesIdentity, query: RangeQuery, { name, parts, ...write }: BlockChange): void {
     const { points, text } = query;
-    const block = { parts: joinNeighbours(parts, query), separator: points.separator, query: text, since };
+    const block = { parts: joinNeighbours(parts, query), separator: points.separator, query: text, ...write };
     this.#blocks.keep(identity, name, block);
   }
 

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { restoredTerms } from '../../../../../src/engine/cache/sharing/restored-terms.js';
 import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
 import { privateStore } from '../../../../support/engine/private-store.js';
 import { BlockStore } from '../../../../../src/engine/time-series/store/block-store.js';
@@ -15,6 +16,17 @@ const partOf = (from: number, to: number, fetchedAtMs: number): SeriesPart => ({
   series: [{ metric: '{}', points: Buffer.from(`[${String(from)},"1"]`) }],
 });
 
+const terms = restoredTerms({
+  lifetimeMs: 0,
+  alwaysValidate: false,
+  mustRevalidate: false,
+  staleWhileRevalidateMs: 500,
+  staleIfErrorMs: 0,
+  negative: false,
+  withheld: [],
+  isAnonymous: false,
+});
+
 describe('BlockStore', () => {
   it('forgets points when their time is over, however often later ones were added', () => {
     let nowMs = 1000;
@@ -22,7 +34,7 @@ describe('BlockStore', () => {
     const blocks = new BlockStore(() => nowMs);
     const identity = { store, key: 'a', uri: 'http://a.test/', namespace: 'a', ttlMs: 500 };
     const parts = joinNeighbours([partOf(0, 4, 1000), partOf(5, 5, 1400)], { compare: compareLabels });
-    blocks.keep(identity, '0', { parts, separator, query: 'up', since: store.moment });
+    blocks.keep(identity, '0', { parts, separator, query: 'up', since: store.moment, terms });
 
     nowMs = 1500;
     expect(blocks.find(identity, '0').map(({ from, to }) => [from, to])).to.deep.equal([[0, 5]]);
@@ -37,7 +49,13 @@ describe('BlockStore', () => {
     const parts = joinNeighbours([{ ...partOf(0, 399, 0), series: [{ metric: '{}', points }] }], {
       compare: compareLabels,
     });
-    new BlockStore(() => 0).keep(identity, '0', { parts, separator, query: 'up', since: store.moment });
+    new BlockStore(() => 0).keep(identity, '0', {
+      parts,
+      separator,
+      query: 'up',
+      since: store.moment,
+      terms,
+    });
     const found = new BlockStore(() => 0).find(identity, '0');
     expect(found[0]?.series[0]?.points.toString()).to.equal(points.toString());
 

@@ -5,7 +5,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { IRRELEVANT_HEADERS } from './irrelevant-headers.js';
 
-export type Header = readonly [name: string, value: string];
+type Header = readonly [name: string, value: string];
 
 /** The part of a series key that determines which requests may share data. */
 export interface Tenant {
@@ -29,8 +29,20 @@ const IRRELEVANT = Object.values(IRRELEVANT_HEADERS).flat();
 const IRRELEVANT_NAMES: ReadonlySet<string> = new Set(IRRELEVANT);
 const hasIrrelevantPrefix = anyNameTest(IRRELEVANT.filter((pattern) => pattern.endsWith('*')));
 
+const tenantsByPolicy = new WeakMap<CachePolicy, Tenants>();
+
+/**
+ * Returns undefined for an authenticated caller without a distinct identity. Only the gate calls it.
+ * @param hidden the part of the key for what steps have removed from the request.
+ */
+export function tenantOf(exchange: Exchange, policy: CachePolicy, hidden: string): Tenant | undefined {
+  let tenants = tenantsByPolicy.get(policy);
+  if (!tenants) tenantsByPolicy.set(policy, (tenants = new Tenants(policy)));
+  return tenants.of(exchange, hidden);
+}
+
 /** Computes the tenants of the requests under one policy. */
-export class Tenants {
+class Tenants {
   readonly #headers: readonly string[];
   /** Replaces the headers if all authenticated callers share the data. */
   readonly #sharedHeaders: readonly string[] | undefined;
@@ -58,8 +70,7 @@ export class Tenants {
     this.#ignoredKey = seriesIgnoredHeaders.length > 0 ? `i${JSON.stringify(seriesIgnoredHeaders)}` : '';
   }
 
-  /** Returns undefined for an authenticated caller without a distinct identity. */
-  of(exchange: Exchange): Tenant | undefined {
+  of(exchange: Exchange, hidden: string): Tenant | undefined {
     const { request, caller = ANONYMOUS } = exchange;
     const shared = caller.principal === undefined ? undefined : this.#sharedHeaders;
     const callerKey = shared
@@ -80,7 +91,8 @@ export class Tenants {
     });
     // The sort is stable, so the lines of one header keep their order.
     headers.sort(([a], [b]) => Number(a > b) - Number(a < b));
-    const key = callerKey + this.#ignoredKey + (headers.length > 0 ? `h${JSON.stringify(headers)}` : '');
+    const key =
+      callerKey + hidden + this.#ignoredKey + (headers.length > 0 ? `h${JSON.stringify(headers)}` : '');
     return { key, callerKey, headers, covers: (name) => isFixed(name) || !isLeftOut(name) };
   }
 
