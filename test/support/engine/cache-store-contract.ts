@@ -311,9 +311,10 @@ export function describeCacheStore(
       expect(writers[1]?.commit(storedOf('other', 0)), 'another one').to.not.equal(undefined);
       const since = target.moment;
       expect(begin(since)?.commit(storedOf('k', 0)), 'asked for since').to.not.equal(undefined);
-      const late = begin(since);
+      const [late, unrelated] = [begin(since), begin(since)];
       purges.push(target.purge({ by: 'tag', value: 'x', isSoft: false, atMs: 0 }));
-      expect(late?.commit(storedOf('k', 0)), 'its tags are not known yet').to.equal(undefined);
+      expect(late?.commit(storedOf('k', 0, { tags: ['x'] })), 'by its tag').to.equal(undefined);
+      expect(unrelated?.commit(storedOf('k', 0, { tags: ['y'] })), 'another tag').to.not.equal(undefined);
       await Promise.all(purges);
     });
 

@@ -43,7 +43,11 @@ export class CacheAdministration {
     const results: PromiseSettledResult<number>[] = [];
     for (let at = 0; at < purges.length; at += PURGES_AT_ONCE) {
       const batch = purges.slice(at, at + PURGES_AT_ONCE);
-      const running = batch.flatMap((purge) => this.#stores.map((store) => store.purge(purge)));
+      const running = this.#stores.flatMap((store) => {
+        // A response may have arrived while the earlier batches ran.
+        const atMs = request.atMs ?? store.purgeTime(Date.now());
+        return batch.map((purge) => store.purge({ ...purge, atMs }));
+      });
       results.push(...(await Promise.allSettled(running)));
     }
     let purged = 0;

@@ -176,7 +176,7 @@ export class CollapsedForwarding {
     const nowMs = now();
     const permit = isPlain ? permitCollapsed(request, { response }, { sinceMs, nowMs }) : undefined;
     // A purge that completed before this request arrived may cover the response.
-    if (!permit || store.hasPurged(response.uri, since)) return false;
+    if (!permit || store.hasPurged(response, since)) return false;
     const hit = hitOf(request, permit, COLLAPSED, { conditions: exchange.request.fields, nowMs });
     exchange.cacheResult = hit.status;
     body.follow(exchange, hits.wholeHead(hit));

@@ -7,7 +7,7 @@ import type { DiskFiles } from '../disk/disk-files.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { LowerTier } from '../tiers/lower-tier.js';
 import type { CacheKey } from './cache-key.js';
-import type { Purge } from './purge.js';
+import type { Purge, PurgeSubject } from './purge.js';
 
 /**
  * A found object, with its store's private handle. Any other store treats it as gone. While nothing changes,
@@ -65,7 +65,9 @@ export interface CacheStore {
   /** The current point in the store's purge history, recorded when a fetch starts. See {@link ExpectedBody.since}. */
   readonly moment: number;
   /** Whether a response requested at the given moment may have been purged since. */
-  hasPurged(uri: string, since: number): boolean;
+  hasPurged(response: PurgeSubject, since: number): boolean;
+  /** The `atMs` for a purge that covers everything that this process has stored, even if the clock was set back since. */
+  purgeTime(nowMs: number): number;
   /**
    * Returns the body, which stays readable until it is released, or undefined if it is gone. Counts as a use for
    * eviction.
@@ -96,7 +98,7 @@ export interface StoredEntry {
 export interface ExpectedBody {
   /** Undefined if the length is unknown. */
   readonly length: number | undefined;
-  /** The value of `CacheStore.moment` when the fetch began. The body is not stored if its URI was purged since. */
+  /** The value of `CacheStore.moment` when the fetch began. The body is not stored if a purge has matched it since. */
   readonly since: number;
   /**
    * With a description, the store allocates no more than the object needs, so that it fits where an object of the same

@@ -1,32 +1,42 @@
 import { fnv1a } from '../../../shared/util/hash.js';
 import type { Cells } from './cells.js';
-import type { Purge } from './purge.js';
+import { matches, type Purge, type PurgeSubject, scopeOfTag } from './purge.js';
 
 const MOMENT = 0;
-const LAST_OF_ALL = 1;
-const ENTRIES_AT = 2;
+/** The offset in the ring after the newest entry. */
+const RING_END = 1;
+const SLOTS_AT = 2;
 const SLOTS = 2048;
 
-/**
- * The cells of a slot: the last purged URI, the time of that purge, and the time of the previous purge of
- * another URI.
- */
-const URI = 0;
+/** The cells of a slot: the name that was purged last, the moment of that purge, and that of the last purge of another name. */
+const NAME = 0;
 const LAST = 1;
 const OTHER = 2;
 const CELLS = 3;
-export const PURGE_LOG_CELLS = ENTRIES_AT + SLOTS * CELLS;
+export const PURGE_LOG_CELLS = SLOTS_AT + SLOTS * CELLS;
+
+/** Each entry of the ring is a purge as JSON, followed by its length, its moment and the hash of its name. */
+const TRAILER_BYTES = 12;
+/** Matching holds the lock of the store. If more purges may concern a response, it counts as purged. */
+const MAX_COMPARED = 1024;
+
+/** The size of the ring of a store with this budget. */
+export function ringBytesOf(storeBytes: number): number {
+  return Math.min(1024 * 1024, 4 * Math.floor(storeBytes / 4096));
+}
 
 /**
- * Records when each URI was last purged. A fetch that started earlier may return the purged version, so its
- * response is not stored. If several URIs of one slot were purged meanwhile, all URIs of that slot count as
- * purged. That costs a fetch, never a wrong response.
+ * The order of a store's purges. A fetch that began before a purge may return the purged version, so a matching response is
+ * not stored. A table shows which URIs, namespaces and policies had a purge since a moment, and a ring holds the recent
+ * purges themselves. Where the ring has lost them, the table decides. That costs a fetch, never a wrong response.
  */
 export class PurgeLog {
   readonly #cells: Cells;
+  readonly #ring: Buffer;
 
-  constructor(cells: Cells) {
+  constructor(cells: Cells, ring: Buffer) {
     this.#cells = cells;
+    this.#ring = ring;
   }
 
   get moment(): number {
@@ -35,31 +45,96 @@ export class PurgeLog {
 
   /** Calls must not run concurrently. */
   record(purge: Purge): void {
-    const moment = this.#cells.get(MOMENT) + 1;
-    if (purge.by === 'uri') this.#recordUri(fnv1a(purge.value), moment);
-    else this.#cells.store(LAST_OF_ALL, moment);
-    this.#cells.store(MOMENT, moment);
-  }
-
-  /** Must not run concurrently with `note`. */
-  hasPurged(uri: string, since: number): boolean {
     const cells = this.#cells;
-    if (cells.get(MOMENT) === since) return false;
-    const hash = fnv1a(uri);
-    const at = positionOf(hash);
-    if (cells.get(LAST_OF_ALL) > since || cells.get(at + OTHER) > since) return true;
-    return cells.get(at + URI) === (hash | 0) && cells.get(at + LAST) > since;
-  }
-
-  #recordUri(hash: number, moment: number): void {
-    const cells = this.#cells;
-    const at = positionOf(hash);
-    if (cells.get(at + URI) !== (hash | 0)) cells.set(at + OTHER, cells.get(at + LAST));
-    cells.set(at + URI, hash | 0);
+    const moment = cells.get(MOMENT) + 1;
+    const name = nameOf(purge);
+    const at = positionOf(name);
+    if (cells.get(at + NAME) !== name) cells.set(at + OTHER, cells.get(at + LAST));
+    cells.set(at + NAME, name);
     cells.set(at + LAST, moment);
+    this.#append(purge, moment, name);
+    cells.store(MOMENT, moment);
+  }
+
+  /** Must not run concurrently with `record`. */
+  hasPurged(response: PurgeSubject, since: number): boolean {
+    if (this.#cells.get(MOMENT) === since) return false;
+    const names = namesOf(response).filter((name) => this.#mayHavePurged(name, since));
+    return names.length > 0 && this.#ringMatches(response, names, since);
+  }
+
+  #mayHavePurged(name: number, since: number): boolean {
+    const cells = this.#cells;
+    const at = positionOf(name);
+    return cells.get(at + OTHER) > since || (cells.get(at + NAME) === name && cells.get(at + LAST) > since);
+  }
+
+  /** Also returns true if the ring no longer reaches back to `since`. */
+  #ringMatches(response: PurgeSubject, names: readonly number[], since: number): boolean {
+    const end = this.#cells.get(RING_END);
+    let [read, compared] = [0, 0];
+    for (let moment = this.#cells.get(MOMENT); moment > since; moment--) {
+      const trailer = this.#read(end - (read += TRAILER_BYTES), TRAILER_BYTES);
+      const length = trailer.readUInt32LE(0);
+      read += length;
+      if (read > this.#ring.length || trailer.readInt32LE(4) !== moment) return true;
+      if (!names.includes(trailer.readInt32LE(8))) continue;
+      if (++compared > MAX_COMPARED || isMatch(this.#read(end - read, length), response)) return true;
+    }
+    return false;
+  }
+
+  /** A purge that would take a large part of the ring is recorded without its text. */
+  #append(purge: Purge, moment: number, name: number): void {
+    const ring = this.#ring;
+    const text = JSON.stringify(purge);
+    const length = 8 * text.length > ring.length ? 0 : Buffer.byteLength(text);
+    const entry = Buffer.allocUnsafe(length + TRAILER_BYTES);
+    entry.write(text, 0, length);
+    entry.writeUInt32LE(length, length);
+    entry.writeInt32LE(moment, length + 4);
+    entry.writeInt32LE(name, length + 8);
+    const at = this.#cells.get(RING_END);
+    entry.copy(ring, 0, entry.copy(ring, at));
+    this.#cells.set(RING_END, (at + entry.length) % ring.length);
+  }
+
+  #read(offset: number, length: number): Buffer {
+    const ring = this.#ring;
+    const at = ((offset % ring.length) + ring.length) % ring.length;
+    const bytes = ring.subarray(at, at + length);
+    return bytes.length === length ? bytes : Buffer.concat([bytes, ring.subarray(0, length - bytes.length)]);
   }
 }
 
-function positionOf(hash: number): number {
-  return ENTRIES_AT + (hash % SLOTS) * CELLS;
+function isMatch(text: Buffer, response: PurgeSubject): boolean {
+  try {
+    // `#append` wrote it.
+    return matches(response, JSON.parse(text.toString()) as Purge);
+  } catch {
+    // The entry has no text, or a thread died while it overwrote it.
+    return true;
+  }
+}
+
+const ALL_NAMESPACES = hashOf('*');
+
+/** The narrowest name that everything has which the purge can match. */
+function nameOf(purge: Purge): number {
+  if (purge.by === 'uri') return hashOf(purge.value);
+  if (purge.scope !== undefined) return hashOf(`policy ${purge.scope}`);
+  return purge.namespace === undefined ? ALL_NAMESPACES : hashOf(`namespace ${purge.namespace}`);
+}
+
+function namesOf({ uri, namespace, tags }: PurgeSubject): readonly number[] {
+  const scopes = tags.flatMap((tag) => scopeOfTag(tag) ?? []).map((scope) => hashOf(`policy ${scope}`));
+  return [hashOf(uri), hashOf(`namespace ${namespace}`), ALL_NAMESPACES, ...scopes];
+}
+
+function hashOf(name: string): number {
+  return fnv1a(name) | 0;
+}
+
+function positionOf(name: number): number {
+  return SLOTS_AT + ((name >>> 0) % SLOTS) * CELLS;
 }

@@ -1,6 +1,7 @@
 /** The regular expressions of purges. They are searched anywhere in a URL's path and query, as in a Varnish ban. */
 import { rejectHugePattern } from '../../../shared/formats/regex/pattern-size.js';
 import { compileWholeText, type WholeTextRegex } from '../../../shared/formats/regex/metered-regex.js';
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { messageOf } from '../../../shared/util/errors.js';
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';
 
@@ -8,8 +9,25 @@ const MAX_INSTRUCTIONS = 200;
 /** Matching holds the lock of the store. A URL for which it could take more steps is purged without a check. */
 const MAX_STEPS = 40_000;
 const MAX_COMPILED = 512;
+const MAX_LITERALS = 32_768;
 
-const compiled = new Map<string, WholeTextRegex | string>();
+const compiled = new BoundedMap<WholeTextRegex | string>(MAX_COMPILED);
+const literals = new BoundedMap<string>(MAX_LITERALS);
+
+/** Text that every match contains, or `''`. Most bans start with a path, so most URLs are ruled out without the expression. */
+function literalOf(pattern: string): string {
+  let literal = literals.get(pattern);
+  if (literal !== undefined) return literal;
+  const [, start = '', next = ''] = /^\^?(?:\.\*)?([\w/%,=&~-]*)(.?)/s.exec(pattern) ?? [];
+  // A quantifier makes the last character optional. It may also follow a group or an escape that matches nothing.
+  literal = pattern.includes('|')
+    ? ''
+    : next === '' || next === '.' || next === '$'
+      ? start
+      : start.slice(0, -1);
+  literals.set(pattern, literal);
+  return literal;
+}
 
 /** Returns the expression, or what is wrong with it. */
 function compile(pattern: string): WholeTextRegex | string {
@@ -23,7 +41,6 @@ function compile(pattern: string): WholeTextRegex | string {
   } catch (error) {
     result = messageOf(error);
   }
-  if (compiled.size >= MAX_COMPILED) compiled.clear();
   compiled.set(pattern, result);
   return result;
 }
@@ -35,6 +52,7 @@ export function patternProblem(pattern: string): string | undefined {
 
 /** If in doubt, a URI matches: purging too much costs a fetch, and purging too little serves outdated content. */
 export function matchesPattern(pattern: string, uri: string): boolean {
+  if (!uri.includes(literalOf(pattern))) return false;
   const regex = compile(pattern);
   const target = uri.slice(uri.indexOf('/', uri.indexOf('://') + 3));
   if (typeof regex === 'string' || regex.size * target.length > MAX_STEPS) return true;

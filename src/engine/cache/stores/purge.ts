@@ -1,3 +1,4 @@
+import { isRecord } from '../../../shared/util/is-record.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 import { matchesPattern } from './purge-pattern.js';
 
@@ -22,7 +23,8 @@ export type PurgeTarget =
   { readonly by: 'uri' | 'prefix' | 'host' | 'tag'; readonly value: string } | { readonly by: 'everything' };
 
 /** The parts of a response that purges match against. */
-export type Purgeable = Pick<StoredResponse, 'uri' | 'arrivedAtMs' | 'tags' | 'namespace'>;
+export type PurgeSubject = Pick<StoredResponse, 'uri' | 'tags' | 'namespace'>;
+export type Purgeable = PurgeSubject & Pick<StoredResponse, 'arrivedAtMs'>;
 
 const SCOPE_PREFIX = 'policy ';
 
@@ -37,14 +39,18 @@ export function scopeOfTag(tag: string): string | undefined {
 }
 
 export function isMeant(response: Purgeable, purge: Purge): boolean {
-  const { uri, arrivedAtMs, tags, namespace } = response;
-  if (arrivedAtMs > purge.atMs) return false;
+  return response.arrivedAtMs <= purge.atMs && matches(response, purge);
+}
+
+/** Whether the purge selects the response, whenever that arrived. */
+export function matches(response: PurgeSubject, purge: Purge): boolean {
+  const { uri, tags, namespace } = response;
   if (purge.namespace !== undefined && purge.namespace !== namespace) return false;
   if (purge.scope !== undefined && !tags.includes(scopeTag(purge.scope))) return false;
   return isTarget(response, purge) && (purge.pattern === undefined || matchesPattern(purge.pattern, uri));
 }
 
-function isTarget({ uri, tags }: Purgeable, purge: PurgeTarget): boolean {
+function isTarget({ uri, tags }: PurgeSubject, purge: PurgeTarget): boolean {
   switch (purge.by) {
     case 'uri':
       return uri === purge.value;
@@ -57,6 +63,19 @@ function isTarget({ uri, tags }: Purgeable, purge: PurgeTarget): boolean {
     case 'everything':
       return true;
   }
+}
+
+/** Checks a purge that another process has written. */
+export function isPurge(given: unknown): given is Purge {
+  if (!isRecord(given)) return false;
+  const { by, value, atMs, isSoft, namespace, scope, pattern } = given;
+  return (
+    typeof atMs === 'number' &&
+    typeof isSoft === 'boolean' &&
+    [namespace, scope, pattern].every((text) => text === undefined || typeof text === 'string') &&
+    (by === 'everything' ||
+      (['uri', 'prefix', 'host', 'tag'].includes(String(by)) && typeof value === 'string'))
+  );
 }
 
 /** Returns the response with its lifetime ended at `atMs` by a soft purge, or undefined if it had already expired. */

@@ -57,6 +57,7 @@ export class TierHost {
   readonly #now: () => number;
   readonly #purges = new PurgeList();
   readonly #arrivals = new PurgeArrivals();
+  readonly #running = new Set<Promise<void>>();
   readonly #queue: WriteQueue;
   /** Resolves when the pending writes of a URI have ended. */
   readonly #writes = new Map<string, Promise<unknown>>();
@@ -69,9 +70,11 @@ export class TierHost {
       purged: (purge, mayBeInMemory) => {
         this.#purges.add(purge);
         // Clocks differ a little, so the purge covers whatever is in memory when it arrives.
-        if (mayBeInMemory) void memory.purge({ ...purge, atMs: Math.max(purge.atMs, this.#now()) });
+        if (mayBeInMemory)
+          void memory.purge({ ...purge, atMs: memory.purgeTime(Math.max(purge.atMs, now())) });
       },
-      missedPurges: () => void memory.purge({ by: 'everything', isSoft: false, atMs: this.#now() }),
+      missedPurges: () =>
+        void memory.purge({ by: 'everything', isSoft: false, atMs: memory.purgeTime(now()) }),
       isInMemory: (key) => memory.peek(cacheKeyOf(key)).some((object) => memory.hitsOf(object) > 0),
     });
     this.#files = this.backing.hostFiles?.({ memory, keep: (address) => this.keep(address) });
@@ -145,19 +148,25 @@ export class TierHost {
 
   async purge(purge: Purge): Promise<void> {
     this.#purges.add(purge);
+    const purging = this.backing.purge(purge);
+    this.#running.add(purging);
     try {
-      await this.backing.purge(purge);
+      await purging;
       this.operations.count('purge', 'ok');
     } catch (error) {
       this.operations.count('purge', 'error');
       throw error;
+    } finally {
+      this.#running.delete(purging);
     }
   }
 
-  /** Flushes pending writes to the backing before closing, as far as time allows. */
+  /** Flushes pending writes and purges to the backing before closing, as far as time allows. */
   async close(): Promise<void> {
     this.#files?.close();
-    await Promise.race([this.#queue.settled(), setTimeout(MAX_CLOSING_MS, undefined, { ref: false })]);
+    await this.#arrivals.complete();
+    const pending = Promise.allSettled([this.#queue.settled(), ...this.#running]);
+    await Promise.race([pending, setTimeout(MAX_CLOSING_MS, undefined, { ref: false })]);
     await this.backing.close();
   }
 

@@ -41,8 +41,10 @@ export class SeriesFlights {
   readonly #flights = new Map<string, readonly SeriesFlight[]>();
 
   /** A flight that started before a purge may return purged data, so later requests do not wait for it. */
-  find({ key, store, uri }: SeriesIdentity): readonly SeriesFlight[] {
-    return this.#flights.get(key)?.filter(({ since }) => !store.hasPurged(uri, since)) ?? NONE;
+  find({ key, store, uri, namespace, tags = [] }: SeriesIdentity): readonly SeriesFlight[] {
+    return (
+      this.#flights.get(key)?.filter(({ since }) => !store.hasPurged({ uri, namespace, tags }, since)) ?? NONE
+    );
   }
 
   /** Resolves when the flights that now fetch any of the steps have ended. */

@@ -1,23 +1,89 @@
 import { expect } from 'chai';
+import fc from 'fast-check';
 import { Cells } from '../../../../src/engine/cache/stores/cells.js';
 import { PURGE_LOG_CELLS, PurgeLog } from '../../../../src/engine/cache/stores/purge-log.js';
+import { matchesPattern } from '../../../../src/engine/cache/stores/purge-pattern.js';
+import { matches, type Purge, scopeTag } from '../../../../src/engine/cache/stores/purge.js';
+import { CacheHarness } from '../../../support/engine/cache-harness.js';
+
+const logOf = (ringBytes: number) =>
+  new PurgeLog(new Cells(new Int32Array(PURGE_LOG_CELLS)), Buffer.alloc(ringBytes));
 
 describe('PurgeLog', () => {
-  const uriOf = (i: number): string => `http://a.test/${String(i)}`;
+  const uris = ['http://a.test/x/1', 'http://a.test/x/ü', 'https://b.test/'];
+  const response = fc.record({
+    uri: fc.constantFrom(...uris),
+    tags: fc.subarray(['red', 'green', scopeTag('shop/p')]),
+    namespace: fc.constantFrom('shop', 'blog'),
+  });
+  const target = fc.constantFrom(
+    { by: 'everything', pattern: '^/x/[0-9]' } as const,
+    { by: 'prefix', value: 'http://a.test/x' } as const,
+    { by: 'host', value: 'b.test' } as const,
+    ...uris.map((value) => ({ by: 'uri', value }) as const),
+    ...['red', 'green', 'blue'].map((value) => ({ by: 'tag', value }) as const),
+  );
+  const purges = fc.array(
+    fc
+      .tuple(target, fc.constantFrom({}, { namespace: 'shop' }, { namespace: 'other' }, { scope: 'shop/p' }))
+      .map(([what, limits]): Purge => ({ atMs: 0, isSoft: false, ...what, ...limits })),
+    { maxLength: 12 },
+  );
 
-  it('knows every URI that was purged since a moment, and hardly takes another one for it', () => {
-    const log = new PurgeLog(new Cells(new Int32Array(PURGE_LOG_CELLS)));
-    const record = (i: number): void => {
-      log.record({ by: 'uri', value: uriOf(i), isSoft: false, atMs: 0 });
-    };
-    const purgedOf = (from: number, to: number, since: number): number =>
-      Array.from({ length: to - from }, (_, i) => log.hasPurged(uriOf(from + i), since)).filter(Boolean)
-        .length;
-    for (let i = 0; i < 5_000; i++) record(i);
-    const since = log.moment;
-    expect(purgedOf(0, 10_000, since)).to.equal(0);
-    for (let i = 0; i < 100; i++) record(i);
-    expect(purgedOf(0, 100, since)).to.equal(100);
-    expect(purgedOf(100, 10_100, since)).to.be.lessThan(100);
+  for (const [ringBytes, isExact] of [
+    [2_048, true],
+    [1_000, false],
+    [256, false],
+  ] as const)
+    it(`with a ring of ${ringBytes} bytes finds every matching purge since a moment${isExact ? ', and no other' : ''}`, () => {
+      const log = logOf(ringBytes);
+      fc.assert(
+        fc.property(response, purges, (subject, later) => {
+          const since = log.moment;
+          for (const purge of later) log.record(purge);
+          const isPurged = later.some((purge) => matches(subject, purge));
+          if (isPurged || isExact) expect(log.hasPurged(subject, since)).to.equal(isPurged);
+        }),
+        { numRuns: 1_000 },
+      );
+    });
+
+  it("keeps one namespace's flood of purges from the fetches of another", () => {
+    const log = logOf(2_048);
+    for (let i = 0; i < 20_000; i++)
+      log.record({ by: 'tag', value: `t${i}`, namespace: 'cms', isSoft: false, atMs: 0 });
+    expect(log.hasPurged({ uri: uris[0]!, tags: ['t1'], namespace: 'shop' }, 0)).to.equal(false);
+    expect(log.hasPurged({ uri: uris[0]!, tags: ['t1'], namespace: 'cms' }, 0)).to.equal(true);
+  });
+});
+
+describe('the pattern of a purge', () => {
+  it('matches like a regular expression, although most URLs are ruled out by its start', () => {
+    const atom = fc.constantFrom('/', 'a', 'b', '-', '.', '[ab]', '(?:ab)', '\\.');
+    const pattern = fc
+      .tuple(
+        fc.constantFrom('', '^', '.*'),
+        fc.array(fc.tuple(atom, fc.constantFrom('', '', '?', '*', '{0,2}', '|b')), { maxLength: 5 }),
+      )
+      .map(([start, parts]) => start + parts.flat().join(''));
+    const path = fc
+      .array(fc.constantFrom('/', 'a', 'b', '-', '.'), { maxLength: 6 })
+      .map((parts) => `/${parts.join('')}`);
+    fc.assert(
+      fc.property(pattern, path, (text, target) => {
+        expect(matchesPattern(text, `http://x.org${target}`)).to.equal(new RegExp(text).test(target));
+      }),
+      { numRuns: 1_000 },
+    );
+  });
+});
+
+describe('a write', () => {
+  it('invalidates although the clock was set back', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, { headers: { 'cache-control': 'max-age=600' }, body: 'old' });
+    harness.nowMs -= 60_000;
+    harness.sendRequest({ method: 'PUT' });
+    expect(harness.send().ended).to.equal(false);
   });
 });

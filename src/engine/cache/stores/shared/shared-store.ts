@@ -13,7 +13,7 @@ import type {
 } from '../cache-store.js';
 import { MAX_USES } from '../eviction-order.js';
 import { PurgeLog } from '../purge-log.js';
-import { isMeant, type Purge } from '../purge.js';
+import { isMeant, type Purge, type PurgeSubject } from '../purge.js';
 import {
   descriptionBytesOf,
   DescriptionReader,
@@ -74,7 +74,7 @@ export class SharedStore implements CacheStore {
     this.#thread = thread;
     this.#memory = new StoreMemory(memory);
     this.#index = new GuardedIndex(this.#memory, thread);
-    this.#purges = new PurgeLog(this.#memory.purges);
+    this.#purges = new PurgeLog(this.#memory.purges, this.#memory.purgeRing);
     this.#readers = new Uint32Array(this.#memory.slots + 1);
   }
 
@@ -82,8 +82,15 @@ export class SharedStore implements CacheStore {
     return this.#purges.moment;
   }
 
-  hasPurged(uri: string, since: number): boolean {
-    return this.moment !== since && this.#index.change(() => this.#purges.hasPurged(uri, since));
+  hasPurged(response: PurgeSubject, since: number): boolean {
+    return this.moment !== since && this.#index.change(() => this.#purges.hasPurged(response, since));
+  }
+
+  purgeTime(nowMs: number): number {
+    return Math.max(
+      nowMs,
+      this.#index.change(() => this.#memory.latestArrival[0] ?? 0),
+    );
   }
 
   get statistics(): StoreStatistics {
@@ -197,8 +204,9 @@ export class SharedStore implements CacheStore {
     if (!(old instanceof SharedObject) || !this.#hold(old)) return undefined;
     try {
       return this.#publish(old.key, { response: next, placement: old.placement }, (index) => {
-        if (!this.#isCurrent(old) || this.#purges.hasPurged(next.uri, since)) return 0;
+        if (!this.#isCurrent(old) || this.#purges.hasPurged(next, since)) return 0;
         index.withdraw(old.slot);
+        this.#recordArrival(next);
         return old.slot;
       });
     } finally {
@@ -272,13 +280,21 @@ export class SharedStore implements CacheStore {
     const { key, slot, since, placement, isCold } = body;
     const description = { response, placement };
     const object = this.#publish(key, description, (index, text) => {
-      const isOutdated = this.#purges.hasPurged(response.uri, since);
+      const isOutdated = this.#purges.hasPurged(response, since);
       if (isOutdated) index.discard(slot);
       else index.close(slot, bytesOf(description), text.bytes);
+      // What comes from the second tier has the time of another clock.
+      if (!isCold) this.#recordArrival(response);
       return isOutdated ? 0 : slot;
     });
     if (object && isCold) this.#memory.uses.set(slot, -1);
     return object;
+  }
+
+  /** The caller must hold the lock. */
+  #recordArrival({ arrivedAtMs }: StoredResponse): void {
+    const { latestArrival } = this.#memory;
+    latestArrival[0] = Math.max(latestArrival[0] ?? 0, arrivedAtMs);
   }
 
   /** `take` returns the slot that holds the body and is not visible; 0 if the body is gone. */

@@ -1,4 +1,4 @@
-import { PURGE_LOG_CELLS } from '../purge-log.js';
+import { PURGE_LOG_CELLS, ringBytesOf } from '../purge-log.js';
 import { Cells } from '../cells.js';
 
 /** The allocation unit, in bytes. */
@@ -41,6 +41,8 @@ export const UNUSED_SLOT = 7;
 export const QUEUES = 8;
 /** The header cell that stores how many cells the leases of a slot occupy, with one bit for each thread. */
 export const LEASE_CELLS = 20;
+/** Two cells. */
+const LATEST_ARRIVAL = 22;
 
 /**
  * A store in one block of shared memory, as large as its budget: first the tables, then the slab that holds
@@ -96,6 +98,9 @@ export class StoreMemory {
   readonly ghostTimes: Cells;
 
   readonly purges: Cells;
+  readonly purgeRing: Buffer;
+  /** The latest arrival time of a response that this process has stored, in ms since the Unix epoch. */
+  readonly latestArrival: Float64Array;
   /** See SlabSpace. */
   readonly tags: Cells;
   readonly slab: Buffer;
@@ -145,6 +150,9 @@ export class StoreMemory {
     this.ghosts = perBucket();
     this.ghostTimes = perBucket();
     this.purges = take(PURGE_LOG_CELLS);
+    this.purgeRing = Buffer.from(shared, at, ringBytesOf(shared.byteLength));
+    at += this.purgeRing.length;
+    this.latestArrival = new Float64Array(shared, LATEST_ARRIVAL * CELL, 1);
     this.tags = take(this.units);
     this.slabAt = Math.ceil(at / UNIT) * UNIT;
     this.slab = Buffer.from(shared, this.slabAt, this.units * UNIT);
@@ -176,7 +184,8 @@ function sizesOf(
   const buckets = 2 ** Math.ceil(Math.log2(slots));
   const perSlot = (SLOT_COLUMNS + leaseCells) * (slots + 1);
   const cells = HEADER_CELLS + SIZE_CLASSES + PURGE_LOG_CELLS + perSlot + BUCKET_COLUMNS * buckets;
-  return { slots, buckets, units: Math.floor((bytes - cells * CELL - UNIT) / (UNIT + CELL)) };
+  const slabBytes = bytes - cells * CELL - ringBytesOf(bytes) - UNIT;
+  return { slots, buckets, units: Math.floor(slabBytes / (UNIT + CELL)) };
 }
 
 export function unitsFor(bytes: number): number {

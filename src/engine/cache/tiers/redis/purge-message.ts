@@ -1,5 +1,5 @@
 import { isRecord } from '../../../../shared/util/is-record.js';
-import type { Purge } from '../../stores/purge.js';
+import { isPurge, type Purge } from '../../stores/purge.js';
 
 /** A purge as JSON, on the channel and in the streams. */
 export interface PurgeMessage {
@@ -32,18 +32,6 @@ function isMessage(given: unknown): given is PurgeMessage {
     isOptionalText(given['id']) &&
     isOptionalText(given['digest']) &&
     isPurge(given['purge'])
-  );
-}
-
-function isPurge(given: unknown): boolean {
-  if (!isRecord(given)) return false;
-  const { by, value, atMs, isSoft, namespace, scope, pattern } = given;
-  return (
-    typeof atMs === 'number' &&
-    typeof isSoft === 'boolean' &&
-    [namespace, scope, pattern].every(isOptionalText) &&
-    (by === 'everything' ||
-      (['uri', 'prefix', 'host', 'tag'].includes(String(by)) && typeof value === 'string'))
   );
 }
 
