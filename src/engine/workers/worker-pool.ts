@@ -174,10 +174,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
           'waiting for requests to finish; send the signal again to stop immediately',
         );
     }, WAITING_MS);
-    await Promise.allSettled([
-      this.#tiers.leave(),
-      ...this.#liveWorkers().map((worker) => worker.drain(timeoutMs)),
-    ]);
+    await this.#tiers.leave(Promise.allSettled(this.#liveWorkers().map((worker) => worker.drain(timeoutMs))));
     clearTimeout(waiting);
     await this.close();
   }

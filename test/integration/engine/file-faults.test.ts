@@ -81,6 +81,15 @@ describe('files below memory that cannot be used', () => {
     await until(async () => (await second.read(ADDRESS))?.equals(BYTES) === true);
   });
 
+  it('because another process has them get the purges of the one that is locked out', async () => {
+    const owner = open();
+    await expectInUse(owner);
+    const second = open();
+    await second.purge({ by: 'uri', value: ADDRESS.uri, isSoft: false, atMs: Date.now() });
+    await second.close();
+    await until(async () => (await owner.read(ADDRESS)) === undefined);
+  });
+
   it('because their folder was deleted are created again, and survive a restart', async () => {
     const first = open();
     await expectInUse(first);

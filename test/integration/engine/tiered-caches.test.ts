@@ -17,6 +17,7 @@ const CACHE_STATUS = 'cache-status';
 class Replicas {
   version = 0;
   slices = 0;
+  endWrite: (() => void) | undefined;
   readonly #running: CachingPool[] = [];
   readonly #tier: TierOptions;
 
@@ -30,7 +31,8 @@ class Replicas {
       tier: this.#tier,
       origin: (request, response) => {
         if (request.method !== 'GET') {
-          response.writeHead(204).end();
+          if (request.url === '/slow-write') this.endWrite = () => response.writeHead(204).end();
+          else response.writeHead(204).end();
           return;
         }
         if (request.url === '/film') {
@@ -80,6 +82,23 @@ async function sendKeptAlive(pool: CachingPool, path: string): Promise<Response>
 
 /** Workers, and what is below them, take their time to start where many tests run at once. */
 const TIMEOUT_MS = 60_000;
+
+async function expectWriteDuringShutdown(replicas: Replicas, leaving: CachingPool): Promise<void> {
+  const { body: old } = await sendKeptAlive(leaving, '/slow-write');
+  const write = leaving.sendRequest('/slow-write', { method: 'PUT' });
+  await until(() => replicas.endWrite !== undefined);
+  const drained = leaving.pool.drain(TIMEOUT_MS);
+  const successor = await replicas.start(1);
+  await until(
+    async () =>
+      (await successor.sendRequest('/slow-write', { headers: { 'cache-control': 'only-if-cached' } }))
+        .body === old,
+  );
+  replicas.endWrite?.();
+  expect((await write).status).to.equal(204);
+  await drained;
+  await until(async () => (await successor.sendRequest('/slow-write')).body !== old);
+}
 
 /** At once, whichever worker gets the next request. */
 async function expectHeldChanges(replicas: Replicas): Promise<void> {
@@ -144,6 +163,10 @@ describe('a cache with files below memory', function () {
 
   it('holds a purge, an unsafe method and a newer copy before their caller has a response', () =>
     expectHeldChanges(replicas));
+
+  it('invalidates for a write that ends during shutdown', async () => {
+    await expectWriteDuringShutdown(replicas, await replicas.start(1));
+  });
 
   it('never brings back what an unsafe request or a purge has dropped', async () => {
     const first = await replicas.start();
@@ -266,6 +289,14 @@ describeWithRedis('a cache with Redis below memory', function () {
     server = await RedisServer.start();
     replicas = new Replicas(redisAt(server.port));
     await expectHeldChanges(replicas);
+  });
+
+  it('invalidates for a write that ends during shutdown', async () => {
+    server = await RedisServer.start();
+    replicas = new Replicas(redisAt(server.port, { readTimeoutMs: 10_000, writeTimeoutMs: 10_000 }));
+    const leaving = await replicas.start(1);
+    await untilShared(leaving, await replicas.start(1));
+    await expectWriteDuringShutdown(replicas, leaving);
   });
 
   it('goes on without Redis when it is gone, and with it when it is back', async () => {

@@ -69,12 +69,18 @@ export class LowerTiers {
     }
   }
 
-  /** Releases the cache files for the successor of this process. */
-  async leave(): Promise<void> {
+  /**
+   * Releases the cache files for the successor of this process at once. Redis stays open until the last request has ended,
+   * because a write must still invalidate.
+   */
+  async leave(drained: Promise<unknown>): Promise<void> {
     this.#isClosing = true;
-    await Promise.allSettled(
-      [...this.#threads.values()].map(({ channel }) => channel.call(LEAVE, undefined)),
-    );
+    const leaving = [...this.#threads.values()].map(async ({ start, channel }) => {
+      if (start.tier.provider === 'filesystem') await channel.call(LEAVE, undefined);
+      await drained;
+      await channel.call(LEAVE, undefined);
+    });
+    await Promise.allSettled([drained, ...leaving]);
   }
 
   async close(): Promise<void> {

@@ -15,6 +15,7 @@ import type { FileUsers } from './data-files.js';
 import { DamagedPurges } from './database.js';
 import { DiskStore, folderOf, type NewObject } from './disk-store.js';
 import { FileHost, type FileHostOptions } from './file-host.js';
+import { PendingPurges } from './pending-purges.js';
 import { WriteGroup } from './write-group.js';
 
 export interface FilesTierOptions {
@@ -52,6 +53,7 @@ export class FilesTier implements TierBacking {
   readonly #timer: NodeJS.Timeout;
   /** The purges that arrived while the file was closed. */
   readonly #missed = new MissedPurges();
+  readonly #pending: PendingPurges;
   readonly #outdated = new OutdatedRecords();
   readonly #group: WriteGroup;
   #file: DiskStore | undefined;
@@ -61,6 +63,7 @@ export class FilesTier implements TierBacking {
     this.#options = options;
     this.#events = events;
     this.#base = join(options.folder, encodeURIComponent(options.cache));
+    this.#pending = new PendingPurges(this.#base);
     this.#log = new ProblemLog(options.logger.child({ file: folderOf(this.#base) }));
     this.#group = new WriteGroup(options.maxSizeBytes, (objects) => this.#writeAll(objects));
     this.#open();
@@ -126,7 +129,7 @@ export class FilesTier implements TierBacking {
 
   purge(purge: Purge): Promise<void> {
     this.#group.flush();
-    if (!this.#file) this.#missed.add(purge);
+    if (!this.#file) this.#postpone(purge);
     return this.#erase((file) => {
       file.purge(purge);
     });
@@ -190,6 +193,7 @@ export class FilesTier implements TierBacking {
     }
     if (!this.#file) this.#open();
     this.use((file) => {
+      this.#applyPending(file);
       file.files.sweep();
     }).catch(() => undefined);
   }
@@ -245,6 +249,24 @@ export class FilesTier implements TierBacking {
     for (const purge of this.#missed.take()) {
       file.purge(purge);
       this.#events.purged(purge, false);
+    }
+    this.#applyPending(file);
+  }
+
+  #applyPending(file: DiskStore): void {
+    this.#pending.drain((purge) => {
+      file.purge(purge);
+      this.#events.purged(purge, true);
+    });
+  }
+
+  /** This process may exit before it gets the directory, and another one may be serving from it now. */
+  #postpone(purge: Purge): void {
+    this.#missed.add(purge);
+    try {
+      this.#pending.add(purge);
+    } catch {
+      // The directory cannot be written, which has been reported.
     }
   }
 

@@ -1,0 +1,62 @@
+/**
+ * Purges of a process that cannot use the cache directory, because it is shutting down or another process owns it. Each
+ * is left in a file of its own for the directory's owner. The format is stable: see "Stored data" in CONTRIBUTING.md.
+ */
+import { randomUUID } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { isPurge, type Purge } from '../../stores/purge.js';
+import { makeFolder } from './database.js';
+
+/** With more files waiting, a process replaces its further purges by one purge of everything. */
+const MAX_FILES = 10_000;
+const SUFFIX = '.json';
+
+export class PendingPurges {
+  readonly #folder: string;
+  readonly #self = randomUUID();
+  #written = 0;
+  /** How many files may be written before the folder is counted again. */
+  #room = 0;
+
+  constructor(base: string) {
+    this.#folder = `${base}.purges-v1`;
+  }
+
+  /** Throws if the purge cannot be written. */
+  add(purge: Purge): void {
+    makeFolder(this.#folder, 0o770);
+    if (this.#room <= 0) this.#room = MAX_FILES - this.#names().length;
+    const isFull = this.#room-- <= 0;
+    const path = join(this.#folder, `${this.#self}-${isFull ? 'all' : String(this.#written++)}`);
+    const kept: Purge = isFull ? { by: 'everything', isSoft: false, atMs: purge.atMs } : purge;
+    // The owner must never see half a file.
+    writeFileSync(path, JSON.stringify(kept), { mode: 0o660 });
+    renameSync(path, path + SUFFIX);
+  }
+
+  /** Deletes each file after its purge has been applied. */
+  drain(apply: (purge: Purge) => void): void {
+    for (const name of this.#names()) {
+      const path = join(this.#folder, name);
+      apply(purgeIn(path));
+      rmSync(path, { force: true });
+    }
+  }
+
+  #names(): readonly string[] {
+    return existsSync(this.#folder) ? readdirSync(this.#folder).filter((name) => name.endsWith(SUFFIX)) : [];
+  }
+}
+
+/** A file that a power loss has damaged may have been a purge of anything. */
+function purgeIn(path: string): Purge {
+  try {
+    const purge: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    if (isPurge(purge)) return purge;
+  } catch {
+    // Handled below.
+  }
+  return { by: 'everything', isSoft: false, atMs: Date.now() };
+}
