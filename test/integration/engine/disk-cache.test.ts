@@ -210,6 +210,38 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/8000000/held')).to.contain('uri-miss');
   });
 
+  it('stores a download although other tags and namespaces are purged while it arrives', async () => {
+    await start();
+    const first = await open('/8000000/held');
+    await pool?.pool.purge({ ...NOTHING, tags: ['other'] });
+    await pool?.pool.purge({ ...NOTHING, everything: true, namespace: 'other' });
+    finishHeld('/8000000/held');
+    await download('/8000000/held', first);
+    expect(await download('/8000000/held')).to.contain('; hit');
+  });
+
+  it('does not store a download whose file is truncated while it arrives', async () => {
+    await start();
+    const first = await open('/8000000/held');
+    const received = buffer(first).catch(() => undefined);
+    const isHalf = (path: string): boolean => statSync(path).size === 4_000_000;
+    await until(() => dataFiles().some(isHalf));
+    truncateSync(dataFiles().find(isHalf)!, 1_000_000);
+    finishHeld('/8000000/held');
+    expect((await received)?.equals(bodyOf('/8000000/held'))).to.not.equal(false);
+    expect(await download('/8000000/held')).to.contain('uri-miss');
+  });
+
+  it('revalidates a small object after a soft purge of its URL and a restart', async () => {
+    await start();
+    await download('/100/small');
+    await persisted(1);
+    await pool?.pool.purge({ ...NOTHING, urls: ['http://a.test/100/small'], soft: true });
+    await start();
+    await download('/100/small');
+    expect(fetches).to.deep.equal(['/100/small 200', '/100/small 304']);
+  });
+
   it('sends the whole body when it outgrows max_object_size_bytes, and keeps none of it', async () => {
     await start({ maxObjectBytes: 3 * MIB });
     for (const path of ['/9000000/a', '/9000000/chunked', '/9000000/chunked-anonymous'])

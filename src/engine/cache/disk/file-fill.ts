@@ -1,3 +1,4 @@
+import { constants, fstatSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
@@ -162,7 +163,7 @@ export class FileFill {
       reserved = await channel?.call(RESERVE_FILE, { length: length ?? 0, file: undefined });
       if (!reserved) throw new Error('no room');
       const { file, path } = reserved;
-      handle = await open(path, 'r+');
+      handle = await open(path, constants.O_WRONLY | constants.O_APPEND);
       this.#own.locate({ file, offset: 0 });
       await this.#openForClient();
       this.#share();
@@ -200,8 +201,9 @@ export class FileFill {
         room = Math.min(maxBytes, Math.ceil(end * GROWTH));
         if (!(await files.channel?.call(RESERVE_FILE, { length: room, file }))) throw new Error('no room');
       }
-      const { bytesWritten } = await handle.writev(batch, this.#written);
+      const { bytesWritten } = await handle.writev(batch);
       if (this.#written + bytesWritten !== end) throw new Error('the disk is full');
+      if (fstatSync(handle.fd).size !== end) throw new Error('another process has changed the file');
       if (!this.isStoring) break;
       for (const bytes of batch) checksums.add(bytes);
       this.#written = end;

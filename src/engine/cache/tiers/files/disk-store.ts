@@ -264,7 +264,19 @@ export class DiskStore {
     if (head && purge.isSoft) {
       const response = expiredAt(head.response, purge.atMs) ?? head.response;
       this.index.put([{ ...object, head: encodeHead(object.key, response, head.checksum) }]);
-    } else this.index.remove(object.key);
+    } else if (purge.isSoft) this.#expireRecord(object, purge);
+    else this.index.remove(object.key);
+  }
+
+  /** No byte is overwritten, so the expired record is appended. */
+  #expireRecord(object: IndexedObject, purge: Purge): void {
+    const bytes = this.files.read(object, object.length);
+    const record = bytes && decodeRecord(object.key, bytes);
+    const response =
+      record && isMeant(record.response, purge) ? expiredAt(record.response, purge.atMs) : undefined;
+    if (!record) this.index.remove(object.key);
+    else if (response)
+      this.write({ key: object.key, uri: response.uri }, encodeRecord(object.key, { ...record, response }));
   }
 
   /** Without room, the older versions are removed, because clients have seen the newer ones. */
