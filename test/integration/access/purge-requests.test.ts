@@ -32,7 +32,10 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
   fixture.route('blog');
   fixture.cache('blog', {
     strip: { query: ['utm_*'] },
-    invalidation: { purgeRequests: { allowFrom: [CMS], tokenSHA256: [hash('sha256', 'secret')] } },
+    invalidation: {
+      tagHeaders: ['Cache-Tag', 'X-Magento-Tags'],
+      purgeRequests: { allowFrom: [CMS], tokenSHA256: [hash('sha256', 'secret')] },
+    },
   });
   // Another policy of the same namespace, on the same host.
   fixture.route('other', [{ matches: [{ path: { value: '/other' } }] }], ['blog.test']);
@@ -68,6 +71,7 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
     ['BAN /', { 'x-cache-tags': '(^|,)(node\\:1|node\\:99)(,|$)' }, ['/news/1']],
     ['BAN /', { 'x-url': '\\.(css|js)$', 'x-host': '.*' }, ['/site.css']],
     ['BAN /', { 'x-url': '^/[a-z]+/[0-9]$' }, ['/news/1']],
+    ['PURGE /', { 'x-magento-tags-pattern': '((^|,)node:1(,|$))|((^|,)node:9(,|$))' }, ['/news/1']],
     ['BAN /news', {}, NEWS],
     ['BAN /', {}, OWN],
   ] as const)
@@ -91,6 +95,8 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
     for (const headers of [
       { 'x-url': '(' },
       { 'x-url': 'a{500}' },
+      { 'x-shop-tags-pattern': 'node:1' },
+      { 'x-purge-method': 'fuzzy' },
       { 'cache-tags': '' },
       { 'cache-tags': 'node:.*' },
     ])

@@ -20,6 +20,11 @@ const TAG_HEADERS =
 const METHOD_HEADERS = ['x-purge-method', 'x-vc-purge-method'];
 const PATTERN_HEADERS = ['x-url', 'x-ban-url'];
 const SOFT_HEADERS = ['fastly-soft-purge', 'xkey-softpurge'];
+/** The values of {@link METHOD_HEADERS} that plugins send. */
+const METHODS = ['default', 'exact', 'regex', 'tags'];
+/** The names of headers with which plugins select what to purge. */
+const SELECTOR =
+  /-(?:tags?|pattern|regex|expression)$|^(?:x-)?(?:purge|ban|invalidate)-(?:keys?|url|path|prefix)$/;
 const MAX_TAGS = 1024;
 const MAX_PATTERN_LENGTH = 1024;
 
@@ -32,10 +37,32 @@ const NOTHING: PurgeRequest = { urls: [], prefixes: [], hosts: [], tags: [], eve
 /** Returns what to purge, or what is wrong with the request. `tagHeaders` are further headers that list tags. */
 export function readPurge(message: PurgeMessage, tagHeaders: readonly string[]): PurgeRequest | string {
   const { fields } = message;
-  const tagLines = [...new Set([...TAG_HEADERS, ...tagHeaders])].flatMap((name) => fields.getAll(name));
+  // Magento sends the tags of `X-Magento-Tags` in `X-Magento-Tags-Pattern`.
+  const names = new Set([...TAG_HEADERS, ...tagHeaders, ...tagHeaders.map((name) => `${name}-pattern`)]);
+  const unknown = unknownSelectorOf(message, names);
+  if (unknown !== undefined)
+    return `${unknown} is not supported; if it lists tags, add the response header with those tags to invalidation.tagHeaders`;
+  const tagLines = [...names].flatMap((name) => fields.getAll(name));
   const selection = tagLines.length > 0 ? byTags(tagLines.join(' ')) : byUrl(message);
   if (typeof selection === 'string') return selection;
   return { ...NOTHING, ...selection, soft: SOFT_HEADERS.some((name) => fields.has(name)) };
+}
+
+/** Ignoring such a header would purge the request's URL instead of what the sender meant, and report success. */
+function unknownSelectorOf(
+  { method, fields }: PurgeMessage,
+  tagHeaders: ReadonlySet<string>,
+): string | undefined {
+  const hasTags = [...tagHeaders].some((name) => fields.has(name));
+  const kind = METHOD_HEADERS.flatMap((name) => fields.getAll(name))[0]?.toLowerCase();
+  if (hasTags) return undefined;
+  if (kind !== undefined && !METHODS.includes(kind)) return `the purge method "${kind.slice(0, 64)}"`;
+  let unknown: string | undefined;
+  fields.forEach((name) => {
+    const isRead = method === 'BAN' && PATTERN_HEADERS.includes(name);
+    if (!isRead && SELECTOR.test(name)) unknown ??= `the header ${name}`;
+  });
+  return unknown;
 }
 
 type Selection = Partial<PurgeRequest> | string;
