@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 import { expect } from 'chai';
 import { Redis } from 'ioredis';
 
@@ -14,39 +16,48 @@ import { until } from '../../support/until.js';
 const ADDRESS = { key: 'key', uri: 'http://a.test/' };
 const BYTES = Buffer.from('a record');
 
-/** Two replicas: one has what the other has written, and hears of its purges. */
-async function expectShared(options: Partial<RedisOptions>): Promise<void> {
-  const received: Purge[] = [];
-  const [first, second] = [1, 2].map(
-    () =>
-      new RedisTier(
-        {
-          provider: 'redis',
-          client: 'standard',
-          endpoints: [],
-          db: 0,
-          keyPrefix: 'test',
-          readTimeoutMs: 250,
-          writeTimeoutMs: 3_000,
-          connectTimeoutMs: 5_000,
-          retry: { minMs: 10, maxMs: 100 },
-          cache: 'default',
-          logger: createLogger('silent'),
-          ...options,
-        },
-        { purged: (purge) => received.push(purge), isInMemory: () => false },
-      ),
+const ACL = /^user gateway on >PASSWORD (.*)$/m
+  .exec(readFileSync('docs/guides/persistent-cache.md', 'utf8'))![1]!
+  .split(' ');
+
+function tierOf(options: Partial<RedisOptions>, received: Purge[] = []): RedisTier {
+  return new RedisTier(
+    {
+      provider: 'redis',
+      client: 'standard',
+      endpoints: [],
+      db: 0,
+      keyPrefix: 'trickster',
+      readTimeoutMs: 250,
+      writeTimeoutMs: 3_000,
+      connectTimeoutMs: 5_000,
+      retry: { minMs: 10, maxMs: 100 },
+      cache: 'default',
+      logger: createLogger('silent'),
+      ...options,
+    },
+    { purged: (purge) => received.push(purge), isInMemory: () => false },
   );
-  if (!first || !second) throw new Error('there are two');
-  try {
+}
+
+/** Two replicas: one has what the other has written, and hears of its purges. That holds again after `change`. */
+async function expectShared(options: Partial<RedisOptions>, change?: () => Promise<unknown>): Promise<void> {
+  const received: Purge[] = [];
+  const [first, second] = [tierOf(options, received), tierOf(options, received)];
+  const check = async (tag: string): Promise<void> => {
     await until(async () => {
       await first.write(ADDRESS, { bytes: BYTES, usefulMs: 60_000 }).catch(() => undefined);
       return (await second.read(ADDRESS).catch(() => undefined))?.equals(BYTES) === true;
     });
-    await first.purge({ by: 'tag', value: 'a', isSoft: false, atMs: 1 });
-    await until(() => received.some(({ by }) => by === 'tag'));
+    await first.purge({ by: 'tag', value: tag, isSoft: false, atMs: 1 });
+    await until(() => received.some((purge) => purge.by === 'tag' && purge.value === tag));
     await first.purge({ by: 'uri', value: ADDRESS.uri, isSoft: false, atMs: 1 });
     expect(await second.read(ADDRESS)).to.equal(undefined);
+  };
+  try {
+    await check('before');
+    await change?.();
+    if (change) await check('after');
   } finally {
     for (const tier of [first, second]) await tier.close();
   }
@@ -120,16 +131,51 @@ describeWithRedis('replicas share a cache by Redis', () => {
     await expectShared({ client: 'cluster', endpoints, tls: { caFile, isVerified: true } });
   });
 
-  it('as a cluster', async () => {
+  async function startCluster(): Promise<RedisServer> {
     const bus = String(await freePort());
-    const { port } = await start(
+    const server = await start(
       ...['--cluster-enabled', 'yes', '--cluster-port', bus],
-      ...['--cluster-config-file', folder.at('nodes.conf'), '--cluster-announce-ip', '127.0.0.1'],
+      ...['--cluster-config-file', folder.at(`${bus}.conf`), '--cluster-announce-ip', '127.0.0.1'],
     );
-    const node = new Redis(port, '127.0.0.1');
+    const node = new Redis(server.port, '127.0.0.1');
     await node.cluster('ADDSLOTSRANGE', 0, 16_383);
     await until(async () => (await node.cluster('INFO')).includes('cluster_state:ok'));
     node.disconnect();
-    await expectShared({ client: 'cluster', endpoints: [{ host: '127.0.0.1', port }] });
+    return server;
+  }
+
+  async function administer(server: RedisServer, ...commands: readonly (readonly string[])[]): Promise<void> {
+    const admin = new Redis(server.port, '127.0.0.1');
+    for (const [name = '', ...words] of commands) await admin.call(name, ...words);
+    admin.disconnect();
+  }
+
+  for (const client of ['standard', 'sentinel', 'cluster'] as const)
+    it(`as ${client}, with the ACL of the manual and a password that is rotated`, async () => {
+      const server = client === 'cluster' ? await startCluster() : await start();
+      const entry = client === 'sentinel' ? await RedisServer.startSentinel(server, folder) : server;
+      servers.push(entry);
+      await administer(server, ['ACL', 'SETUSER', 'gateway', 'on', '>old', ...ACL]);
+      const password = { file: folder.write('rotated', 'old') };
+      await expectShared(
+        { client, endpoints: [{ host: '127.0.0.1', port: entry.port }], username: 'gateway', password },
+        () => {
+          folder.write('rotated', 'new');
+          return administer(
+            server,
+            ['ACL', 'SETUSER', 'gateway', '<old', '>new'],
+            ['CLIENT', 'KILL', 'USER', 'gateway'],
+          );
+        },
+      );
+    });
+
+  it("as a cluster, or report Redis's error if the ACL forbids that", async () => {
+    const server = await startCluster();
+    const endpoints = [{ host: '127.0.0.1', port: server.port }];
+    await expectShared({ client: 'cluster', endpoints });
+    await administer(server, ['ACL', 'SETUSER', 'gateway', 'on', '>pw', '~*', '&*', '+@all', '-cluster']);
+    const tier = tierOf({ client: 'cluster', endpoints, username: 'gateway', password: { text: 'pw' } });
+    await until(() => tier.problem?.includes('NOPERM') === true).finally(() => tier.close());
   });
 });

@@ -74,19 +74,15 @@ function createSingle(options: RedisOptions): Redis {
 
 function createCluster(options: RedisOptions): Cluster {
   const { tls, password } = options;
-  const settings = commonSettings(options);
   const nodeOf = (address: Address): Address => ({
     ...address,
     ...(tls && { tls: tlsOf(tls, address.host) }),
   });
-  return new Cluster(addressesOf(options).map(nodeOf), {
-    redisOptions: settings,
+  const cluster = new Cluster(addressesOf(options).map(nodeOf), {
+    redisOptions: commonSettings(options),
     enableOfflineQueue: false,
     slotsRefreshTimeout: options.connectTimeoutMs,
-    clusterRetryStrategy: (times) => {
-      settings.password = reread(password) ?? settings.password;
-      return pauseOf(options, times);
-    },
+    clusterRetryStrategy: (times) => pauseOf(options, times),
     ...(tls && {
       natMap: (node: string) => nodeOf(parseAddress(node)),
       // Certificates name hosts, not their addresses.
@@ -95,6 +91,15 @@ function createCluster(options: RedisOptions): Cluster {
       },
     }),
   });
+  // The client copies its settings once, and then those of a node for each connection to it.
+  cluster.on('+node', (node: Redis) => {
+    let text = node.options.password;
+    Object.defineProperty(node.options, 'password', {
+      enumerable: true,
+      get: () => (text = reread(password) ?? text),
+    });
+  });
+  return cluster;
 }
 
 function commonSettings(options: RedisOptions): ConnectionSettings {

@@ -1,3 +1,5 @@
+import { messageOf } from '../../../../shared/util/errors.js';
+
 /** Returns the cause of a failed command. The client's own messages mention only streams and transactions. */
 export function redisFault(error: unknown, isConnected: boolean): Error {
   if (!isConnected) return new Error('Redis is unreachable', { cause: error });
@@ -5,4 +7,14 @@ export function redisFault(error: unknown, isConnected: boolean): Error {
   const refused: unknown = error instanceof Error && 'previousErrors' in error ? error.previousErrors : [];
   const [first = error] = Array.isArray(refused) ? (refused as readonly unknown[]) : [];
   return first instanceof Error ? first : new Error(String(first));
+}
+
+/** Describes an error for the log, with Redis's own words and the fix where one is known. */
+export function describeFault(error: unknown): string {
+  // A cluster client says only that it has found no node.
+  const cause: unknown = error instanceof Error && 'lastNodeError' in error ? error.lastNodeError : undefined;
+  const message = messageOf(cause ?? error);
+  return message.startsWith('MOVED ')
+    ? `${message}; the server is part of a cluster, so set client_type: cluster`
+    : message;
 }

@@ -11,7 +11,7 @@ import type { RedisOptions } from '../tier-options.js';
 import { createClient, describeEndpoints, dropConnection, type RedisClient } from './create-client.js';
 import { FetchLocks } from './fetch-locks.js';
 import { PurgeSync } from './purge-sync.js';
-import { redisFault } from './redis-fault.js';
+import { describeFault, redisFault } from './redis-fault.js';
 import { RedisKeys } from './redis-keys.js';
 import { RedisRecords } from './redis-records.js';
 
@@ -166,6 +166,6 @@ export class RedisTier implements TierBacking {
   }
 
   #report(problem: string, error: unknown): void {
-    this.#log.report(problem, `${messageOf(error)} (${this.#endpoints})`);
+    this.#log.report(problem, `${describeFault(error)} (${this.#endpoints})`);
   }
 }
