@@ -1,4 +1,4 @@
-# The public HTTP cache suite, and measurements of the cache's second tiers, against the gateway as shipped.
+# The public HTTP cache suite, the model of the cache, and measurements of its second tiers, against the gateway as shipped.
 
 .PHONY: cache-tests
 cache-tests: build ## the suite http-tests/cache-tests in DIR=…; WORKERS=1,2 ID=… HEURISTICS=10
@@ -8,3 +8,10 @@ cache-tests: build ## the suite http-tests/cache-tests in DIR=…; WORKERS=1,2 I
 .PHONY: measure-tiers
 measure-tiers: build ## measure the disk tier and Redis at scale; PARTS="objects download replicas" BASELINE=dist
 	@$(NODE) --import ./hack/register-typescript.mjs hack/tiers/main.ts $(PARTS)
+
+.PHONY: stress-cache
+stress-cache: build ## random users, headers and policies against a model of the cache; STRESS_{ROUNDS,SEED}=n
+	@STRESS_SEED=$${STRESS_SEED:-$$RANDOM} STRESS_ROUNDS=$${STRESS_ROUNDS:-40} \
+	  npx --no-install mocha --reporter spec test/integration/engine/cache-model.test.ts
+
+stress: stress-cache

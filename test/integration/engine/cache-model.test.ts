@@ -1,0 +1,41 @@
+/**
+ * Several users send random, concurrent requests through the built gateway, and a model judges every response: nobody
+ * gets what it forbids, what succeeds without the cache succeeds with it, and a certain hit is a hit.
+ *
+ * `make stress-cache` runs more rounds. To repeat a fault, set `STRESS_SEED` to the seed in the test's name, and
+ * `RESOURCES` to IDs from the report. A seed fixes the requests, but not how they interleave.
+ */
+import { expect } from 'chai';
+
+import { runRound } from '../../support/cache-model/round.js';
+
+const SEED = Number(process.env['STRESS_SEED'] ?? '1');
+const ROUNDS = Number(process.env['STRESS_ROUNDS'] ?? '1');
+const RESOURCES = process.env['RESOURCES']?.split(',').map(Number) ?? [];
+
+/** Without these, a gateway that shares nothing would pass the first two properties. */
+const REQUIRED = [
+  ...['status 200', 'status 206', 'status 304', 'protocol h1', 'protocol h2'],
+  ...['basic', 'jwt', 'service'].map((name) => `authenticator ${name}`),
+  ...['step filter', 'step snippet', 'certain object', 'certain series', 'certain memory'],
+  ...['certain disk after a restart', 'certain redis after a restart'],
+];
+
+describe('the cache against a model', function () {
+  this.timeout(600_000);
+  const covered = new Set<string>();
+
+  for (let seed = SEED; seed < SEED + ROUNDS; seed++) {
+    it(`shares only what it may, fails no request and serves every certain hit (STRESS_SEED=${seed})`, async () => {
+      const round = await runRound(seed, RESOURCES);
+      for (const situation of round.covered) covered.add(situation);
+      if (round.faults.length > 0) expect.fail(round.faults.join('\n'));
+    });
+  }
+
+  if (RESOURCES.length === 0) {
+    it('has shared responses in every kind of situation', () => {
+      expect(REQUIRED.filter((situation) => !covered.has(situation))).to.deep.equal([]);
+    });
+  }
+});

@@ -1,0 +1,201 @@
+/** The built gateway as a process of its own, with two workers and the routes of a plan. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { once } from 'node:events';
+import { resolve } from 'node:path';
+
+import { freePort } from '../free-port.js';
+import { TemporaryDirectory } from '../temporary-directory.js';
+import { until } from '../until.js';
+import { PASSWORD, TOKEN_KEYS } from './clients.js';
+import { TENANT_HEADER } from './origin.js';
+import { LONG, MIB, type Route, type Step, USERS } from './plan.js';
+
+const GATEWAY_API = 'gateway.networking.k8s.io/v1';
+const OWN_API = 'trickstercache.org/v1alpha1';
+
+const onRequest = (body: string): string =>
+  `export function onRequest(r) { const tenant = r.headers.get('${TENANT_HEADER}'); ${body} }`;
+
+const FILTERS: Partial<Record<Step, string>> = {
+  'filter-hides-cookie': onRequest(
+    `r.headers.set('x-session', r.cookies.get('sid') ?? 'none'); r.headers.delete('cookie');`,
+  ),
+  'filter-turns-tenant-into-cookie': onRequest(
+    `if (tenant) { r.headers.set('cookie', 'sid=' + tenant); r.headers.delete('${TENANT_HEADER}'); }`,
+  ),
+  'filter-keys-tenant': onRequest(`r.cache.addKey(tenant ?? 'none');`),
+  'filter-bypasses-tenant': onRequest('if (tenant) r.cache.bypass();'),
+  'filter-sets-ttl': `export function onBackendResponse(r) { if (r.status < 300) r.cache.setTtl(${LONG}); }`,
+};
+
+const SNIPPETS: Partial<Record<Step, string>> = {
+  'snippet-hides-cookie': 'proxy_set_header X-Session $cookie_sid; proxy_set_header Cookie "";',
+  'snippet-hides-authorization':
+    'proxy_set_header X-Session $http_authorization; proxy_set_header Authorization "";',
+};
+
+const AUTHENTICATORS = {
+  basic: { usersFrom: { name: 'users' }, userHeader: 'X-User' },
+  jwt: {
+    issuer: 'model',
+    audiences: ['model'],
+    keys: { inline: TOKEN_KEYS.publicKey.export({ type: 'spki', format: 'pem' }) },
+    claimHeaders: { sub: 'X-User' },
+  },
+  service: {
+    backendRef: { name: 'origin', port: 80 },
+    path: '/authenticate',
+    responseHeaders: ['X-User'],
+    userHeader: 'X-User',
+    timeout: '60s',
+  },
+};
+
+export interface GatewaySetup {
+  readonly routes: readonly Route[];
+  readonly originPort: number;
+  /** Without Redis, its routes use a second disk cache. */
+  readonly redisPort: number | undefined;
+}
+
+export class Gateway {
+  readonly port: number;
+  readonly #managementPort: number;
+  readonly #directory = new TemporaryDirectory();
+  #process: ChildProcess | undefined;
+  #output = '';
+
+  private constructor(port: number, managementPort: number) {
+    this.port = port;
+    this.#managementPort = managementPort;
+  }
+
+  static async create(setup: GatewaySetup): Promise<Gateway> {
+    const gateway = new Gateway(await freePort(), await freePort());
+    const objects = [...commonObjects(gateway.port, setup.originPort), ...setup.routes.flatMap(routeObjects)];
+    gateway.#directory.write('objects/all.yaml', objects.map((one) => JSON.stringify(one)).join('\n---\n'));
+    gateway.#directory.write('config.yaml', JSON.stringify(gateway.#configuration(setup.redisPort)));
+    return gateway;
+  }
+
+  /** The errors in the log. */
+  get faults(): readonly string[] {
+    return this.#output.split('\n').filter((line) => /"level":(?:[56]0|"error"|"fatal")/.test(line));
+  }
+
+  /** `CACHE_MODEL_DIST` names the `dist` directory of another build. */
+  async start(): Promise<void> {
+    const main = resolve(process.env['CACHE_MODEL_DIST'] ?? 'dist', 'src/main.js');
+    const files = ['--config', this.#directory.at('config.yaml'), '--source', this.#directory.at('objects')];
+    // The ownership checks of the tests would turn off the reuse of response heads.
+    const env = { ...process.env, TRICKSTER_DEBUG_BUFFERS: '0' };
+    const child = spawn(process.execPath, [main, 'run', ...files], {
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    this.#process = child;
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (text: Buffer) => (this.#output += text.toString()));
+    const url = `http://127.0.0.1:${this.#managementPort}/trickster/ready`;
+    const isReady = async (): Promise<boolean> => {
+      if (child.exitCode !== null) throw new Error(`the gateway did not start: ${this.#output}`);
+      return (await fetch(url).catch(() => undefined))?.ok === true;
+    };
+    await until(isReady, 50, 120_000);
+  }
+
+  async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    if (this.#process?.kill(signal)) await once(this.#process, 'exit');
+  }
+
+  async remove(): Promise<void> {
+    await this.stop('SIGKILL');
+    this.#directory.remove();
+  }
+
+  /** Only `small` ever evicts, and a slow read of a second tier is not a miss. */
+  #configuration(redisPort: number | undefined): object {
+    const memory = { max_size_bytes: 192 * MIB };
+    const sliced = { memory, max_object_size_bytes: 1.5 * MIB };
+    const disk = (name: string): object => ({
+      provider: 'filesystem',
+      filesystem: { cache_path: this.#directory.at(name), read_timeout: '30s' },
+    });
+    const redis = { endpoint: `127.0.0.1:${redisPort}`, read_timeout: '30s', write_timeout: '30s' };
+    return {
+      kubernetes: { defaults: { addressing: 'pool', filters: true } },
+      mgmt: { listen_address: '127.0.0.1', listen_port: this.#managementPort, shutdown_delay: '0s' },
+      metrics: { listen_address: '127.0.0.1', listen_port: 0 },
+      logging: { log_level: 'warn' },
+      engine: { workers: 2 },
+      caches: {
+        memory: sliced,
+        small: { memory: { max_size_bytes: MIB } },
+        disk: { memory, ...disk('disk') },
+        redis: { ...sliced, ...(redisPort === undefined ? disk('redis') : { provider: 'redis', redis }) },
+      },
+    };
+  }
+}
+
+function object(apiVersion: string, kind: string, name: string, spec: object): object {
+  return { apiVersion, kind, metadata: { name }, spec };
+}
+
+function commonObjects(port: number, originPort: number): readonly object[] {
+  const auth = USERS.map((user) => `${user}:{SHA}${hash('sha1', PASSWORD, 'base64')}\n`).join('');
+  const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${originPort}` };
+  return [
+    object(GATEWAY_API, 'GatewayClass', 'model', { controllerName: 'trickstercache.org/gateway-controller' }),
+    object(OWN_API, 'AddressPool', 'loopback', { addresses: ['127.0.0.1'] }),
+    object(GATEWAY_API, 'Gateway', 'model', {
+      gatewayClassName: 'model',
+      listeners: [{ name: 'http', port, protocol: 'HTTP' }],
+    }),
+    {
+      ...object('v1', 'Service', 'origin', { ports: [{ port: 80 }] }),
+      metadata: { name: 'origin', annotations },
+    },
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'users' }, stringData: { auth } },
+    ...Object.entries(FILTERS).map(([name, source]) => object(OWN_API, 'TricksterFilter', name, { source })),
+  ];
+}
+
+function routeObjects(route: Route): readonly object[] {
+  const { name, step, authenticator } = route;
+  const targetRefs = [{ kind: 'HTTPRoute', name }];
+  const traffic = {
+    ...(step in FILTERS && { filters: [{ name: step }] }),
+    ...(step in SNIPPETS && { nginx: { locationSnippet: SNIPPETS[step] } }),
+    ...(authenticator !== 'none' && { authentication: { [authenticator]: AUTHENTICATORS[authenticator] } }),
+  };
+  const rules = [{ matches: [{ path: { value: `/${name}` } }], backendRefs: [{ name: 'origin', port: 80 }] }];
+  return [
+    object(GATEWAY_API, 'HTTPRoute', name, { parentRefs: [{ name: 'model' }], rules }),
+    object(OWN_API, 'TricksterCachePolicy', name, { targetRefs, ...cachePolicyOf(route) }),
+    ...(Object.keys(traffic).length > 0
+      ? [object(OWN_API, 'TricksterTrafficPolicy', name, { targetRefs, ...traffic })]
+      : []),
+  ];
+}
+
+function cachePolicyOf(route: Route): object {
+  const { identities, freshness, stale } = route;
+  return {
+    cacheName: route.cache,
+    ...(route.isSeries && { provider: 'prometheus' }),
+    key: {
+      authenticated: route.authenticated,
+      ...(identities === 'key' && { cookies: ['sid'], headers: [TENANT_HEADER] }),
+    },
+    bypass: {
+      setCookie: route.ignoresSetCookie ? 'Ignore' : 'Honor',
+      ...(identities === 'bypass' && { cookies: ['*'], headers: [TENANT_HEADER] }),
+      ...(identities === 'require-public' && { requestCookies: 'RequirePublic' }),
+    },
+    ...(freshness !== 'none' && { freshness: { [freshness]: freshness === 'maxTTL' ? '1s' : `${LONG}s` } }),
+    ...(stale !== 'none' && { stale: { [stale]: `${LONG}s` } }),
+    collapse: { mode: route.collapse },
+  };
+}

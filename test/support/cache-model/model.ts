@@ -1,0 +1,382 @@
+/**
+ * What a shared cache may and must do, according to RFC 9111 and docs/concepts/caching.md. The model keeps no cache of
+ * its own. For each response, it looks for a fetch that explains the response and that this client may have. It imports
+ * nothing from the gateway, and must not be changed to match the gateway's code: change the manual first.
+ */
+import { crc32 } from 'node:zlib';
+
+import {
+  bodyOf,
+  boundsOf,
+  type Exchange,
+  type Fetch,
+  type History,
+  type Response,
+  timeOf,
+} from './history.js';
+import { LONG, MIB, type Request, type Resource } from './plan.js';
+
+export interface Verdict {
+  /** The property that the response violates, and how. */
+  readonly fault?: `${'forbidden' | 'failed' | 'missed'}: ${string}` | undefined;
+  /** The response came from another request's fetch. */
+  readonly isShared?: boolean;
+  readonly isCertainHit?: boolean;
+}
+
+/** Ages are whole seconds, and storing may end after the first client has its response. */
+const TOLERANCE_MS = 1000;
+
+/** No client saw when the gateway finished a background fetch. */
+const UNOBSERVED_MS = 10_000;
+
+export function judge(history: History, exchange: Exchange): Verdict {
+  const { request, outcome, fetches } = exchange;
+  const { route } = history.resource;
+  if (fetches.some(({ user }) => user !== request.user))
+    return { fault: 'forbidden: the origin saw another user' };
+  if (request.leaves) return {};
+  if (typeof outcome === 'string') return { fault: `failed: ${outcome}` };
+  if (route.authenticator !== 'none' && request.user === '')
+    return outcome.status === 401 ? {} : { fault: 'forbidden: no 401 without credentials' };
+  const cookie = outcome.headers['set-cookie'];
+  if (cookie !== undefined && cookie !== `for=${exchange.id}`)
+    return { fault: "forbidden: another request's Set-Cookie" };
+  if (isRead(request)) return judgeRead(history, exchange, outcome);
+  if (outcome.status >= 400) return judgeError(history, exchange, outcome);
+  return fetches.length > 0 ? {} : { fault: 'forbidden: the request did not reach the origin' };
+}
+
+function judgeRead(history: History, exchange: Exchange, response: Response): Verdict {
+  const isCertainHit = history.fetches.some((fetch) => isCertainlyFresh(history, fetch, exchange));
+  if (isCertainHit && (exchange.fetches.length > 0 || response.status >= 400))
+    return { fault: 'missed: a fresh response was stored' };
+  if (response.status >= 400) return judgeError(history, exchange, response);
+  const judgeContent = history.resource.route.isSeries ? judgeSeries : judgeObject;
+  return { ...judgeContent(history, exchange, response), isCertainHit };
+}
+
+// Property 1: nobody gets what the model forbids.
+
+function judgeObject(history: History, exchange: Exchange, response: Response): Verdict {
+  const explains = (fetch: Fetch): boolean =>
+    isContent(fetch) && fetch.arrivedAt < exchange.endedAt && isSourceOf(fetch, exchange, response);
+  const own = exchange.fetches.filter(explains);
+  const others = history.fetches.filter((fetch) => fetch.cause !== exchange && explains(fetch));
+  const isNamed = ({ id }: Fetch): boolean => response.headers['x-fetch'] === String(id);
+  const source = own[0] ?? others.find(isNamed) ?? others.at(-1);
+  if (!source) return { fault: 'forbidden: the origin never sent this response' };
+  const isShareable = others.some((fetch) => refusalOf(history, fetch, exchange) === undefined);
+  if (own.length === 0 && !isShareable)
+    return { fault: `forbidden: ${refusalOf(history, source, exchange)}` };
+  // A stale response may be served while the request's own fetch runs in the background.
+  const used = isShareable ? own.filter(isNamed) : own;
+  if (used.length > 0 && used.every(({ setsCookie }) => setsCookie) && !response.headers['set-cookie'])
+    return { fault: "failed: the client's own Set-Cookie is lost" };
+  const fault = response.status === 304 ? undefined : faultOfContent(history.resource, exchange, response);
+  return { fault, isShared: own.length === 0 };
+}
+
+function isContent(fetch: Fetch): boolean {
+  return isRead(fetch) && [200, 206, 304].includes(fetch.status);
+}
+
+/** A 304 stands for any representation that satisfies the client's condition (RFC 9110 §13.1.2, §13.1.3). */
+function isSourceOf({ label, validator }: Fetch, { condition = '' }: Exchange, response: Response): boolean {
+  if (response.status !== 304) return label === response.headers['x-label'];
+  return condition.startsWith('"') ? validator === condition : Date.parse(validator) <= Date.parse(condition);
+}
+
+/** Why the response of another request's fetch must not be served to this request. */
+function refusalOf(history: History, fetch: Fetch, exchange: Exchange): string | undefined {
+  const { resource, invalidations } = history;
+  const isInvalidated = invalidations.some(
+    ({ effectiveAt, acknowledgedAt }) => fetch.arrivedAt < effectiveAt && acknowledgedAt < exchange.startedAt,
+  );
+  if (isInvalidated) return 'the response was invalidated';
+  return (
+    refusalToStore(resource, fetch) ??
+    refusalToMatch(resource, fetch.cause.request, exchange.request) ??
+    (resource.route.isSeries ? undefined : refusalByAge(history, fetch, exchange))
+  );
+}
+
+/** RFC 9111 §3. */
+function refusalToStore(
+  resource: Resource,
+  { cause: { request }, setsCookie, status }: Fetch,
+): string | undefined {
+  const { route } = resource;
+  if (says(resource, 'private') || says(resource, 'no-store')) return 'the response is private or no-store';
+  if (says(request, 'no-store')) return 'the first request said no-store';
+  if (bypasses(resource, request)) return 'the first request bypasses the cache';
+  // The key of a time series has every identity in it.
+  if (route.isSeries) return undefined;
+  // The cookie of a 304 belongs to one client, but the body that it confirms was stored without a cookie.
+  if (setsCookie && status !== 304 && !route.ignoresSetCookie) return 'the response sets a cookie';
+  if (needsPublicForCookie(resource, request))
+    return 'the first request had a cookie, and the response is not public';
+  return needsPublicForCredentials(resource, request)
+    ? 'the first request had credentials, and the response is not public'
+    : undefined;
+}
+
+function needsPublicForCookie(resource: Resource, request: Request): boolean {
+  return (
+    resource.route.identities === 'require-public' &&
+    hasCookie(resource, request) &&
+    !says(resource, 'public')
+  );
+}
+
+function needsPublicForCredentials(resource: Resource, request: Request): boolean {
+  const isPublic = says(resource, 'public') || says(resource, 's-maxage');
+  return hasCredentials(resource, request) && resource.route.authenticated === 'Private' && !isPublic;
+}
+
+/** RFC 9111 §4 and §4.1. */
+function refusalToMatch(resource: Resource, first: Request, request: Request): string | undefined {
+  const { route, vary } = resource;
+  if (bypasses(resource, request)) return 'the request bypasses the cache';
+  if (vary === '*') return 'the response has Vary: *';
+  if (first.variant !== request.variant && (vary === 'variant' || vary === 'both' || route.isSeries))
+    return 'the response is another variant';
+  if (first.user === request.user) return undefined;
+  if (variesByUser(resource)) return "the response is another user's variant";
+  return isKeyedByUser(resource) ? 'the response has the key of another user' : undefined;
+}
+
+/** RFC 9111 §4.2 and §5.2.1, and RFC 5861. */
+function refusalByAge(history: History, fetch: Fetch, exchange: Exchange): string | undefined {
+  const { resource } = history;
+  const { request } = exchange;
+  const lifetimeMs = lifetimeOf(resource) * 1000;
+  // Requests that waited for the fetch share its response, also if it arrives stale.
+  const freshForMs = Math.max(0, lifetimeMs - resource.age * 1000);
+  const leastAgeMs = exchange.startedAt - storedBy(fetch);
+  const isReload = says(request, 'no-cache') || secondsOf(request, 'max-age') === 0;
+  const allows = (use: StaleUse): boolean => allowsStale(resource, fetch, use);
+  if (allows('ifError') && hasFailed(history, exchange)) return undefined;
+  if (isReload && leastAgeMs > 0) return 'the client asked for a reload';
+  if ((lifetimeMs > 0 && leastAgeMs < freshForMs) || allows('whileRevalidate')) return undefined;
+  if (lifetimeMs <= 0) return 'the response was never fresh, and the origin did not confirm this request';
+  return says(request, 'max-stale') && !forbidsStale(resource) ? undefined : 'the response is stale';
+}
+
+type StaleUse = 'whileRevalidate' | 'ifError';
+
+function allowsStale(resource: Resource, { cause: { request } }: Fetch, use: StaleUse): boolean {
+  if (says(resource, use === 'ifError' ? 'stale-if-error' : 'stale-while-revalidate')) return true;
+  if (resource.route.stale !== use || forbidsStale(resource)) return false;
+  const isAnonymous = !hasCookie(resource, request) && !hasCredentials(resource, request);
+  return lifetimeOf(resource) > 0 || isAnonymous || resource.cacheControl.includes('stale-');
+}
+
+function forbidsStale(resource: Resource): boolean {
+  return ['no-cache', 'must-revalidate', 's-maxage'].some((directive) => says(resource, directive));
+}
+
+/** RFC 9111 §4.2.1, in seconds. */
+function lifetimeOf(resource: Resource): number {
+  const { route } = resource;
+  if (says(resource, 'no-cache')) return 0;
+  const given =
+    route.step === 'filter-sets-ttl'
+      ? LONG
+      : (secondsOf(resource, 's-maxage') ?? secondsOf(resource, 'max-age'));
+  const lifetimes = {
+    none: given ?? 0,
+    defaultTTL: given ?? LONG,
+    minTTL: given === undefined ? 0 : LONG,
+    overrideTTL: LONG,
+    maxTTL: Math.min(given ?? 0, 1),
+  };
+  return lifetimes[route.freshness];
+}
+
+/** The time by which the gateway has certainly finished with a fetch. */
+function storedBy(fetch: Fetch): number {
+  return Math.max(fetch.endedAt, fetch.cause.endedAt) + (isObserved(fetch) ? TOLERANCE_MS : UNOBSERVED_MS);
+}
+
+/** Whether the client that caused the fetch received all of it. */
+function isObserved({ id, cause: { outcome } }: Fetch): boolean {
+  if (typeof outcome === 'string' || outcome.status !== 200) return false;
+  return outcome.headers['x-fetch'] === String(id) || outcome.text.includes(`,"${id}"]`);
+}
+
+interface Series {
+  readonly metric: { readonly label: string };
+  readonly value?: readonly [number, string];
+  readonly values?: readonly (readonly [number, string])[];
+}
+
+/** The value of each point is the ID of its fetch. */
+function judgeSeries(history: History, exchange: Exchange, { text }: Response): Verdict {
+  const { result } = (JSON.parse(text) as { data: { result: readonly Series[] } }).data;
+  const points = result.flatMap(({ value, values = [] }) => (value ? [value] : values));
+  const ids = new Set(points.map(([, id]) => Number(id)));
+  const sources = history.fetches.filter(({ id }) => ids.has(id));
+  const isExplained = result.every(({ metric }) => sources.some(({ label }) => label === metric.label));
+  if (sources.length < ids.size || !isExplained) return { fault: 'forbidden: the points of another query' };
+  const shared = sources.filter(({ cause }) => cause !== exchange);
+  const refusal = shared.map((fetch) => refusalOf(history, fetch, exchange)).find(Boolean);
+  if (refusal) return { fault: `forbidden: ${refusal}` };
+  const [first, last] = exchange.request.window;
+  const expected = Array.from({ length: last - first + 1 }, (_, index) => timeOf(first + index));
+  const times = points.map(([time]) => time).sort((a, b) => a - b);
+  if (times.join() !== expected.join()) return { fault: 'failed: the points are not those of the window' };
+  return { isShared: shared.length > 0 };
+}
+
+// Property 2: what succeeds without the cache succeeds with it.
+
+function judgeError(history: History, exchange: Exchange, { status }: Response): Verdict {
+  if (status === 504 && says(exchange.request, 'only-if-cached')) return {};
+  const isOriginDown = history.fetches.some((fetch) => isFailure(fetch) && overlaps(fetch, exchange));
+  if (status < 500 || !isOriginDown) return { fault: `failed: status ${status} from a healthy origin` };
+  const hasFallback = history.fetches.some(
+    (fetch) => isCertainlyStored(history, fetch, exchange) && isCertainFallback(history.resource, fetch),
+  );
+  return isRead(exchange.request) && hasFallback
+    ? { fault: 'missed: stale-if-error covers this failure' }
+    : {};
+}
+
+function isFailure({ status }: Fetch): boolean {
+  return status === 0 || status >= 500;
+}
+
+function overlaps({ arrivedAt, endedAt, cause }: Fetch, exchange: Exchange): boolean {
+  return arrivedAt < exchange.endedAt && Math.max(endedAt, cause.endedAt) > exchange.startedAt;
+}
+
+/** An earlier failure counts, because the gateway backs off from a failing origin. */
+function hasFailed({ fetches }: History, { endedAt }: Exchange): boolean {
+  return fetches.some((fetch) => isFailure(fetch) && fetch.arrivedAt < endedAt);
+}
+
+/** RFC 9110 §13.2.2 and §14. A server may ignore `Range`. */
+function faultOfContent({ size }: Resource, exchange: Exchange, response: Response): Verdict['fault'] {
+  const { request, condition, ifRange } = exchange;
+  const { status, headers, checksum } = response;
+  const validator = headers['etag'] ?? headers['last-modified'];
+  if (condition !== undefined && condition === validator)
+    return 'failed: no 304, although the condition holds';
+  let body = bodyOf(headers['x-label'] ?? '', request.method === 'HEAD' ? 0 : size);
+  if (status === 206) {
+    if (request.range === undefined || (ifRange ?? validator) !== validator)
+      return 'failed: a range where the whole body is required';
+    const [first, last] = boundsOf(request.range, size);
+    if (headers['content-range'] !== `bytes ${first}-${last}/${size}`) return 'failed: another range';
+    body = body.subarray(first, last + 1);
+  }
+  return checksum === crc32(body) ? undefined : 'failed: the body is not the one that the headers name';
+}
+
+// Property 3: what the model calls a certain hit is a hit.
+
+function isCertainlyFresh(history: History, fetch: Fetch, exchange: Exchange): boolean {
+  const { resource } = history;
+  if (!resource.route.isSeries && lifetimeOf(resource) - resource.age < LONG) return false;
+  if (!isCertainlyStored(history, fetch, exchange)) return false;
+  if (!resource.route.isSeries) return true;
+  // An instant query has a short lifetime.
+  const [[from, to], [first, last]] = [fetch.cause.request.window, exchange.request.window];
+  return first < last && from <= first && last <= to;
+}
+
+function isCertainFallback(resource: Resource, fetch: Fetch): boolean {
+  return lifetimeOf(resource) > 0 && allowsStale(resource, fetch, 'ifError');
+}
+
+/** Whether the cache must hold the response of this fetch, or a later one, for this request. */
+function isCertainlyStored(history: History, fetch: Fetch, exchange: Exchange): boolean {
+  const { resource, changes, restarts, fetches } = history;
+  const { route } = resource;
+  const [first, { request }] = [fetch.cause.request, exchange];
+  if (!isWhole(resource, fetch) || storedBy(fetch) > exchange.startedAt) return false;
+  if (!['', 'only-if-cached'].includes(request.cacheControl)) return false;
+  if (refusalToStore(resource, fetch) ?? refusalToMatch(resource, first, request)) return false;
+  if (isLeftOpen(resource, first, request)) return false;
+  const isSince = (time: number): boolean => time > fetch.cause.startedAt && time < exchange.endedAt;
+  const isLost = (time: number): boolean => route.cache === 'memory' || time < storedBy(fetch);
+  if (changes.some(isSince) || restarts.filter(isSince).some(isLost)) return false;
+  // The response to a reload replaces or removes the stored one, and so may a fetch that ran at the same time.
+  return !fetches.some(
+    (other) =>
+      other !== fetch &&
+      other.cause !== exchange &&
+      isContent(other) &&
+      other.arrivedAt < exchange.endedAt &&
+      Math.max(other.endedAt, other.cause.endedAt) > fetch.cause.startedAt &&
+      !bypasses(resource, other.cause.request) &&
+      !refusalToMatch(resource, first, other.cause.request) &&
+      mayRemove(resource, other),
+  );
+}
+
+/** Whether the fetch brought a whole body for which the cache has room. */
+function isWhole({ route, size }: Resource, fetch: Fetch): boolean {
+  if (route.cache === 'small' || (size > MIB && route.cache !== 'disk' && !route.isSeries)) return false;
+  return fetch.method === 'GET' && fetch.status === 200 && !fetch.cause.request.range && isObserved(fetch);
+}
+
+function mayRemove(resource: Resource, fetch: Fetch): boolean {
+  if (fetch.method === 'HEAD' || fetch.status === 206 || fetch.setsCookie) return true;
+  return !isObserved(fetch) || refusalToStore(resource, fetch) !== undefined;
+}
+
+/** The manual allows a hit in these cases, but does not promise one. */
+function isLeftOpen(resource: Resource, first: Request, request: Request): boolean {
+  const { route } = resource;
+  // A shared series is not stored if it varies by user.
+  if (route.isSeries)
+    return (
+      first.user !== request.user ||
+      route.identities === 'require-public' ||
+      (route.authenticated === 'Shared' && variesByUser(resource))
+    );
+  return route.step === 'filter-sets-ttl' || needsPublicForCredentials(resource, request);
+}
+
+// Facts about messages. A cookie or credential counts if the client sent it or the origin gets it.
+
+function hasCookie({ carrier, route }: Resource, { user }: Request): boolean {
+  return (
+    user !== '' &&
+    (carrier === 'cookie' || (route.step === 'filter-turns-tenant-into-cookie' && carrier === 'tenant'))
+  );
+}
+
+function hasCredentials({ carrier, route }: Resource, { user }: Request): boolean {
+  return user !== '' && (carrier === 'authorization' || route.authenticator !== 'none');
+}
+
+function bypasses({ carrier, route }: Resource, { user }: Request): boolean {
+  if (user === '' || carrier === 'authorization') return false;
+  return route.identities === 'bypass' || (route.step === 'filter-bypasses-tenant' && carrier === 'tenant');
+}
+
+function isKeyedByUser({ carrier, route }: Resource): boolean {
+  if (route.authenticated === 'PerUser' || (route.isSeries && route.authenticated !== 'Shared')) return true;
+  if (route.identities === 'key' && carrier !== 'authorization') return true;
+  return route.step === 'filter-keys-tenant' && carrier === 'tenant';
+}
+
+function variesByUser({ vary }: Resource): boolean {
+  return vary === 'user' || vary === 'both';
+}
+
+function isRead({ method }: Request | Fetch): boolean {
+  return method === 'GET' || method === 'HEAD';
+}
+
+function says({ cacheControl }: Resource | Request, directive: string): boolean {
+  return cacheControl.split(', ').some((one) => one.split('=')[0] === directive);
+}
+
+function secondsOf({ cacheControl }: Resource | Request, directive: string): number | undefined {
+  const found = cacheControl.split(', ').find((one) => one.startsWith(`${directive}=`));
+  return found === undefined ? undefined : Number(found.slice(directive.length + 1));
+}

@@ -1,0 +1,267 @@
+/** What a seed stands for: routes with their policies, objects with their headers, and the requests for each object. */
+import { Dice } from '../seeded-random.js';
+
+export const USERS = ['ann', 'bob', 'cyd'] as const;
+export const MIB = 1024 * 1024;
+
+/** A lifetime, in seconds, that no run outlasts. */
+export const LONG = 3600;
+
+/** What happens to a request between the client and the cache, or to a response between the backend and the cache. */
+export type Step =
+  | 'none'
+  | 'filter-hides-cookie'
+  | 'snippet-hides-cookie'
+  | 'snippet-hides-authorization'
+  | 'filter-turns-tenant-into-cookie'
+  | 'filter-keys-tenant'
+  | 'filter-bypasses-tenant'
+  | 'filter-sets-ttl';
+
+export interface Route {
+  readonly name: string;
+  /** `small` is a memory cache that evicts all the time. */
+  readonly cache: 'memory' | 'small' | 'disk' | 'redis';
+  readonly isSeries: boolean;
+  readonly authenticator: 'none' | 'basic' | 'jwt' | 'service';
+  readonly authenticated: 'Private' | 'PerUser' | 'Shared';
+  readonly step: Step;
+  /** `bypass` and `key` name the session cookie and the tenant header. */
+  readonly identities: 'none' | 'bypass' | 'key' | 'require-public';
+  readonly freshness: 'none' | 'defaultTTL' | 'minTTL' | 'overrideTTL' | 'maxTTL';
+  readonly stale: 'none' | 'whileRevalidate' | 'ifError';
+  readonly collapse: 'basic' | 'progressive' | 'off';
+  readonly ignoresSetCookie: boolean;
+}
+
+/** One URL, or one query of a time series route. */
+export interface Resource {
+  readonly id: number;
+  readonly route: Route;
+  /** The request header in which users identify themselves. */
+  readonly carrier: 'cookie' | 'authorization' | 'tenant';
+  /** Whether each user has a body of their own, whatever the headers say. */
+  readonly isPersonal: boolean;
+  readonly cacheControl: string;
+  /** The `Age` of its responses. */
+  readonly age: number;
+  readonly vary: 'none' | 'user' | 'variant' | 'both' | '*';
+  /** With `etag-per-pod`, two ETags alternate for one body. */
+  readonly validator: 'none' | 'etag' | 'etag-per-pod' | 'date';
+  readonly setsCookie: 'never' | 'always' | 'on-304';
+  readonly size: number;
+  readonly hasRanges: boolean;
+  readonly isChunked: boolean;
+  readonly delayMs: number;
+}
+
+export interface Request {
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'QUERY';
+  readonly protocol: 'h1' | 'h2';
+  /** Empty for an anonymous client. */
+  readonly user: string;
+  readonly variant: 0 | 1;
+  readonly cacheControl: string;
+  readonly range?: string | undefined;
+  /** The version that the client holds, for `If-None-Match` or `If-Modified-Since`, and for `If-Range`. */
+  readonly condition?: 'current' | 'outdated' | undefined;
+  readonly ifRange?: 'current' | 'outdated' | undefined;
+  /** The first and last step of a range query. They are equal for an instant query. */
+  readonly window: readonly [number, number];
+  /** The client disconnects without waiting for the response. */
+  readonly leaves: boolean;
+}
+
+/** Concurrent requests. A wave starts when the previous one has ended. */
+export interface Wave {
+  readonly pauseMs: number;
+  readonly origin: 'healthy' | 'changed' | 'unavailable' | 'resetting';
+  readonly requests: readonly Request[];
+  /** How often each client sends its request. */
+  readonly repeats: number;
+}
+
+export interface Scenario {
+  readonly resource: Resource;
+  /** The gateway restarts between two phases, so that the second tier has to serve. */
+  readonly phases: readonly [readonly Wave[], readonly Wave[]];
+}
+
+export interface Plan {
+  readonly routes: readonly Route[];
+  readonly scenarios: readonly Scenario[];
+}
+
+/** Caches, authenticators and time series take turns with different periods, so every plan combines them. */
+const CACHES = ['memory', 'disk', 'redis', 'small'] as const;
+const AUTHENTICATORS = ['basic', 'jwt', 'service'] as const;
+
+const ROUTES = 60;
+const COLD_OBJECTS = 300;
+const POPULAR_OBJECTS = 4;
+
+export function planOf(seed: number): Plan {
+  const dice = new Dice(seed);
+  const routes = Array.from({ length: ROUTES }, (_, index) => routeOf(dice, index));
+  const cold = routes.flatMap((route, index) =>
+    Array.from({ length: COLD_OBJECTS / ROUTES }, (_, turn) =>
+      coldScenario(dice, turn * ROUTES + index, route),
+    ),
+  );
+  const plain = Array.from({ length: POPULAR_OBJECTS }, (_, index) => plainRoute(ROUTES + index));
+  const popular = plain.map((route, index) => popularScenario(dice, COLD_OBJECTS + index, route));
+  return { routes: [...routes, ...plain], scenarios: [...cold, ...popular] };
+}
+
+function plainRoute(index: number): Route {
+  return {
+    name: `r${index}`,
+    cache: CACHES[index % CACHES.length] ?? 'memory',
+    isSeries: false,
+    authenticator: 'none',
+    authenticated: 'Private',
+    step: 'none',
+    identities: 'none',
+    freshness: 'none',
+    stale: 'none',
+    collapse: 'basic',
+    ignoresSetCookie: false,
+  };
+}
+
+function routeOf(dice: Dice, index: number): Route {
+  const authenticator = AUTHENTICATORS[index % 11] ?? 'none';
+  const common: Route = {
+    ...plainRoute(index),
+    authenticator,
+    authenticated: authenticator === 'none' ? 'Private' : dice.pick('Private', 'PerUser', 'Shared'),
+    identities: dice.pick('none', 'none', 'bypass', 'key', 'require-public'),
+    step: dice.chance(45)
+      ? 'none'
+      : dice.pick<Step>(
+          dice.pick('filter-hides-cookie', 'snippet-hides-cookie'),
+          dice.pick('filter-hides-cookie', 'snippet-hides-cookie'),
+          dice.pick('snippet-hides-authorization', 'filter-turns-tenant-into-cookie'),
+          dice.pick('filter-keys-tenant', 'filter-bypasses-tenant', 'filter-sets-ttl'),
+        ),
+  };
+  if (index % 5 === 0) return { ...common, isSeries: true };
+  return {
+    ...common,
+    freshness: dice.chance(70) ? 'none' : dice.pick('defaultTTL', 'minTTL', 'overrideTTL', 'maxTTL'),
+    stale: dice.pick('none', 'none', 'whileRevalidate', 'ifError'),
+    collapse: dice.pick('basic', 'basic', 'progressive', 'off'),
+    ignoresSetCookie: dice.chance(15),
+  };
+}
+
+function carrierOf(dice: Dice, { authenticator, step }: Route): Resource['carrier'] {
+  if (authenticator !== 'none') return authenticator === 'service' ? 'cookie' : 'authorization';
+  if (step.includes('tenant')) return 'tenant';
+  if (step.endsWith('hides-cookie')) return 'cookie';
+  return step.endsWith('authorization') ? 'authorization' : dice.pick('cookie', 'tenant', 'authorization');
+}
+
+function cacheControlOf(dice: Dice, { isSeries }: Route): string {
+  if (isSeries) return dice.pick('', '', '', 'private', 'no-store');
+  return dice.pick(
+    `max-age=${LONG}`,
+    dice.pick(`max-age=${LONG}`, `public, max-age=${LONG}`, `s-maxage=${LONG}`),
+    dice.pick('', '', 'max-age=0', 'no-cache', 'public, max-age=0', 'max-age=0, must-revalidate'),
+    dice.pick(
+      dice.pick('no-store', 'private', `private, max-age=${LONG}`),
+      dice.pick('max-age=1', 's-maxage=1', 'max-age=1, must-revalidate'),
+      `max-age=${dice.roll(2)}, ${dice.pick('stale-while-revalidate', 'stale-if-error')}=${LONG}`,
+    ),
+  );
+}
+
+function resourceOf(dice: Dice, id: number, route: Route): Resource {
+  return {
+    id,
+    route,
+    carrier: carrierOf(dice, route),
+    isPersonal: route.isSeries || dice.chance(80),
+    cacheControl: cacheControlOf(dice, route),
+    age: !route.isSeries && route.freshness === 'none' && dice.chance(5) ? LONG + 1 : 0,
+    vary: dice.chance(3) ? '*' : dice.pick('none', 'none', 'user', 'variant', 'both'),
+    validator: route.isSeries ? 'none' : dice.pick('etag', 'etag', 'etag', 'etag-per-pod', 'date', 'none'),
+    setsCookie: dice.chance(70) ? 'never' : dice.pick('always', 'on-304', 'on-304'),
+    // A disk keeps bodies in files from 32 KiB, and large responses are stored in slices of 1 MiB.
+    size: dice.chance(5) ? 2 * MIB + 4321 : dice.pick(300, 300, 5000, 70_000),
+    hasRanges: dice.chance(75),
+    isChunked: dice.chance(20),
+    delayMs: dice.pick(0, 10, 60),
+  };
+}
+
+function requestOf(dice: Dice, resource: Resource, rangePercent: number): Request {
+  const { route, size, validator } = resource;
+  const first = dice.pick(0, 0, 100, 250);
+  const request: Request = {
+    method: 'GET',
+    protocol: dice.pick('h1', 'h1', 'h2'),
+    user: dice.pick<string>('', ...USERS),
+    variant: dice.chance(25) ? 1 : 0,
+    cacheControl: '',
+    window: [first, first + dice.pick(0, 20, 20, 300)],
+    leaves: dice.chance(3),
+  };
+  if (route.isSeries) return request;
+  if (size < MIB && dice.chance(4)) return { ...request, method: dice.pick('PUT', 'QUERY'), leaves: false };
+  const from = dice.roll(size);
+  const range = dice.pick('bytes=0-', 'bytes=0-', `bytes=${from}-${from + dice.roll(size)}`, 'bytes=-100');
+  const held = (percent: number): Request['condition'] =>
+    validator !== 'none' && dice.chance(percent) ? dice.pick('current', 'current', 'outdated') : undefined;
+  return {
+    ...request,
+    cacheControl: dice.chance(70)
+      ? ''
+      : dice.pick('max-stale', `max-stale=${LONG}`, 'no-cache', 'max-age=0', 'no-store', 'only-if-cached'),
+    condition: held(15),
+    ...(dice.chance(rangePercent) ? { range, ifRange: held(25) } : dice.chance(10) && { method: 'HEAD' }),
+  };
+}
+
+function coldScenario(dice: Dice, id: number, route: Route): Scenario {
+  const resource = resourceOf(dice, id, route);
+  const rangePercent = resource.size > MIB ? 70 : dice.pick(0, 10, 80);
+  const wave = (pauseMs: number, mayChange: boolean): Wave => ({
+    pauseMs,
+    origin:
+      mayChange && !route.isSeries && dice.chance(30)
+        ? dice.pick('changed', 'changed', 'unavailable', 'resetting')
+        : 'healthy',
+    requests: Array.from({ length: 1 + dice.roll(5) }, () => requestOf(dice, resource, rangePercent)),
+    repeats: 1,
+  });
+  const first = [
+    wave(dice.roll(1000), false),
+    wave(0, true),
+    wave(dice.pick(1100, 2200), true),
+    wave(0, true),
+  ];
+  return { resource, phases: [first, [wave(dice.roll(500), false), wave(0, true)]] };
+}
+
+/** Both workers revalidate, replace and read one entry at the same time. */
+function popularScenario(dice: Dice, id: number, route: Route): Scenario {
+  const resource: Resource = {
+    ...resourceOf(dice, id, route),
+    isPersonal: dice.chance(25),
+    cacheControl: dice.pick('', '', 'no-cache', 'max-age=0'),
+    vary: 'none',
+    validator: 'etag',
+    setsCookie: 'never',
+    carrier: 'cookie',
+    size: 300,
+    delayMs: 0,
+  };
+  const requests = Array.from({ length: 12 }, (): Request => ({
+    ...requestOf(dice, resource, 0),
+    method: 'GET',
+    cacheControl: '',
+    leaves: false,
+  }));
+  return { resource, phases: [[], [{ pauseMs: 0, origin: 'healthy', requests, repeats: 80 }]] };
+}
