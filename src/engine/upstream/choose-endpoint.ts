@@ -1,5 +1,6 @@
 /** The order of preference among the endpoints of an upstream, whatever the balancing algorithm. */
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import { isIdempotent } from '../exchange/attempts/retry-rules.js';
 import type { BalancingSubject, Reachable } from '../exchange/contracts/upstream.js';
 import { isSameEndpoint } from './endpoint-names.js';
 import type { Exclusion, Picker } from './endpoint-picker.js';
@@ -13,13 +14,23 @@ export interface Pickers<M> {
 
 /** Returns undefined only if there is no endpoint. `tried` lists the failed attempts of the request, in order. */
 export function chooseEndpoint<M extends Reachable>(
-  { near, far }: Pickers<M>,
+  pickers: Pickers<M>,
   tried: readonly UpstreamEndpoint[] | undefined,
   subject: BalancingSubject | undefined,
 ): M | undefined {
-  if (!tried)
-    return near?.pick(isAvoided, subject) ?? far?.pick(isAvoided, subject) ?? near?.pick(never, subject);
-  return chooseAgain({ near, far }, tried, subject);
+  if (tried) return chooseAgain(pickers, tried, subject);
+  const member = nearest(pickers, isAvoided, subject) ?? nearest(pickers, never, subject);
+  if (member?.reachability?.isDoubted !== true || !subject || 'address' in subject) return member;
+  // A request that cannot be repeated would be lost there, so the others find out whether the endpoint works.
+  return isIdempotent(subject.request.method) ? member : (nearest(pickers, isSuspect, subject) ?? member);
+}
+
+function nearest<M>(
+  { near, far }: Pickers<M>,
+  isExcluded: Exclusion<M>,
+  subject: BalancingSubject | undefined,
+): M | undefined {
+  return near?.pick(isExcluded, subject) ?? far?.pick(isExcluded, subject);
 }
 
 function chooseAgain<M extends Reachable>(
@@ -42,7 +53,7 @@ function exclusionsAfter(tried: readonly UpstreamEndpoint[]): readonly Exclusion
     list.some((one) => isSameEndpoint(one, endpoint));
   const last = tried.slice(-1);
   return [
-    (member) => isAmong(tried, member) || isAvoided(member) || member.reachability?.hasFailed === true,
+    (member) => isAmong(tried, member) || isSuspect(member) || member.reachability?.hasFailed === true,
     (member) => isAmong(tried, member) || isAvoided(member),
     (member) => isAmong(tried, member),
     (member) => isAmong(last, member) || isAvoided(member),
@@ -54,6 +65,10 @@ function exclusionsAfter(tried: readonly UpstreamEndpoint[]): readonly Exclusion
 
 function isAvoided({ reachability }: Reachable): boolean {
   return reachability?.isAvoided === true;
+}
+
+function isSuspect(member: Reachable): boolean {
+  return isAvoided(member) || member.reachability?.isDoubted === true;
 }
 
 function never(): boolean {

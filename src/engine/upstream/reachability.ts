@@ -25,6 +25,7 @@ export class Reachability {
   readonly #hasEjection: boolean;
   /** Consecutive requests without a response. */
   #unanswered = 0;
+  #unansweredAt = 0;
   #connecting = 0;
   /** Consecutive periods of avoidance. */
   #failures = 0;
@@ -41,6 +42,11 @@ export class Reachability {
   /** The latest verdict was a failure, however long ago. */
   get hasFailed(): boolean {
     return this.#failures > 0;
+  }
+
+  /** The latest request got no response, a short time ago. */
+  get isDoubted(): boolean {
+    return this.#unanswered > 0 && this.#now() - this.#unansweredAt < MAX_AVOIDED_MS;
   }
 
   /** Does not read the clock while the endpoint is reachable and no connection is being opened. */
@@ -75,7 +81,9 @@ export class Reachability {
 
   /** The endpoint got a whole request, and has closed the connection or let the request time out. */
   unanswered(): void {
-    if (!this.#hasEjection && ++this.#unanswered === UNANSWERED_LIMIT) this.failed();
+    if (this.#hasEjection) return;
+    this.#unansweredAt = this.#now();
+    if (++this.#unanswered === UNANSWERED_LIMIT) this.failed();
   }
 
   /** The endpoint has accepted a connection. */

@@ -1,0 +1,56 @@
+import { expect } from 'chai';
+
+import { chooseEndpoint } from '../../../../src/engine/upstream/choose-endpoint.js';
+import { RoundRobin } from '../../../../src/engine/upstream/endpoint-picker.js';
+import { Reachability } from '../../../../src/engine/upstream/reachability.js';
+import { FakeExchange } from '../../../support/engine/fake-exchange.js';
+
+describe('chooseEndpoint', () => {
+  /** Ports 0 to 2 are near, and port 3 is far. */
+  function setUp() {
+    const clock = { now: 1_000_000 };
+    const members = [0, 1, 2, 3].map((port) => ({
+      endpoint: { address: '10.0.0.1', port },
+      reachability: new Reachability({ now: () => clock.now }),
+    }));
+    const pickers = {
+      near: new RoundRobin(members.slice(0, 3), 0),
+      far: new RoundRobin(members.slice(3), 0),
+    };
+    const chosen = (tried?: readonly number[], method = 'GET'): readonly number[] => {
+      const endpoints = tried?.map((port) => ({ address: '10.0.0.1', port }));
+      const choose = (): number =>
+        chooseEndpoint(pickers, endpoints, new FakeExchange({ method }))!.endpoint.port;
+      return [...new Set(Array.from({ length: 6 }, choose))].sort();
+    };
+    return { clock, chosen, of: (port: number) => members[port]!.reachability };
+  }
+
+  it('repeats an endpoint only when all have been tried, and then not the last', () => {
+    const { chosen, of } = setUp();
+    of(2).failed();
+    expect(chosen([0])).to.deep.equal([3]);
+    expect(chosen([0, 3])).to.deep.equal([1]);
+    expect(chosen([0, 3, 1])).to.deep.equal([2]);
+    expect(chosen([0, 3, 2, 1])).to.deep.equal([0]);
+  });
+
+  it('leaves the zone when all near endpoints are avoided, and returns when all others are too', () => {
+    const { chosen, of } = setUp();
+    for (const port of [0, 1, 2]) of(port).failed();
+    expect(chosen()).to.deep.equal([3]);
+    of(3).failed();
+    expect(chosen()).to.deep.equal([0, 1, 2]);
+  });
+
+  it('keeps POSTs from an endpoint that has left a request without a response, until it responds or 10 s pass', () => {
+    const { chosen, of, clock } = setUp();
+    for (const port of [0, 1]) of(port).unanswered();
+    expect(chosen()).to.deep.equal([0, 1, 2]);
+    expect(chosen(undefined, 'POST')).to.deep.equal([2]);
+    of(0).responded();
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 2]);
+    clock.now += 10_000;
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
+  });
+});
