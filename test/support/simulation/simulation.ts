@@ -215,10 +215,10 @@ export class Simulation {
     if (slot.crashesAfter !== undefined && --slot.crashesAfter === 0) this.restart(slot, 'crash');
   }
 
-  /** No fault of the cluster justifies an error in the log. */
+  /** Of the injected faults, only a write that is refused as invalid justifies an error in the log. */
   #loggerOf(slot: Slot): Logger {
     const write = (line: string): void => {
-      this.#report(slot, [line]);
+      if (!line.includes('status 422')) this.#report(slot, [line]);
     };
     return pino({ level: 'error' }, { write });
   }

@@ -164,17 +164,20 @@ function reflect(
  */
 function ofAnyVersion(versions: readonly ListWatch[]): ListWatch {
   let listed: ListWatch | undefined;
-  const list = ([version, ...others]: readonly ListWatch[], failure?: unknown): Observable<RawList> =>
+  const list = ([version, ...others]: readonly ListWatch[], failure?: Error): Observable<RawList> =>
     version?.list().pipe(
       tap(() => (listed = version)),
       catchError((error: unknown) =>
         list(
           isStatus(error, 500) || isStatus(error, 429) || isStatus(error, 404) ? others : [],
-          failure ?? error,
+          failure ?? (error instanceof Error ? error : new Error(messageOf(error))),
         ),
       ),
-    ) ?? throwError(() => failure);
-  return { list: () => list(versions), watch: (cursor, onOpen) => listed?.watch(cursor, onOpen) ?? NEVER };
+    ) ?? throwError(() => failure ?? new Error('the kind has no version'));
+  return {
+    list: (): Observable<RawList> => list(versions),
+    watch: (cursor, onOpen): Observable<readonly string[]> => listed?.watch(cursor, onOpen) ?? NEVER,
+  } satisfies ListWatch;
 }
 
 function idOf({ resource, namespace = '' }: Collection): string {

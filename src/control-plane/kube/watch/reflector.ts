@@ -277,8 +277,8 @@ class ReflectorRun<T extends KubernetesObject> {
   /** Never emits. The source is current while its watch is open and has caught up. */
   #followOpening(opened$: Observable<void>): Observable<never> {
     const late$ = timer(OPEN_MS, this.#scheduler).pipe(
-      takeUntil(opened$),
       map(() => false),
+      takeUntil(opened$),
     );
     const caughtUp$ = opened$.pipe(
       delay(this.#replayMs, this.#scheduler),
@@ -298,21 +298,18 @@ class ReflectorRun<T extends KubernetesObject> {
     const { listWatch, silenceMs = SILENCE_MS } = this.#options;
     this.#pauses.watchBegins();
     const opened$ = new Subject<void>();
-    const resync = timer(Math.max(0, this.#resyncAt - this.#scheduler.now()), this.#scheduler);
+    const resync$ = timer(Math.max(0, this.#resyncAt - this.#scheduler.now()), this.#scheduler).pipe(
+      tap(() => {
+        this.#relist('resync');
+      }),
+    );
     const lines$ = listWatch.watch(cursor, () => {
       opened$.next();
     });
     return lines$.pipe(
-      takeUntil(this.#followOpening(opened$)),
       timeout({ each: silenceMs, scheduler: this.#scheduler, with: () => throwError(() => silence()) }),
       concatMap((lines) => this.#apply(lines)),
-      takeUntil(
-        resync.pipe(
-          tap(() => {
-            this.#relist('resync');
-          }),
-        ),
-      ),
+      takeUntil(merge(resync$, this.#followOpening(opened$))),
     );
   }
 
