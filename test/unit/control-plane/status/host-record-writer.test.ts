@@ -107,7 +107,7 @@ describe('the record of hostnames', () => {
     ['an older Gateway', gateway, gateway, 'shop.test'],
     ['an older Gateway, against a route', route, gateway, 'shop.test'],
   ] as const) {
-    it(`keeps a hostname from ${title} of another namespace, until its owner gives it up`, async () => {
+    it(`invariant 16: keeps a hostname from ${title} of another namespace, until its owner gives it up`, async () => {
       const [shop, blog] = [ofShop('shop/web', 'shop.test', NEW), ofBlog('blog/web', added, OLD)];
       await settle(EDGE, shop, ofBlog('blog/web', 'blog.test', OLD));
       expect(await settle(EDGE, shop, blog)).to.deep.equal(['blog']);

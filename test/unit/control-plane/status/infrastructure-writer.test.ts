@@ -68,7 +68,7 @@ const statusOf = ({ statuses }: Pick<Translation, 'statuses'>, name: string): st
 const problemsOf = ({ writer }: ServiceCluster): string =>
   writer.problems.map(({ reason, message }) => `${reason}: ${message}`).join('\n');
 
-describe('the pod ports of Gateways with their own Services', () => {
+describe('invariant 12: the pod ports of Gateways with their own Services', () => {
   it('are distinct and stay, although the watch shows none of the Services and the leader changes', async () => {
     const cluster = new ServiceCluster(BASE);
     const ids = ['shop/public', 'shop/partner', 'shop/internal', 'shop/admin'];
@@ -204,7 +204,7 @@ describe('InfrastructureWriter', () => {
     expect(problemsOf(cluster)).to.contain('another Service has that name');
   });
 
-  describe('deletes the Service of a Gateway', () => {
+  describe('invariant 14: deletes the Service of a Gateway', () => {
     const FOREIGN_CLASS = manifest('GatewayClass', 'foreign', { controllerName: 'example.com/other' });
     const own = serviceOf('shop/shop', 10_000);
     const ofClass = (gatewayClassName: string) => gatewayManifest('shop/shop', { gatewayClassName });
