@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-
 import type { RequestTrace } from '../../shared/ir/http-filter.js';
 import type * as ir from '../../shared/ir/http.js';
 import { fnv1a } from '../../shared/util/hash.js';
@@ -186,7 +184,8 @@ function toRetries(own: Retry, settings: RuleBackendSettings | undefined): Pick<
   if (own) return { retry: toRetry(own) };
   if (!settings) return {};
   const { rule, backends } = settings;
-  const { retry } = [...backends.values()].find((one) => !isDeepStrictEqual(one.retry, rule.retry)) ?? rule;
+  const inherited = JSON.stringify(rule.retry);
+  const { retry } = [...backends.values()].find((one) => JSON.stringify(one.retry) !== inherited) ?? rule;
   return retry ? { retry: toRetryOfPolicy(retry) } : {};
 }
 

@@ -6,7 +6,7 @@ import { Http1UpstreamWorker } from '../http1/http1-upstream-worker.js';
 import { Http2Connector } from '../http2/connector.js';
 import type { TimerWheel } from '../time/timer-wheel.js';
 import type { ConnectorFactory } from '../upstream/balanced-upstream.js';
-import { Reachability } from '../upstream/reachability.js';
+import { Reachability } from '../exchange/attempts/reachability.js';
 import { SchemeConnector } from '../upstream/scheme-connector.js';
 import { WatchedConnector } from '../upstream/watched-connector.js';
 import type { BufferPool } from '../transport/buffer-pool.js';

@@ -24,7 +24,7 @@ import {
   type WriteOutcome,
   WRITTEN,
 } from '../transport/transport.js';
-import type { Reachability } from '../upstream/reachability.js';
+import type { Reachability } from '../exchange/attempts/reachability.js';
 import { CgiResponse, type ResponsePart } from './cgi-response.js';
 import { cgiVariables } from './cgi-variables.js';
 import { BadResponse, encodeBeginning, encodeBody } from './records.js';

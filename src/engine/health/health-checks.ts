@@ -8,7 +8,7 @@
 import type { Certificate } from '../../shared/ir/tls.js';
 import { backendNameOf, type HealthCheck, type Upstream } from '../../shared/ir/upstream.js';
 import type { Connector } from '../upstream/balanced-upstream.js';
-import { addressOf } from '../upstream/endpoint-names.js';
+import { addressOf } from '../exchange/attempts/endpoint-names.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { isUnavailable } from '../exchange/contracts/upstream.js';
 import type { StreamEndpoint } from '../l4/stream-endpoint.js';

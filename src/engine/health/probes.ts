@@ -5,7 +5,7 @@ import { BodyChunk } from '../exchange/body/body-chunk.js';
 import type { EndpointConnector } from '../exchange/contracts/upstream.js';
 import { ProtoWriter, readMessage } from '../filters/external-auth/protobuf.js';
 import type { StreamEndpoint } from '../l4/stream-endpoint.js';
-import { authorityOf } from '../upstream/endpoint-names.js';
+import { authorityOf } from '../exchange/attempts/endpoint-names.js';
 import type { ConnectionHandler, Transport } from '../transport/transport.js';
 import { callEndpoint, type ProbeResponse } from './probe-call.js';
 

@@ -1,5 +1,5 @@
 import type { TransportError } from '../transport/transport.js';
-import type { Reachability } from '../upstream/reachability.js';
+import type { Reachability } from '../exchange/attempts/reachability.js';
 
 /** The pool's interface for its connections. */
 export interface ConnectionOwner<Connection> {

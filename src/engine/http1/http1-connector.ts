@@ -10,7 +10,7 @@ import {
   type UpstreamStream,
 } from '../exchange/contracts/upstream.js';
 import type { ClientTlsOptions, TransportError } from '../transport/transport.js';
-import type { Reachability } from '../upstream/reachability.js';
+import type { Reachability } from '../exchange/attempts/reachability.js';
 import type { ConnectionOwner } from './connection-owner.js';
 import type { Http1UpstreamWorker } from './http1-upstream-worker.js';
 import { Http1UpstreamConnection } from './upstream-connection.js';

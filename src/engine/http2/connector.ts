@@ -12,7 +12,7 @@ import {
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { NO_HANDLER } from '../transport/transport-faults.js';
 import type { ClientTlsOptions, Transport } from '../transport/transport.js';
-import type { Reachability } from '../upstream/reachability.js';
+import type { Reachability } from '../exchange/attempts/reachability.js';
 import type { WatchLimits } from './connection-watch.js';
 import { Http2UpstreamConnection, type UpstreamConnectionOwner } from './upstream-connection.js';
 import type { Http2UpstreamStream } from './upstream-stream.js';

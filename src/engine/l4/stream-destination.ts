@@ -1,7 +1,7 @@
 import type { WeightedBackend } from '../../shared/ir/http.js';
 import type { StreamApplication } from '../../shared/ir/listener.js';
 import { hashText } from '../../shared/util/hash.js';
-import { backendIdentities } from '../upstream/endpoint-names.js';
+import { backendIdentities } from '../exchange/attempts/endpoint-names.js';
 import { MaglevTable } from '../upstream/maglev.js';
 import { WeightedBackends } from '../upstream/weighted-backends.js';
 

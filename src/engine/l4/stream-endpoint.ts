@@ -1,8 +1,8 @@
 import type { UpstreamEndpoint, Upstream } from '../../shared/ir/upstream.js';
 import type { EndpointReport } from '../upstream/endpoint-report.js';
 import type { Connector } from '../upstream/balanced-upstream.js';
-import { addressOf } from '../upstream/endpoint-names.js';
-import { Reachability } from '../upstream/reachability.js';
+import { addressOf } from '../exchange/attempts/endpoint-names.js';
+import { Reachability } from '../exchange/attempts/reachability.js';
 import type { ClientTlsOptions } from '../transport/transport.js';
 
 /** A relay or a session. It is notified when its endpoint is removed. */

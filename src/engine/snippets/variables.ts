@@ -1,4 +1,4 @@
-import { authorityOf } from '../upstream/endpoint-names.js';
+import { authorityOf } from '../exchange/attempts/endpoint-names.js';
 import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 

@@ -8,7 +8,7 @@ import type {
 } from '../exchange/contracts/upstream.js';
 import type { ClientTlsOptions } from '../transport/transport.js';
 import { chooseEndpoint } from './choose-endpoint.js';
-import { addressOf } from './endpoint-names.js';
+import { addressOf } from '../exchange/attempts/endpoint-names.js';
 import { RoundRobin } from './endpoint-picker.js';
 import { EndpointReport } from './endpoint-report.js';
 import type { EndpointState } from './endpoint-state.js';

@@ -2,7 +2,7 @@
 import type { UpstreamEndpoint } from '../../shared/ir/upstream.js';
 import { isIdempotent } from '../exchange/attempts/retry-rules.js';
 import type { BalancingSubject, Reachable } from '../exchange/contracts/upstream.js';
-import { isSameEndpoint } from './endpoint-names.js';
+import { isSameEndpoint } from '../exchange/attempts/endpoint-names.js';
 import type { Exclusion, Picker } from './endpoint-picker.js';
 
 /** The endpoints that may receive requests. Undefined stands for none. */

@@ -2,7 +2,7 @@ import type { RequestKey } from '../../shared/ir/upstream.js';
 import type { BackendChoice, BackendEntry } from '../exchange/exchange.js';
 import type { BalancingSubject } from '../exchange/contracts/upstream.js';
 import { hashText } from '../../shared/util/hash.js';
-import { backendIdentities } from './endpoint-names.js';
+import { backendIdentities } from '../exchange/attempts/endpoint-names.js';
 import { highestByWeight } from './rendezvous.js';
 import { hashOf } from './request-key.js';
 

@@ -1,6 +1,6 @@
 import { backendNameOf, isWatched, type Upstream } from '../../shared/ir/upstream.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
-import { addressOf } from '../upstream/endpoint-names.js';
+import { addressOf } from '../exchange/attempts/endpoint-names.js';
 import { type EndpointTable, MAX_ENDPOINTS } from '../upstream/endpoint-table.js';
 import { EndpointState } from '../upstream/endpoint-state.js';
 import type { List } from '../../shared/util/collections/list.js';

@@ -1,7 +1,7 @@
 import type { RetryPolicy } from '../../../shared/ir/http.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import { addressOf, isSameEndpoint } from '../../upstream/endpoint-names.js';
-import { SLOW_CONNECT_MS } from '../../upstream/reachability.js';
+import { addressOf, isSameEndpoint } from './endpoint-names.js';
+import { SLOW_CONNECT_MS } from './reachability.js';
 import {
   type BalancingSubject,
   type EndpointSource,

@@ -1,6 +1,6 @@
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import type { WriteOutcome } from '../../transport/transport.js';
-import type { Reachability } from '../../upstream/reachability.js';
+import type { Reachability } from '../attempts/reachability.js';
 import type { Client } from '../client/client.js';
 import type { DownstreamContext } from './downstream.js';
 import type { Fields } from '../message/fields.js';

@@ -1,6 +1,6 @@
 import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
-import { authorityOf } from '../../upstream/endpoint-names.js';
+import { authorityOf } from '../../exchange/attempts/endpoint-names.js';
 import type { Exchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { chooseEndpoint } from '../../../../src/engine/upstream/choose-endpoint.js';
 import { RoundRobin } from '../../../../src/engine/upstream/endpoint-picker.js';
-import { Reachability } from '../../../../src/engine/upstream/reachability.js';
+import { Reachability } from '../../../../src/engine/exchange/attempts/reachability.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 
 describe('chooseEndpoint', () => {

@@ -1,5 +1,4 @@
-import { doubledMs } from '../../shared/util/async/backoff.js';
-import { monotonicMs } from './monotonic.js';
+import { doubledMs } from '../../../shared/util/async/backoff.js';
 
 /** After this long without an accepted connection, the kernel has had to repeat a SYN. */
 export const SLOW_CONNECT_MS = 1_000;
@@ -8,6 +7,8 @@ const FIRST_AVOIDED_MS = 1_000;
 const MAX_AVOIDED_MS = 10_000;
 /** More than one, so that a single request that breaks every endpoint does not get them avoided. */
 const UNANSWERED_LIMIT = 3;
+
+const clock = (): number => performance.now();
 
 export interface ReachabilityOptions {
   /** Outlier ejection judges the requests of this endpoint, so only its connections are judged here. */
@@ -34,7 +35,7 @@ export class Reachability {
   #waitedMs = 0;
   #countedAt = 0;
 
-  constructor({ hasEjection = false, now = monotonicMs }: ReachabilityOptions = {}) {
+  constructor({ hasEjection = false, now = clock }: ReachabilityOptions = {}) {
     this.#hasEjection = hasEjection;
     this.#now = now;
   }

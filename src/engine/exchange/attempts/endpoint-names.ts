@@ -1,4 +1,4 @@
-import { backendNameOf, type UpstreamEndpoint } from '../../shared/ir/upstream.js';
+import { backendNameOf, type UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 
 /** `address:port`: the name of an endpoint in session persistence and metrics. It is no valid authority for IPv6. */
 export function addressOf(endpoint: UpstreamEndpoint): string {

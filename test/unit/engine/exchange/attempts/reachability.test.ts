@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { Reachability } from '../../../../src/engine/upstream/reachability.js';
+import { Reachability } from '../../../../../src/engine/exchange/attempts/reachability.js';
 
 describe('Reachability', () => {
   let now: number;
