@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 set -eu
-commit=e9c3d6f101f6091b942af92e9e884e81c957af7c # 0.4.1
+commit=b01d2ba536a2069de8e4c5f414c32a6396dfe9ae # 0.4.2
 cd "$(dirname "$0")/../../.."
 out=build/previous-release
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
