@@ -8,7 +8,7 @@ import type {
   WatchQuery,
 } from '../../../src/control-plane/kube/client/kube-client.js';
 import { MissingPermissions } from '../../../src/control-plane/kube/client/missing-permissions.js';
-import { Reachability } from '../../../src/engine/exchange/attempts/reachability.js';
+import { Reachability } from '../../../src/control-plane/kube/client/reachability.js';
 import { systemClock } from '../../../src/shared/util/async/clock.js';
 import { type ApiPath, parsePath, RESOURCES } from './api-paths.js';
 

@@ -8,7 +8,7 @@ import { KubeApiError, refusal } from './kube-api-error.js';
 import type { KubeAuthentication } from './kube-authentication.js';
 import type { KubeClient, KubePatch, ListPage, ListQuery, Selection, WatchQuery } from './kube-client.js';
 import { MissingPermissions } from './missing-permissions.js';
-import { Reachability } from '../../../engine/exchange/attempts/reachability.js';
+import { Reachability } from './reachability.js';
 
 /** The API server times out after a minute. A slightly longer limit lets its own response through. */
 const RESPONSE_TIMEOUT_MS = 70_000;

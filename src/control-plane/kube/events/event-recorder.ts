@@ -10,7 +10,7 @@ import { cutText, trimEnd } from '../../../shared/util/text/cut-text.js';
 import { numberAt } from '../client/json.js';
 import { isStatus, KubeApiError } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
-import { isUnreached } from '../../../engine/exchange/attempts/reachability.js';
+import { isUnreached } from '../client/reachability.js';
 import { collectionPath, objectPath } from '../client/resource-path.js';
 import type { LeadershipTerm } from '../election/leadership.js';
 import { WorkQueue } from '../queue/work-queue.js';

@@ -2,7 +2,7 @@ import { NEVER, race, tap, timer, type Observable, type SchedulerLike } from 'rx
 
 import { backoffMs, DEFAULT_BACKOFF, type BackoffLimits } from '../../../shared/util/async/backoff.js';
 import { isStatus, KubeApiError } from '../client/kube-api-error.js';
-import { isUnreached } from '../../../engine/exchange/attempts/reachability.js';
+import { isUnreached } from '../client/reachability.js';
 
 export interface RetryPausesOptions {
   readonly backoff?: BackoffLimits;
