@@ -28,6 +28,7 @@ function responseOf(i: number): StoredResponse {
       negative: false,
       withheld: [],
       isAnonymous: false,
+      isCookieless: false,
     }),
     ageAtArrivalMs: 0,
     arrivedAtMs: 0,

@@ -93,10 +93,15 @@ export function unconditionalGet({ request }: Exchange): PlainRequestHead {
 }
 
 /** Makes the request conditional, so that the backend validates the stored response (RFC 9111 §4.3.1). */
-export function addValidators(request: Fields, stored: StoredResponse, { filterEffects }: Exchange): void {
+export function addValidators(
+  request: Fields,
+  stored: StoredResponse,
+  { exchange, requester }: CacheRequest,
+): void {
+  const { filterEffects } = exchange;
   // A 304 lacks the headers that a filter decides by, and would undo its changes.
   if (filterEffects && filterEffects.backendHooks.length > 0) return;
-  const { etag, lastModified } = validatorsOf(stored);
+  const { etag, lastModified } = validatorsOf(stored, requester, request);
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);
 }

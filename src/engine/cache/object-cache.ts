@@ -25,6 +25,7 @@ import { GzipReuse } from './encodings/gzip-reuse.js';
 import { BackendFetches } from './fetch/backend-fetches.js';
 import { BypassTap } from './fetch/bypass-tap.js';
 import { headTap } from './fetch/fallback-tap.js';
+import type { FetchServices } from './fetch/fetch.js';
 import { methodTap } from './fetch/invalidation.js';
 import { type ServeStored, StaleFallback } from './fetch/stale-fallback.js';
 import { CollapsedForwarding } from './flights/collapsed-forwarding.js';
@@ -70,7 +71,10 @@ export class ObjectCache implements ResponseCache {
     const hits = new HitServer({ encoded, background, readmit: this.#readmit });
     const flights = new Flights({ now, timers, sharedTable });
     const fallback = new StaleFallback(now, serve);
-    const common = { now, timers, flights, fallback, serve, background };
+    const startOver: FetchServices['startOver'] = (request, conditions) => {
+      this.#fetches.startOver(request, conditions);
+    };
+    const common = { now, timers, flights, fallback, serve, startOver, background };
     this.#plans = new CachePlans(options);
     this.#now = now;
     this.#hits = hits;
@@ -85,7 +89,6 @@ export class ObjectCache implements ResponseCache {
     this.#slices = new SliceServer({
       ...common,
       share: (request, work) => this.#collapsing.share(request, work, now()),
-      beginUnchanged: (request) => this.#fetches.beginUnchanged(request, 'miss'),
     });
     this.#fetches = new BackendFetches({ ...common, ranges: this.#slices });
     this.#collapsing = new CollapsedForwarding({ ...common, hits, variants, fetches: this.#fetches, again });

@@ -198,6 +198,10 @@ export class RawFields implements Fields {
     return (this.#removals ?? Removals.NONE).of(name);
   }
 
+  setRemovedValues(name: string, values: readonly string[]): void {
+    this.#removals &&= this.#removals.replace(name, values);
+  }
+
   remove(name: string): void {
     this.#removals &&= this.#removals.with(name, this.getAll(name));
     const id = idOf(name);
@@ -250,7 +254,7 @@ export class RawFields implements Fields {
     this.forEach((name, value) => {
       flat.push(name, value);
     });
-    return new FieldList(flat);
+    return new FieldList(flat, undefined, this.#removals);
   }
 
   writeHttp1(target: Buffer, offset: number): number {

@@ -27,6 +27,7 @@ export function storedOf(path: string, length: number, rest: Partial<StoredRespo
       negative: false,
       withheld: [],
       isAnonymous: false,
+      isCookieless: false,
     }),
     ageAtArrivalMs: 0,
     arrivedAtMs: 0,

@@ -16,6 +16,7 @@ export const SAMPLE_RESPONSE: StoredResponse = {
     negative: false,
     withheld: ['set-cookie'],
     isAnonymous: false,
+    isCookieless: false,
   }),
   ageAtArrivalMs: 1_000,
   arrivedAtMs: 1_700_000_000_000,

@@ -1,6 +1,12 @@
 import { type BackgroundFetcher, FETCH } from '../../exchange/contracts/response-cache.js';
 import type { Fields } from '../../exchange/message/fields.js';
-import { addValidators, type CacheRequest, takeConditions, unconditionalGet } from '../cache-request.js';
+import {
+  addValidators,
+  type CacheRequest,
+  restoreConditions,
+  takeConditions,
+  unconditionalGet,
+} from '../cache-request.js';
 import type { Flight } from '../flights/flight.js';
 import { awaitReplicas } from '../flights/replica-flight.js';
 import { isSliced, wholeOnly } from '../slices/sliced-response.js';
@@ -50,6 +56,10 @@ export class BackendFetches {
     const isRanged = ranges.admits(request, stale);
     // If the response will not be stored, keeping the client's conditional headers saves more traffic.
     const conditions = flight || isRanged || wholeOnly(stale) ? takeConditions(fields) : undefined;
+    // If the response has changed, a client that resumes a download still needs its range.
+    if (conditions && !isRanged)
+      for (const name of ['range', 'if-range'])
+        for (const value of conditions.getAll(name)) fields.add(name, value);
     const fetch = new Fetch(request, { conditions, flight, reason, isBackground: false }, now());
     exchange.tap = isRanged ? ranges.tapFor(fetch, stale, fields) : this.#wholeTap(fetch, stale, fields);
     return FETCH;
@@ -60,6 +70,19 @@ export class BackendFetches {
     const terms = { conditions: undefined, flight: undefined, reason, isBackground: false };
     request.exchange.tap = new FetchTap(new Fetch(request, terms, this.#services.now()), this.#services);
     return FETCH;
+  }
+
+  /** Gives up the current fetch of a request, and forwards the request as the client made it. */
+  startOver(request: CacheRequest, conditions: Fields | undefined): void {
+    const { exchange } = request;
+    // The backend's connection may be delivering a chunk right now.
+    queueMicrotask(() => {
+      if (exchange.closed) return;
+      exchange.abandonFetch();
+      if (conditions) restoreConditions(exchange.request.fields, conditions);
+      this.beginUnchanged(request, 'miss');
+      exchange.forward();
+    });
   }
 
   /** RFC 5861 §3. Returns whether the stale response may be served, because its revalidation is taken care of. */
@@ -93,10 +116,10 @@ export class BackendFetches {
 
   /** Another worker may have replaced or evicted the stale response since the lookup. The fetch is then a plain one. */
   #wholeTap(fetch: Fetch, stale: StoredObject | undefined, sent: Fields): FetchTap {
-    const { store, exchange } = fetch.request;
+    const { request } = fetch;
     const object = wholeOnly(stale);
-    const body = object && store.lease(object);
-    if (body) addValidators(sent, object.response, exchange);
+    const body = object && request.store.lease(object);
+    if (body && this.#services.flights.mayRevalidate(request)) addValidators(sent, object.response, request);
     return new FetchTap(fetch, this.#services, object, body && { object, body });
   }
 }

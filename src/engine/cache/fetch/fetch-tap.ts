@@ -9,9 +9,8 @@ import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';
 import type { Lease } from '../hits/stored-body-source.js';
 import { isNotModified, toNotModified } from '../semantics/conditional.js';
-import { dateOf } from '../semantics/lifetime.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
-import { isAboutRequest, permitConfirmed, permitOnError } from '../sharing/gate.js';
+import { confirmsHeaders, isAboutRequest, permitConfirmed, permitOnError } from '../sharing/gate.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { BodyFill } from './body-fill.js';
@@ -22,6 +21,9 @@ import { headWaitOf, type ProgressHandler, ProgressWatch } from './progress-watc
 
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
 const MAX_DRAINED_BYTES = 64 * 1024;
+
+/** The statuses which say that a stored response no longer exists. */
+const GONE: readonly number[] = [404, 410, 451];
 
 export const REVALIDATED = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' } as const;
 
@@ -64,10 +66,12 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   onHead(exchange: Exchange, head: ResponseHead): TapVerdict {
     const { request, requestedAtMs } = this.fetch;
     const { status, fields } = head;
-    const receivedAtMs = this.services.now();
+    const { now, fallback } = this.services;
+    const receivedAtMs = now();
     this.#headWatch?.stop();
     const tags = receiveFields(request.plan, fields, receivedAtMs);
-    if (this.services.fallback.isError(request, status) && this.#serveInstead(true)) return SWALLOW;
+    if (!fallback.isError(request, status)) fallback.recordSuccess(request);
+    else if (this.#serveInstead(true)) return SWALLOW;
     return this.receive(exchange, head, {
       status,
       fields,
@@ -159,23 +163,29 @@ export class FetchTap implements ResponseTap, ProgressHandler {
       status: 'kmiss',
       cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${refusal}`,
     });
-    // These say nothing about the stored response, or about those that the waiting requests would get.
-    if (status >= 500 || refusal === 'ignored-query' || refusal === 'in-progress') {
+    if (this.stale && this.#outdatesStale(status, refusal)) fetch.request.store.remove(this.stale);
+    // A range that is forwarded unchanged is not meant to be stored.
+    const isPart = refusal === 'status' && status < 400;
+    // These say nothing about the responses that the waiting requests would get.
+    if (status >= 500 || refusal === 'ignored-query' || refusal === 'in-progress' || (isPart && this.stale)) {
       fetch.handOver();
       return;
     }
     // A policy is not meant to store errors.
-    if (status < 400) this.#recordRefusal(status, refusal);
+    if (status < 400 && !isPart) this.#recordRefusal(refusal);
     fetch.endFlight(refusal === 'stream' ? ENDLESS : ALONE);
   }
 
-  #recordRefusal(status: number, refusal: CacheReason): void {
+  #outdatesStale(status: number, refusal: CacheReason): boolean {
+    if (status >= 400) return GONE.includes(status);
+    // Its client has got the stale response, and so would the next one if every refresh were refused.
+    return !isAboutRequest(refusal) || (this.fetch.isBackground && refusal !== 'ignored-query');
+  }
+
+  #recordRefusal(refusal: CacheReason): void {
     const { request } = this.fetch;
-    // A range that is forwarded unchanged is not meant to be stored.
-    if (status !== 206 || refusal !== 'status') request.plan.record.recordRefusal(refusal);
-    // The stored response no longer matches the origin's.
-    if (this.stale && !isAboutRequest(refusal)) request.store.remove(this.stale);
-    if (refusal !== 'status') this.services.flights.recordUncacheable(request);
+    request.plan.record.recordRefusal(refusal);
+    this.services.flights.recordUncacheable(request);
   }
 
   /**
@@ -188,7 +198,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     if (!conditions || request.isPlain || fetch.hasNoClient || (head.status !== 200 && head.status !== 206))
       return false;
     const nowMs = this.services.now();
-    if (!isNotModified(conditions, validatorsIn(head.fields, nowMs), nowMs)) return false;
+    if (!isNotModified(conditions, validatorsIn(head.fields), nowMs)) return false;
     const notModified = PlainResponseHead.of(head);
     toNotModified(notModified, request.plan.codings !== undefined);
     fetch.hasNoClient = true;
@@ -201,6 +211,11 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const { request, isBackground, conditions = arrival.sent, since } = this.fetch;
     const { store, plan } = request;
     const stale = held.object;
+    if (!confirmsHeaders(stale.response, arrival.fields)) {
+      this.services.flights.stopRevalidating(request);
+      if (!isBackground) this.services.startOver(request, conditions);
+      return SWALLOW;
+    }
     const next = this.confirm(stale, stale.response, arrival, (response) =>
       renewWithVariants(store, { stale, response, since, codings: plan.codings ?? [] }),
     );
@@ -270,10 +285,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   }
 }
 
-function validatorsIn(fields: Fields, nowMs: number): Parameters<typeof isNotModified>[1] {
-  return {
-    etag: fields.get('etag'),
-    lastModified: fields.get('last-modified'),
-    dateMs: dateOf(fields, nowMs),
-  };
+/** A backend ignores If-Modified-Since for a response without Last-Modified (RFC 9110 §13.1.3). */
+function validatorsIn(fields: Fields): Parameters<typeof isNotModified>[1] {
+  return { etag: fields.get('etag'), lastModified: fields.get('last-modified'), dateMs: Infinity };
 }

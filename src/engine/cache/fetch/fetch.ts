@@ -13,6 +13,8 @@ export interface FetchServices {
   readonly flights: Flights;
   readonly fallback: StaleFallback;
   readonly serve: ServeStored;
+  /** See `BackendFetches.startOver`. */
+  readonly startOver: (request: CacheRequest, conditions: Fields | undefined) => void;
 }
 
 interface FetchTerms {

@@ -1,4 +1,4 @@
-import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import type { CacheRequest, Occasion } from '../cache-request.js';
 import type { HitOutcome } from '../hits/hit.js';
@@ -30,6 +30,8 @@ interface Backoff {
   readonly arrivedAtMs: number;
   readonly delayMs: number;
   readonly untilMs: number;
+  /** A request is trying the backend again. */
+  readonly isRetried: boolean;
 }
 
 /** What a fetch has set aside for the case that it fails. */
@@ -44,7 +46,7 @@ export interface Reserve {
 export class StaleFallback {
   readonly #now: () => number;
   readonly #serve: ServeStored;
-  readonly #backoffs = new ExpiringMap<Backoff>(MAX_KEYS);
+  readonly #backoffs = new BoundedMap<Backoff>(MAX_KEYS);
 
   constructor(now: () => number, serve: ServeStored) {
     this.#now = now;
@@ -71,8 +73,15 @@ export class StaleFallback {
   /** Spares a backend that has just failed: until its pause is over, and while another request tries it again. */
   serveDuringBackoff(request: CacheRequest, stored: StoredObject, isBeingRetried: boolean): boolean {
     const backoff = this.#backoffOf(request, stored);
-    if (!backoff || (!isBeingRetried && this.#now() >= backoff.untilMs)) return false;
-    return this.#serveInstead(request, stored, {});
+    if (!backoff) return false;
+    if (isBeingRetried || this.#now() < backoff.untilMs) return this.#serveInstead(request, stored, {});
+    // This request is the next attempt, also where requests are not collapsed.
+    this.#backoffs.set(request.key.text, {
+      ...backoff,
+      untilMs: this.#now() + MAX_BACKOFF_MS,
+      isRetried: true,
+    });
+    return false;
   }
 
   isBackingOff(request: CacheRequest, stored: StoredObject): boolean {
@@ -82,15 +91,25 @@ export class StaleFallback {
   recordFailure(request: CacheRequest, stored: StoredObject): void {
     const nowMs = this.#now();
     const before = this.#backoffOf(request, stored);
-    if (before && nowMs < before.untilMs) return;
+    if (before && !before.isRetried && nowMs < before.untilMs) return;
     const delayMs = before ? Math.min(MAX_BACKOFF_MS, 2 * before.delayMs) : FIRST_BACKOFF_MS;
-    const backoff = { arrivedAtMs: stored.response.arrivedAtMs, delayMs, untilMs: nowMs + delayMs };
-    this.#backoffs.set(request.key.text, backoff, backoff.untilMs + REMEMBERED_MS);
+    const backoff = {
+      arrivedAtMs: stored.response.arrivedAtMs,
+      delayMs,
+      untilMs: nowMs + delayMs,
+      isRetried: false,
+    };
+    this.#backoffs.set(request.key.text, backoff);
+  }
+
+  recordSuccess({ key }: CacheRequest): void {
+    if (this.#backoffs.size > 0) this.#backoffs.delete(key.text);
   }
 
   #backoffOf({ key }: CacheRequest, { response }: StoredObject): Backoff | undefined {
-    const backoff = this.#backoffs.get(key.text, this.#now());
-    return backoff?.arrivedAtMs === response.arrivedAtMs ? backoff : undefined;
+    const backoff = this.#backoffs.get(key.text);
+    const isAbout = backoff?.arrivedAtMs === response.arrivedAtMs;
+    return isAbout && this.#now() < backoff.untilMs + REMEMBERED_MS ? backoff : undefined;
   }
 
   #serveInstead(request: CacheRequest, stored: StoredObject, { conditions, held }: Reserve): boolean {

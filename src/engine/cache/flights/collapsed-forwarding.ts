@@ -7,7 +7,7 @@ import { headWaitOf } from '../fetch/progress-watch.js';
 import type { ServeStored, StaleFallback } from '../fetch/stale-fallback.js';
 import type { HitServer } from '../hits/hit-server.js';
 import type { Variants } from '../keys/variants.js';
-import { candidateOf, isReusable, permitCollapsed, requiresPublic, suits } from '../sharing/gate.js';
+import { candidateOf, isReusable, permitCollapsed, suits } from '../sharing/gate.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { STORED } from './flight-table.js';
@@ -76,9 +76,7 @@ export class CollapsedForwarding {
         }
       },
     };
-    // Its response is most likely not stored, so the others would wait in vain.
-    const mayLead = stale !== undefined || !requiresPublic(request.requester, request.plan.policy);
-    if (!mayLead && !flights.of(request.key)) return fetches.begin(request, cause);
+    if (!stale && !flights.mayLead(request) && !flights.of(request.key)) return fetches.begin(request, cause);
     return this.share(request, work, sinceMs);
   }
 

@@ -1,6 +1,8 @@
 import type { TimerWheel } from '../../time/timer-wheel.js';
+import type { CachePlan } from '../cache-plan.js';
 import type { CacheRequest } from '../cache-request.js';
 import { RecentKeys } from '../keys/recent-keys.js';
+import { requiresPublic } from '../sharing/gate.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import { ALONE, ENDLESS, type FlightTable, STORED } from './flight-table.js';
 import { Flight } from './flight.js';
@@ -11,6 +13,11 @@ const UNCACHEABLE_MS = 5_000;
  * The same period after a streaming response. It is longer, because detecting a stream makes requests wait for seconds.
  */
 const STREAM_MS = 60_000;
+
+/** The same period for requests with cookies or credentials. A personal URL rarely becomes a shared one. */
+const PERSONAL_MS = 120_000;
+/** How long a key is fetched without validators after a 304 that did not confirm the stored headers. */
+const UNCONFIRMED_MS = 600_000;
 
 interface FlightServices {
   readonly now: () => number;
@@ -24,7 +31,10 @@ export class Flights {
   readonly #open = new Map<string, Flight>();
   readonly #uncacheable = new RecentKeys(UNCACHEABLE_MS);
   /** The same for requests with cookies or credentials alone: anonymous clients may still get a shared response. */
-  readonly #personal = new RecentKeys(UNCACHEABLE_MS);
+  readonly #personal = new RecentKeys(PERSONAL_MS);
+  readonly #unconfirmed = new RecentKeys(UNCONFIRMED_MS);
+  /** The plans under which a response to an authorized request was stored, as those of a registry are. */
+  readonly #sharingPlans = new WeakSet<CachePlan>();
   readonly #fills = new Set<string>();
 
   constructor(services: FlightServices) {
@@ -49,12 +59,28 @@ export class Flights {
     keys.add(key.text, this.#services.now(), plan.policy.hitForMissMs);
   }
 
-  recordStored({ key, requester }: CacheRequest): void {
+  recordStored({ key, requester, plan }: CacheRequest): void {
     this.#uncacheable.delete(key.text);
     if (requester.isPersonal) this.#personal.delete(key.text);
+    if (requester.authorized !== false) this.#sharingPlans.add(plan);
   }
 
-  begin({ plan }: CacheRequest, key: CacheKey): Flight {
+  /** Whether the first response for a key is likely to be stored for this request. If not, others would wait for it in vain. */
+  mayLead({ requester, plan }: CacheRequest): boolean {
+    if (requiresPublic(requester, plan.policy)) return false;
+    return requester.authorized === false || this.#sharingPlans.has(plan);
+  }
+
+  mayRevalidate({ key }: CacheRequest): boolean {
+    return !this.#unconfirmed.has(key.text, this.#services.now());
+  }
+
+  stopRevalidating({ key }: CacheRequest): void {
+    this.#unconfirmed.add(key.text, this.#services.now());
+  }
+
+  begin(request: CacheRequest, key: CacheKey): Flight {
+    const { plan } = request;
     const { now, timers, sharedTable } = this.#services;
     const flight: Flight = new Flight({
       key,
@@ -63,7 +89,7 @@ export class Flights {
       onEnd: (outcome) => {
         const { text } = flight.key;
         if (this.#open.get(text) === flight) this.#open.delete(text);
-        if (outcome === ALONE) this.#uncacheable.add(text, now(), plan.policy.hitForMissMs);
+        if (outcome === ALONE) this.recordUncacheable({ ...request, key: flight.key });
         if (outcome === ENDLESS)
           this.#uncacheable.add(text, now(), Math.max(STREAM_MS, plan.policy.hitForMissMs ?? 0));
       },

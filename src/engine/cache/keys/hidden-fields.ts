@@ -17,7 +17,7 @@ export function hiddenValuesOf(request: Fields, name: string): readonly string[]
 }
 
 /** The `name=value` pairs that the request had, and that the backend does not receive. */
-export function hiddenCookiesOf(request: Fields, isIgnored: NameTest | undefined): readonly string[] {
+export function hiddenCookiesOf(request: Fields, isIgnored?: NameTest): readonly string[] {
   const removed = request.removedValues('cookie');
   if (removed.length === 0) return removed;
   const sent = new Set(cookiePairsOf(request.getAll('cookie')));

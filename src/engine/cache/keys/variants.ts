@@ -5,7 +5,7 @@ import { type Description, fieldOf, isGzip, type Selector, type StoredResponse }
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 import { keyPart } from './cache-keys.js';
-import { selectorsOf } from './vary.js';
+import { isUntouched, selectorsOf } from './vary.js';
 
 /** No real response has this status. */
 export const VARIANT_INDEX_STATUS = 0;
@@ -72,7 +72,7 @@ class VariantIndex {
 
   keyOf(request: Fields): CacheKey {
     const name = this.#single;
-    if (name === undefined) return this.#make(request);
+    if (name === undefined || !isUntouched(request, name)) return this.#make(request);
     if (this.#lastKey && request.isExactly(name, this.#lastLine)) return this.#lastKey;
     const line = request.get(name);
     if (line === undefined) return (this.#absent ??= this.#make(request));

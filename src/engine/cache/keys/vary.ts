@@ -1,5 +1,8 @@
+import { hash } from 'node:crypto';
+
 import type { Fields } from '../../exchange/message/fields.js';
 import type { Description, Selector } from '../stored-response.js';
+import { hiddenCookiesOf, hiddenValuesOf } from './hidden-fields.js';
 
 /** The values of the request headers that a response's Vary names (RFC 9111 §4.1). */
 export function selectorsOf(vary: readonly string[], request: Fields): readonly Selector[] {
@@ -7,7 +10,9 @@ export function selectorsOf(vary: readonly string[], request: Fields): readonly 
   return varyNamesOf(vary).map((name) => {
     const [line, ...others] = request.getAll(name);
     const value = selectingValue(request, name);
-    return line !== undefined && others.length === 0 ? { name, value, line } : { name, value };
+    return line !== undefined && others.length === 0 && isUntouched(request, name)
+      ? { name, value, line }
+      : { name, value };
   });
 }
 
@@ -26,7 +31,7 @@ export function varyNamesOf(vary: readonly string[]): readonly string[] {
 
 export function isSelected({ selectors }: Description, request: Fields): boolean {
   for (const { name, value, line } of selectors) {
-    if (line !== undefined && request.isExactly(name, line)) continue;
+    if (line !== undefined && isUntouched(request, name) && request.isExactly(name, line)) continue;
     if (selectingValue(request, name) !== value) return false;
   }
   return true;
@@ -35,11 +40,27 @@ export function isSelected({ selectors }: Description, request: Fields): boolean
 /** Headers whose members are case-insensitive tokens, ranked by quality values rather than order (RFC 9110 §12.4.2). */
 const PREFERENCES: ReadonlySet<string> = new Set(['accept-charset', 'accept-encoding', 'accept-language']);
 
+/** Steps normalize these to get fewer variants. They describe a client's software, and identify no user. */
+const NEGOTIATING: ReadonlySet<string> = new Set([...PREFERENCES, 'accept', 'user-agent']);
+
+/** Whether the header that is sent is all that selects a variant. */
+export function isUntouched(request: Fields, name: string): boolean {
+  return request.removedValues(name).length === 0 || NEGOTIATING.has(name);
+}
+
+/** Vary holds for the request as received and as sent. A line feed occurs in no header value. */
+function selectingValue(request: Fields, name: string): string | undefined {
+  const sent = normalValue(request, name);
+  if (isUntouched(request, name)) return sent;
+  const hidden = name === 'cookie' ? hiddenCookiesOf(request) : hiddenValuesOf(request, name);
+  return hidden.length === 0 ? sent : `${sent ?? ''}\n${hash('sha256', JSON.stringify(hidden), 'base64url')}`;
+}
+
 /**
  * Normalizes a header value by removing insignificant differences: line splits, white space between members, and the
  * case and order of preferences.
  */
-function selectingValue(request: Fields, name: string): string | undefined {
+function normalValue(request: Fields, name: string): string | undefined {
   if (!request.has(name)) return undefined;
   const members = request.getAll(name).join(',').split(',');
   if (!PREFERENCES.has(name)) return members.map((member) => member.trim()).join(',');

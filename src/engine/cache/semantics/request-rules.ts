@@ -65,13 +65,18 @@ export class RequestStripper {
 
   #stripCookies(request: RequestHead): boolean {
     const [{ fields }, isStripped] = [request, this.#isStrippedCookie];
-    if (!isStripped || !fields.has('cookie')) return true;
+    if (!isStripped || !hasOrHad(fields, 'cookie')) return true;
+    const isKept = (pair: string): boolean => !isStripped(cookieNameOf(pair));
     const pairs = cookiePairsOf(fields.getAll('cookie'));
-    const kept = pairs.filter((pair) => !isStripped(cookieNameOf(pair)));
-    if (kept.length === pairs.length) return true;
-    if (signedHeadersOf(request)?.includes('cookie') === true) return false;
-    if (kept.length === 0) fields.remove('cookie');
-    else fields.set('cookie', kept.join('; '));
+    const kept = pairs.filter(isKept);
+    if (kept.length < pairs.length) {
+      if (signedHeadersOf(request)?.includes('cookie') === true) return false;
+      if (kept.length === 0) fields.remove('cookie');
+      else fields.set('cookie', kept.join('; '));
+    }
+    // The policy declares these cookies irrelevant, so they do not count as hidden from the cache.
+    const removed = fields.removedValues('cookie');
+    if (removed.length > 0) fields.setRemovedValues('cookie', cookiePairsOf(removed).filter(isKept));
     return true;
   }
 }

@@ -13,7 +13,7 @@ import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected, varyNamesOf } from '../keys/vary.js';
 import { cacheControlOf } from '../semantics/cache-control.js';
 import type { Directives } from '../semantics/directives.js';
-import type { ArrivedResponse } from '../semantics/lifetime.js';
+import { type ArrivedResponse, takesDefaultLifetime } from '../semantics/lifetime.js';
 import type { Bypass, ReloadRules, RequestStripper } from '../semantics/request-rules.js';
 import { NO_TERMS, type RequestTerms, requestTermsOf } from '../semantics/request-terms.js';
 import type { Description } from '../stored-response.js';
@@ -106,11 +106,26 @@ export function permitStoring(
   const { fields } = response;
   if (requiresPublic(requester, plan.policy) && !cacheControlOf(fields).directives.has('public'))
     return 'cookie';
-  if (!isNeverFresh(terms)) return { ...terms, isAnonymous: false } as StoringTerms;
-  const isAnonymous = !requester.isPersonal && !CREDENTIAL_HEADERS.some((name) => hasOrHad(sent, name));
+  const isAnonymous = isNeverFresh(terms) && isAnonymousRequest(requester, sent);
+  const known = { ...terms, isAnonymous, isCookieless: !requester.hasCookies };
+  return (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ?? (known as StoringTerms);
+}
+
+function isAnonymousRequest({ isPersonal }: Requester, sent: Fields): boolean {
+  return !isPersonal && !CREDENTIAL_HEADERS.some((name) => hasOrHad(sent, name));
+}
+
+function neverFreshRefusal(
+  terms: ResponseTerms,
+  { status, fields }: ArrivedResponse,
+): CacheReason | undefined {
+  // Express gives every error and redirect an ETag. The policy's `stale` settings would serve them to others.
+  if (!takesDefaultLifetime(status) && !terms.staleWhileRevalidateMs)
+    return status >= 400 ? 'no-lifetime' : 'temporary-status';
   // See `validatorsOf`.
-  if (!isAnonymous && !fields.has('etag') && !isShared(cacheControlOf(fields).directives)) return 'no-etag';
-  return { ...terms, isAnonymous } as StoringTerms;
+  return terms.isAnonymous || fields.has('etag') || isShared(cacheControlOf(fields).directives)
+    ? undefined
+    : 'no-etag';
 }
 
 /** Predicts the terms for an anonymous request without filters and snippets. The result cannot be stored. */
@@ -193,7 +208,18 @@ export function permitHit(
     request: request.terms,
     policy: request.plan.policy,
   });
-  return usability === 'validate' ? undefined : permit(stored, usability);
+  if (
+    usability === 'validate' ||
+    (usability === 'revalidate-behind' && !mayRefresh(request, stored.response))
+  )
+    return undefined;
+  return permit(stored, usability);
+}
+
+/** A stale response is served while it is revalidated only if this request's revalidation could be stored. */
+function mayRefresh({ requester, plan }: ServingRequest, response: Description): boolean {
+  if (requester.authorized !== false && !isMarkedShared(response)) return false;
+  return !requiresPublic(requester, plan.policy) || directivesOf(response).has('public');
 }
 
 /**
@@ -240,18 +266,41 @@ export function isReusable({ terms }: Description, policy: CachePolicy): boolean
 }
 
 /** Whether the response is the variant that the request selects, and is meant for its requester. */
-export function suits({ exchange, requester }: ServingRequest, response: Description): boolean {
-  return isSelected(response, exchange.request.fields) && admits(response, requester);
+export function suits(request: ServingRequest, response: Description): boolean {
+  return isSelected(response, request.exchange.request.fields) && admits(response, request);
 }
 
 /**
- * The validators with which the backend can confirm a stored response. A date does not tell one user's response from
- * another's, so it cannot confirm one that may be personal.
+ * The validators with which the backend can confirm a stored response for a request. A date does not tell one user's
+ * response from another's, so it cannot confirm one without a lifetime unless both requests are anonymous.
  */
-export function validatorsOf(response: Description): Pick<Description, 'etag' | 'lastModified'> {
+export function validatorsOf(
+  response: Description,
+  requester: Requester,
+  sent: Fields,
+): Pick<Description, 'etag' | 'lastModified'> {
   const { terms, etag } = response;
-  const mayBePersonal = isNeverFresh(terms) && !terms.isAnonymous && !isMarkedShared(response);
-  return mayBePersonal ? { etag, lastModified: undefined } : response;
+  if (!isNeverFresh(terms) || isMarkedShared(response)) return response;
+  return terms.isAnonymous && isAnonymousRequest(requester, sent)
+    ? response
+    : { etag, lastModified: undefined };
+}
+
+/** Headers that describe the body or the server, and that many servers leave out of a 304. */
+const IMPERSONAL_HEADERS: ReadonlySet<string> = new Set(
+  `accept-ranges cache-control connection content-disposition content-encoding content-language content-range content-type
+  date etag expires last-modified referrer-policy server strict-transport-security vary via x-content-type-options
+  x-frame-options x-powered-by`.split(/\s+/),
+);
+
+/**
+ * Whether a 304 confirms the stored headers too. An `ETag` covers only the body, and the response to a user may carry a
+ * token that the response to this request lacks.
+ */
+export function confirmsHeaders(response: Description, notModified: Fields): boolean {
+  const { terms, fields } = response;
+  if (!isNeverFresh(terms) || terms.isAnonymous || isMarkedShared(response)) return true;
+  return fields.every((name, at) => at % 2 === 1 || IMPERSONAL_HEADERS.has(name) || notModified.has(name));
 }
 
 function isFor(request: ServingRequest, { key, response }: StoredObject): boolean {
@@ -259,23 +308,30 @@ function isFor(request: ServingRequest, { key, response }: StoredObject): boolea
   if (response.status === VARIANT_INDEX_STATUS) return false;
   // The key of a variant includes the selecting headers.
   const isKeyed = request.key !== request.uriKey && key?.text === request.key.text;
-  return isKeyed ? admits(response, request.requester) : suits(request, response);
+  return isKeyed ? admits(response, request) : suits(request, response);
 }
 
-/** A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared. */
-function admits(response: Description, { authorized }: Requester): boolean {
-  return authorized !== 'identified' || isMarkedShared(response);
+function admits(response: Description, { requester, plan }: ServingRequest): boolean {
+  // It may have been stored before the policy required `public`, or by a release that did not record the cookies.
+  const mayBePersonal = plan.policy.cookiesRequirePublic === true && !response.terms.isCookieless;
+  if (mayBePersonal && !directivesOf(response).has('public')) return false;
+  // A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared.
+  return requester.authorized !== 'identified' || isMarkedShared(response);
 }
-
-const sharedResponses = new WeakMap<Description, boolean>();
 
 function isMarkedShared(response: Description): boolean {
-  let isMarked = sharedResponses.get(response);
-  if (isMarked === undefined) {
-    isMarked = isShared(cacheControlOf(new FieldList([...response.fields])).directives);
-    sharedResponses.set(response, isMarked);
+  return isShared(directivesOf(response));
+}
+
+const storedDirectives = new WeakMap<Description, Directives>();
+
+function directivesOf(response: Description): Directives {
+  let directives = storedDirectives.get(response);
+  if (!directives) {
+    directives = cacheControlOf(new FieldList([...response.fields])).directives;
+    storedDirectives.set(response, directives);
   }
-  return isMarked;
+  return directives;
 }
 
 function permit(stored: StoredObject, grounds: Grounds): ServePermit {
@@ -357,6 +413,7 @@ export function resultTerms(_result: SharedResult, keepMs: number): StoringTerms
     negative: false,
     withheld: [],
     isAnonymous: false,
+    isCookieless: false,
   };
   return terms as StoringTerms;
 }

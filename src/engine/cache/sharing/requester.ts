@@ -5,8 +5,7 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Caller } from '../../exchange/client/caller.js';
 import { isIdentified } from '../../exchange/exchange-record.js';
 import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
-import { hasOrHad, hiddenCookiesOf, hiddenValuesOf, strippedCookieTest } from '../keys/hidden-fields.js';
+import { hasOrHad, hiddenValuesOf } from '../keys/hidden-fields.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { Authorization, Requester } from './verdicts.js';
 
@@ -44,15 +43,7 @@ const ANONYMOUS: Requester = { authorized: false, hasCookies: false, isPersonal:
 /** Call it once the cookies in the policy's `strip` are removed. They cannot shape a response, so they do not count. */
 export function requesterOf(exchange: Exchange, policy: CachePolicy): Requester {
   const authorized = authorizationOf(exchange, policy);
-  const hasCookies = carriesCookies(exchange.request.fields, policy);
+  const hasCookies = hasOrHad(exchange.request.fields, 'cookie');
   const isPersonal = hasCookies || authorized !== false || isIdentified(exchange);
   return isPersonal ? { authorized, hasCookies, isPersonal } : ANONYMOUS;
-}
-
-function carriesCookies(fields: Fields, policy: CachePolicy): boolean {
-  if (fields.has('cookie')) return true;
-  return (
-    fields.removedValues('cookie').length > 0 &&
-    hiddenCookiesOf(fields, strippedCookieTest(policy)).length > 0
-  );
 }

@@ -34,7 +34,7 @@ export function assess(
   response: ArrivedResponse,
   authorized: Authorization,
   rules: StoringRules,
-): Omit<ResponseTerms, 'isAnonymous'> | CacheReason {
+): Omit<ResponseTerms, 'isAnonymous' | 'isCookieless'> | CacheReason {
   const { status, fields } = response;
   const control = cacheControlOf(fields);
   const { directives } = control;

@@ -28,6 +28,8 @@ export interface ResponseTerms {
   readonly withheld: readonly string[];
   /** The response has no lifetime, and is known to have been fetched without cookies and credentials. */
   readonly isAnonymous: boolean;
+  /** The response is known to have been fetched without cookies. */
+  readonly isCookieless: boolean;
 }
 
 /** The permission to store a response. */

@@ -41,8 +41,6 @@ interface SliceServices extends FetchServices {
   readonly background: BackgroundFetcher | undefined;
   /** Collapses a fetch. See `CollapsedForwarding.share`. */
   readonly share: (request: CacheRequest, work: SharedWork) => CacheVerdict;
-  /** Prepares a fetch with the request as the client made it. */
-  readonly beginUnchanged: (request: CacheRequest) => void;
 }
 
 /** A request that may get a sliced response. */
@@ -99,7 +97,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
       last: isOpen ? Infinity : sliceAt(last, sliceBytes).last,
     };
     sent.set('range', rangeFieldOf(asked));
-    if (stale) addValidators(sent, stale.response, request.exchange);
+    if (stale) addValidators(sent, stale.response, request);
     return new RangeTap(fetch, this.#services, this, { asked, known: stale });
   }
 
@@ -149,8 +147,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
       const reading = { ...before, outcome: { ...outcome, cacheStatus } };
       // A tier that has both ends most likely has the rest.
       if (found === 'all' && this.#wantedOf(reading).length === 1) this.#respond(reading, undefined, false);
-      else if (!this.#serveAvailable(reading) && !this.#fetchMissing(reading))
-        this.#forwardUnchanged(reading);
+      else if (!this.#serveAvailable(reading) && !this.#fetchMissing(reading)) this.startOver(reading);
     });
   }
 
@@ -251,25 +248,13 @@ export class SliceServer implements RangeFetcher, SliceHost {
     return isCovered && this.#respond(reading, span, true);
   }
 
-  startOver({ request, conditions = new FieldList() }: Fetch): void {
-    // The backend's connection may be delivering a chunk right now.
-    queueMicrotask(() => {
-      this.#forwardUnchanged({ request, conditions });
-    });
+  startOver({ request, conditions }: Pick<Fetch, 'request' | 'conditions'>): void {
+    this.#forwarded.add(request.exchange);
+    this.#services.startOver(request, conditions);
   }
 
   stopSlicing({ key }: CacheRequest): void {
     this.#unsliced.add(key.text, this.#services.now());
-  }
-
-  #forwardUnchanged({ request, conditions }: Pick<Reading, 'request' | 'conditions'>): void {
-    const { exchange } = request;
-    if (exchange.closed) return;
-    this.#forwarded.add(exchange);
-    exchange.abandonFetch();
-    restoreConditions(exchange.request.fields, conditions);
-    this.#services.beginUnchanged(request);
-    exchange.forward();
   }
 
   // — the response —

@@ -65,8 +65,9 @@ function describe(response: StoredResponse) {
     lastModified: lastModified ?? null,
     terms: {
       ...terms,
-      // Releases before 0.5.0 neither write nor read this member.
+      // Releases before 0.5.0 neither write nor read these two members.
       isAnonymous: terms.isAnonymous || undefined,
+      isCookieless: terms.isCookieless || undefined,
       staleWhileRevalidateMs: terms.staleWhileRevalidateMs ?? null,
       staleIfErrorMs: terms.staleIfErrorMs ?? null,
     },
@@ -82,6 +83,7 @@ function responseOf({ etag, lastModified, selectors, terms, ...rest }: Descripti
     terms: restoredTerms({
       ...terms,
       isAnonymous: terms.isAnonymous ?? false,
+      isCookieless: terms.isCookieless ?? false,
       staleWhileRevalidateMs: terms.staleWhileRevalidateMs ?? undefined,
       staleIfErrorMs: terms.staleIfErrorMs ?? undefined,
     }),

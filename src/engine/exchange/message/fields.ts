@@ -37,12 +37,14 @@ export interface Fields {
   recordRemovals(): void;
   /** The values that the header has lost since {@link recordRemovals}. They may have been added again. */
   removedValues(name: string): readonly string[];
+  /** Replaces that record, for values that are known not to matter. */
+  setRemovedValues(name: string, values: readonly string[]): void;
   /** Removes the received fields whose name has an underscore. */
   removeUnderscored(): void;
   forEach(visit: (name: string, value: string) => void): void;
   /** Names that contain `_`. It may include names that have been removed. */
   underscoredNames(): readonly string[];
-  /** An independent copy. */
+  /** An independent copy, with the same removed values. */
   toList(): FieldList;
   /**
    * Writes `name: value\r\n` for every header at `offset` of `target`. Returns the offset after them, or -1
@@ -64,18 +66,22 @@ export class FieldNames {
 
 const NO_BLOCKS: readonly never[] = [];
 
-/** The values that were removed from a message, by header name. */
+/** The values that were removed from a message, by header name. It is immutable, so copies of the message share it. */
 export class Removals {
-  /** Stands for a record without entries, so that a request that loses no header allocates nothing. */
-  static readonly NONE = new Removals();
-  readonly #values = new Map<string, readonly string[]>();
+  static readonly NONE = new Removals(new Map());
+  readonly #values: ReadonlyMap<string, readonly string[]>;
+
+  private constructor(values: ReadonlyMap<string, readonly string[]>) {
+    this.#values = values;
+  }
 
   /** Returns the record with these values added. */
   with(name: string, values: readonly string[]): Removals {
-    if (values.length === 0) return this;
-    const record = this === Removals.NONE ? new Removals() : this;
-    record.#values.set(name, [...new Set([...this.of(name), ...values])]);
-    return record;
+    return values.length === 0 ? this : this.replace(name, [...new Set([...this.of(name), ...values])]);
+  }
+
+  replace(name: string, values: readonly string[]): Removals {
+    return new Removals(new Map(this.#values).set(name, values));
   }
 
   of(name: string): readonly string[] {
@@ -150,12 +156,13 @@ export class FieldList implements Fields {
   /** The HTTP/1.1 form of the first `#encoded` strings of `#flat`, while they are untouched. */
   #lines = '';
   #encoded = 0;
-  #removals: Removals | undefined = undefined;
+  #removals: Removals | undefined;
   /** Names whose values no HTTP/2 hop may index (RFC 7541 section 6.2.3). */
   neverIndexed: readonly string[] | undefined;
 
   /** `flat` is name, value, name, value, …; it is not copied. */
-  constructor(flat: string[] = [], base?: FieldBlock) {
+  constructor(flat: string[] = [], base?: FieldBlock, removals?: Removals) {
+    this.#removals = removals;
     this.#flat = flat;
     this.#base = base;
   }
@@ -231,6 +238,10 @@ export class FieldList implements Fields {
     return (this.#removals ?? Removals.NONE).of(name);
   }
 
+  setRemovedValues(name: string, values: readonly string[]): void {
+    this.#removals &&= this.#removals.replace(name, values);
+  }
+
   remove(name: string): void {
     this.#removals &&= this.#removals.with(name, this.getAll(name));
     if (this.#base && valueIn(this.#base.flat, name) !== undefined) this.#dissolve();
@@ -272,7 +283,7 @@ export class FieldList implements Fields {
   }
 
   toList(): FieldList {
-    const copy = new FieldList([...this.#flat], this.#base);
+    const copy = new FieldList([...this.#flat], this.#base, this.#removals);
     if (this.#tail) copy.#tail = [...this.#tail];
     copy.neverIndexed = this.neverIndexed;
     return copy;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { backendOf, CacheHarness } from '../../../support/engine/cache-harness.js';
+import { backendOf, CacheHarness, START } from '../../../support/engine/cache-harness.js';
 import { until } from '../../../support/until.js';
 
 const MAY_BE_STALE = {
@@ -41,6 +41,20 @@ describe('a revalidation', () => {
     expect(reload.body).to.equal('new');
   });
 
+  it('keeps the range of its client, for the case that the response has changed', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, MAY_BE_STALE);
+    harness.pass(2_000);
+    const exchange = harness.send({ headers: { range: 'bytes=1-1' } });
+    const { fields } = harness.reply({
+      status: 206,
+      headers: { 'content-range': 'bytes 1-1/3' },
+      body: 'e',
+    }).requests;
+    expect([fields.get('range'), fields.get('if-none-match')]).to.deep.equal(['bytes=1-1', '"1"']);
+    expect([exchange.status, exchange.body]).to.deep.equal([206, 'e']);
+  });
+
   it('by HEAD renews nothing without a validator', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, FRESH);
@@ -60,6 +74,15 @@ describe('a client that has the current version', () => {
       );
       expect([exchange.status, exchange.body, exchange.sent['set-cookie']]).to.deep.equal([304, '', 'a=1']);
     });
+});
+
+describe('If-Modified-Since', () => {
+  it('is ignored for a fetched response without Last-Modified', () => {
+    const headers = { 'if-modified-since': new Date(START + 5_000).toUTCString() };
+    expect(
+      new CacheHarness().sendRequest({ headers }, { headers: { 'cache-control': 'no-store' } }).status,
+    ).to.equal(200);
+  });
 });
 
 describe('stale-if-error', () => {
@@ -90,6 +113,13 @@ describe('stale-if-error', () => {
     const waiting = harness.send({}, backend);
     expect(waiting.tap?.onFailure(waiting, 504)).to.equal(true);
     expect(waiting.body).to.equal('old');
+  });
+
+  it('lets one request retry the backend, also if requests are not collapsed', () => {
+    harness.sendRequest({ method: 'HEAD' }, { status: 503 });
+    harness.pass(1_000);
+    const ended = [1, 2, 3].map(() => harness.send({ method: 'HEAD' }).ended);
+    expect(ended).to.deep.equal([false, true, true]);
   });
 
   it('asks a failing backend again after 1, 2, 4, 8 and 16 s, and notices its recovery', () => {

@@ -42,7 +42,7 @@ describe('ObjectCache: progressive collapsed forwarding', () => {
     const fetch = harness.pending.shift()!;
     begin(fetch);
     send(fetch, '01234');
-    void harness.store.purge({ by: 'tag', value: 'a', isSoft: false, atMs: harness.nowMs });
+    void harness.store.purge({ by: 'host', value: 'a.test', isSoft: false, atMs: harness.nowMs });
     const late = harness.send();
     send(fetch, '56789');
     fetch.tap.onEnd(undefined);

@@ -48,6 +48,7 @@ const MUST_REVALIDATE = 2;
 const NEGATIVE = 4;
 const WRITABLE = 8;
 const ANONYMOUS = 16;
+const COOKIELESS = 32;
 
 /** The length of what follows a name and a value in a field line. */
 const SEPARATOR_LENGTH = 2;
@@ -146,6 +147,7 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
     (terms.mustRevalidate ? MUST_REVALIDATE : 0) |
     (terms.negative ? NEGATIVE : 0) |
     (terms.isAnonymous ? ANONYMOUS : 0) |
+    (terms.isCookieless ? COOKIELESS : 0) |
     (areWritable(response.fields) ? WRITABLE : 0);
   floats[at + FIELDS] = response.fields.length;
   floats[at + SELECTORS] = response.selectors.length;
@@ -233,6 +235,7 @@ export class DescriptionReader {
     const flags = this.#number(FLAGS);
     return restoredTerms({
       isAnonymous: (flags & ANONYMOUS) !== 0,
+      isCookieless: (flags & COOKIELESS) !== 0,
       lifetimeMs: this.#number(LIFETIME),
       alwaysValidate: (flags & ALWAYS_VALIDATE) !== 0,
       negative: (flags & NEGATIVE) !== 0,

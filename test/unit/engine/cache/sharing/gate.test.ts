@@ -1,4 +1,5 @@
 import { expect } from 'chai';
+import type { BackendEntry } from '../../../../../src/engine/exchange/exchange.js';
 import { FETCH } from '../../../../../src/engine/exchange/contracts/response-cache.js';
 import {
   backendOf,
@@ -7,6 +8,7 @@ import {
   START,
 } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange, routeEntryOf } from '../../../../support/engine/fake-exchange.js';
+import { until } from '../../../../support/until.js';
 
 const ANN = { headers: { cookie: 'sid=ann' } };
 const ETAG_ONLY = { headers: { etag: '"ann"' }, body: 'ann' };
@@ -68,6 +70,67 @@ describe('a response that was never fresh', () => {
   });
 });
 
+describe('the revalidation of a response that may be personal', () => {
+  it("fetches all of it if the 304 lacks one of the last user's headers", async () => {
+    const harness = new CacheHarness();
+    harness.sendRequest(ANN, { headers: { etag: '"1"', 'x-csrf-token': 'ann' }, body: '[]' });
+    const stranger = harness.sendRequest({}, { status: 304, headers: { etag: '"1"' } });
+    await until(() => harness.pending.length > 0);
+    expect(
+      harness.reply({ headers: { etag: '"1"' }, body: '[]' }).requests.fields.has('if-none-match'),
+    ).to.equal(false);
+    expect([stranger.body, stranger.sent['x-csrf-token']]).to.deep.equal(['[]', undefined]);
+  });
+
+  it('uses the stored body if the 304 has every such header', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest(ANN, {
+      headers: { etag: '"1"', 'content-type': 'a/b', 'x-csrf-token': 'ann' },
+      body: '[]',
+    });
+    const bob = harness.sendRequest(
+      { headers: { cookie: 'sid=bob' } },
+      { status: 304, headers: { 'x-csrf-token': 'bob' } },
+    );
+    expect([bob.body, bob.sent['x-csrf-token']]).to.deep.equal(['[]', 'bob']);
+  });
+
+  it("sends no date of the anonymous page with a user's request", () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, { headers: { 'last-modified': new Date(START - 60_000).toUTCString() } });
+    for (const request of [ANN, {}]) harness.send(request);
+    expect(harness.pending.map(({ requests }) => requests.fields.has('if-modified-since'))).to.deep.equal([
+      false,
+      true,
+    ]);
+  });
+});
+
+describe('stale-while-revalidate', () => {
+  for (const status of [302, 401, 500])
+    it(`of the policy does not spread a ${status} that has only an ETag`, () => {
+      const harness = new CacheHarness({ policy: STALE_SETTINGS });
+      harness.sendRequest({}, { status, headers: { etag: '"1"' } });
+      expect(harness.send(ANN).ended).to.equal(false);
+    });
+
+  for (const headers of [{ cookie: '_ga=1' }, { authorization: 'Bearer a' }])
+    it(`does not apply to a request with ${Object.keys(headers).join()}, whose refresh could not be stored`, () => {
+      const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
+      harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600', 'old'));
+      harness.pass(2_000);
+      expect(harness.sendRequest({ headers }, page('max-age=1', 'new')).body).to.equal('new');
+    });
+
+  it('ends when the page is deleted', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600'));
+    harness.pass(2_000);
+    harness.sendRequest({}, { status: 404 });
+    expect(harness.sendRequest({}, { status: 404 }).status).to.equal(404);
+  });
+});
+
 describe('a policy under which cookies require public', () => {
   const policy = { cookiesRequirePublic: true, stripCookies: ['_ga'] };
 
@@ -81,6 +144,15 @@ describe('a policy under which cookies require public', () => {
       harness.sendRequest({ headers: { cookie } }, page(control));
       expect(harness.send().ended).to.equal(isStored);
     });
+
+  it('does not serve what was stored for a request with cookies before it applied', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest(ANN, page('s-maxage=60'));
+    expect([
+      harness.send().ended,
+      harness.send({}, backendOf({ cookiesRequirePublic: true })).ended,
+    ]).to.deep.equal([true, false]);
+  });
 
   it('makes no user wait for another', () => {
     const harness = new CacheHarness({ policy });
@@ -101,30 +173,57 @@ describe('a policy under which cookies require public', () => {
 });
 
 describe('a step that hides a header from the cache', () => {
-  for (const [name, policy] of [
-    ['cookie', { bypassCookies: ['*'] }],
-    ['cookie', { keyCookies: ['sid'] }],
-    ['cookie', { keyHeaders: ['cookie'] }],
-    ['cookie', { cookiesRequirePublic: true }],
-    ['x-tenant', { bypassHeaders: ['x-tenant'] }],
-    ['x-tenant', { keyHeaders: ['x-tenant'] }],
-    ['authorization', {}],
+  /** Sends a request from which a step has removed the header. Returns whether it needed a fetch, which gets `response`. */
+  function sendHiding(
+    harness: CacheHarness,
+    backend: BackendEntry,
+    [name, value]: readonly [string, string],
+    response: OriginResponse,
+  ) {
+    const exchange = new FakeExchange({ headers: { [name]: value } });
+    Object.assign(exchange, { route: routeEntryOf(''), backend });
+    exchange.request.fields.remove(name);
+    const isFetched = harness.cache.admit(exchange) === FETCH;
+    if (isFetched) harness.pending.push({ exchange, tap: exchange.tap!, requests: exchange.request });
+    if (harness.pending.length > 0) harness.reply(response);
+    return isFetched;
+  }
+
+  for (const [name, policy, vary] of [
+    ['cookie', { bypassCookies: ['*'] }, ''],
+    ['cookie', { keyCookies: ['sid'] }, ''],
+    ['cookie', { keyHeaders: ['cookie'] }, ''],
+    ['cookie', { cookiesRequirePublic: true }, ''],
+    ['cookie', {}, 'cookie'],
+    ['x-tenant', { bypassHeaders: ['x-tenant'] }, ''],
+    ['x-tenant', { keyHeaders: ['x-tenant'] }, ''],
+    ['x-tenant', {}, 'x-tenant'],
+    ['authorization', {}, ''],
   ] as const)
-    it(`does not switch off ${JSON.stringify(policy)} by removing ${name}`, () => {
-      const harness = new CacheHarness();
-      const backend = backendOf(policy);
-      const fetchFor = (user: string) => {
-        const exchange = new FakeExchange({ headers: { [name]: `sid=${user}` } });
-        Object.assign(exchange, { route: routeEntryOf(''), backend });
-        exchange.request.fields.remove(name);
-        expect(harness.cache.admit(exchange), user).to.equal(FETCH);
-        harness.pending.push({ exchange, tap: exchange.tap!, requests: exchange.request });
-        harness.reply(page('max-age=60', user));
-      };
-      fetchFor('ann');
-      fetchFor('bob');
+    it(`does not switch off ${vary ? 'Vary' : JSON.stringify(policy)} by removing ${name}`, () => {
+      const [harness, backend] = [new CacheHarness(), backendOf(policy)];
+      const response = { headers: { 'cache-control': 'max-age=60', vary } };
+      for (const user of ['ann', 'bob'])
+        expect(sendHiding(harness, backend, [name, `sid=${user}`], response), user).to.equal(true);
       expect(harness.send({}, backend).ended).to.equal(false);
     });
+
+  it('does not make a background revalidation anonymous', () => {
+    const [harness, backend] = [new CacheHarness(), backendOf(STALE_SETTINGS)];
+    harness.send({}, backend);
+    harness.reply(page(''));
+    expect(sendHiding(harness, backend, ['x-api-key', 'ann'], ETAG_ONLY)).to.equal(false);
+    expect(harness.send({}, backend).ended).to.equal(false);
+  });
+
+  it('is not the policy itself, whose stripped cookies select no variant', () => {
+    const harness = new CacheHarness({ policy: { stripCookies: ['_ga'] } });
+    harness.sendRequest(
+      { headers: { cookie: '_ga=1; lang=de' } },
+      { headers: { 'cache-control': 'max-age=60', vary: 'cookie' } },
+    );
+    expect(harness.send({ headers: { cookie: '_ga=2; lang=de' } }).ended).to.equal(true);
+  });
 });
 
 describe('a 304', () => {
@@ -163,11 +262,19 @@ describe('collapsing', () => {
 
   it("of anonymous requests is not switched off by users' private responses", () => {
     const harness = new CacheHarness();
-    for (let second = 0; second < 20; second++) {
-      harness.sendRequest(ANN, page('private'));
-      harness.pass(1_000);
-    }
+    harness.sendRequest(ANN, page('private'));
     for (const request of [{}, {}, ANN]) harness.send(request);
     expect(harness.pending.length).to.equal(2);
+  });
+
+  it('of authorized requests begins once the backend has shared a response to one', () => {
+    const harness = new CacheHarness();
+    const sendTwo = (target: string) =>
+      ['a', 'b'].map((user) => harness.send({ target, headers: { authorization: `Bearer ${user}` } }));
+    sendTwo('/first');
+    expect(harness.pending.length).to.equal(2);
+    while (harness.pending.length > 0) harness.reply(page('public, max-age=60'));
+    sendTwo('/second');
+    expect(harness.pending.length).to.equal(1);
   });
 });

@@ -275,7 +275,7 @@ describe('usability', () => {
       status: 200,
       fields: [],
       length: 0,
-      terms: restoredTerms({ ...terms, isAnonymous: true }),
+      terms: restoredTerms({ ...terms, isAnonymous: true, isCookieless: true }),
       ageAtArrivalMs: 0,
       arrivedAtMs: NOW,
       dateMs: NOW,

@@ -25,6 +25,7 @@ const terms = restoredTerms({
   negative: false,
   withheld: [],
   isAnonymous: false,
+  isCookieless: false,
 });
 
 describe('BlockStore', () => {
