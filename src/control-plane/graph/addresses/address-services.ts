@@ -1,7 +1,6 @@
 /** Recognizes the Services that provide the addresses of Gateways. All releases have named and marked them this way. */
 
-import { isDeepStrictEqual } from 'node:util';
-
+import { shareStructure } from '../../../shared/util/collections/share-structure.js';
 import type { Service } from '../../apis/core/index.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import { trimEnd } from '../../../shared/util/text/cut-text.js';
@@ -30,7 +29,7 @@ export function gatewayOfService({ metadata, spec }: Service, published: Service
     metadata.name === serviceNameOf(gateway) &&
     metadata.namespace === published.metadata.namespace &&
     spec.selector !== undefined &&
-    isDeepStrictEqual(spec.selector, published.spec.selector);
+    shareStructure(published.spec.selector, spec.selector) === published.spec.selector;
   return isOwn ? gateway : undefined;
 }
 
