@@ -55,6 +55,8 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   readonly cdnLoop: string;
   /** Set by filters, and by snippets that have cache directives. */
   cacheDirectives?: CacheDirectives | undefined;
+  /** The `Host` that steps have derived from nothing but the configuration and the URL. Any other is part of cache keys. */
+  urlDerivedAuthority?: string | undefined;
   /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
   otherBackend?: BackendEntry | undefined;
   /** Those of the listener's filters, once the request has passed them. */
@@ -113,6 +115,8 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
    * `fields` (name, value, …) are added to the response.
    */
   refuse(status: number, detail: string, fields?: readonly string[]): void;
+  /** Set if the backend's queue turned the request away: the `fields` for every client that waited for its response. */
+  readonly shedFields?: readonly string[] | undefined;
 
   /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
   drop(detail: string): void;

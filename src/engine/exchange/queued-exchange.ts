@@ -72,8 +72,12 @@ export abstract class QueuedExchange extends StagedExchange implements Waiter {
   /** The cache would report a response that it must revalidate as 504, but 503 tells the client what to do. */
   override refuse(status: number, detail: string, fields?: readonly string[]): void {
     if (this.#shed === undefined) super.refuse(status, detail, fields);
-    else
-      super.refuse(503, this.#shed, this.backend?.upstream?.endpointCount === 0 ? RETRY_AFTER : OVER_LIMIT);
+    else super.refuse(503, this.#shed, this.shedFields);
+  }
+
+  get shedFields(): readonly string[] | undefined {
+    if (this.#shed === undefined) return undefined;
+    return this.backend?.upstream?.endpointCount === 0 ? RETRY_AFTER : OVER_LIMIT;
   }
 
   protected override relayHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {

@@ -18,6 +18,7 @@ const LIMITS = {
   single: { maxRequests: 1, queueSize: 3 },
   brief: { maxRequests: 1, queueTimeout: '100ms' },
   asleep: { waitForEndpoints: true },
+  series: { maxRequests: 1, queueTimeout: '100ms' },
 };
 type Site = keyof typeof LIMITS;
 
@@ -52,7 +53,12 @@ describe('The concurrency limit of a backend, with two workers', function () {
       ...serviceOf(name, name === 'asleep' && !isAwake ? [] : endpoints),
       routeOf(name),
       policyOf('Service', name, { backends: { concurrency } }),
-      policyOf('HTTPRoute', name, { handler: 'proxycache' }, 'Cache'),
+      policyOf(
+        'HTTPRoute',
+        name,
+        { handler: 'proxycache', ...(name === 'series' && { provider: 'prometheus' }) },
+        'Cache',
+      ),
     ]);
     return manifestsOf([...BASIC_OBJECTS, gatewayOf(port), ...sites]);
   }
@@ -147,6 +153,21 @@ describe('The concurrency limit of a backend, with two workers', function () {
     expect((await get('brief', '/stale')).statusCode).to.equal(200);
     expect(seen).to.deep.equal([]);
     await release();
+  });
+
+  it('sends Retry-After to collapsed requests and time-series queries too', async () => {
+    const end = Math.floor(Date.now() / 60_000) * 60;
+    for (const [site, path, clients] of [
+      ['brief', '/collapsed', 4],
+      ['series', '/api/v1/labels', 8],
+      ['series', `/api/v1/query_range?query=up&start=${end - 3600}&end=${end}&step=60`, 8],
+    ] as const) {
+      const release = await occupy(site);
+      const responses = await Promise.all(Array.from({ length: clients }, () => get(site, path)));
+      await release();
+      const outcomes = responses.map(({ statusCode, headers }) => [statusCode, headers['retry-after']]);
+      expect(outcomes, path).to.deep.equal(Array(clients).fill([503, '1']));
+    }
   });
 
   it('frees the place of a client that leaves', async () => {

@@ -84,7 +84,7 @@ describe('many clients with the same query', function () {
     expect(requests.length).to.be.at.most(2);
   });
 
-  it('have all failed when the backend gives one of them no response', async () => {
+  it('all fail if the backend never responds, which gets no more requests than without the cache', async () => {
     reply = (_request, response) => {
       setTimeout(() => response.destroy(), 300);
     };
@@ -93,8 +93,24 @@ describe('many clients with the same query', function () {
       pool.requestAll(CROWD, '/api/v1/labels'),
     ]);
     expect(responses.flat().every(({ status }) => status >= 502)).to.equal(true);
-    expect(requests.length).to.be.at.most(8);
+    expect(requests.length).to.be.at.most(2 * CROWD);
   });
+
+  for (const fault of ['reset', 503, 429] as const) {
+    it(`do not share the ${String(fault)} of one request`, async () => {
+      const succeed = responseAfter(0);
+      // The last window is partly stored by then, so its fetch is a subquery.
+      const longer = rangeTo(THEN + 60).replace(`start=${String(THEN)}`, `start=${String(THEN - 60)}`);
+      for (const path of ['/api/v1/labels', rangeTo(THEN), longer]) {
+        reply = (_request, response) => {
+          reply = succeed;
+          setTimeout(() => (fault === 'reset' ? response.destroy() : response.writeHead(fault).end()), 300);
+        };
+        const responses = await pool.requestAll(CROWD, path);
+        expect(responses.filter(({ status }) => status !== 200).length, path).to.be.at.most(1);
+      }
+    });
+  }
 });
 
 describe('many clients that query Graphite for the first time', function () {

@@ -12,7 +12,7 @@ export type FlightOutcome =
   | typeof ENDLESS
   /** The outcome is unknown, so another request must fetch. */
   | typeof FAILED
-  /** The backend did not respond, so the waiting requests need not try again. */
+  /** The backend did not respond. Requests that have waited for long need not try again. */
   | typeof NO_RESPONSE;
 export const STORED = 0;
 export const STALE = 1;
@@ -20,6 +20,9 @@ export const ALONE = 2;
 export const FAILED = 3;
 export const NO_RESPONSE = 4;
 export const ENDLESS = 5;
+
+/** After this many consecutive failed fetches, the remaining requests stop waiting for the next one. */
+export const MAX_FAILURES = 3;
 
 /** Tracks which request fetches each key on behalf of the others. */
 export interface FlightTable {

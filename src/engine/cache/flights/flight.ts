@@ -7,6 +7,7 @@ import {
   type FlightTable,
   type FlightClaim,
   type FlightOutcome,
+  MAX_FAILURES,
   STALE,
   STORED,
 } from './flight-table.js';
@@ -94,9 +95,6 @@ export interface Announcement {
   /** Makes the response's variants known to all requests. Returns the key of this variant if it is a new one. */
   readonly publishVariant: () => CacheKey | undefined;
 }
-
-/** After this many consecutive failed fetches, the remaining requests stop waiting for the next one. */
-const MAX_FAILURES = 3;
 
 /**
  * One fetch of a key on behalf of several requests. Its leader, in this thread or another, fetches from the

@@ -3,6 +3,7 @@ import {
   type FlightClaim,
   type FlightOutcome,
   type FlightTable,
+  MAX_FAILURES,
   NO_RESPONSE,
   OWN_CLAIM,
 } from '../../cache/flights/flight-table.js';
@@ -26,6 +27,8 @@ interface FetchJob<T> {
   readonly start: (like: Exchange, done: (outcome: T) => void) => void;
   /** Whether the backend failed. Another fetch that is still running may do better. */
   readonly isFailure: (outcome: T) => boolean;
+  /** Whether the outcome would be an error for the client. Only the request that caused the fetch has to accept it. */
+  readonly isError: (outcome: T) => boolean;
   /** Convert an outcome to and from the form that is shared with other workers. */
   readonly toWorkers: (outcome: T) => FlightOutcome;
   readonly fromWorker: (outcome: FlightOutcome) => T;
@@ -36,6 +39,27 @@ interface FetchJob<T> {
 /** After this long, a failed fetch ends the wait although later ones are still running. Otherwise it might never end. */
 const MAX_RETRY_MS = 30_000;
 
+/** How many fetches of other requests have failed for each request. */
+const failures = new WeakMap<Exchange, number>();
+
+/** How a request continues after another request's fetch has ended with an error: with one more shared fetch, or with its own. */
+export type Retry = 'collapsed' | 'alone';
+
+/** With `retry`, the outcome is not for this request. */
+export type FollowerCallback<T> = (outcome: T, retry?: Retry) => void;
+
+interface Follower<T> {
+  readonly exchange: Exchange;
+  readonly sinceMs: number;
+  readonly done: FollowerCallback<T>;
+}
+
+interface EndedFetch {
+  readonly startMs: number;
+  readonly isFirst: boolean;
+  readonly isFailure: boolean;
+}
+
 /**
  * One fetch for all requests that need the same response. If it is late while others wait, one of them starts another fetch, in one
  * worker, and the first response serves all. The delay grows with each fetch, so a slow backend gets only a few.
@@ -45,13 +69,15 @@ export class CollapsedFetch<T> {
   readonly #job: FetchJob<T>;
   readonly #callbacks: ((outcome: T) => void)[] = [];
   /** The requests that wait for another request's fetch. A request without followers is never sent twice. */
-  readonly #followers: Exchange[] = [];
+  readonly #followers: Follower<T>[] = [];
   readonly #claims = new Set<FlightClaim>();
   readonly #firstStartMs: number;
   #fetches = 0;
   #running = 0;
   #lastStartMs = 0;
   #timer: NodeJS.Timeout | undefined;
+  /** The request that started the fetch has not received its own outcome yet. */
+  #isOwnRunning = false;
   #isOver = false;
 
   constructor(services: FetchServices, job: FetchJob<T>) {
@@ -71,19 +97,20 @@ export class CollapsedFetch<T> {
     // Later fetches are numbered by the clock, so a worker that joins late does not wait for each one that has hung.
     const round = this.#fetches < 2 ? this.#fetches : 2 + Math.floor(startMs / MAX_BACKOFF_MS);
     const key = cacheKeyOf(`${String(round)}:${fetchKey}`);
-    this.#fetches++;
+    const isFirst = this.#fetches++ === 0;
     this.#lastStartMs = startMs;
     this.#running++;
     const claim = isAlone
       ? OWN_CLAIM
       : sharedTable.claim(key, (outcome) => {
-          this.#settle(fromWorker(outcome), startMs, outcome === NO_RESPONSE);
+          this.#settle(fromWorker(outcome), { startMs, isFirst, isFailure: outcome === NO_RESPONSE });
         });
     if (!claim) return undefined;
     this.#claims.add(claim);
+    if (isFirst) this.#isOwnRunning = true;
     return (outcome) => {
       if (this.#claims.delete(claim)) claim.end(toWorkers(outcome));
-      this.#settle(outcome, startMs, this.#job.isFailure(outcome));
+      this.#settle(outcome, { startMs, isFirst, isFailure: this.#job.isFailure(outcome) });
     };
   }
 
@@ -93,9 +120,8 @@ export class CollapsedFetch<T> {
   }
 
   /** Waits on behalf of any other request. */
-  follow(exchange: Exchange, done: (outcome: T) => void): void {
-    this.#callbacks.push(done);
-    this.#followers.push(exchange);
+  follow(exchange: Exchange, done: FollowerCallback<T>): void {
+    this.#followers.push({ exchange, sinceMs: this.#services.now(), done });
     if (!this.#timer) this.#schedule();
   }
 
@@ -112,17 +138,32 @@ export class CollapsedFetch<T> {
 
   #fetchAgain(): void {
     this.#timer = undefined;
-    const follower = this.#followers.findLast(({ closed }) => !closed);
+    const follower = this.#followers.findLast(({ exchange }) => !exchange.closed)?.exchange;
     if (!follower) return;
     const done = this.begin(false);
     this.#schedule();
     if (done) this.#job.start(follower, done);
   }
 
-  #settle(outcome: T, startMs: number, isFailure: boolean): void {
+  #settle(outcome: T, ended: EndedFetch): void {
+    const { isFirst, isFailure } = ended;
+    const { now } = this.#services;
+    const isError = this.#job.isError(outcome);
+    if (isFirst) this.#isOwnRunning = false;
+    this.#running--;
+    if ((isFailure || (isError && !isFirst)) && this.#mayRecover()) return;
+    if (!this.#isOver) this.#end(ended);
+    if (!isError || !this.#isOwnRunning) for (const done of this.#callbacks.splice(0)) done(outcome);
+    for (const follower of this.#followers.splice(0))
+      follower.done(outcome, isError ? retryOf(follower, isFailure, now()) : undefined);
+  }
+
+  #mayRecover(): boolean {
+    return !this.#isOver && this.#running > 0 && this.#services.now() - this.#firstStartMs < MAX_RETRY_MS;
+  }
+
+  #end({ startMs, isFailure }: EndedFetch): void {
     const { delays, now } = this.#services;
-    const mayRecover = --this.#running > 0 && now() - this.#firstStartMs < MAX_RETRY_MS;
-    if (this.#isOver || (isFailure && mayRecover)) return;
     this.#isOver = true;
     clearTimeout(this.#timer);
     if (!isFailure) delays.record(this.#job.queryKey, now() - startMs);
@@ -130,7 +171,18 @@ export class CollapsedFetch<T> {
     for (const claim of this.#claims) claim.end(FAILED);
     this.#claims.clear();
     this.#job.onEnd();
-    this.#followers.length = 0;
-    for (const done of this.#callbacks.splice(0)) done(outcome);
   }
+}
+
+/** Returns undefined if the request has waited so long that the failure counts as its own. */
+function retryOf<T>(
+  { exchange, sinceMs }: Follower<T>,
+  isFailure: boolean,
+  nowMs: number,
+): Retry | undefined {
+  if (!isFailure) return 'alone';
+  if (nowMs - sinceMs >= MAX_RETRY_MS) return undefined;
+  const count = (failures.get(exchange) ?? 0) + 1;
+  failures.set(exchange, count);
+  return count < MAX_FAILURES ? 'collapsed' : 'alone';
 }

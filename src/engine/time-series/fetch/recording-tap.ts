@@ -1,6 +1,7 @@
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import type { ProgressHandler, ProgressWatch } from '../../cache/fetch/progress-watch.js';
+import { FAILED, type FlightOutcome, NO_RESPONSE } from '../../cache/flights/flight-table.js';
 import { permitResult } from '../../cache/sharing/gate.js';
 import type { SharedResult } from '../../cache/sharing/verdicts.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
@@ -20,13 +21,17 @@ export type Recorded =
   /** The response is only for the client whose request caused it. */
   | { readonly type: 'refused'; readonly reason: CacheReason; readonly status: number }
   /** No complete response arrived. The client receives this status instead. */
-  | { readonly type: 'failed'; readonly status: number }
+  | FailedFetch
   /** The client disconnected before a response arrived. */
   | { readonly type: 'lost' };
 
 export function isFailure(recorded: Recorded): boolean {
   if (recorded.type === 'refused') return recorded.status >= 500;
   return recorded.type === 'response' ? recorded.response.status >= 500 : recorded.type !== 'too-large';
+}
+
+export function isError(recorded: Recorded): boolean {
+  return recorded.type === 'failed' || (recorded.type === 'response' && recorded.response.status >= 400);
 }
 
 export interface RecordingServices extends FetchServices {
@@ -126,8 +131,8 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
     });
   }
 
-  onFailure(_exchange: Exchange, status: number): boolean {
-    this.#failure = { type: 'failed', status };
+  onFailure({ shedFields }: Exchange, status: number): boolean {
+    this.#failure = { type: 'failed', status, ...(shedFields && { fields: shedFields }) };
     return false;
   }
 
@@ -186,4 +191,16 @@ export class RecordingTap implements ResponseTap, ProgressHandler {
       this.#lease.release();
     }
   }
+}
+
+/** The backend sent no response. `fields` belong in the error that the clients get. */
+export interface FailedFetch {
+  readonly type: 'failed';
+  readonly status: number;
+  readonly fields?: readonly string[];
+}
+
+/** Other workers cannot be given the fields, so their requests try for themselves. */
+export function failureForWorkers({ fields }: FailedFetch): FlightOutcome {
+  return fields ? FAILED : NO_RESPONSE;
 }

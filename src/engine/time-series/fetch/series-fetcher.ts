@@ -12,8 +12,9 @@ import { commonSteps, lengthOf, overlapOf, type StepRange, timeOf } from '../ste
 import { cropPart, type SeriesPart } from '../store/series-part.js';
 import type { StoredSeries } from '../store/stored-series.js';
 import type { BackendResponse } from './backend-response.js';
-import { CollapsedFetch } from './collapsed-fetch.js';
+import { CollapsedFetch, type FollowerCallback } from './collapsed-fetch.js';
 import {
+  failureForWorkers,
   type Recorded,
   type RecordingOptions,
   type RecordingServices,
@@ -21,6 +22,7 @@ import {
 } from './recording-tap.js';
 import {
   type FlightOutcome,
+  isErrorFrom,
   isOutage,
   type SeriesFlight,
   SeriesFlights,
@@ -48,7 +50,6 @@ const CLAIM_ENDS = {
   part: STORED,
   uncacheable: FAILED,
   refused: FAILED,
-  failed: NO_RESPONSE,
   lost: FAILED,
 } as const;
 
@@ -72,7 +73,7 @@ export class SeriesFetcher {
   fetch(
     requested: RequestedRangeQuery,
     range: StepRange,
-    { isAlone, done }: { readonly isAlone: boolean; readonly done: OutcomeCallback },
+    { isAlone, done }: { readonly isAlone: boolean; readonly done: FollowerCallback<FlightOutcome> },
   ): void {
     const start = this.#requestFor(requested, range);
     const { fetch } = this.#add(requested, range, start);
@@ -126,7 +127,9 @@ export class SeriesFetcher {
       fetchKey: `${key}:${String(from)}-${String(to)}${window}`,
       start,
       isFailure: (outcome) => outcome.type === 'lost' || isOutage(outcome),
-      toWorkers: ({ type }) => CLAIM_ENDS[type],
+      isError: (outcome) => isErrorFrom(400, outcome),
+      toWorkers: (outcome) =>
+        outcome.type === 'failed' ? failureForWorkers(outcome) : CLAIM_ENDS[outcome.type],
       fromWorker: (outcome) => (outcome === NO_RESPONSE ? { type: 'failed', status: 504 } : { type: 'lost' }),
       onEnd: () => {
         this.flights.remove(key, flight);

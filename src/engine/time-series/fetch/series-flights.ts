@@ -4,7 +4,7 @@ import { commonSteps, type StepRange } from '../step-grid.js';
 import type { SeriesPart } from '../store/series-part.js';
 import type { BackendResponse } from './backend-response.js';
 import type { CollapsedFetch } from './collapsed-fetch.js';
-import type { Recorded } from './recording-tap.js';
+import type { FailedFetch, Recorded } from './recording-tap.js';
 
 /** The result of a request for some steps. */
 export type FlightOutcome =
@@ -14,14 +14,18 @@ export type FlightOutcome =
   /** A response that is only for the client whose request caused it. */
   | Extract<Recorded, { type: 'refused' }>
   /** The backend did not respond. */
-  | { readonly type: 'failed'; readonly status: number }
+  | FailedFetch
   /** The outcome is unknown, so the waiting requests check the store again. */
   | { readonly type: 'lost' };
 
 export function isOutage(outcome: FlightOutcome): boolean {
-  if (outcome.type === 'refused') return outcome.status >= 500;
+  return outcome.type === 'refused' ? outcome.status >= 500 : isErrorFrom(500, outcome);
+}
+
+/** Whether the backend sent no response, or one with at least this status. */
+export function isErrorFrom(status: number, outcome: FlightOutcome): boolean {
   return (
-    outcome.type === 'failed' || (outcome.type === 'uncacheable' && (outcome.response?.status ?? 0) >= 500)
+    outcome.type === 'failed' || (outcome.type === 'uncacheable' && (outcome.response?.status ?? 0) >= status)
   );
 }
 

@@ -2,7 +2,13 @@ import { FAILED, OWN_TABLE } from '../../cache/flights/flight-table.js';
 import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import { CollapsedFetch } from '../fetch/collapsed-fetch.js';
-import { isFailure, type Recorded, type RecordingServices, RecordingTap } from '../fetch/recording-tap.js';
+import {
+  isError,
+  isFailure,
+  type Recorded,
+  type RecordingServices,
+  RecordingTap,
+} from '../fetch/recording-tap.js';
 import type { PreliminaryQuery } from '../provider.js';
 import type { ClientQuery } from './client-query.js';
 import { subRequestHead } from './query-request.js';
@@ -92,6 +98,7 @@ export class PreliminaryResponses {
       fetchKey: identity,
       start,
       isFailure,
+      isError,
       toWorkers: () => FAILED,
       fromWorker: () => ({ type: 'lost' }),
       onEnd: () => this.#fetches.delete(identity),

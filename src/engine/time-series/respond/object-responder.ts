@@ -15,8 +15,10 @@ import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import { describeStored, storedFields } from '../describe-stored.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
-import { CollapsedFetch } from '../fetch/collapsed-fetch.js';
+import { CollapsedFetch, type Retry } from '../fetch/collapsed-fetch.js';
 import {
+  failureForWorkers,
+  isError,
   isFailure,
   type Recorded,
   RecordingTap,
@@ -133,16 +135,32 @@ export class ObjectResponder {
 
   /** Waits for a fetch in progress. Otherwise the client's own request is sent, and its response is recorded as it passes. */
   #fetch(requested: RequestedObject, isAlone: boolean): CacheVerdict {
-    const { exchange, identity, plan } = requested;
+    const { exchange, identity } = requested;
     const known = this.#fetches.get(identity.key);
     const fetch = known ?? this.#create(requested);
     const done = known ? undefined : fetch.begin(isAlone);
     if (!done) {
-      fetch.follow(exchange, (outcome) => {
-        this.#receive(requested, outcome);
+      fetch.follow(exchange, (outcome, retry) => {
+        if (retry) this.#retry(requested, retry);
+        else this.#receive(requested, outcome);
       });
       return TAKEN;
     }
+    return this.#prepare(requested, done);
+  }
+
+  /** After another request's fetch has ended with an error. */
+  #retry(requested: RequestedObject, retry: Retry): void {
+    const { exchange, permit } = requested;
+    if (exchange.closed || (!permit.isReload && this.#respondStored(requested))) return;
+    const verdict =
+      retry === 'alone' ? this.#prepare(requested, () => undefined) : this.#fetch(requested, true);
+    if (verdict === FETCH) exchange.forward();
+  }
+
+  /** Prepares the client's own request for the backend. */
+  #prepare(requested: RequestedObject, done: (outcome: Recorded) => void): CacheVerdict {
+    const { exchange, plan } = requested;
     this.#options.headerMisses.record(requested, requested.seriesQuery.key, this.#options.now());
     stripConditionalHeaders(exchange.request);
     exchange.tap = this.#tap(requested, done, ({ status, fields }, refusal) => {
@@ -164,7 +182,9 @@ export class ObjectResponder {
         this.#options.background.fetch(like, PlainRequestHead.of(head), this.#tap(requested, done), body);
       },
       isFailure,
-      toWorkers: ({ type }) => CLAIM_ENDS[type],
+      isError,
+      toWorkers: (outcome) =>
+        outcome.type === 'failed' ? failureForWorkers(outcome) : CLAIM_ENDS[outcome.type],
       fromWorker,
       onEnd: () => this.#fetches.delete(identity.key),
     });
@@ -177,7 +197,7 @@ export class ObjectResponder {
     if (exchange.closed) return;
     if (outcome.type === 'response') relayResponse(requested, outcome.response, 'proxy-hit');
     else if (outcome.type === 'failed')
-      exchange.refuse(outcome.status, 'the backend did not respond to a collapsed request');
+      exchange.refuse(outcome.status, 'the backend did not respond to a collapsed request', outcome.fields);
     else if (outcome.type === 'too-large' || outcome.type === 'refused')
       forwardUncached(requested, outcome.reason);
     else this.#resume(requested, true);
@@ -236,7 +256,6 @@ function lifetimeOf({ seriesQuery: query, identity, plan }: RequestedObject, arr
 
 const CLAIM_ENDS = {
   response: STORED,
-  failed: NO_RESPONSE,
   'too-large': ALONE,
   refused: ALONE,
   lost: FAILED,

@@ -260,7 +260,11 @@ function fieldsOf(
 function respondOtherwise(requested: RequestedRange, outcome: Exclude<RangeOutcome, SeriesOutcome>): void {
   const { exchange } = requested;
   if (outcome.type === 'failed') {
-    exchange.refuse(outcome.status, 'the backend did not return the uncached part of the window');
+    exchange.refuse(
+      outcome.status,
+      'the backend did not return the uncached part of the window',
+      outcome.fields,
+    );
   } else if (outcome.type === 'words') {
     relayResponse(requested, outcome.response);
   } else {

@@ -1,4 +1,5 @@
 import type { BackendResponse } from '../fetch/backend-response.js';
+import type { FollowerCallback, Retry } from '../fetch/collapsed-fetch.js';
 import type { SeriesFetcher, RequestedRangeQuery } from '../fetch/series-fetcher.js';
 import { broughtBy, type FlightOutcome, isOutage, type SeriesFlight } from '../fetch/series-flights.js';
 import { pinBuffers } from '../store/pinned-buffers.js';
@@ -6,6 +7,7 @@ import { cropPart, type SeriesPart } from '../store/series-part.js';
 import { fewerRanges, lengthOf, missingRanges, commonSteps, type StepRange } from '../step-grid.js';
 import type { RangeQuery } from '../provider.js';
 import type { StoredSeries } from '../store/stored-series.js';
+import type { FailedFetch } from '../fetch/recording-tap.js';
 
 /**
  * The maximum number of fetches for one response. Beyond it, gaps are merged and the steps between them are
@@ -47,7 +49,7 @@ export type RangeOutcome =
   | { readonly type: 'words'; readonly response: BackendResponse }
   /** The whole range must be fetched. `isLasting` means that trying a rewritten query first is pointless. */
   | { readonly type: 'whole'; readonly reason: string; readonly isLasting: boolean }
-  | { readonly type: 'failed'; readonly status: number };
+  | FailedFetch;
 
 /** Finds the stored parts of a window, and waits for the rest. */
 export class RangeResponse {
@@ -151,9 +153,7 @@ export class RangeResponse {
     for (const open of rest) {
       this.#fetched.push(open);
       this.#open += 1;
-      const done = (outcome: FlightOutcome): void => {
-        this.#receive(open, outcome, true);
-      };
+      const done = this.#receiverOf(open, true);
       fetcher.fetch(this.#requested, open, { isAlone: collapseScope !== 'threads', done });
     }
   }
@@ -162,14 +162,28 @@ export class RangeResponse {
     const { steps } = this.#requested.seriesQuery;
     this.#wasShared = true;
     this.#open += 1;
-    flight.fetch.follow(this.#requested.exchange, (outcome) => {
-      this.#receive(range, outcome, flight.from === steps.from && flight.to === steps.to);
-    });
+    const isMeant = flight.from === steps.from && flight.to === steps.to;
+    flight.fetch.follow(this.#requested.exchange, this.#receiverOf(range, isMeant));
+  }
+
+  #receiverOf(range: StepRange, isMeant: boolean): FollowerCallback<FlightOutcome> {
+    return (outcome, retry) => {
+      if (this.#isOver) return;
+      if (retry) this.#retry(range, retry);
+      else this.#receive(range, outcome, isMeant);
+      this.#close();
+    };
+  }
+
+  /** After another request's fetch has ended with an error. */
+  #retry(range: StepRange, retry: Retry): void {
+    const { exchange, permit } = this.#requested;
+    if (exchange.closed) this.#end({ type: 'failed', status: 502 });
+    else this.#lookAgain(range, retry === 'alone' ? 'none' : 'thread', permit.isReload ? [] : undefined);
   }
 
   /** @param isMeant a response that cannot be used as a part also applies to this query. */
   #receive(range: StepRange, outcome: FlightOutcome, isMeant: boolean): void {
-    if (this.#isOver) return;
     if (outcome.type === 'part') this.#parts.push(cropPart(outcome.part, range, this.#requested.seriesQuery));
     // All waiting requests check again now, and one of them fetches for the others.
     else if (outcome.type === 'lost') this.#lookAgain(range, 'thread');
@@ -179,13 +193,12 @@ export class RangeResponse {
       if (this.#requested.servePartial && isOutage(outcome)) this.#failed.push(range);
       else this.#end(this.#refusal);
     }
-    this.#close();
   }
 
-  #lookAgain(range: StepRange, collapseScope: CollapseScope): void {
+  #lookAgain(range: StepRange, collapseScope: CollapseScope, stored = this.#findStored(range)): void {
     const at = this.#fetched.indexOf(range);
     if (at >= 0) this.#fetched.splice(at, 1);
-    this.#cover(range, this.#findStored(range), collapseScope);
+    this.#cover(range, stored, collapseScope);
   }
 
   #close(): void {

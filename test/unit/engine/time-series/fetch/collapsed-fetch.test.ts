@@ -10,15 +10,15 @@ import {
   STORED,
 } from '../../../../../src/engine/cache/flights/flight-table.js';
 import type { Exchange } from '../../../../../src/engine/exchange/exchange.js';
-import { CollapsedFetch } from '../../../../../src/engine/time-series/fetch/collapsed-fetch.js';
+import { CollapsedFetch, type Retry } from '../../../../../src/engine/time-series/fetch/collapsed-fetch.js';
 import { FetchDelays } from '../../../../../src/engine/time-series/fetch/fetch-delays.js';
 
-type Outcome = 'ok' | 'failed' | 'look again';
+type Outcome = 'ok' | 'failed' | 'look again' | 'rejected';
 
 /** Workers that share a table, and a backend whose responses the test gives. */
 class Bench {
   readonly requests: { readonly atMs: number; readonly respond: (outcome: Outcome) => void }[] = [];
-  readonly outcomes: Outcome[] = [];
+  readonly outcomes: (Outcome | Retry)[] = [];
   readonly claims = new Map<string, ((outcome: FlightOutcome) => void)[]>();
   readonly #delays = new FetchDelays();
   readonly #sharedTable: FlightTable = {
@@ -43,8 +43,11 @@ class Bench {
       fetchKey: 'fetch',
       start: (_like, respond) => this.requests.push({ atMs: Date.now(), respond }),
       isFailure: (outcome) => outcome === 'failed',
+      isError: (outcome) => outcome === 'failed' || outcome === 'rejected',
       toWorkers: (outcome) =>
-        ({ ok: STORED, failed: NO_RESPONSE, 'look again': FAILED })[outcome] as FlightOutcome,
+        ({ ok: STORED, failed: NO_RESPONSE, 'look again': FAILED, rejected: FAILED })[
+          outcome
+        ] as FlightOutcome,
       fromWorker: (outcome) => (outcome === NO_RESPONSE ? 'failed' : 'look again'),
       onEnd: () => undefined,
     });
@@ -55,7 +58,7 @@ class Bench {
 
   follow(fetch: CollapsedFetch<Outcome>, { count = 1, closed = false } = {}): void {
     for (let i = 0; i < count; i++)
-      fetch.follow({ closed } as Exchange, (outcome) => this.outcomes.push(outcome));
+      fetch.follow({ closed } as Exchange, (outcome, retry) => this.outcomes.push(retry ?? outcome));
   }
 
   get times(): readonly number[] {
@@ -162,12 +165,42 @@ describe('CollapsedFetch', () => {
     expect(bench.outcomes).to.deep.equal(['failed']);
   });
 
-  it('fails only when no fetch is left', () => {
+  it('lets the waiting requests try again when no fetch is left', () => {
     for (const fetch of [bench.begin(), bench.begin()]) bench.follow(fetch);
     advance(2_000);
     bench.requests[1]?.respond('failed');
     expect(bench.outcomes).to.deep.equal([]);
     bench.requests[0]?.respond('failed');
-    expect(bench.outcomes).to.deep.equal(['failed', 'failed']);
+    expect(bench.outcomes).to.deep.equal(['collapsed', 'collapsed']);
+  });
+
+  it('sends a request to the backend alone after three failures, or after a rejection', () => {
+    const client = { closed: false } as Exchange;
+    for (const outcome of ['failed', 'failed', 'failed'] as const) {
+      bench.begin().follow(client, (_outcome, retry) => bench.outcomes.push(retry ?? outcome));
+      bench.requests.at(-1)?.respond(outcome);
+    }
+    bench.follow(bench.begin());
+    bench.requests.at(-1)?.respond('rejected');
+    expect(bench.outcomes).to.deep.equal(['collapsed', 'collapsed', 'alone', 'alone']);
+  });
+
+  it('ignores the rejection of a second fetch while the first one runs', () => {
+    bench.follow(bench.begin());
+    advance(2_000);
+    bench.requests[1]?.respond('rejected');
+    bench.requests[0]?.respond('ok');
+    expect(bench.outcomes).to.deep.equal(['ok']);
+  });
+
+  it('keeps a late failure from the request whose own fetch still runs, and from one that has just come', () => {
+    const fetch = bench.begin();
+    fetch.await((outcome) => bench.outcomes.push(outcome));
+    advance(40_000);
+    bench.follow(fetch);
+    advance(100);
+    bench.requests[1]?.respond('failed');
+    bench.requests[0]?.respond('ok');
+    expect(bench.outcomes).to.deep.equal(['collapsed', 'ok']);
   });
 });
