@@ -11,6 +11,7 @@ import {
 } from '../../shared/formats/http/rewrite-instruction.js';
 import type { Rewriter } from './config.js';
 import { Template } from './template.js';
+import { hasUrlDerivedAuthority } from '../../engine/exchange/sent-authority.js';
 import { noteUrlDerivedRewrite } from '../../engine/cache/keys/cache-keys.js';
 
 /** Edits query parameters in place. Untouched parameters stay as they were sent. */
@@ -91,7 +92,10 @@ export class RequestRewriter implements CompiledControl {
 
   admit(exchange: Exchange): StepOutcome {
     const before = this.#derivesQueryFromUrl ? exchange.request.path : undefined;
+    const isHostDerived = hasUrlDerivedAuthority(exchange);
     this.rewrite(exchange);
+    // The instructions for the host use only their own words and the previous host.
+    if (isHostDerived) exchange.urlDerivedAuthority = exchange.request.authority;
     if (before !== undefined) noteUrlDerivedRewrite(exchange, before);
     return CONTINUE;
   }

@@ -42,6 +42,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   endedAt = 0;
   cacheResult = '';
   cacheDirectives: CacheDirectives | undefined = undefined;
+  urlDerivedAuthority: string | undefined = undefined;
   filterEffects: Exchange['filterEffects'] = undefined;
   cdnLoop = '';
   rateLimit = '';

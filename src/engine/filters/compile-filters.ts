@@ -25,6 +25,7 @@ import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';
+import { setUrlDerivedAuthority } from '../exchange/sent-authority.js';
 import { CorsPolicy, isPreflight } from './cors.js';
 import type { CompiledAuthorization } from './external-auth/external-auth.js';
 import { HeaderOperations, modifierOperations } from './header-operations.js';
@@ -167,8 +168,9 @@ const PROXY_ONLY: ResponseStep = {
 export function compileUrlRewrite({ hostname, path }: UrlRewrite): RequestStep {
   const rewrite = path && compilePathModifier(path);
   return {
-    run: ({ request, route }) => {
-      if (hostname !== undefined) request.authority = hostname;
+    run: (exchange) => {
+      const { request, route } = exchange;
+      if (hostname !== undefined) setUrlDerivedAuthority(exchange, hostname);
       if (rewrite) request.path = rewrite(request.path, request.queryStart, route?.matchedPrefix);
       return CONTINUE;
     },

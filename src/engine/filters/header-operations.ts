@@ -5,6 +5,7 @@ import { removeEverySpelling } from '../exchange/message/field-spellings.js';
 import { FieldBlock, type Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { setUrlDerivedAuthority } from '../exchange/sent-authority.js';
 import { toFieldValue } from './literal.js';
 
 /**
@@ -43,8 +44,9 @@ export class HeaderOperations implements ResponseStep {
   /** Returns the operations as a request step. */
   asRequestStep(): RequestStep {
     return {
-      run: ({ request }): StepOutcome => {
-        if (this.#authority !== undefined) request.authority = this.#authority;
+      run: (exchange): StepOutcome => {
+        const { request } = exchange;
+        if (this.#authority !== undefined) setUrlDerivedAuthority(exchange, this.#authority);
         for (const name of this.#gone) removeEverySpelling(request.fields, name);
         if (this.#added) request.fields.addBlock(this.#added);
         return CONTINUE;

@@ -16,6 +16,9 @@ const FRAMING: ReadonlySet<string> = new Set([
   'upgrade',
 ]);
 
+const HOST_VARIABLES = ['host', 'http_host', 'server_name'];
+const RULE_VARIABLES = ['namespace', 'service_name', 'service_port'];
+
 export function isEditable(name: string): boolean {
   return !FRAMING.has(name);
 }
@@ -53,6 +56,18 @@ export function setProxyHeaders(
     if (name === 'host') setAuthority(request, values.at(-1) ?? '');
     else replace(request.fields, name, values);
   }
+}
+
+/** Keeps the `Host` that `proxy_set_header` has just set out of cache keys, if the URL and the rule determine it. */
+export function noteUrlDerivedHost(edits: readonly HeaderEdit[], state: SnippetState): void {
+  const value = edits.findLast(({ name }) => name === 'host')?.value;
+  const { exchange } = state;
+  const isDerived = (name: string): boolean =>
+    HOST_VARIABLES.includes(name)
+      ? state.authority === exchange.originalAuthority
+      : RULE_VARIABLES.includes(name) && !state.variables.has(name);
+  if (value?.every((part) => typeof part === 'string' || isDerived(part.variable)) === true)
+    exchange.urlDerivedAuthority = state.expand(value);
 }
 
 export function setAuthority(request: RequestHead, authority: string): void {

@@ -22,7 +22,7 @@ import { hostnameOf, type ResponseHead } from '../exchange/message/heads.js';
 import { allowsAddress } from './address-rules.js';
 import { editResponse } from './edit-response.js';
 import { findLocation } from './find-location.js';
-import { editHeaders, setAuthority, setProxyHeaders } from './header-edits.js';
+import { editHeaders, noteUrlDerivedHost, setAuthority, setProxyHeaders } from './header-edits.js';
 import { sendReply } from './send-reply.js';
 import { type SelectedServer, SnippetFailure, SnippetRun, SnippetState } from './snippet-state.js';
 import { StatementRunner } from './statement-runner.js';
@@ -206,8 +206,11 @@ export class ProxyHeaderControl {
         const scheme = state.variables.get('pass_access_scheme');
         if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
       }
-      for (const { settings, state } of selected.values())
-        setProxyHeaders(request, settings.proxyHeaders ?? [], state);
+      for (const { settings, state } of selected.values()) {
+        const { proxyHeaders = [] } = settings;
+        setProxyHeaders(request, proxyHeaders, state);
+        noteUrlDerivedHost(proxyHeaders, state);
+      }
       if (selected.size > 0) directCache(exchange, selected.values());
       return CONTINUE;
     });

@@ -64,6 +64,17 @@ describe('sharing of time series', function () {
     sent = {};
   });
 
+  for (const header of ['X-Scope-OrgID', 'AccountID', 'Cookie']) {
+    it(`keeps the other paths of the route apart by ${header}`, async () => {
+      sent = { 'cache-control': 'max-age=60' };
+      const path = `/federate?match=${newName()}`;
+      await send(path, 'alice', { [header]: 'a=1' });
+      expect(ownerOf(await send(path, 'bob', { [header]: 'a=2' }))).to.equal('bob');
+      expect(ownerOf(await send(path, 'nobody'))).to.equal('nobody');
+      expect(ownerOf(await send(path, 'again', { [header]: 'a=1' }))).to.equal('alice');
+    });
+  }
+
   for (const [kind, pathOf] of Object.entries(PATHS)) {
     describe(`${kind} queries`, () => {
       for (const header of ['AccountID', 'X-Prom-Label-Policy', 'X-Api-Key', 'Accept', 'X-Scope-OrgID']) {

@@ -16,6 +16,8 @@ const SNIPPETS: Readonly<
     location:
       'proxy_cache_key $uri$cookie_jsessionid; proxy_set_header X-Session $cookie_jsessionid; proxy_set_header Cookie "";',
   },
+  host: { location: 'proxy_set_header Host $cookie_jsessionid; proxy_set_header Cookie "";' },
+  'host-variable': { location: 'set $best_http_host $cookie_jsessionid; proxy_set_header Cookie "";' },
   query: { location: 'if ($uri = /account) { set $args user=$cookie_jsessionid; }' },
   bypass: { location: SKIP },
   'bypass-alone': { location: 'proxy_cache_bypass $cookie_jsessionid;' },
@@ -48,7 +50,9 @@ describe('the cache directives of snippets', function () {
   this.timeout(120_000);
   const fixture = new IngressFixture();
   const service = fixture.service('app', ({ url = '', headers }, response) => {
-    const user = /ann|bob/.exec(`${url} ${headers.cookie ?? ''} ${String(headers['x-session'])}`)?.[0];
+    const user = /ann|bob/.exec(
+      `${url} ${headers.host ?? ''} ${headers.cookie ?? ''} ${String(headers['x-session'])}`,
+    )?.[0];
     response.setHeader('last-modified', new Date(0).toUTCString());
     response.end(url.startsWith('/account') ? `account of ${user ?? 'nobody'}` : 'home');
   });

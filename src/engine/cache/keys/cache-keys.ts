@@ -4,6 +4,8 @@ import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import { cookieNameOf, cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
+import { hasUrlDerivedAuthority } from '../../exchange/sent-authority.js';
+import { type TenantPolicy, Tenants } from '../sharing/tenants.js';
 import { hiddenCookiesOf, hiddenValuesOf, strippedCookieTest } from './hidden-fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
@@ -36,10 +38,8 @@ export type EntryPointOf = (exchange: Exchange) => string;
 /** The fallback if no listener names are known. Sockets have different addresses on other replicas. */
 export const socketOf: EntryPointOf = ({ context }) => context.listener;
 
-type KeyPolicy = Pick<
-  CachePolicy,
-  'keyQuery' | 'keyHeaders' | 'keyCookies' | 'corsMode' | 'stripQuery' | 'stripCookies'
->;
+type KeyPolicy = TenantPolicy &
+  Pick<CachePolicy, 'keyQuery' | 'corsMode' | 'stripQuery' | 'stripCookies' | 'provider'>;
 
 interface KnownKey {
   readonly beginning: string;
@@ -48,7 +48,7 @@ interface KnownKey {
 
 /**
  * Builds the cache keys of GET requests for one backend and policy. A key consists of the owner, the
- * Gateway's listener, the URL as the client requested it, the forwarded path and query if a filter changed them, and the
+ * Gateway's listener, the URL as the client requested it, the forwarded host, path and query if a filter changed them, and the
  * parts that the policy adds. Every part is prefixed with its length.
  *
  * Where possible, the previous key object is reused, so that it need not be joined, hashed and compared
@@ -61,6 +61,8 @@ export class CacheKeys {
   readonly #isStrippedCookie: NameTest | undefined;
   readonly #headers: readonly string[];
   readonly #cookies: readonly string[];
+  /** A time-series backend selects the tenant in the same way on all of its paths. */
+  readonly #tenants: Tenants | undefined;
   /** The key depends on the whole URL and on no other part of the request. */
   readonly #isUrlAll: boolean;
   readonly #entryPointOf: EntryPointOf;
@@ -73,11 +75,8 @@ export class CacheKeys {
   #beginning = '';
   #beginningHash: number | undefined = undefined;
 
-  constructor(
-    owner: string,
-    { keyQuery, keyHeaders, keyCookies = [], corsMode, stripQuery, stripCookies }: KeyPolicy,
-    entryPointOf: EntryPointOf = socketOf,
-  ) {
+  constructor(owner: string, policy: KeyPolicy, entryPointOf: EntryPointOf = socketOf) {
+    const { keyQuery, keyHeaders, keyCookies = [], corsMode, stripQuery, stripCookies, provider } = policy;
     this.#owner = owner;
     this.#entryPointOf = entryPointOf;
     this.#query = queryChoiceOf(keyQuery);
@@ -87,7 +86,8 @@ export class CacheKeys {
     const isCorsKept = corsMode === 'preserve' || corsMode === 'merge';
     this.#headers = isCorsKept ? [...keyHeaders, 'origin'] : keyHeaders;
     this.#cookies = keyCookies;
-    this.#isUrlAll = !this.#query && this.#headers.length === 0 && keyCookies.length === 0;
+    this.#tenants = provider === undefined ? undefined : new Tenants(policy);
+    this.#isUrlAll = !this.#query && !this.#tenants && this.#headers.length === 0 && keyCookies.length === 0;
   }
 
   of(exchange: Exchange): CacheKey {
@@ -105,7 +105,7 @@ export class CacheKeys {
       this.#beginningHash = undefined;
     }
     const target = withoutParameters(originalPath, this.#isStripped);
-    const isUrlAll = this.#isUrlAll && addedKeyOf(exchange) === '';
+    const isUrlAll = this.#isUrlAll && addedKeyOf(exchange) === '' && hasUrlDerivedAuthority(exchange);
     return isUrlAll && request.path === target ? this.#keyOfPath(target) : this.#keyOfParts(exchange, target);
   }
 
@@ -144,6 +144,10 @@ export class CacheKeys {
       key += keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, target);
     for (const name of this.#headers) key += headerPart(request.fields, name);
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
+    if (!hasUrlDerivedAuthority(exchange)) key += `o${keyPart(request.authority)}`;
+    // A digest, because the tenant's key holds credentials.
+    const tenant = this.#tenants?.keyOf(exchange) ?? '';
+    if (tenant !== '') key += `t${digestOf('sha256', tenant, 'base64url')}`;
     return cacheKeyOf(key + this.hiddenPart(request.fields) + addedKeyOf(exchange));
   }
 

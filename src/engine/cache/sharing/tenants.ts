@@ -3,6 +3,7 @@ import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.
 import type { Caller } from '../../exchange/client/caller.js';
 import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
+import { hasUrlDerivedAuthority } from '../../exchange/sent-authority.js';
 import { IRRELEVANT_HEADERS } from './irrelevant-headers.js';
 
 type Header = readonly [name: string, value: string];
@@ -17,6 +18,13 @@ export interface Tenant {
   readonly headers: readonly Header[];
   /** Whether all requests with this key send the same value of a header to the backend. */
   readonly covers: NameTest;
+}
+
+interface KeyParts {
+  readonly callerKey: string;
+  readonly hidden: string;
+  /** The headers that are always in the key, if all authenticated callers share the data. */
+  readonly shared: readonly string[] | undefined;
 }
 
 const CREDENTIALS = ['authorization', 'cookie'];
@@ -41,8 +49,14 @@ export function tenantOf(exchange: Exchange, policy: CachePolicy, hidden: string
   return tenants.of(exchange, hidden);
 }
 
+export type TenantPolicy = Pick<
+  CachePolicy,
+  'keyHeaders' | 'keyCookies' | 'keyAuthenticated' | 'seriesIgnoredHeaders'
+> &
+  Partial<Pick<CachePolicy, 'requestHeaders'>>;
+
 /** Computes the tenants of the requests under one policy. */
-class Tenants {
+export class Tenants {
   readonly #headers: readonly string[];
   /** Replaces the headers if all authenticated callers share the data. */
   readonly #sharedHeaders: readonly string[] | undefined;
@@ -52,12 +66,12 @@ class Tenants {
   /** Data that was stored while a header was ignored must not be found once it no longer is. */
   readonly #ignoredKey: string;
 
-  constructor(policy: CachePolicy) {
+  constructor(policy: TenantPolicy) {
     const {
       keyHeaders,
       keyCookies = [],
       keyAuthenticated,
-      requestHeaders,
+      requestHeaders = [],
       seriesIgnoredHeaders = [],
     } = policy;
     this.#headers = [...CREDENTIALS, ...SCOPES, ...keyHeaders];
@@ -76,7 +90,19 @@ class Tenants {
     const callerKey = shared
       ? JSON.stringify([valuesOf(request.fields, shared)])
       : this.#callerKey(caller, request.fields);
-    if (callerKey === undefined) return undefined;
+    return callerKey === undefined ? undefined : this.#tenantOf(exchange, { callerKey, hidden, shared });
+  }
+
+  /** The key for a request that is no query. A caller without a distinct identity gets only responses that are marked as shared. */
+  keyOf(exchange: Exchange): string {
+    const tenant = this.of(exchange, '');
+    if (tenant) return tenant.key;
+    const callerKey = JSON.stringify([valuesOf(exchange.request.fields, this.#headers), []]);
+    return this.#tenantOf(exchange, { callerKey, hidden: '', shared: undefined }).key;
+  }
+
+  #tenantOf(exchange: Exchange, { callerKey, hidden, shared }: KeyParts): Tenant {
+    const { request, caller = ANONYMOUS } = exchange;
     const isFixed = (name: string): boolean =>
       (shared ?? this.#headers).includes(name) || this.#constantHeaders.includes(name);
     const isLeftOut = (name: string): boolean =>
@@ -89,6 +115,7 @@ class Tenants {
       if (!isLeftOut(name) && !isFixed(name) && !isImplied([name, value], exchange))
         headers.push([name, value]);
     });
+    if (!hasUrlDerivedAuthority(exchange)) headers.push(['host', request.authority]);
     // The sort is stable, so the lines of one header keep their order.
     headers.sort(([a], [b]) => Number(a > b) - Number(a < b));
     const key =
