@@ -146,7 +146,8 @@ export class CacheKeys {
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
     if (!hasUrlDerivedAuthority(exchange)) key += `o${keyPart(request.authority)}`;
     // A digest, because the tenant's key holds credentials.
-    if (this.#tenants) key += `t${digestOf('sha256', TENANT_RULES + this.#tenants.keyOf(exchange), 'base64url')}`;
+    if (this.#tenants)
+      key += `t${digestOf('sha256', TENANT_RULES + this.#tenants.keyOf(exchange), 'base64url')}`;
     return cacheKeyOf(key + this.hiddenPart(request.fields) + addedKeyOf(exchange));
   }
 
