@@ -102,6 +102,37 @@ for (const transport of TRANSPORTS) {
       return opened;
     }
 
+    for (const ending of ['completes', 'breaks'] as const)
+      it(`frees a connection after its 304, while the body is still being stored and then ${ending}`, async () => {
+        const { requested } = await silent();
+        const one = await client();
+        const conditional = one.get('/large', 'app.test', 'If-None-Match: "a"\r\n');
+        await until(() => requested.length === 1);
+        requested[0]!.send(`HTTP/1.1 200 OK\r\nContent-Length: 4\r\n${FRESH}ETag: "a"\r\n\r\nab`);
+        expect((await conditional).status).to.equal(304);
+        const next = one.get('/next');
+        await until(() => requested.length === 2);
+        if (ending === 'breaks') requested[0]!.socket.destroy();
+        else requested[0]!.send('cd');
+        await until(() => ending === 'breaks' || store.statistics.objects === 1);
+        requested[1]!.send(ok('next'));
+        expect((await next).body).to.equal('next');
+      });
+
+    it('stores a large body for the waiting clients while the first one does not read', async () => {
+      const { requested } = await silent();
+      const [slow, fast] = [await client(), await client()];
+      slow.socket.pause();
+      const first = slow.get('/');
+      await until(() => requested.length === 1);
+      const second = fast.get('/');
+      await until(() => admitted === 2);
+      requested[0]!.send(ok('x'.repeat(1_000_000), FRESH));
+      expect([(await second).body.length, requested.length]).to.deep.equal([1_000_000, 1]);
+      slow.socket.resume();
+      expect((await first).body.length).to.equal(1_000_000);
+    });
+
     it('serves the second request from the store', async () => {
       const origin = await responding(() => ok('hello', `${FRESH}ETag: "a"\r\nX-O: 1\r\n`));
       const one = await client();
