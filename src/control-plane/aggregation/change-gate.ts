@@ -10,6 +10,7 @@ import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-polic
 import { type Kind, KINDS } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
 import { ACCESS_ROLES, isReported, type SourceGap } from '../apis/source-gaps.js';
+import { closeRoute, REQUIRED_POLICIES } from './closed-routes.js';
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
 type IsBlocked = (object: KubernetesObject) => boolean;
@@ -77,10 +78,11 @@ function admitKind(kind: Kind, before: ClusterSnapshot, observed: Objects, isBlo
   for (const key of changedKeys(served, observed)) {
     const [old, next] = [served.get(key), observed.get(key)];
     const isInScope = [old, next].some((object) => object !== undefined && isBlocked(object));
-    if (!isInScope || onlyCloses(kind, old, next, before)) changes.set(key, next);
+    if (!isInScope || onlyCloses(kind, key, next, before)) changes.set(key, next);
     else {
       waits = true;
-      if (role === 'exposes' && isReplaced(old, next)) changes.set(key, undefined);
+      const closed = isDeleted(old, next) ? closeRoute(before, kind, key) : undefined;
+      if (closed) changes.set(key, closed);
     }
   }
   if (!waits) return observed;
@@ -89,17 +91,21 @@ function admitKind(kind: Kind, before: ClusterSnapshot, observed: Objects, isBlo
 
 function onlyCloses(
   kind: Kind,
-  old: KubernetesObject | undefined,
+  key: string,
   next: KubernetesObject | undefined,
   served: ClusterSnapshot,
 ): boolean {
-  if (!next) return ACCESS_ROLES[kind] === 'exposes';
-  return kind === 'TricksterTrafficPolicy' && !old && !isRequired(next, served);
+  if (next) return kind === 'TricksterTrafficPolicy' && !served[kind].has(key) && !isRequired(next, served);
+  // A rule without its backend responds with 500. A listener without its certificate gives way to another.
+  if (kind !== 'ReferenceGrant') return kind === 'XBackend';
+  return (
+    served[kind].get(key)?.spec.to.every((to) => to.kind === 'Service' || to.kind === 'XBackend') === true
+  );
 }
 
-/** Whether the served object was deleted, and another took its name. */
-function isReplaced(old: KubernetesObject | undefined, next: KubernetesObject | undefined): boolean {
-  return old !== undefined && old.metadata.uid !== next?.metadata.uid;
+/** Whether the served object was deleted. Another may have taken its name. */
+function isDeleted(old: KubernetesObject | undefined, next: KubernetesObject | undefined): boolean {
+  return old !== undefined && (!next || old.metadata.uid !== next.metadata.uid);
 }
 
 /** A route that requires a missing policy is closed, so that policy would open it. */
@@ -113,7 +119,7 @@ function isRequired({ metadata: { namespace, name } }: KubernetesObject, served:
       .some(({ spec }) => someField(spec, namesIt)) ||
     [...served.Ingress.values()]
       .filter(isNeighbor)
-      .map(({ metadata }) => metadata.annotations?.['trickstercache.org/required-policies'] ?? '')
+      .map(({ metadata }) => metadata.annotations?.[REQUIRED_POLICIES] ?? '')
       .some((value) => value.split(/[\s,]+/).includes(name))
   );
 }

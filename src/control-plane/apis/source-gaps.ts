@@ -23,7 +23,7 @@ export interface SourceGap {
 
 /**
  * What happens to a change of each kind while changes are blocked:
- * - `exposes`: additions and edits wait, and deletions apply.
+ * - `exposes`: additions and edits wait. A deletion closes what it can without handing requests to another route.
  * - `restricts`: everything waits, except a new traffic policy, because restrictions are cumulative.
  * - `credentials`: everything applies, so that certificates are renewed and passwords revoked.
  * - `neutral`: everything applies. Only these kinds block nothing when they are not current themselves.
@@ -57,6 +57,9 @@ export const ACCESS_ROLES = {
   ClusterTrustBundle: 'neutral',
 } as const satisfies Record<Kind, 'exposes' | 'restricts' | 'credentials' | 'neutral'>;
 
+/** What a deleted route refers to while changes wait. No object can have this name, so the route fails closed. */
+export const DELETED_ROUTE = '(deleted route)';
+
 interface WithGaps {
   readonly gaps?: readonly SourceGap[];
 }
@@ -86,6 +89,18 @@ export function gapOf({ gaps = [] }: WithGaps, { kind, namespace, name }: Subjec
 export function provesAbsence(snapshot: WithGaps, subject?: Subject): boolean {
   if (snapshot.gaps?.some(({ blocksChanges }) => blocksChanges)) return false;
   return subject === undefined || gapOf(snapshot, subject) === undefined;
+}
+
+/** The namespaces whose changes wait, if that applies only to some. */
+export function blockedNamespaces({ gaps = [] }: WithGaps): readonly string[] {
+  return [
+    ...new Set(gaps.flatMap(({ blocksChanges, namespace }) => (blocksChanges && namespace) || [])),
+  ].sort();
+}
+
+/** Whether the changes of every namespace wait. */
+export function blocksAll({ gaps = [] }: WithGaps): boolean {
+  return gaps.some(({ blocksChanges, namespace }) => blocksChanges && namespace === undefined);
 }
 
 export function isReported({ problem }: SourceGap): boolean {

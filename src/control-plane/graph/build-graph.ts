@@ -7,6 +7,7 @@
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
+import { blockedNamespaces } from '../apis/source-gaps.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
@@ -76,7 +77,9 @@ export class GraphBuilder {
   /** The graph of the pass before (the same object) when nothing but endpoints changed. */
   build(input: GraphInput): Graph {
     const { publishedAddresses, publishedPorts, hostRecord = '' } = input;
-    if (hostRecord !== this.#record.text) this.#record = new HostRecord(hostRecord);
+    const unread = blockedNamespaces(input.cluster).filter((name) => !input.cluster.Namespace.has(name));
+    if (hostRecord !== this.#record.text || !sameItems(unread, this.#record.unread))
+      this.#record = new HostRecord(hostRecord, unread);
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
     const stable = { ...input, ...this.#published };
     const inputs = [this.#record, ...inputsOf(stable)];

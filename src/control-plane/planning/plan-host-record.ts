@@ -1,11 +1,42 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { blockedNamespaces } from '../apis/source-gaps.js';
+import { ownedAddressOf } from '../graph/conflicts/resolve-listeners.js';
 import type { Graph } from '../graph/graph.js';
 
+type HostGraph = Pick<Graph, 'hosts' | 'gateways' | 'listenerSets' | 'routes'>;
+
 /** The text that the record of hostnames should have. It visits every route, so only the leader asks, and rarely. */
-export function planHostRecord({ hosts }: Pick<Graph, 'hosts'>, cluster: ClusterSnapshot): string {
+export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): string {
+  const blocked = blockedNamespaces(cluster);
+  let attached: ReadonlySet<string> | undefined;
   let named: ReadonlySet<string> | undefined;
-  return hosts.record.next(hosts.served(), (namespace, hostname) =>
-    (named ??= namedHostnames(cluster)).has(`${namespace} ${hostname}`),
+  return graph.hosts.record.next(graph.hosts.served(), {
+    isSuspended: (namespace, hostname) =>
+      blocked.includes(namespace) || (attached ??= attachedHostnames(graph)).has(`${namespace} ${hostname}`),
+    isNamed: (namespace, hostname) => (named ??= namedHostnames(cluster)).has(`${namespace} ${hostname}`),
+  });
+}
+
+/**
+ * As `namespace hostname`: those of the listeners on shared addresses, and of their routes. Only a fault, such as a
+ * missing certificate, keeps them from being served.
+ */
+function attachedHostnames({ gateways, listenerSets, routes }: HostGraph): ReadonlySet<string> {
+  const shared = new Set(
+    gateways.flatMap(({ node }) => (ownedAddressOf(node) === undefined ? [] : [node.id])),
+  );
+  const uses = [
+    ...[...gateways, ...listenerSets]
+      .flatMap(({ listeners }) => listeners)
+      .map(({ node }) => ({ namespace: node.owner.namespace, listener: node, hostnames: [node.hostname] })),
+    ...routes.flatMap(({ route: { namespace, parents } }) =>
+      parents.flatMap(({ attached }) => attached.map((one) => ({ ...one, namespace }))),
+    ),
+  ];
+  return new Set(
+    uses
+      .filter(({ listener }) => shared.has(listener.gateway))
+      .flatMap(({ namespace, hostnames }) => hostnames.map((hostname) => `${namespace} ${hostname}`)),
   );
 }
 

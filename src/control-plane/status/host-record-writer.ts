@@ -1,7 +1,7 @@
 import type { Observable, Subscription } from 'rxjs';
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { provesAbsence } from '../apis/source-gaps.js';
+import { blocksAll } from '../apis/source-gaps.js';
 import { MAX_RECORD_BYTES } from '../graph/conflicts/host-record.js';
 import { isJsonObject, textAt, valueAt } from '../kube/client/json.js';
 import { isStatus } from '../kube/client/kube-api-error.js';
@@ -115,7 +115,7 @@ export class HostRecordWriter {
   async #handle(): Promise<number | undefined> {
     const [term, plan] = [this.#term, this.#plan];
     if (!term?.isCurrent() || !plan?.planHostRecord || plan.planHostRecord === this.#done) return undefined;
-    if (!provesAbsence(plan.cluster)) return undefined;
+    if (blocksAll(plan.cluster)) return undefined;
     const [observed, text] = [hostRecordIn(plan.cluster, this.#options.location), plan.planHostRecord()];
     const intervalMs = INTERVAL.minMs + text.length / INTERVAL.bytesPerMs;
     // A write is done once the watch shows it, which causes another plan.

@@ -1,6 +1,6 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Condition } from '../apis/meta.js';
-import { describeGaps, gapOf, isReported, type SourceGap } from '../apis/source-gaps.js';
+import { DELETED_ROUTE, describeGaps, gapOf, isReported, type SourceGap } from '../apis/source-gaps.js';
 import { condition } from '../graph/conditions/condition.js';
 import { absentObjectOf } from '../graph/references/absence.js';
 import type { PlannedEvent } from '../planning/events.js';
@@ -37,13 +37,15 @@ export function overlayGaps(plan: StatusPlan, { gaps: all = [] }: Knowledge): St
   );
 }
 
-/** Drops the Events that call an unknown object missing. */
+/** Drops the Events that call an unknown object missing, or that only follow from closing a deleted route. */
 export function withoutUnfounded(
   events: readonly PlannedEvent[],
   { gaps = [] }: Knowledge,
 ): readonly PlannedEvent[] {
   if (gaps.length === 0) return events;
-  return events.filter(({ message }) => unknownObjectIn(message, gaps) === undefined);
+  return events.filter(
+    ({ message }) => !message.includes(DELETED_ROUTE) && unknownObjectIn(message, gaps) === undefined,
+  );
 }
 
 /** The corrected message, if it says that an object does not exist although its source is not current. */

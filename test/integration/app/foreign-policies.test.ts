@@ -31,13 +31,17 @@ describe('policies of other implementations in a cluster', () => {
   let found: string[];
   let groupVersions: string[];
 
-  function watch(): void {
-    const versions = groupVersions.map((groupVersion) => ({ groupVersion }));
+  function announce(served: readonly string[]): void {
+    const versions = served.map((groupVersion) => ({ groupVersion }));
     api.plan(
-      ({ path }) => path === '/apis/gateway.envoyproxy.io',
+      ({ path }) => path === '/apis/gateway.envoyproxy.io' && groupVersions === served,
       { body: JSON.stringify({ versions }) },
       ALWAYS,
     );
+  }
+
+  function watch(): void {
+    announce(groupVersions);
     subscription = watchForeignPolicies({
       client,
       namespace: 'ns',
@@ -90,6 +94,20 @@ describe('policies of other implementations in a cluster', () => {
     api.remove(`${POLICIES}/login`);
     await until(() => found.length > 1);
     expect(found).to.deep.equal(['login', '']);
+  });
+
+  it('are read in the version that replaces the one at the start', async () => {
+    const next = 'gateway.envoyproxy.io/v1';
+    watch();
+    await until(() => found.length > 0);
+    api.served.set(next, ['securitypolicies']);
+    api.put(`/apis/${next}/namespaces/ns/securitypolicies/upgraded`, policy([ROUTE]));
+    groupVersions = [next];
+    announce(groupVersions);
+    api.plan(({ path }) => path.startsWith(`/apis/${VERSION}`), { status: 404 }, ALWAYS);
+    api.endWatches();
+    await until(() => found.at(-1)?.includes('upgraded') === true);
+    expect(found).not.to.include('');
   });
 
   it('are requested only where a role names them', async () => {

@@ -213,6 +213,21 @@ describe('a replica whose view of the cluster is incomplete', () => {
   );
 
   it(
+    'resumes when a foreign product is removed together with the permission to read its kind',
+    scenario(false, async ({ api, simulation, replica, gateway }) => {
+      simulation.inject(simulation.slots, { ...FORBIDDEN, plural: 'securitypolicies' });
+      await simulation.pass(100);
+      const added = await simulation.teams.addRoute(SHOP, gateway, 'open');
+      await simulation.pass(90_000);
+      expect(accessOf(replica.served, added)).to.equal('closed');
+      api.uninstalled.add('securitypolicies');
+      replica.client.outages.clear();
+      await simulation.pass(120_000);
+      expect(accessOf(replica.served, added)).to.equal('open');
+    }),
+  );
+
+  it(
     'treats a deleted namespace as empty, also during a rollout',
     scenario(true, async ({ api, simulation, gateway, open }) => {
       await announce(simulation, ['gateway-5c6b7d8f9g-b2c4d']);

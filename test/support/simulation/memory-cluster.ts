@@ -17,7 +17,7 @@ import type {
   WatchQuery,
 } from '../../../src/control-plane/kube/client/kube-client.js';
 import { systemClock } from '../../../src/shared/util/async/clock.js';
-import { type ApiPath, parsePath, RESOURCES } from './api-paths.js';
+import { type ApiPath, parsePath, type Resource, RESOURCES } from './api-paths.js';
 
 interface Entry extends ApiPath {
   readonly object: JsonObject;
@@ -35,6 +35,8 @@ const BOOKMARK_MS = 60_000;
  */
 export class MemoryCluster implements KubeClient {
   readonly recovered$ = NEVER;
+  /** The plurals that discovery no longer lists. */
+  readonly uninstalled = new Set<string>();
   readonly #entries = new Map<string, Entry>();
   /** The change at index i made resourceVersion i + 1. */
   readonly #changes: Change[] = [];
@@ -73,7 +75,12 @@ export class MemoryCluster implements KubeClient {
 
   async get(path: string): Promise<unknown> {
     await Promise.resolve();
-    return parsePath(path).plural === '' ? discover(path) : structuredClone(this.#existing(path));
+    return parsePath(path).plural === ''
+      ? discover(
+          path,
+          RESOURCES.filter(({ plural }) => !this.uninstalled.has(plural)),
+        )
+      : structuredClone(this.#existing(path));
   }
 
   async create(collection: string, body: object): Promise<unknown> {
@@ -215,12 +222,12 @@ function selects(path: string, { fieldSelector, labelSelector }: Selection): (en
     matches(labelSelector, (label) => valueAt(entry.object, 'metadata', 'labels', label));
 }
 
-function discover(path: string): object {
+function discover(path: string, installed: readonly Resource[]): object {
   const name = path.replace(/^\/apis?\//, '');
-  const resources = RESOURCES.filter(({ apiVersion }) => apiVersion === name);
+  const resources = installed.filter(({ apiVersion }) => apiVersion === name);
   if (resources.length > 0)
     return { resources: resources.map(({ plural, kind }) => ({ name: plural, kind })) };
-  const ofGroup = RESOURCES.find(({ apiVersion }) => apiVersion.startsWith(`${name}/`));
+  const ofGroup = installed.find(({ apiVersion }) => apiVersion.startsWith(`${name}/`));
   if (!ofGroup) throw refusal(path, 404, { reason: 'NotFound' });
   return { versions: [{ groupVersion: ofGroup.apiVersion }] };
 }

@@ -1,7 +1,9 @@
 /** Builds small manifests, and tells how their translation handles a request. */
 
 import { translateSnapshot } from '../../../src/app/translation/translate-files.js';
+import type { ClusterSnapshot } from '../../../src/control-plane/apis/cluster-snapshot.js';
 import { ingressOfRoute } from '../../../src/control-plane/apis/ingress/implied-names.js';
+import { DELETED_ROUTE } from '../../../src/control-plane/apis/source-gaps.js';
 import { formatProblem } from '../../../src/control-plane/files/file-problem.js';
 import { readFiles } from '../../../src/control-plane/files/read-files.js';
 import { NGINX_CONTROLLER } from '../../../src/control-plane/ingress/settings.js';
@@ -58,12 +60,17 @@ export function trafficPolicyManifest(id: string, spec: Fields): Fields {
   return manifest('TricksterTrafficPolicy trickstercache.org/v1alpha1', id, spec);
 }
 
+function readManifests(objects: readonly Fields[]): ClusterSnapshot {
+  const { cluster, problems } = readFiles(['-'], Buffer.from(yamlOf(objects)));
+  if (problems.length > 0) throw new Error(problems.map(formatProblem).join('\n'));
+  return cluster;
+}
+
 export class TranslatedManifests {
   readonly translation: Translation;
 
-  constructor(objects: readonly Fields[]) {
-    const { cluster, problems } = readFiles(['-'], Buffer.from(yamlOf(objects)));
-    if (problems.length > 0) throw new Error(problems.map(formatProblem).join('\n'));
+  constructor(objects: readonly Fields[] | ClusterSnapshot) {
+    const cluster = 'Gateway' in objects ? objects : readManifests(objects);
     const { options } = loadOptions(undefined);
     const published = cluster.Service.has('system/edge') && {
       publishedService: { namespace: 'system', name: 'edge' },
@@ -94,7 +101,7 @@ export class TranslatedManifests {
     const route = configuration.routes.find(({ key }) => key === found.route);
     if (!route) return 'none';
     const reason = route.rules.find(({ index }) => index === found.ruleIndex)?.refusal?.reason ?? '';
-    return reason.includes('cannot be enforced')
+    return reason.includes('cannot be enforced') || reason.includes(DELETED_ROUTE)
       ? 'closed'
       : `${route.namespace}/${ingressOfRoute(route.name)?.name ?? route.name}`;
   }

@@ -9,6 +9,7 @@ import {
   ownerAfter,
   refusalByHttps,
   refusalByOwner,
+  refusalByRecord,
   refusalByWildcard,
 } from './host-owner.js';
 
@@ -158,7 +159,7 @@ function refuse(
     const refusal = refusalByWildcard(wildcard, its, claim);
     if (refusal) return refusal;
   }
-  return refusalByOwner(owner, claim);
+  return refusalByOwner(owner, claim) ?? refusalByRecord(claim);
 }
 
 function ownersAbove<C extends HostClaim>(hostname: string, hosts: Hosts<C>): readonly OwnedWildcard[] {

@@ -34,6 +34,8 @@ export interface HostClaim {
   readonly needsTrust?: boolean;
   /** Its position in the record of hostnames, which takes precedence over its age. Absent: not recorded. */
   readonly rank?: number;
+  /** A namespace that cannot be read, and that has the hostname according to the record. */
+  readonly unreadOwner?: string | undefined;
   readonly createdAt: number;
   /** Breaks ties between claims of the same age. */
   readonly id: string;
@@ -91,6 +93,12 @@ export function refusalByOwner(owner: Owner | undefined, claim: HostClaim): Clai
   return known === routeNamespace || mayShare
     ? undefined
     : conflict(`belongs to routes in namespace ${known}`);
+}
+
+export function refusalByRecord({ unreadOwner }: HostClaim): ClaimRefusal | undefined {
+  return unreadOwner === undefined
+    ? undefined
+    : conflict(`belongs to namespace ${unreadOwner}, which cannot be read`);
 }
 
 function conflict(message: string): ClaimRefusal {

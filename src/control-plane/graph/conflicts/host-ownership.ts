@@ -121,7 +121,8 @@ export class HostOwnership {
   #followRecord(record: HostRecord): readonly string[] {
     if (record === this.#record) return [];
     this.#record = record;
-    const isOutdated = (claim: Claim): boolean => claim.rank !== record.rankOf(claim);
+    const isOutdated = (claim: Claim): boolean =>
+      claim.rank !== record.rankOf(claim) || claim.unreadOwner !== record.unreadOwnerOf(claim);
     for (const claim of [...this.#ofListeners.values()].filter(isOutdated)) {
       const ranked = this.#ranked(claim);
       this.#claims.remove(claim);
@@ -139,7 +140,7 @@ export class HostOwnership {
   }
 
   #ranked(claim: Claim): Claim {
-    return { ...claim, rank: this.#record.rankOf(claim) };
+    return { ...claim, rank: this.#record.rankOf(claim), unreadOwner: this.#record.unreadOwnerOf(claim) };
   }
 
   /** Returns the keys of the listeners whose routes may have changed claims. */

@@ -6,6 +6,7 @@
  */
 
 import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
+import { coversHostname, hostnameChain } from '../references/hostname.js';
 import { isLeaving } from './precedence.js';
 
 /** A namespace's use of a hostname. */
@@ -24,6 +25,13 @@ interface Entry extends Pick<HostUse, 'namespace' | 'hostname'> {
   readonly rank: number;
 }
 
+/** What keeps the rank of a use that is not served. */
+export interface Retention {
+  /** Whether it also keeps it while another namespace serves the hostname, and so gets the hostname back. */
+  readonly isSuspended: (namespace: string, hostname: string) => boolean;
+  readonly isNamed: (namespace: string, hostname: string) => boolean;
+}
+
 /** After every recorded use. */
 export const UNRECORDED = Number.MAX_SAFE_INTEGER;
 
@@ -37,10 +45,13 @@ export class HostRecord {
   static readonly EMPTY = new HostRecord('');
 
   readonly text: string;
+  /** The namespaces whose objects are unknown, so that only this record tells which hostnames they have. */
+  readonly unread: readonly string[];
   readonly #entries = new Map<string, Entry>();
 
-  constructor(text: string) {
+  constructor(text: string, unread: readonly string[] = []) {
     this.text = text;
+    this.unread = unread;
     for (const line of text.split('\n')) {
       const [, rank, namespace = '', hostname = '', places = ''] = LINE.exec(line) ?? [];
       for (const place of rank === undefined ? [] : places.split(',')) {
@@ -56,20 +67,38 @@ export class HostRecord {
     return this.#entries.get(keyOf(toEntry(use, 0)))?.rank ?? UNRECORDED;
   }
 
+  /** The unread namespace that has the hostname of an unrecorded use, or a wildcard above it. */
+  unreadOwnerOf(use: HostUse & { readonly delegatedBelow: string }): string | undefined {
+    if (this.unread.length === 0 || use.isGuest === true) return undefined;
+    const has = (namespace: string, hostname: string): boolean =>
+      this.#entries.has(keyOf(toEntry({ ...use, namespace, hostname }, 0)));
+    if (has(use.namespace, use.hostname)) return undefined;
+    const reserving = hostnameChain(use.hostname).filter(
+      (one) =>
+        one === use.hostname ||
+        (one !== '' && (use.delegatedBelow === '' || !coversHostname(one, use.delegatedBelow))),
+    );
+    return this.unread.find((namespace) => reserving.some((hostname) => has(namespace, hostname)));
+  }
+
   /**
    * The text of the next record. New uses rank after all recorded ones, and are left out if the record is full.
-   *
-   * @param isNamed whether a namespace still names a hostname. It then keeps its rank while it is not served, so that a
-   * missing certificate or Gateway does not hand the hostname to another namespace.
    */
-  next(served: readonly HostUse[], isNamed: (namespace: string, hostname: string) => boolean): string {
+  next(served: readonly HostUse[], { isSuspended, isNamed }: Retention): string {
     let last = 0;
     for (const { rank } of this.#entries.values()) last = Math.max(last, rank);
     const entries = new Map(
       served.map((use) => toEntry(use, last + 1)).map((entry) => [keyOf(entry), entry]),
     );
-    for (const [key, entry] of this.#entries)
-      if (entries.has(key) || isNamed(entry.namespace, entry.hostname)) entries.set(key, entry);
+    let taken: ReadonlySet<string> | undefined;
+    const isKept = ({ namespace, hostname, place }: Entry): boolean => {
+      taken ??= new Set([...entries.values()].map((one) => `${one.hostname} ${one.place}`));
+      return (
+        isSuspended(namespace, hostname) ||
+        (isNamed(namespace, hostname) && !taken.has(`${hostname} ${place}`))
+      );
+    };
+    for (const [key, entry] of this.#entries) if (entries.has(key) || isKept(entry)) entries.set(key, entry);
     const sorted = [...entries].sort(([a, x], [b, y]) => x.rank - y.rank || compareText(a, b));
     const lines = groupBy(
       sorted.map(([, entry]) => entry),

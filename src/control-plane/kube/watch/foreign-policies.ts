@@ -30,7 +30,7 @@ import { canRestrict, type ForeignPolicy, readForeignPolicy } from '../../apis/f
 import { KINDS } from '../../apis/kinds.js';
 import type { KubernetesObject } from '../../apis/meta.js';
 import { listAt, textAt } from '../client/json.js';
-import { isStatus } from '../client/kube-api-error.js';
+import { isStatus, refusal } from '../client/kube-api-error.js';
 import type { KubeClient } from '../client/kube-client.js';
 import { noKubeMetrics } from '../client/kube-metrics.js';
 import { GapTracker } from './gap-tracker.js';
@@ -55,15 +55,17 @@ const MAX_RETRY_MS = 5_000;
 /** One new role allows many kinds, which should lead to one more review. */
 const GRANTED_MS = 50;
 const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews';
+const NOT_FOUND = [404];
+const NOT_READABLE = [403, 404];
 const OURS: ReadonlySet<string> = new Set(KINDS.map(({ group }) => group));
 
 type Snapshot = ReadonlyMap<string, ForeignPolicy | KubernetesObject>;
 
 interface Collection {
-  /** One for each served version, the preferred first. */
-  readonly paths: readonly string[];
-  /** `plural.group`. */
-  readonly resource: string;
+  readonly group: string;
+  readonly plural: string;
+  /** `group/version`, the preferred first. */
+  readonly versions: readonly string[];
   readonly namespace: string | undefined;
   readonly restricts: boolean;
 }
@@ -136,13 +138,15 @@ function watchCollections(
 }
 
 function reflect(
-  { paths, resource, namespace, restricts }: Collection,
+  collection: Collection,
   { client, logger }: ForeignPoliciesOptions,
   tracker: GapTracker,
 ): Observable<Snapshot> {
+  const { group, plural, namespace, restricts } = collection;
+  const resource = `${plural}.${group}`;
   const { snapshots$, health$ } = new Reflector<ForeignPolicy | KubernetesObject, string>({
     kind: resource,
-    listWatch: ofAnyVersion(paths.map((path) => new KubeListWatch(client, { path }))),
+    listWatch: ofAnyVersion(client, collection),
     decode: (raw) => ({ object: readForeignPolicy(raw) ?? WITHOUT_TARGETS }),
     metrics: noKubeMetrics,
     logger,
@@ -160,28 +164,39 @@ function reflect(
 
 /**
  * The conversion webhook of a CRD may be gone with its product. The version in which the objects are stored needs no
- * conversion, so a list that fails is tried in the other versions.
+ * conversion, so a list that fails is tried in the other versions. An upgrade of the product may replace the versions,
+ * so they are looked up again after a failure. The kind is missing only if no version has it.
  */
-function ofAnyVersion(versions: readonly ListWatch[]): ListWatch {
+function ofAnyVersion(client: KubeClient, { group, plural, namespace, versions }: Collection): ListWatch {
+  const prefix = namespace === undefined ? '' : `/namespaces/${namespace}`;
+  let known: readonly string[] | undefined = versions;
   let listed: ListWatch | undefined;
-  const list = ([version, ...others]: readonly ListWatch[], failure?: Error): Observable<RawList> =>
-    version?.list().pipe(
-      tap(() => (listed = version)),
-      catchError((error: unknown) =>
-        list(
-          isStatus(error, 500) || isStatus(error, 429) || isStatus(error, 404) ? others : [],
-          failure ?? (error instanceof Error ? error : new Error(messageOf(error))),
-        ),
-      ),
-    ) ?? throwError(() => failure ?? new Error('the kind has no version'));
+  const list = ([version, ...others]: readonly string[], failure?: Error): Observable<RawList> => {
+    if (version === undefined)
+      return throwError(
+        () => failure ?? refusal(`${plural}.${group}`, 404, { message: 'no version is served' }),
+      );
+    const listWatch = new KubeListWatch(client, { path: `/apis/${version}${prefix}/${plural}` });
+    return listWatch.list().pipe(
+      tap(() => (listed = listWatch)),
+      catchError((error: unknown) => {
+        known = undefined;
+        if (isStatus(error, 404)) return list(others, failure);
+        const problem = error instanceof Error ? error : new Error(messageOf(error));
+        return list(isStatus(error, 500) || isStatus(error, 429) ? others : [], failure ?? problem);
+      }),
+    );
+  };
+  const served = async (): Promise<readonly string[]> =>
+    known ?? (await versionsByPlural(client, group, NOT_FOUND)).get(plural)?.versions ?? [];
   return {
-    list: (): Observable<RawList> => list(versions),
+    list: (): Observable<RawList> => defer(served).pipe(mergeMap((found) => list(found))),
     watch: (cursor, onOpen): Observable<readonly string[]> => listed?.watch(cursor, onOpen) ?? NEVER,
   } satisfies ListWatch;
 }
 
-function idOf({ resource, namespace = '' }: Collection): string {
-  return `${resource} ${namespace}`;
+function idOf({ group, plural, namespace = '' }: Collection): string {
+  return `${plural}.${group} ${namespace}`;
 }
 
 const WITHOUT_TARGETS: KubernetesObject = { apiVersion: '', kind: '', metadata: { name: '' } };
@@ -200,15 +215,15 @@ async function findCollections({
       kind: 'SelfSubjectRulesReview',
       spec: { namespace: scope ?? namespace },
     };
-    for (const [group, plurals] of listable(await ifReadable(client.create(REVIEWS, body)))) {
-      const versions = installed.get(group) ?? (await versionsByPlural(client, group));
+    for (const [group, plurals] of listable(await unless(NOT_READABLE, client.create(REVIEWS, body)))) {
+      const versions = installed.get(group) ?? (await versionsByPlural(client, group, NOT_READABLE));
       installed.set(group, versions);
-      const prefix = scope === undefined ? '' : `/namespaces/${scope}`;
       const allowed = [...versions].filter(([plural]) => plurals.has(plural));
       for (const [plural, { versions: served, kind }] of allowed)
         found.push({
-          paths: served.map((version) => `/apis/${version}${prefix}/${plural}`),
-          resource: `${plural}.${group}`,
+          group,
+          plural,
+          versions: served,
           namespace: scope,
           restricts: kind === undefined || canRestrict(kind, group),
         });
@@ -243,11 +258,12 @@ interface InstalledKind {
 async function versionsByPlural(
   client: Pick<KubeClient, 'get'>,
   group: string,
+  absent: readonly number[],
 ): Promise<ReadonlyMap<string, InstalledKind>> {
   const found = new Map<string, InstalledKind>();
-  for (const entry of listAt(await ifReadable(client.get(`/apis/${group}`)), 'versions')) {
+  for (const entry of listAt(await unless(absent, client.get(`/apis/${group}`)), 'versions')) {
     const version = textAt(entry, 'groupVersion') ?? '';
-    for (const resource of listAt(await ifReadable(client.get(`/apis/${version}`)), 'resources')) {
+    for (const resource of listAt(await unless(absent, client.get(`/apis/${version}`)), 'resources')) {
       const plural = textAt(resource, 'name') ?? '';
       const versions = [...(found.get(plural)?.versions ?? []), version];
       found.set(plural, { versions, kind: textAt(resource, 'kind') });
@@ -256,11 +272,12 @@ async function versionsByPlural(
   return found;
 }
 
-async function ifReadable(response: Promise<unknown>): Promise<unknown> {
+/** Undefined if the request fails with one of the statuses. */
+async function unless(statuses: readonly number[], response: Promise<unknown>): Promise<unknown> {
   try {
     return await response;
   } catch (error) {
-    if (isStatus(error, 404) || isStatus(error, 403)) return undefined;
+    if (statuses.some((status) => isStatus(error, status))) return undefined;
     throw error;
   }
 }

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { BehaviorSubject } from 'rxjs';
 
 import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
+import type { SourceGap } from '../../../../src/control-plane/apis/source-gaps.js';
 import { HostRecord, MAX_RECORD_BYTES } from '../../../../src/control-plane/graph/conflicts/host-record.js';
 import { type JsonObject, textAt } from '../../../../src/control-plane/kube/client/json.js';
 import { refusal } from '../../../../src/control-plane/kube/client/kube-api-error.js';
@@ -39,6 +40,7 @@ const ingress = (id: string, host: string, creationTimestamp: string) => {
 };
 const gateway = (id: string, hostname: string, creationTimestamp: string) =>
   gatewayManifest(id, { listeners: [{ ...HTTP_LISTENER, hostname }] }, { creationTimestamp });
+const UNREAD: SourceGap = { kind: 'HTTPRoute', namespace: 'data', state: 'unreadable', blocksChanges: true };
 const BASE = [
   OUR_CLASS,
   manifest('IngressClass networking.k8s.io/v1', 'web', { controller: CONTROLLER_NAME }),
@@ -48,12 +50,14 @@ describe('the record of hostnames', () => {
   let api: MemoryApi;
   let writer: HostRecordWriter;
   let translator: ReturnType<typeof createTranslator>;
+  let gaps: readonly SourceGap[];
   const clock = new ManualClock();
   const parsed = new WeakMap<JsonObject, AnyObject>();
   const recorded = (): string | undefined => textAt(api.objects.get(PATH), 'data', LOCATION.key);
 
   beforeEach(() => {
     api = new MemoryApi();
+    gaps = [];
     translator = createTranslator(testSettings(), fakeLibraries());
     const term = { number: 1, signal: new AbortController().signal, isCurrent: () => true };
     const leadership$ = new BehaviorSubject({ leading: true, term } as const);
@@ -81,7 +85,7 @@ describe('the record of hostnames', () => {
       parsed.set(raw, object);
       return object;
     });
-    const cluster = clusterFrom(all);
+    const cluster = { ...clusterFrom(all), gaps };
     const input = testInput(cluster, { hostRecord: hostRecordIn(cluster, LOCATION) });
     const [result, fresh] = [translator(input), translate(testSettings(), fakeLibraries(), input)];
     expect([...result.statuses]).to.deep.equal([...fresh.statuses]);
@@ -134,6 +138,58 @@ describe('the record of hostnames', () => {
     expect(await settle(EDGE, leaving, blog)).to.deep.equal(['shop']);
   });
 
+  it('gives up the rank of a detached route once another namespace serves the hostname', async () => {
+    const detached = routeManifest('blog/web', 'shop.test', ['infra/none']);
+    const shop = route('shop/web', 'shop.test', NEW);
+    await settle(EDGE, route('blog/web', 'shop.test', OLD));
+    await settle(EDGE, detached, shop);
+    expect(await settle(EDGE, detached, shop, route('blog/older', 'shop.test', OLD))).to.deep.equal(['blog']);
+  });
+
+  it('keeps the rank of a listener that lacks its certificate', async () => {
+    const secure = {
+      name: 'https',
+      port: 443,
+      protocol: 'HTTPS',
+      hostname: 'shop.test',
+      tls: { certificateRefs: [{ name: 'gone' }] },
+    };
+    const passthrough = { ...secure, protocol: 'TLS', tls: { mode: 'Passthrough' } };
+    const data = { [LOCATION.key]: '1 shop shop.test 443\n' };
+    api.put(PATH, { kind: 'ConfigMap', metadata: { namespace: 'system', name: LOCATION.name }, data });
+    await settle(
+      gatewayManifest('shop/web', { listeners: [secure] }),
+      gatewayManifest('blog/web', { listeners: [passthrough] }),
+    );
+    expect(recorded()).to.match(/^1 shop shop.test 443\n/);
+  });
+
+  it('records the other namespaces while one cannot be read, and keeps its ranks', async () => {
+    const shop = route('shop/web', 'shop.test', NEW);
+    await settle(EDGE, route('data/web', 'data.test', NEW));
+    gaps = [UNREAD];
+    await settle(EDGE, shop);
+    expect(recorded()).to.equal('1 data data.test 80\n2 shop shop.test 80\n');
+    expect(await settle(EDGE, shop, route('blog/web', 'shop.test', OLD))).to.deep.equal(['blog']);
+  });
+
+  for (const [owned, claim] of [
+    ['data.test', route],
+    ['data.test', ingress],
+    ['data.test', gateway],
+    ['*.test', route],
+  ] as const)
+    it(`keeps ${owned} of a namespace that was never read from a waiting ${claim.name}`, async () => {
+      const blog = claim('blog/web', 'data.test', NEW);
+      await settle(EDGE, route('data/web', owned, OLD), blog);
+      gaps = [UNREAD];
+      await settle(EDGE, blog);
+      expect(recorded()).to.equal(`1 data ${owned} 80\n`);
+      gaps = [];
+      await settle(EDGE, blog);
+      expect(recorded()).to.equal('2 blog data.test 80\n');
+    });
+
   it('leaves the decision to age while it cannot be written, and is written later', async () => {
     api.intercept = (call) => refusal(call, 403, {});
     const objects = [EDGE, route('shop/web', 'shop.test', NEW), route('blog/web', 'shop.test', OLD)];
@@ -158,7 +214,10 @@ describe('the record of hostnames', () => {
   it('leaves out the newest hostnames when it is full', () => {
     const use = (hostname: string) => ({ namespace: 'a', hostname, port: 80, address: '' });
     const many = Array.from({ length: 5_000 }, (_, index) => use(`${'a'.repeat(200)}${index}`));
-    const text = new HostRecord('1 a z.test 80\n').next([...many, use('z.test')], () => false);
+    const text = new HostRecord('1 a z.test 80\n').next([...many, use('z.test')], {
+      isSuspended: () => false,
+      isNamed: () => false,
+    });
     expect(text.length).to.be.within(MAX_RECORD_BYTES - 300, MAX_RECORD_BYTES);
     expect(text.startsWith('1 a z.test 80\n') && text.endsWith(' 80\n')).to.equal(true);
   });

@@ -5,6 +5,7 @@
 import { listDifference } from '../../../../shared/util/collections/differences.js';
 import type { List } from '../../../../shared/util/collections/list.js';
 import { ingressOfRoute } from '../../../apis/ingress/implied-names.js';
+import { DELETED_ROUTE } from '../../../apis/source-gaps.js';
 import { cutMessage } from '../../conditions/condition.js';
 import { routeConditions } from '../../conditions/route.js';
 import type { FilterNode } from '../../nodes/http-rule.js';
@@ -81,6 +82,10 @@ function closuresOf({ resolved, requirements }: RequiringRoute, policies: Polici
   const listeners = resolved.parents.flatMap(({ attached }) => attached.map(({ listener }) => listener));
   return listeners.flatMap((listener) =>
     requirements.flatMap(({ index, id, field }) => {
+      if (id.endsWith(`/${DELETED_ROUTE}`))
+        return [
+          { listener, index, reason: `${DELETED_ROUTE} its removal waits until all sources are current` },
+        ];
       const policy = policiesAt(resolved.route.key, { listener, index }, policies).find(
         (one) => one.id === id,
       );

@@ -1,0 +1,125 @@
+import { expect } from 'chai';
+
+import { ChangeGate } from '../../../../src/control-plane/aggregation/change-gate.js';
+import type { ClusterSnapshot } from '../../../../src/control-plane/apis/cluster-snapshot.js';
+import type { AnyObject } from '../../../../src/control-plane/apis/objects.js';
+import type { SourceGap } from '../../../../src/control-plane/apis/source-gaps.js';
+import type { JsonObject } from '../../../../src/control-plane/kube/client/json.js';
+import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';
+import {
+  FROM_ALL,
+  gatewayManifest,
+  HTTP_LISTENER,
+  manifest,
+  OUR_CLASS,
+  routeManifest,
+  TranslatedManifests,
+} from '../../../support/translation/manifests.js';
+import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
+
+const GAP: readonly SourceGap[] = [{ kind: 'TricksterTrafficPolicy', state: 'stale', blocksChanges: true }];
+const ADMIN_URL = 'http://shop.test/admin';
+const EDGE = gatewayManifest('shop/edge');
+const BASE = [
+  OUR_CLASS,
+  manifest('IngressClass networking.k8s.io/v1', 'web', { controller: CONTROLLER_NAME }),
+  manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
+];
+const backendRefs = [{ name: 'web', port: 80 }];
+
+const route = (id: string, value: string, uid = id) =>
+  routeManifest(id, 'shop.test', ['shop/edge'], {
+    metadata: { uid },
+    rules: [{ matches: [{ path: { value } }], backendRefs }],
+  });
+const ingress = (id: string, path: string, uid = id) => {
+  const paths = [{ path, pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } }];
+  const spec = { ingressClassName: 'web', rules: [{ host: 'shop.test', http: { paths } }] };
+  return manifest('Ingress networking.k8s.io/v1', id, spec, { uid });
+};
+
+describe('deletions while a source is not current', () => {
+  const parsed = new WeakMap<JsonObject, AnyObject>();
+  let gate: ChangeGate;
+
+  beforeEach(() => (gate = new ChangeGate()));
+
+  function admit(gaps: readonly SourceGap[], ...objects: readonly JsonObject[]): ClusterSnapshot {
+    const all = [...BASE, ...objects].map((raw) => {
+      const object = parsed.get(raw) ?? objectFrom(raw, 'tolerant');
+      parsed.set(raw, object);
+      return object;
+    });
+    return gate.admit(clusterFrom(all), gaps) ?? expect.fail('nothing is admitted');
+  }
+
+  const serverOf = (...input: Parameters<typeof admit>): string =>
+    new TranslatedManifests(admit(...input)).serverOf(ADMIN_URL);
+
+  for (const make of [route, ingress]) {
+    const [open, admin] = [make('shop/open', '/'), make('shop/admin', '/admin')];
+
+    it(`close a deleted ${make.name} instead of handing its requests to another`, () => {
+      expect(serverOf([], EDGE, open, admin)).to.equal('shop/admin');
+      expect(serverOf(GAP, EDGE, open)).to.equal('closed');
+      expect(serverOf([], EDGE, open)).to.equal('shop/open');
+    });
+
+    it(`close a replaced ${make.name} until its successor applies`, () => {
+      const successor = make('shop/admin', '/admin', 'another');
+      admit([], EDGE, open, admin);
+      expect(serverOf(GAP, EDGE, open, successor)).to.equal('closed');
+      expect(serverOf([], EDGE, open, successor)).to.equal('shop/admin');
+    });
+
+    it(`keep the hostname of a deleted ${make.name} from the next claimant`, () => {
+      const claimant = make('blog/web', '/admin');
+      admit([], EDGE, admin, claimant);
+      expect(serverOf(GAP, EDGE, claimant)).to.equal('closed');
+      expect(serverOf([], EDGE, claimant)).to.equal('blog/web');
+    });
+  }
+
+  it('close a route only once', () => {
+    admit([], EDGE, route('shop/admin', '/admin'));
+    expect(admit(GAP, EDGE).HTTPRoute).to.equal(admit(GAP, EDGE).HTTPRoute);
+  });
+
+  it('close the port of a deleted TCPRoute instead of handing it to the next', () => {
+    const gateway = gatewayManifest('shop/edge', {
+      listeners: [{ name: 'tcp', port: 5432, protocol: 'TCP', ...FROM_ALL }],
+    });
+    const tcp = (id: string) =>
+      manifest('TCPRoute', id, { parentRefs: [{ name: 'edge' }], rules: [{ backendRefs }] });
+    const [first, second] = [tcp('shop/first'), tcp('shop/second')];
+    const upstreams = (...input: Parameters<typeof admit>): number =>
+      new TranslatedManifests(admit(...input)).translation.configuration.upstreams.length;
+    expect([
+      upstreams([], gateway, first, second),
+      upstreams(GAP, gateway, second),
+      upstreams([], gateway, second),
+    ]).to.deep.equal([1, 0, 1]);
+  });
+
+  it('keep a deleted Gateway, whose hostname would go to a wildcard', () => {
+    const exact = gatewayManifest('shop/edge', { listeners: [{ ...HTTP_LISTENER, hostname: 'shop.test' }] });
+    const others = [
+      route('shop/admin', '/admin'),
+      gatewayManifest('shop/any'),
+      routeManifest('shop/open', '*.test', ['shop/any'], { rules: [{ backendRefs }] }),
+    ];
+    admit([], exact, ...others);
+    expect(serverOf(GAP, ...others)).to.equal('shop/admin');
+    expect(serverOf([], ...others)).to.equal('shop/open');
+  });
+
+  it('revoke the grant of a backend, but not that of a certificate', () => {
+    const grant = (kind: string) =>
+      manifest('ReferenceGrant', `shop/${kind.toLowerCase()}`, {
+        from: [{ group: 'gateway.networking.k8s.io', kind: 'Gateway', namespace: 'blog' }],
+        to: [{ group: '', kind }],
+      });
+    admit([], grant('Service'), grant('Secret'));
+    expect([...admit(GAP).ReferenceGrant.keys()]).to.deep.equal(['shop/secret']);
+  });
+});
