@@ -5,11 +5,12 @@
 import { changedKeys } from '../../shared/util/collections/differences.js';
 import { updateMap } from '../../shared/util/collections/versioned-map.js';
 import { isRecord } from '../../shared/util/is-record.js';
+import { someField } from '../../shared/util/some-field.js';
 import { type ClusterSnapshot, EMPTY_CLUSTER, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import { describeForeignPolicy, type ForeignPolicy } from '../apis/foreign-policy.js';
 import { type Kind, KINDS } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
-import { ACCESS_ROLES, isReported, type SourceGap } from '../apis/source-gaps.js';
+import { ACCESS_ROLES, belongsTo, dependsOn, isReported, type SourceGap } from '../apis/source-gaps.js';
 import { closeRoute, REQUIRED_POLICIES } from './closed-routes.js';
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
@@ -40,18 +41,11 @@ function canStart({ Namespace }: ClusterSnapshot, blocking: readonly SourceGap[]
   return [...Namespace.keys()].some((name) => blocking.every(({ namespace }) => namespace !== name));
 }
 
-/**
- * An object also depends on the namespaces that it refers to, such as that of its Gateway. At the start, those are left
- * out, so the reference leads nowhere and the rest of the object can be served.
- */
+/** At the start, blocked namespaces are left out, so a reference to one leads nowhere and the rest can be served. */
 function scopeOf(blocking: readonly SourceGap[], isFirst: boolean): IsBlocked {
-  const namespaces = new Set<unknown>(blocking.map(({ namespace }) => namespace));
+  const namespaces = new Set(blocking.map(({ namespace }) => namespace));
   if (namespaces.has(undefined)) return () => true;
-  return (object) =>
-    namespaces.has(object.kind === 'Namespace' ? object.metadata.name : object.metadata.namespace) ||
-    (!isFirst &&
-      'spec' in object &&
-      someField(object.spec, (field, value) => field === 'namespace' && namespaces.has(value)));
+  return (object) => (isFirst ? belongsTo : dependsOn)(namespaces, object);
 }
 
 /** Returns `observed` itself if no change has to wait. */
@@ -135,9 +129,4 @@ function admitForeign(
   if (kept.length === 0) return undefined;
   const names = new Set(kept.map(describeForeignPolicy));
   return [...observed.filter((policy) => !names.has(describeForeignPolicy(policy))), ...kept];
-}
-
-function someField(value: unknown, matches: (field: string, value: unknown) => boolean): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  return Object.entries(value).some(([field, inner]) => matches(field, inner) || someField(inner, matches));
 }

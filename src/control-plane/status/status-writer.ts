@@ -15,6 +15,7 @@ import type { StatusSink } from './sinks.js';
 import { StatusWrite, type StatusWriteOutcome } from './status-write.js';
 import type { StatusWriterOptions } from './status-writer-options.js';
 import {
+  isUnwanted,
   type PlanSource,
   UNSIGNED_KINDS,
   withdrawAddresses,
@@ -196,15 +197,14 @@ export class StatusWriter implements StatusSink {
   /** Removes this controller's part from the statuses of objects that no plan contains. */
   #withdraw(gone: readonly StatusKey[]): void {
     const source = this.#source;
-    if (source && !provesAbsence(source.cluster)) {
-      this.#isCompared = false;
-      return;
-    }
-    const keys = this.#isCompared ? gone : this.#everyCandidate();
-    this.#isCompared = true;
+    const isComplete = !source || provesAbsence(source.cluster);
+    const keys = this.#isCompared || !isComplete ? gone : this.#everyCandidate();
+    this.#isCompared = isComplete;
     for (const key of keys) this.#unplanned.set(textOf(key), key);
     for (const [text, key] of [...this.#unplanned]) {
       const observed = this.#plan.byObject.has(text) ? undefined : this.#options.statuses.get(key);
+      // It stays in the list until the gap ends.
+      if (source && observed && !isUnwanted(source, key, observed)) continue;
       const isClaimed = observed !== undefined && this.#options.statuses.claimed().has(text);
       // An object with entries is kept until the watch confirms that they are gone.
       if (!isClaimed) this.#unplanned.delete(text);

@@ -2,6 +2,7 @@
 
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { ObjectRef } from '../apis/object-ref.js';
+import { blockedNamespaces, blocksAll, dependsOn, provesAbsence } from '../apis/source-gaps.js';
 import { condition } from '../graph/conditions/condition.js';
 import { parentOf } from '../graph/nodes/listener-set.js';
 import { listAt, textAt } from '../kube/client/json.js';
@@ -10,7 +11,7 @@ import type { DesiredStatus, PlannedStatus } from '../planning/status-plan.js';
 
 /** What a plan was made from. */
 export interface PlanSource {
-  readonly cluster: Pick<ClusterSnapshot, 'gaps' | 'Gateway' | 'Ingress' | 'ListenerSet'>;
+  readonly cluster: ClusterSnapshot;
   /** The addresses at which this installation serves. */
   readonly addresses: ReadonlySet<string>;
 }
@@ -25,6 +26,20 @@ export interface Withdrawal extends PlannedStatus {
 
 /** The kinds whose status does not name its controller. */
 export const UNSIGNED_KINDS = ['Ingress', 'ListenerSet'] as const;
+
+/** Whether an object that the plan lacks is unwanted, and not just held back or cut off by a gap. */
+export function isUnwanted(
+  { cluster }: PlanSource,
+  { kind, key }: StatusKey,
+  observed: ObservedStatus,
+): boolean {
+  if (provesAbsence(cluster)) return true;
+  const object = cluster[kind].get(key);
+  if (!object || blocksAll(cluster)) return false;
+  const { uid, generation = 0 } = object.metadata;
+  const isCurrent = uid === observed.uid && generation === observed.generation;
+  return isCurrent && !dependsOn(new Set(blockedNamespaces(cluster)), object);
+}
 
 /** The status of a route or policy without this controller's entries. */
 export function withdrawEntries(key: StatusKey, observed: ObservedStatus): Withdrawal {

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { serviceNameOf } from '../../../src/control-plane/graph/addresses/address-services.js';
 import { listAt, textAt } from '../../../src/control-plane/kube/client/json.js';
 import { selfSigned } from '../../support/certificates.js';
 import { pathOf } from '../../support/simulation/api-paths.js';
@@ -291,6 +292,34 @@ describe('a replica whose view of the cluster is incomplete', () => {
       expect(await probe(simulation, replica)).to.equal('ready');
     }),
   );
+
+  for (const [title, request, missing] of [
+    ['cluster-internal', { addresses: [{ routability: 'Cluster' }] }, 'the type ClusterIP'],
+    [
+      'private',
+      { infrastructure: { annotations: { 'example.com/scheme': 'internal' } } },
+      'the annotation example.com/scheme',
+    ],
+  ] as const)
+    it(
+      `does not serve a Gateway that became ${title} while its Service is still public`,
+      scenario(false, async ({ api, simulation, replica }) => {
+        const { teams, release } = simulation;
+        const gateway = await teams.addGateway(BLOG, release, true);
+        await simulation.pass(5_000);
+        simulation.inject(simulation.slots, { effect: { status: 403 }, on: 'writes', plural: 'services' });
+        await teams.apply('Gateway', BLOG, gateway.name, { spec: request });
+        const route = await teams.addRoute(BLOG, gateway, 'open');
+        await simulation.pass(5_000);
+        expect(accessOf(replica.served, route)).to.equal('closed');
+        expect(await statusOf(api, 'Gateway', gateway)).to.contain(`has ${missing}`);
+        const path = pathOf('Service', teams.system, serviceNameOf(`${BLOG}/${gateway.name}`));
+        await api.patch(path, { type: 'merge', body: { spec: { clusterIP: '198.51.100.9' } } });
+        simulation.endFaults();
+        await simulation.pass(70_000);
+        expect(accessOf(replica.served, route)).to.equal('open');
+      }),
+    );
 
   it(
     'does not call a Service missing that it cannot know',

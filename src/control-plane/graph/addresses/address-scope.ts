@@ -1,6 +1,7 @@
 /** Which clients can reach a Gateway, as far as its manifests tell. */
 
 import { groupBy } from '../../../shared/util/collections/collections.js';
+import type { Service } from '../../apis/core/service.js';
 import { GATEWAY_NAMESPACE } from '../../apis/ingress/implied-names.js';
 import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
@@ -34,6 +35,16 @@ export function loadBalancerAnnotations({ infrastructure }: GatewayNode): readon
 
 function isPrivate([key, value]: Annotation): boolean {
   return /^(internal|private|intranet)$/i.test(value) || (value === 'true' && PRIVATE_WORD.test(key));
+}
+
+/** What a Gateway's own Service still lacks to be as private as the Gateway requests. */
+export function findMissingPrivacy(node: GatewayNode, { metadata, spec }: Service): string | undefined {
+  if (isClusterInternal(node)) return spec.type === 'ClusterIP' ? undefined : 'the type ClusterIP';
+  const [key] =
+    loadBalancerAnnotations(node).find(
+      (entry) => isPrivate(entry) && metadata.annotations?.[entry[0]] !== entry[1],
+    ) ?? [];
+  return key && `the annotation ${key}`;
 }
 
 /** For a Gateway that is not served, this is the scope that it requests. */

@@ -7,6 +7,7 @@ import type { ListenerNode } from '../nodes/listener-node.js';
 import type { ListenerSetNode } from '../nodes/listener-set-node.js';
 import { sharedAddress } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
+import { findMissingPrivacy } from './address-scope.js';
 import { gatewayOfService, serviceNameOf } from './address-services.js';
 import { assignedPortOf, PodPorts, targetNumberOf } from './pod-ports.js';
 import { serviceAddresses } from './service-addresses.js';
@@ -64,7 +65,8 @@ export function assignOwnServices(gateways: readonly GatewayNode[], input: OwnSe
     const template = serviceTemplateOf(node, published, existing);
     if ('problem' in template) return [node.id, withoutAddress(template.problem)];
     const ports = portsOf(node, sets, existing, podPorts);
-    if (assumesServices && !existing) return [node.id, assumed(ports)];
+    if (assumesServices && (!existing || findMissingPrivacy(node, existing) !== undefined))
+      return [node.id, assumed(ports)];
     const service = { namespace: published.metadata.namespace, name, selector, ports, ...template };
     const outcome = outcomeOf(node, service, { existing, podPorts }, input.libraries);
     return [node.id, assumesServices ? { ...outcome, podPorts: podPortsOf(ports) } : outcome];
@@ -142,12 +144,11 @@ function outcomeOf(
   libraries: Libraries,
 ): AddressOutcome {
   const id = `${service.namespace}/${service.name}`;
-  if (!existing) {
-    const problem = gatewayConditions.addressNotAssigned(
-      `The Gateway's Service ${id} has not been created yet`,
-    );
-    return { bind: [], addresses: [], problem, service };
-  }
+  if (!existing)
+    return { ...withoutAddress(`The Gateway's Service ${id} has not been created yet`), service };
+  const missing = findMissingPrivacy(node, existing);
+  if (missing !== undefined)
+    return { ...withoutAddress(`The Gateway is not served until its Service ${id} has ${missing}`), service };
   const ports = existing.spec.ports.flatMap((port) => {
     const target = assignedPortOf(port);
     if (target === undefined) return [];

@@ -114,6 +114,21 @@ describe('StatusWriter, for a status that no plan contains or that has changed s
     expect(statusOf('HTTPRoute')).to.deep.equal({ parents: [] });
   });
 
+  it("removes a route's entry during a gap in a namespace that it does not refer to", async () => {
+    const status = { parents: [{ parentRef: ref('edge'), controllerName: CONTROLLER, conditions: [] }] };
+    const gapIn = (namespace: string) => [
+      { kind: 'Gateway', namespace, state: 'stale', blocksChanges: true } as const,
+    ];
+    const cluster = put('HTTPRoute', {
+      spec: { parentRefs: [{ namespace: 'infra', name: 'edge' }] },
+      status,
+    });
+    for (const namespace of ['ns', 'infra']) await publish({ ...cluster, gaps: gapIn(namespace) });
+    expect(statusOf('HTTPRoute')).to.deep.equal(status);
+    await publish({ ...cluster, gaps: gapIn('other') });
+    expect(statusOf('HTTPRoute')).to.deep.equal({ parents: [] });
+  });
+
   it('does not replace a pool address that another leader recorded after the plan was made', async () => {
     const status = { addresses: [{ type: 'IPAddress', value: '192.0.2.9' }] };
     const cluster = put('Gateway', { spec: { gatewayClassName: 'pool', listeners: LISTENERS }, status });
