@@ -96,7 +96,7 @@ export function provesAbsence(snapshot: WithGaps, subject?: Subject): boolean {
 /** The namespaces whose changes wait, if that applies only to some. */
 export function blockedNamespaces({ gaps = [] }: WithGaps): readonly string[] {
   return [
-    ...new Set(gaps.flatMap(({ blocksChanges, namespace }) => (blocksChanges && namespace) || [])),
+    ...new Set(gaps.flatMap(({ blocksChanges, namespace }) => (blocksChanges ? (namespace ?? []) : []))),
   ].sort();
 }
 

@@ -201,18 +201,21 @@ export class StatusWriter implements StatusSink {
     const keys = this.#isCompared || !isComplete ? gone : this.#everyCandidate();
     this.#isCompared = isComplete;
     for (const key of keys) this.#unplanned.set(textOf(key), key);
-    for (const [text, key] of [...this.#unplanned]) {
-      const observed = this.#plan.byObject.has(text) ? undefined : this.#options.statuses.get(key);
-      // It stays in the list until the gap ends.
-      if (source && observed && !isUnwanted(source, key, observed)) continue;
-      const isClaimed = observed !== undefined && this.#options.statuses.claimed().has(text);
-      // An object with entries is kept until the watch confirms that they are gone.
-      if (!isClaimed) this.#unplanned.delete(text);
-      const planned = isClaimed
-        ? withdrawEntries(key, observed)
-        : observed && this.#withdrawUnsigned(key, observed);
-      if (planned) this.#queue.add(text, planned);
-    }
+    for (const [text, key] of [...this.#unplanned]) this.#withdrawFrom(text, key);
+  }
+
+  #withdrawFrom(text: string, key: StatusKey): void {
+    const source = this.#source;
+    const observed = this.#plan.byObject.has(text) ? undefined : this.#options.statuses.get(key);
+    // It stays in the list until the gap ends.
+    if (source && observed && !isUnwanted(source, key, observed)) return;
+    const isClaimed = observed !== undefined && this.#options.statuses.claimed().has(text);
+    // An object with entries is kept until the watch confirms that they are gone.
+    if (!isClaimed) this.#unplanned.delete(text);
+    const planned = isClaimed
+      ? withdrawEntries(key, observed)
+      : observed && this.#withdrawUnsigned(key, observed);
+    if (planned) this.#queue.add(text, planned);
   }
 
   #everyCandidate(): readonly StatusKey[] {
