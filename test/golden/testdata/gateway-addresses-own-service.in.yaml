@@ -26,7 +26,7 @@ kind: Service
 metadata:
   name: gateway-address-served-23l8gy8cmn
   namespace: infra
-  annotations: {trickstercache.org/address-of: shop/served}
+  annotations: {trickstercache.org/address-of: shop/served, example.com/scheme: internal}
 spec:
   type: LoadBalancer
   ports:
