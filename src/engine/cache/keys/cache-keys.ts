@@ -5,7 +5,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import { cookieNameOf, cookiesOf } from '../../exchange/message/cookies.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../exchange/sent-authority.js';
-import { TENANT_RULES, type TenantPolicy, Tenants } from '../sharing/tenants.js';
+import { type TenantPolicy, Tenants } from '../sharing/tenants.js';
 import { hiddenCookiesOf, hiddenValuesOf, strippedCookieTest } from './hidden-fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';
 import { normalAuthority, normalTarget } from './normal-uri.js';
@@ -146,8 +146,8 @@ export class CacheKeys {
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
     if (!hasUrlDerivedAuthority(exchange)) key += `o${keyPart(request.authority)}`;
     // A digest, because the tenant's key holds credentials.
-    if (this.#tenants)
-      key += `t${digestOf('sha256', TENANT_RULES + this.#tenants.keyOf(exchange), 'base64url')}`;
+    const tenant = this.#tenants?.keyOf(exchange) ?? '';
+    if (tenant !== '') key += `t${digestOf('sha256', tenant, 'base64url')}`;
     return cacheKeyOf(key + this.hiddenPart(request.fields) + addedKeyOf(exchange));
   }
 

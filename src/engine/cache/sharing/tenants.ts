@@ -27,12 +27,6 @@ interface KeyParts {
   readonly shared: readonly string[] | undefined;
 }
 
-/**
- * The version of the rules that tell tenants apart. It is in every key that has a tenant, because data that was stored under
- * looser rules may belong to any tenant. Raise it when a request could otherwise find such data.
- */
-export const TENANT_RULES = 'tenants 2\n';
-
 const CREDENTIALS = ['authorization', 'cookie'];
 /** These headers have fixed positions in the key, which is a stored format. */
 const SCOPES = `origin x-scope-orgid thanos-tenant x-clickhouse-user x-clickhouse-key x-clickhouse-database

@@ -10,7 +10,6 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { Fields } from '../../exchange/message/fields.js';
 import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
 import { withScopeTag } from '../../cache/semantics/response-tags.js';
-import { TENANT_RULES } from '../../cache/sharing/tenants.js';
 import type { QueryPermit } from '../../cache/sharing/verdicts.js';
 
 /** A client's query, and the scope in which its response may be shared. */
@@ -55,7 +54,7 @@ export function identityOf({ exchange, plan, store, permit }: ClientQuery, query
 }
 
 function digestOf(text: string): string {
-  return SERIES_KEY_PREFIX + createHash('sha256').update(TENANT_RULES).update(text).digest('base64url');
+  return SERIES_KEY_PREFIX + createHash('sha256').update(text).digest('base64url');
 }
 
 /** Passes an uncacheable query to the backend. Cache-Status gives the reason. */

@@ -58,7 +58,7 @@ function signIn(user: string): (exchange: Exchange) => void {
 }
 
 describe('the gate, for time-series queries', () => {
-  it('keeps the tenant keys of requests without other headers', () => {
+  it('keeps the stored keys of requests without other headers', () => {
     const usual = { accept: '*/*', 'user-agent': 'Grafana', 'x-panel-id': '4', 'x-forwarded-host': 'a.test' };
     expect(keyOf(usual)).to.equal('');
     expect(keyOf({ ...usual, 'x-scope-orgid': 'a' })).to.equal('[[[],[],[],["a"],[],[],[],[],[]],[]]');
