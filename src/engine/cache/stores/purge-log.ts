@@ -1,4 +1,5 @@
 import { fnv1a } from '../../../shared/util/hash.js';
+import { copyBytes } from '../../transport/copy-bytes.js';
 import type { Cells } from './cells.js';
 import { matches, type Purge, type PurgeSubject, scopeOfTag } from './purge.js';
 
@@ -95,7 +96,9 @@ export class PurgeLog {
     entry.writeInt32LE(moment, length + 4);
     entry.writeInt32LE(name, length + 8);
     const at = this.#cells.get(RING_END);
-    entry.copy(ring, 0, entry.copy(ring, at));
+    const fitting = Math.min(entry.length, ring.length - at);
+    copyBytes(entry, ring, at, 0, fitting);
+    copyBytes(entry, ring, 0, fitting);
     this.#cells.set(RING_END, (at + entry.length) % ring.length);
   }
 
