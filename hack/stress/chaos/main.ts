@@ -36,11 +36,15 @@ prepareNetwork();
 
 /** How often each POST has reached a pod, by path. */
 const posts = new Map<string, number>();
+/** The fault of the pod that each POST has reached, by path. */
+const faultOf = new Map<string, Fault>();
 let startedPods = 0;
 
 async function startPod(): Promise<Pod> {
-  const pod = new Pod(`127.1.${startedPods >> 7}.${1 + (startedPods++ & 127)}`, (path) => {
-    if (path.startsWith('/POST/')) posts.set(path, (posts.get(path) ?? 0) + 1);
+  const pod = new Pod(`127.1.${startedPods >> 7}.${1 + (startedPods++ & 127)}`, (path, fault) => {
+    if (!path.startsWith('/POST/')) return;
+    posts.set(path, (posts.get(path) ?? 0) + 1);
+    if (fault) faultOf.set(path, fault);
   });
   await pod.start();
   return pod;
@@ -122,6 +126,14 @@ function withChance(lost: number): number {
   return lost + 5 + 4 * Math.sqrt(lost);
 }
 
+/** The POSTs that a proxy has sent to pods that could not respond. */
+function causesOf({ port }: Proxy): string {
+  const met = [...faultOf].filter(([path]) => path.startsWith(`/POST/${port}/`));
+  return ['reset', 'hang', 'drop']
+    .map((cause) => `${cause} ${met.filter(([, fault]) => fault === cause).length}`)
+    .join(', ');
+}
+
 async function runChecks(): Promise<readonly (readonly [string, boolean])[]> {
   for (const lane of lanes) await until(async () => (await send(lane, 'GET', -1)).status === 200, 50);
   const dice = new Dice(SEED + 1);
@@ -141,7 +153,7 @@ async function runChecks(): Promise<readonly (readonly [string, boolean])[]> {
   const recoveredAt = performance.now();
   console.log(`seed ${SEED}: ${faults.length} faults, ${await traffic} requests to each proxy`);
   for (const { proxy, lost } of lanes)
-    console.log(`${proxy.name.padEnd(20)} lost ${lost.GET} GET, ${lost.POST} POST`);
+    console.log(`${proxy.name.padEnd(20)} lost ${lost.GET} GET, ${lost.POST} POST (${causesOf(proxy)})`);
   await until(isEvenlySpread, 100, 2 * RECOVERY_MS);
   const recoveryMs = Math.round(performance.now() - recoveredAt);
   const best = (count: (lost: Lane['lost']) => number): number =>

@@ -21,13 +21,13 @@ function rule(words: string): void {
 /** A backend on a loopback address of its own, which fails on demand. */
 export class Pod {
   readonly address: string;
-  readonly #onRequest: (path: string) => void;
+  readonly #onRequest: (path: string, fault: Fault | undefined) => void;
   readonly #server = createServer({ keepAliveTimeout: 60_000 }, (request, response) => {
     this.#respond(request, response);
   });
   #fault: Fault | undefined;
 
-  constructor(address: string, onRequest: (path: string) => void) {
+  constructor(address: string, onRequest: (path: string, fault: Fault | undefined) => void) {
     this.address = address;
     this.#onRequest = onRequest;
   }
@@ -60,7 +60,7 @@ export class Pod {
   }
 
   #respond(request: IncomingMessage, response: ServerResponse): void {
-    this.#onRequest(request.url ?? '');
+    this.#onRequest(request.url ?? '', this.#fault);
     request.resume();
     if (this.#fault === 'reset') request.socket.resetAndDestroy();
     else if (this.#fault === 'slow') setTimeout(() => response.end(this.address), SLOW_MS);

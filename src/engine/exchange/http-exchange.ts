@@ -120,8 +120,9 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     }
     this.endpoint = choice.endpoint;
     this.#reachability = choice.reachability;
-    choice.reachability?.requested();
-    this.recordAttempt(this.#beginning ? this.startedAt : performance.now());
+    const now = this.#beginning ? this.startedAt : performance.now();
+    choice.reachability?.requested(now);
+    this.recordAttempt(now);
     const { body, request: head } = this;
     body.fill(scratch);
     const reuse = this.#failover?.hasReplaced === true ? FRESH : isIdempotent(head.method) ? ANY : CERTAIN;
@@ -167,6 +168,8 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     // A backend may close an idle connection at any time, which is no failure of the endpoint.
     if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
     if (this.body.done && isUnanswered(failure, reused)) this.#reachability?.unanswered();
+    else if (this.body.done && failure.kind === 'early' && !isIdempotent(this.request.method))
+      this.#reachability?.doubt();
     const decision = this.#decide(failure, reused);
     const isRepeated = decision === 'retry' ? this.#retryLater() : this.#repeatAtOnce(decision);
     if (!isRepeated) this.giveUp(statusOf(failure), failure.detail, failure);

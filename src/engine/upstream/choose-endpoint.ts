@@ -18,11 +18,25 @@ export function chooseEndpoint<M extends Reachable>(
   tried: readonly UpstreamEndpoint[] | undefined,
   subject: BalancingSubject | undefined,
 ): M | undefined {
-  if (tried) return chooseAgain(pickers, tried, subject);
-  const member = nearest(pickers, isAvoided, subject) ?? nearest(pickers, never, subject);
-  if (member?.reachability?.isDoubted !== true || !subject || 'address' in subject) return member;
-  // A request that cannot be repeated would be lost there, so the others find out whether the endpoint works.
-  return isIdempotent(subject.request.method) ? member : (nearest(pickers, isSuspect, subject) ?? member);
+  const member = tried
+    ? chooseAgain(pickers, tried, subject)
+    : (nearest(pickers, isAvoided, subject) ?? nearest(pickers, never, subject));
+  if (!member || !subject || 'address' in subject || isIdempotent(subject.request.method)) return member;
+  return isRisky(member) ? (saferThan(member, pickers, tried ?? [], subject) ?? member) : member;
+}
+
+/** A request that cannot be repeated would be lost at `member`, so other requests find out whether it works. */
+function saferThan<M extends Reachable>(
+  member: M,
+  pickers: Pickers<M>,
+  tried: readonly UpstreamEndpoint[],
+  subject: BalancingSubject,
+): M | undefined {
+  // Silence may be a long poll, which is no reason to leave the zone or the endpoint of a hash key.
+  const { near } = pickers;
+  const responsive = near?.isKeyed ? undefined : near?.pick((one) => isAmong(tried, one) || isRisky(one), subject);
+  if (responsive || !isSuspect(member)) return responsive;
+  return nearest(pickers, (one) => isAmong(tried, one) || isSuspect(one), subject);
 }
 
 function nearest<M>(
@@ -49,8 +63,6 @@ function chooseAgain<M extends Reachable>(
 
 /** From the strictest to none. A request has few attempts, so it spends at most its first on a trial. */
 function exclusionsAfter(tried: readonly UpstreamEndpoint[]): readonly Exclusion<Reachable>[] {
-  const isAmong = (list: readonly UpstreamEndpoint[], { endpoint }: Reachable): boolean =>
-    list.some((one) => isSameEndpoint(one, endpoint));
   const last = tried.slice(-1);
   return [
     (member) => isAmong(tried, member) || isSuspect(member) || member.reachability?.hasFailed === true,
@@ -63,12 +75,20 @@ function exclusionsAfter(tried: readonly UpstreamEndpoint[]): readonly Exclusion
   ];
 }
 
+function isAmong(list: readonly UpstreamEndpoint[], { endpoint }: Reachable): boolean {
+  return list.some((one) => isSameEndpoint(one, endpoint));
+}
+
 function isAvoided({ reachability }: Reachable): boolean {
   return reachability?.isAvoided === true;
 }
 
 function isSuspect(member: Reachable): boolean {
   return isAvoided(member) || member.reachability?.isDoubted === true;
+}
+
+function isRisky(member: Reachable): boolean {
+  return isSuspect(member) || member.reachability?.isSilent === true;
 }
 
 function never(): boolean {

@@ -20,6 +20,8 @@ export type Exclusion<M> = (member: M) => boolean;
 
 /** A balancing algorithm. The share of an excluded member is spread evenly over the others. */
 export interface Picker<M> {
+  /** A request belongs to the member that its key selects. */
+  readonly isKeyed?: boolean;
   /** Returns undefined if all members are excluded. */
   pick(isExcluded: Exclusion<M>, subject: BalancingSubject | undefined): M | undefined;
 }
@@ -64,6 +66,7 @@ export function createPicker<M extends Member>(
     case 'hrw': {
       const find = finderOf(members, subsetSize, options);
       return {
+        isKeyed: true,
         pick: (isExcluded, subject) =>
           subject ? find(hashOf(subject, key), isExcluded) : inTurn.pick(isExcluded),
       };

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { connect, createServer as createTcpServer, type Server, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
@@ -26,7 +27,7 @@ const ROUTES = Array.from({ length: 10 }, (_, index) => `budget-${index}`);
 
 describe('verdicts on endpoints, with two workers', () => {
   const servers: Server[] = [];
-  const seen = { failed: 0, probes: 0, sick: 0, hosts: new Set<string | undefined>() };
+  const seen = { failed: 0, probes: 0, sick: 0, swallowed: 0, hosts: new Set<string | undefined>() };
   /** The relayed connections to the HTTP/2 backend. */
   const links: Socket[] = [];
   let silent: Awaited<ReturnType<typeof silentPort>>;
@@ -138,6 +139,8 @@ describe('verdicts on endpoints, with two workers', () => {
       ...ejecting('timeout', {}, { timeouts: { backendRequest: '2s' } }),
       ...serviceOf('vanished', [good, { address: '127.0.0.1', port: silent.port }]),
       routeOf('vanished', 'vanished', { timeouts: { request: '4s' } }),
+      ...serviceOf('orders', [good, await pod(() => seen.swallowed++)]),
+      routeOf('orders'),
       ...serviceOf('twice', [good]),
       routeOf('twice', 'twice', { backendRefs }),
       policyOf('HTTPRoute', 'twice', { backends: { balancing: { algorithm: 'hrw', key: 'uri' } } }),
@@ -170,6 +173,17 @@ describe('verdicts on endpoints, with two workers', () => {
       Array.from({ length: 6 }, () => send('vanished', { body: 'an order' })),
     );
     expect(responses.map(({ status }) => status)).to.deep.equal(Array(6).fill(200));
+  });
+
+  it('loses two POSTs per worker to a hanging endpoint, although no timeout has passed', async () => {
+    let served = 0;
+    for (let sent = 1; sent <= 16; sent++) {
+      void send('orders', { body: 'an order' }).then(({ status }) => status === 200 && served++);
+      const { swallowed } = seen;
+      await until(() => served + seen.swallowed === sent);
+      if (seen.swallowed > swallowed) await sleep(100);
+    }
+    expect(seen.swallowed).to.be.within(2, 4);
   });
 
   it('replaces an HTTP/2 connection that has gone silent, although its clients leave early', async () => {

@@ -7,6 +7,11 @@ const FIRST_AVOIDED_MS = 1_000;
 const MAX_AVOIDED_MS = 10_000;
 /** More than one, so that a single request that breaks every endpoint does not get them avoided. */
 const UNANSWERED_LIMIT = 3;
+/** Longer than any avoidance, so that an idempotent request is the trial if there is one. */
+const DOUBTED_MS = 15_000;
+/** An endpoint is silent if it has got this many requests since its last response, the first of them this long ago. */
+const SILENT_REQUESTS = 2;
+const SILENT_MS = 100;
 
 const clock = (): number => performance.now();
 
@@ -26,7 +31,11 @@ export class Reachability {
   readonly #hasEjection: boolean;
   /** Consecutive requests without a response. */
   #unanswered = 0;
-  #unansweredAt = 0;
+  #doubtedUntil = 0;
+  /** The requests since the latest response, and the times of the first and the last of them. */
+  #requests = 0;
+  #firstRequestAt = 0;
+  #lastRequestAt = 0;
   #connecting = 0;
   /** Consecutive periods of avoidance. */
   #failures = 0;
@@ -47,7 +56,14 @@ export class Reachability {
 
   /** The latest request got no response, a short time ago. */
   get isDoubted(): boolean {
-    return this.#unanswered > 0 && this.#now() - this.#unansweredAt < MAX_AVOIDED_MS;
+    return this.#doubtedUntil > 0 && this.#now() < this.#doubtedUntil;
+  }
+
+  /** The endpoint may hang, which would take a whole timeout to show. It may also just be slow. */
+  get isSilent(): boolean {
+    if (this.#requests < SILENT_REQUESTS) return false;
+    const now = this.#now();
+    return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < DOUBTED_MS;
   }
 
   /** Does not read the clock while the endpoint is reachable and no connection is being opened. */
@@ -70,11 +86,16 @@ export class Reachability {
   }
 
   /** A trial counts as failed until its response arrives, because a hanging endpoint takes a whole timeout to show. */
-  requested(): void {
+  requested(now = this.#now()): void {
+    if (this.#hasEjection) return;
+    if (this.#requests++ === 0) this.#firstRequestAt = now;
+    this.#lastRequestAt = now;
     if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
   }
 
   responded(): void {
+    this.#requests = 0;
+    this.#doubtedUntil = 0;
     if (this.#unanswered === 0) return;
     this.#unanswered = 0;
     this.succeeded();
@@ -83,8 +104,13 @@ export class Reachability {
   /** The endpoint got a whole request, and has closed the connection or let the request time out. */
   unanswered(): void {
     if (this.#hasEjection) return;
-    this.#unansweredAt = this.#now();
+    this.doubt();
     if (++this.#unanswered === UNANSWERED_LIMIT) this.failed();
+  }
+
+  /** A request was lost, although perhaps only to the end of an idle connection. */
+  doubt(): void {
+    if (!this.#hasEjection) this.#doubtedUntil = this.#now() + DOUBTED_MS;
   }
 
   /** The endpoint has accepted a connection. */

@@ -7,14 +7,14 @@ import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 
 describe('chooseEndpoint', () => {
   /** Ports 0 to 2 are near, and port 3 is far. */
-  function setUp() {
+  function setUp(isKeyed = false) {
     const clock = { now: 1_000_000 };
     const members = [0, 1, 2, 3].map((port) => ({
       endpoint: { address: '10.0.0.1', port },
       reachability: new Reachability({ now: () => clock.now }),
     }));
     const pickers = {
-      near: new RoundRobin(members.slice(0, 3), 0),
+      near: Object.assign(new RoundRobin(members.slice(0, 3), 0), { isKeyed }),
       far: new RoundRobin(members.slice(3), 0),
     };
     const chosen = (tried?: readonly number[], method = 'GET'): readonly number[] => {
@@ -43,7 +43,7 @@ describe('chooseEndpoint', () => {
     expect(chosen()).to.deep.equal([0, 1, 2]);
   });
 
-  it('keeps POSTs from an endpoint that has left a request without a response, until it responds or 10 s pass', () => {
+  it('keeps POSTs from an endpoint that has left a request without a response, until it responds or 15 s pass', () => {
     const { chosen, of, clock } = setUp();
     for (const port of [0, 1]) of(port).unanswered();
     expect(chosen()).to.deep.equal([0, 1, 2]);
@@ -51,6 +51,36 @@ describe('chooseEndpoint', () => {
     of(0).responded();
     expect(chosen(undefined, 'POST')).to.deep.equal([0, 2]);
     clock.now += 10_000;
+    expect(chosen(undefined, 'POST'), 'after the longest avoidance').to.deep.equal([0, 2]);
+    clock.now += 5_000;
     expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
   });
+
+  it('keeps POSTs from a silent endpoint before any timeout, and risks one every 15 s', () => {
+    const { chosen, of, clock } = setUp();
+    for (const port of [0, 0, 1]) of(port).requested();
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
+    clock.now += 100;
+    expect(chosen()).to.deep.equal([0, 1, 2]);
+    expect(chosen(undefined, 'POST')).to.deep.equal([1, 2]);
+    expect(chosen([3, 1], 'POST')).to.deep.equal([2]);
+    clock.now += 15_000;
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
+    of(0).requested();
+    expect(chosen(undefined, 'POST')).to.deep.equal([1, 2]);
+    of(0).responded();
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
+  });
+
+  for (const [what, isKeyed, silent] of [
+    ['its zone', false, [0, 1, 2]],
+    ['the endpoint of its hash key', true, [0]],
+  ] as const) {
+    it(`does not take a POST from ${what} for silence alone`, () => {
+      const { chosen, of, clock } = setUp(isKeyed);
+      for (const port of [...silent, ...silent]) of(port).requested();
+      clock.now += 100;
+      expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
+    });
+  }
 });
