@@ -23,6 +23,11 @@ const PACE_MS = 12;
 const POST_PERCENT = 30;
 const PATIENCE_MS = 20_000;
 const RECOVERY_MS = 30_000;
+/**
+ * Every proxy loses the POSTs that a pod receives before its fault shows, about one in a round. A peer can lose none by
+ * chance, so up to this many always pass. Above that, there is no margin.
+ */
+const CHANCE_LOSSES = 4;
 
 interface Lane {
   readonly proxy: Proxy;
@@ -118,14 +123,6 @@ async function isEvenlySpread(): Promise<boolean> {
   return addresses().every((address) => served.filter((one) => one === address).length === 2);
 }
 
-/**
- * Every proxy loses the POSTs that a pod has received before its fault shows, and their number differs by chance. The
- * margin is about three standard deviations of that difference.
- */
-function withChance(lost: number): number {
-  return lost + 5 + 4 * Math.sqrt(lost);
-}
-
 /** The POSTs that a proxy has sent to pods that could not respond. */
 function causesOf({ port }: Proxy): string {
   const met = [...faultOf].filter(([path]) => path.startsWith(`/POST/${port}/`));
@@ -161,11 +158,11 @@ async function runChecks(): Promise<readonly (readonly [string, boolean])[]> {
   const total = ({ GET, POST }: Lane['lost']): number => GET + POST;
   const ownPosts = [...posts].filter(([path]) => path.startsWith(`/POST/${ours.proxy.port}/`));
   return [
-    ['the faults cost every peer requests', best(total) > 0],
+    ['the faults cost the peers requests', peers.some(({ lost }) => total(lost) > 0)],
     ['the gateway loses no more GETs than the best peer', ours.lost.GET <= best(({ GET }) => GET)],
     [
-      'the gateway loses no more requests than the best peer, except by chance',
-      total(ours.lost) <= withChance(best(total)),
+      `the gateway loses no more requests than the best peer, or at most ${CHANCE_LOSSES}`,
+      total(ours.lost) <= Math.max(best(total), CHANCE_LOSSES),
     ],
     [
       `none of ${ownPosts.length} POSTs reached a pod twice`,
