@@ -32,7 +32,9 @@ export abstract class QueuedExchange extends StagedExchange implements Waiter {
     if (!entrance) return false;
     this.#useUpstream(entrance.target);
     if (!entrance.queue || !entrance.concurrency) return false;
-    const place = entrance.queue.enter(this, entrance, entrance.concurrency);
+    // A collapsed request has already waited for the fetches before it. The time of an upload is the client's own.
+    const waitedMs = this.body.bytes === 0 ? performance.now() - this.startedAt : 0;
+    const place = entrance.queue.enter(this, entrance, entrance.concurrency, waitedMs);
     if (!place) {
       this.#giveUpWaiting("the backend's queue is full");
       return true;

@@ -18,6 +18,7 @@ const LIMITS = {
   single: { maxRequests: 1, queueSize: 3 },
   brief: { maxRequests: 1, queueTimeout: '100ms' },
   asleep: { waitForEndpoints: true },
+  popular: { maxRequests: 1, queueTimeout: '2s' },
   series: { maxRequests: 1, queueTimeout: '100ms' },
 };
 type Site = keyof typeof LIMITS;
@@ -168,6 +169,15 @@ describe('The concurrency limit of a backend, with two workers', function () {
       const outcomes = responses.map(({ statusCode, headers }) => [statusCode, headers['retry-after']]);
       expect(outcomes, path).to.deep.equal(Array(clients).fill([503, '1']));
     }
+  });
+
+  it('lets collapsed requests wait for one timeout, not for one after another', async () => {
+    const release = await occupy('popular');
+    const startedAt = performance.now();
+    const statuses = await statusesOf(Array.from({ length: 12 }, () => get('popular', '/front-page')));
+    expect(performance.now() - startedAt).to.be.within(1_900, 7_500);
+    expect(statuses).to.deep.equal(Array(12).fill(503));
+    await release();
   });
 
   it('frees the place of a client that leaves', async () => {

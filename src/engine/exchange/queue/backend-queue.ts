@@ -64,11 +64,12 @@ export class BackendQueue {
     return this.#waiting.size === 0;
   }
 
-  /** Returns an active or a waiting place, or undefined if the queue is full. */
+  /** Returns an active or a waiting place, or undefined if the queue is full. `waitedMs` is deducted from the timeout. */
   enter(
     waiter: Waiter,
     upstream: QueuedUpstream,
     { queueSize, queueTimeoutMs }: Concurrency,
+    waitedMs = 0,
   ): Place | undefined {
     const place = new Place(this, waiter, upstream);
     if (this.#takeSlot(upstream, this.#counts.waiting)) return place;
@@ -81,7 +82,7 @@ export class BackendQueue {
     place.ticket = ticket;
     place.sinceMs = this.#wheel.now();
     this.#waiting.add(place);
-    this.#wheel.arm(place, queueTimeoutMs);
+    this.#wheel.arm(place, Math.max(queueTimeoutMs - Math.floor(waitedMs), 0));
     if (!this.#isWatching) void this.#watch();
     // A slot may have been released before the request was counted as waiting.
     else if (this.#waiting.size === 1) this.#counts.wake();
