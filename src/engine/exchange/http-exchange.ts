@@ -15,6 +15,7 @@ import {
   isIdempotent,
   isRetriedStatus,
   isUnanswered,
+  isUnsent,
   mayReplay,
   type RetryDecision,
   statusOf,
@@ -48,6 +49,8 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
   /** The codec received `PENDING` and must be resumed. */
   #owesResume = false;
   #beginning = false;
+  /** The body is too large for a retry, and is kept only because no connection has taken it yet. */
+  #keepsUnsent = false;
   /** Of the endpoint of the latest attempt. */
   #reachability: EndpointConnector['reachability'] = undefined;
   /** Undefined until an attempt has failed. */
@@ -147,7 +150,16 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
   /** The body is buffered while another attempt is possible. */
   #mayReplay(): boolean {
     const reused = this.#upstream?.reused ?? false;
-    return mayReplay(this.body, { policy: this.rule?.retry, method: this.request.method, reused });
+    if (mayReplay(this.body, { policy: this.rule?.retry, method: this.request.method, reused })) return true;
+    // A connection that is being opened pauses the client, which bounds the body.
+    this.#keepsUnsent = this.body.bytes > 0 && this.#upstream?.isConnecting === true;
+    return this.#keepsUnsent;
+  }
+
+  #forgetSent(): void {
+    if (!this.#keepsUnsent || this.#upstream?.isConnecting === true) return;
+    this.#keepsUnsent = false;
+    this.body.forget();
   }
 
   onUpstreamFailure(failure: UpstreamFailure): void {
@@ -164,15 +176,19 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     return this.#failover.decide(this.rule?.retry, { failure, method: this.request.method, reused });
   }
 
-  #attemptFailed(failure: UpstreamFailure, reused: boolean): void {
+  #attemptFailed(failure: UpstreamFailure, reused: boolean, status = statusOf(failure)): void {
+    if (!isUnsent(failure)) this.#forgetSent();
     // A backend may close an idle connection at any time, which is no failure of the endpoint.
     if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
-    if (this.body.done && isUnanswered(failure, reused)) this.#reachability?.unanswered();
-    else if (this.body.done && failure.kind === 'early' && !isIdempotent(this.request.method))
-      this.#reachability?.doubt();
+    if (this.body.done) this.#blameEndpoint(failure, reused);
     const decision = this.#decide(failure, reused);
     const isRepeated = decision === 'retry' ? this.#retryLater() : this.#repeatAtOnce(decision);
-    if (!isRepeated) this.giveUp(statusOf(failure), failure.detail, failure);
+    if (!isRepeated) this.giveUp(status, failure.detail, failure);
+  }
+
+  #blameEndpoint(failure: UpstreamFailure, reused: boolean): void {
+    if (isUnanswered(failure, reused)) this.#reachability?.unanswered();
+    else if (failure.kind === 'early' && !isIdempotent(this.request.method)) this.#reachability?.doubt();
   }
 
   /** Returns false if there is no further attempt. */
@@ -242,6 +258,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
   }
 
   onUpstreamDrain(): void {
+    this.#forgetSent();
     this.drainReceived();
     if (this.closed || !(this.#owesResume || this.tunnel?.joined)) return;
     this.#owesResume = false;
@@ -287,6 +304,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     if (this.trace) this.trace.backendStatus = head.status;
     this.headReceived();
     this.#reachability?.responded();
+    this.#forgetSent();
     if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
     if (this.#retriesResponse(head.status, chunk.last)) return FAILED;
     if (this.filterEffects && !this.#passesFilters(head, chunk.last)) return FAILED;
@@ -383,6 +401,8 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
       this.detach('client', detail);
       return;
     }
+    if (this.#upstream && this.body.done && this.upstreamHeadAt < this.upstreamStartedAt)
+      this.#reachability?.abandoned(this.timeLeftMs());
     if (this.#upstream?.orphan) {
       this.#upstream.orphan(this.timeLeftMs());
       this.#upstream = undefined;
@@ -422,7 +442,9 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
       this.breakOff(detail, 'timeout');
       return;
     }
+    // Whichever timeout has passed, a request that has not left may go to another endpoint.
+    const kind = this.#upstream?.isConnecting === true ? 'connect' : 'timeout';
     this.abortUpstream(true);
-    this.#attemptFailed({ kind: 'timeout', detail }, false);
+    this.#attemptFailed({ kind, detail }, false, 504);
   }
 }

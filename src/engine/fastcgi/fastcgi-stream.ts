@@ -84,6 +84,10 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.sendData(request.chunk);
   }
 
+  get isConnecting(): boolean {
+    return this.#connection !== undefined && !this.#isConnected;
+  }
+
   sendData(chunk: BodyChunk): WriteOutcome {
     if (!this.#handler || this.#request.refusal !== undefined) return WRITTEN;
     const bytes = this.#request.encode(chunk);

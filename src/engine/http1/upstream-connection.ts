@@ -107,6 +107,10 @@ export class Http1UpstreamConnection
     return this.#request.pending;
   }
 
+  get isConnecting(): boolean {
+    return this.#state === CONNECTING;
+  }
+
   /** How long it has been idle. */
   get idleMs(): number {
     return this.#worker.wheel.elapsedMs - this.#parkedAt;

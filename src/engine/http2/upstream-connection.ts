@@ -120,9 +120,12 @@ export class Http2UpstreamConnection
     return Math.min(MAX_STREAMS, this.peer.maxConcurrentStreams);
   }
 
-  /** Flow control does not cover HEADERS, so new requests wait while the backend does not read. */
+  /**
+   * Flow control does not cover HEADERS, so new requests wait while the backend does not read. They also wait for the
+   * connection, because one that has failed over in the meantime must not be sent here too.
+   */
   get #acceptsHead(): boolean {
-    return this.streams.size < this.#maxStreams && !this.writer.isBacklogged;
+    return this.#connected && this.streams.size < this.#maxStreams && !this.writer.isBacklogged;
   }
 
   override get activity(): number {
@@ -200,7 +203,7 @@ export class Http2UpstreamConnection
     stream.sendWindow = this.peer.initialWindow;
     this.streams.add(stream);
     stream.start(head, this.#secure);
-    if (this.#connected) this.#silence.onRequest();
+    this.#silence.onRequest();
     if (this.#nextId >= LAST_USABLE_ID) this.finish();
   }
 
@@ -259,6 +262,7 @@ export class Http2UpstreamConnection
     this.#owner.onConnected(this);
     this.writer.flush();
     this.#startWaiting();
+    this.#closeIfDone();
   }
 
   override onDrain(): void {
@@ -358,12 +362,7 @@ export class Http2UpstreamConnection
   protected override onEnded(detail: string): void {
     this.#retire();
     if (!this.#connected) {
-      const failure = this.#unconnected ?? { kind: 'connect', detail };
-      for (const stream of this.streams.values()) {
-        this.streams.delete(stream.id);
-        stream.onUnconnected(failure);
-      }
-      this.#loseWaiting(failure);
+      this.#loseWaiting(this.#unconnected ?? { kind: 'connect', detail });
       return;
     }
     super.onEnded(detail);

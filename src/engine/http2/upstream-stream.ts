@@ -87,6 +87,10 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return !this.localClosed;
   }
 
+  get isConnecting(): boolean {
+    return this.id === 0;
+  }
+
   get hasHead(): boolean {
     return this.#hasHead;
   }

@@ -34,7 +34,9 @@ function saferThan<M extends Reachable>(
 ): M | undefined {
   // Silence may be a long poll, which is no reason to leave the zone or the endpoint of a hash key.
   const { near } = pickers;
-  const responsive = near?.isKeyed ? undefined : near?.pick((one) => isAmong(tried, one) || isRisky(one), subject);
+  const responsive = near?.isKeyed
+    ? undefined
+    : near?.pick((one) => isAmong(tried, one) || isRisky(one), subject);
   if (responsive || !isSuspect(member)) return responsive;
   return nearest(pickers, (one) => isAmong(tried, one) || isSuspect(one), subject);
 }

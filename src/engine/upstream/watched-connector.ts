@@ -119,6 +119,10 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     return this.#stream?.isSending ?? false;
   }
 
+  get isConnecting(): boolean {
+    return this.#stream?.isConnecting ?? false;
+  }
+
   get reused(): boolean {
     return this.#stream?.reused ?? false;
   }

@@ -32,6 +32,9 @@ export class Reachability {
   /** Consecutive requests without a response. */
   #unanswered = 0;
   #doubtedUntil = 0;
+  /** The requests whose clients have left since the latest response, and the last of their deadlines. */
+  #abandoned = 0;
+  #abandonedDueAt = 0;
   /** The requests since the latest response, and the times of the first and the last of them. */
   #requests = 0;
   #firstRequestAt = 0;
@@ -90,11 +93,13 @@ export class Reachability {
     if (this.#hasEjection) return;
     if (this.#requests++ === 0) this.#firstRequestAt = now;
     this.#lastRequestAt = now;
+    for (; this.#abandoned > 0 && now >= this.#abandonedDueAt; this.#abandoned--) this.unanswered();
     if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
   }
 
   responded(): void {
     this.#requests = 0;
+    this.#abandoned = 0;
     this.#doubtedUntil = 0;
     if (this.#unanswered === 0) return;
     this.#unanswered = 0;
@@ -106,6 +111,13 @@ export class Reachability {
     if (this.#hasEjection) return;
     this.doubt();
     if (++this.#unanswered === UNANSWERED_LIMIT) this.failed();
+  }
+
+  /** A client has left `leftMs` before its deadline. The request counts as unanswered unless any response comes by then. */
+  abandoned(leftMs: number): void {
+    if (this.#hasEjection || leftMs === Infinity || this.#abandoned >= UNANSWERED_LIMIT) return;
+    const dueAt = this.#now() + leftMs;
+    this.#abandonedDueAt = this.#abandoned++ === 0 ? dueAt : Math.max(this.#abandonedDueAt, dueAt);
   }
 
   /** A request was lost, although perhaps only to the end of an idle connection. */

@@ -32,7 +32,7 @@ export interface AttemptOutcome {
 /**
  * - `give-up`: the client gets an error.
  * - `replace`: retry at once on a new connection to the same endpoint, because the old one was already dead.
- * - `failover`: retry at once at another endpoint, because nothing was sent yet.
+ * - `failover`: retry at once at another endpoint, because nothing was sent yet or an idempotent request was dropped.
  * - `retry`: retry after the policy's backoff.
  */
 export type RetryDecision = 'give-up' | 'replace' | 'failover' | 'retry';
@@ -72,17 +72,23 @@ export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOut
     return 'replace';
   }
   if (attempts >= attemptsOf(policy)) return 'give-up';
-  if (!policy) return failure.kind === 'connect' ? 'failover' : 'give-up';
-  return isRetriable(outcome) ? 'retry' : 'give-up';
+  if (!isRetriable(outcome)) return 'give-up';
+  if (policy) return 'retry';
+  return failure.kind === 'connect' || failure.kind === 'early' ? 'failover' : 'give-up';
 }
 
 /**
  * GEP-1731: connection errors and timeouts are retried regardless of the codes. However, a backend that has
  * not responded may still have processed the request (RFC 9110 section 9.2.2).
  */
-function isRetriable({ failure: { kind }, method }: AttemptOutcome): boolean {
-  if (kind === 'connect' || kind === 'exhausted') return true;
-  return (kind === 'early' || kind === 'timeout') && isIdempotent(method);
+function isRetriable({ failure, method }: AttemptOutcome): boolean {
+  if (isUnsent(failure)) return true;
+  return (failure.kind === 'early' || failure.kind === 'timeout') && isIdempotent(method);
+}
+
+/** Whether the attempt failed for want of a connection. */
+export function isUnsent({ kind }: UpstreamFailure): boolean {
+  return kind === 'connect' || kind === 'exhausted';
 }
 
 /**

@@ -1,4 +1,3 @@
-import type { RetryPolicy } from '../../../shared/ir/http.js';
 import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { Timer, type TimerWheel } from '../../time/timer-wheel.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
@@ -19,9 +18,6 @@ import {
 import { BodyStore } from '../body/body-store.js';
 import { connectLimitMs, Failover } from './failover.js';
 import { isUnanswered } from './retry-rules.js';
-
-/** A call also moves on if an endpoint drops an idempotent request, because no route can ask for that. */
-const RETRIES: RetryPolicy = { attempts: 2, codes: [] };
 
 /** Its parts must stay unchanged until the call has ended. */
 export interface ServiceRequest {
@@ -118,8 +114,7 @@ export abstract class ServiceCall extends Timer implements UpstreamHandler {
     const { request, connector, method, stream } = this.#attempt;
     if (isUnanswered(failure, stream.reused)) connector.reachability?.unanswered();
     const failover = (this.#failover ??= new Failover());
-    const policy = failure.kind === 'early' ? RETRIES : undefined;
-    const decision = failover.decide(policy, { failure, method, reused: stream.reused });
+    const decision = failover.decide(undefined, { failure, method, reused: stream.reused });
     const next = failover.follow(decision, request.upstream, connector.endpoint);
     if (next) this.#send(request, next);
     else this.#fail(503, failure.detail);

@@ -71,6 +71,8 @@ export interface UpstreamStream {
   readonly reused: boolean;
   /** Some of what the stream was given still waits for the connection, and `abort` would lose it. */
   readonly isSending?: boolean;
+  /** The request still waits for a connection, so the backend cannot process it after an `abort`. */
+  readonly isConnecting?: boolean;
   readonly endpoint: UpstreamEndpoint;
   /**
    * If it returns `PENDING`, `onUpstreamDrain` follows. In a tunnel, `last` closes only the sending

@@ -321,8 +321,9 @@ describe('HTTP/2 backend connection', () => {
 
   it('takes PENDING for its word and requests more when the backend opens its window', async () => {
     greeting = settingsOf([frame.SETTINGS_INITIAL_WINDOW_SIZE, 5]);
-    new UpstreamRecorder(connector).stream.abort();
+    const first = new UpstreamRecorder(connector);
     const peer = await requests(1);
+    first.stream.abort();
     await peer.until((seen) => seen.of(frame.SETTINGS).length > 1);
     const call = new UpstreamRecorder(connector, POST);
     expect(call.send('123456789', true)).to.equal(PENDING);
@@ -330,6 +331,18 @@ describe('HTTP/2 backend connection', () => {
     peer.send(frameOf(frame.WINDOW_UPDATE, 0, 3, uint32(100)));
     expect((await peer.body(3)).toString()).to.equal('123456789');
     await until(() => call.drains === 1);
+  });
+
+  it('never sends a request that was abandoned while the connection was being opened', async () => {
+    const abandoned = new UpstreamRecorder(connector, POST);
+    abandoned.send('first', true);
+    expect(abandoned.stream.isConnecting).to.equal(true);
+    abandoned.stream.abort();
+    const call = new UpstreamRecorder(connector, POST);
+    call.send('second', true);
+    const peer = await requests(1);
+    expect((await peer.body(1)).toString()).to.equal('second');
+    expect(call.stream.isConnecting).to.equal(false);
   });
 
   it('refuses to be pushed to', async () => {

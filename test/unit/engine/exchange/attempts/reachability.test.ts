@@ -73,6 +73,19 @@ describe('Reachability', () => {
     expect(reachability.isAvoided).to.equal(false);
   });
 
+  it('judges requests whose clients have left at their deadline, unless any response comes first', () => {
+    for (const isAnswered of [true, false]) {
+      for (let client = 0; client < 3; client++) reachability.abandoned(2_000);
+      now += 1_999;
+      reachability.requested();
+      expect(reachability.isAvoided).to.equal(false);
+      if (isAnswered) reachability.responded();
+      now += 1;
+      reachability.requested();
+      expect(reachability.isAvoided).to.equal(!isAnswered);
+    }
+  });
+
   it('leaves the requests to outlier ejection where that is configured', () => {
     const ejected = new Reachability({ hasEjection: true });
     for (let request = 0; request < 9; request++) ejected.unanswered();

@@ -21,8 +21,10 @@ describe('retry rules', () => {
   const cases: readonly (readonly [string, typeof policy | undefined, AttemptOutcome, string])[] = [
     ['a dead kept connection, idempotent', undefined, outcome('early', { reused: true }), 'replace'],
     ['the same for POST', undefined, outcome('early', { reused: true, method: 'POST' }), 'give-up'],
-    ['only once', undefined, outcome('early', { reused: true, replaced: true }), 'give-up'],
-    ['a fresh connection that dies', undefined, outcome('early'), 'give-up'],
+    ['only once', undefined, outcome('early', { reused: true, replaced: true }), 'failover'],
+    ['a fresh connection that dies', undefined, outcome('early'), 'failover'],
+    ['the same too often', undefined, outcome('early', { attempts: 3 }), 'give-up'],
+    ['a fresh connection that dies under a POST', undefined, outcome('early', { method: 'POST' }), 'give-up'],
     ['the same with a policy', policy, outcome('early'), 'retry'],
     ['the same with a policy for POST', policy, outcome('early', { method: 'POST' }), 'give-up'],
     ['a timeout with a policy for POST', policy, outcome('timeout', { method: 'POST' }), 'give-up'],
