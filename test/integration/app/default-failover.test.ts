@@ -96,7 +96,7 @@ describe('failover of a route without retries', () => {
         sendTwice(`${name}-${bytes}`, bytes));
 
     it(`takes a POST past an ${name} endpoint that ignores connections for longer than an attempt may take`, () =>
-      sendTwice(`${name}-silent`, 100_000));
+      sendTwice(`${name}-silent`, 1_000_000));
   }
 
   it('takes a GET past an endpoint that resets it', () => sendTwice('reset'));

@@ -70,6 +70,7 @@ export class Client implements DownstreamStream {
 
 /** One attempt. */
 class Attempt implements UpstreamStream {
+  isConnecting = false;
   readonly received: string[] = [];
   outcome: WriteOutcome = WRITTEN;
 
@@ -138,6 +139,7 @@ interface Options {
   readonly retry?: RetryPolicy;
   readonly retryBudget?: BackendEntry['retryBudget'];
   readonly reused?: boolean;
+  readonly isConnecting?: boolean;
   readonly isGrpc?: boolean;
   readonly grpcTimeout?: string;
   readonly times?: Partial<Pick<RuleEntry, 'requestMs' | 'backendRequestMs' | 'awaitHeadMs'>>;
@@ -161,6 +163,7 @@ export function exchangeBetween(options: Options = {}) {
     const endpoint = { address: '127.0.0.1', port };
     const open: EndpointConnector['open'] = ({ chunk }, handler) => {
       const attempt = new Attempt(endpoint, options.reused === true, chunk.view().toString(), handler);
+      attempt.isConnecting = options.isConnecting === true;
       attempts.push(attempt);
       return attempt;
     };

@@ -220,6 +220,17 @@ describe('HttpExchange', () => {
       expect(ended).to.deep.equal(['gateway 503']);
     });
 
+    it('takes a large body along until a connection is open, and no longer', () => {
+      const first = 'a'.repeat(100_000);
+      const options = { method: 'PUT', first, last: false, choices: [1, 2, 3], isConnecting: true };
+      const { attempts, ended, exchange } = setUp(options);
+      exchange.onRequestData(part('b', true));
+      exchange.onUpstreamFailure(failure('connect'));
+      expect(attempts.map(({ body }) => body.length)).to.deep.equal([100_000, 100_001]);
+      exchange.onUpstreamFailure(failure('early'));
+      expect(ended).to.deep.equal(['gateway 503']);
+    });
+
     it('takes the body of a POST along when no connection was made, and never when one was', () => {
       const options = { method: 'POST', first: 'a', last: false, choices: [1, 2] };
       const unsent = setUp(options);
