@@ -6,7 +6,7 @@ import type { CacheRequest } from '../cache-request.js';
 import { selectorsOf } from '../keys/vary.js';
 import { dateOf, initialAge } from '../semantics/lifetime.js';
 import { withScopeTag } from '../semantics/response-tags.js';
-import { permitStoring } from '../sharing/gate.js';
+import { mayUpdate, permitStoring, unconfirmedHeaders } from '../sharing/gate.js';
 import type { Description, StoredResponse } from '../stored-response.js';
 
 /** The head of a backend's response, after the policy's header operations. */
@@ -95,12 +95,13 @@ interface Renewal {
 export function renewResponse(request: CacheRequest, stored: StoredResponse, reply: Arrival): Renewal {
   const isUpdated = (name: string): boolean => !KEPT_BY_304.has(name) && reply.fields.has(name);
   const before = new FieldList([...stored.fields]);
+  const unconfirmed = unconfirmedHeaders(stored, reply.fields);
   const fields = new FieldList([
-    ...fieldsWhere(before, (name) => !isUpdated(name)),
+    ...fieldsWhere(before, (name) => !isUpdated(name) && !unconfirmed.includes(name)),
     ...fieldsWhere(reply.fields, isUpdated),
   ]);
   const renewed = describeResponse(request, { ...reply, status: stored.status, fields });
-  if (typeof renewed === 'string') {
+  if (typeof renewed === 'string' || !mayUpdate(stored, reply.fields)) {
     const { requestedAtMs, receivedAtMs } = reply;
     const response = {
       ...stored,
@@ -113,7 +114,7 @@ export function renewResponse(request: CacheRequest, stored: StoredResponse, rep
       etag: fields.get('etag'),
       lastModified: fields.get('last-modified'),
     };
-    return { response, refusal: renewed };
+    return { response, refusal: typeof renewed === 'string' ? renewed : 'cookie' };
   }
   const tags = reply.tags.length > 0 ? renewed.tags : stored.tags;
   const { uri, length, selectors } = stored;

@@ -3,7 +3,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
-import { confirmsHeaders, isAboutRequest, validatorsOf } from '../sharing/gate.js';
+import { isAboutRequest, validatorsOf } from '../sharing/gate.js';
 import { isSliced, slicedDescription, wholeOf } from '../slices/sliced-response.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -31,6 +31,10 @@ export class FallbackTap extends BypassTap {
     if (!this.#fallback.isError(this.#request, head.status)) this.#fallback.recordSuccess(this.#request);
     else if (this.#fallback.serve(this.#request)) return SWALLOW;
     return super.onHead(exchange, head);
+  }
+
+  override onAbort(): void {
+    this.#fallback.recordAbort(this.#request);
   }
 
   override onFailure(): boolean {
@@ -64,7 +68,7 @@ export function headTap(
     if (refusal !== undefined && isAboutRequest(refusal)) return;
     if (!describes(head, before) || refusal !== undefined) store.remove(stored);
     // Without a validator, nothing has confirmed the stored body.
-    else if ((etag ?? lastModified) === undefined || !confirmsHeaders(before, fields)) return;
+    else if ((etag ?? lastModified) === undefined) return;
     else if (isSliced(stored)) store.replace(stored, slicedDescription(response), since);
     else renewWithVariants(store, { stale: stored, response, since, codings: plan.codings ?? [] });
   });

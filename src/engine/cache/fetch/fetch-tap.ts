@@ -10,7 +10,13 @@ import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';
 import type { Lease } from '../hits/stored-body-source.js';
 import { isNotModified, toNotModified } from '../semantics/conditional.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
-import { confirmsHeaders, isAboutRequest, permitConfirmed, permitOnError } from '../sharing/gate.js';
+import {
+  isAboutRequest,
+  mayRefresh,
+  needsWholeResponse,
+  permitConfirmed,
+  permitOnError,
+} from '../sharing/gate.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { BodyFill } from './body-fill.js';
@@ -22,8 +28,8 @@ import { headWaitOf, type ProgressHandler, ProgressWatch } from './progress-watc
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
 const MAX_DRAINED_BYTES = 64 * 1024;
 
-/** The statuses which say that a stored response no longer exists. */
-const GONE: readonly number[] = [404, 410, 451];
+/** The statuses which say that a stored response no longer exists, or is no longer public. */
+const GONE: readonly number[] = [401, 403, 404, 410, 451];
 
 export const REVALIDATED = { status: 'rhit', cacheStatus: 'fwd=stale; fwd-status=304' } as const;
 
@@ -95,6 +101,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   onAbort(): void {
     this.#headWatch?.stop();
     this.#fill?.abort();
+    this.services.fallback.recordAbort(this.fetch.request);
     this.#releaseHeld();
     this.fetch.handOver();
   }
@@ -163,11 +170,16 @@ export class FetchTap implements ResponseTap, ProgressHandler {
       status: 'kmiss',
       cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${refusal}`,
     });
-    if (this.stale && this.#outdatesStale(status, refusal)) fetch.request.store.remove(this.stale);
+    if (this.stale && this.#outdates(this.stale, status, refusal)) fetch.request.store.remove(this.stale);
     // A range that is forwarded unchanged is not meant to be stored.
-    const isPart = refusal === 'status' && status < 400;
+    const isPart = refusal === 'status';
     // These say nothing about the responses that the waiting requests would get.
-    if (status >= 500 || refusal === 'ignored-query' || refusal === 'in-progress' || (isPart && this.stale)) {
+    if (
+      status >= 500 ||
+      refusal === 'ignored-query' ||
+      refusal === 'in-progress' ||
+      (isPart && (this.stale || status >= 400))
+    ) {
       fetch.handOver();
       return;
     }
@@ -176,8 +188,8 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     fetch.endFlight(refusal === 'stream' ? ENDLESS : ALONE);
   }
 
-  #outdatesStale(status: number, refusal: CacheReason): boolean {
-    if (status >= 400) return GONE.includes(status);
+  #outdates({ response }: StoredObject, status: number, refusal: CacheReason): boolean {
+    if (status >= 400) return GONE.includes(status) && mayRefresh(this.fetch.request, response);
     // Its client has got the stale response, and so would the next one if every refresh were refused.
     return !isAboutRequest(refusal) || (this.fetch.isBackground && refusal !== 'ignored-query');
   }
@@ -211,7 +223,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const { request, isBackground, conditions = arrival.sent, since } = this.fetch;
     const { store, plan } = request;
     const stale = held.object;
-    if (!confirmsHeaders(stale.response, arrival.fields)) {
+    if (needsWholeResponse(stale.response, arrival.fields)) {
       this.services.flights.stopRevalidating(request);
       if (!isBackground) this.services.startOver(request, conditions);
       return SWALLOW;

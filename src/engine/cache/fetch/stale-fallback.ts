@@ -3,7 +3,7 @@ import type { Fields } from '../../exchange/message/fields.js';
 import type { CacheRequest, Occasion } from '../cache-request.js';
 import type { HitOutcome } from '../hits/hit.js';
 import type { Lease } from '../hits/stored-body-source.js';
-import { candidateOf, permitOnError, type ServePermit } from '../sharing/gate.js';
+import { candidateOf, mayRefresh, permitOnError, type ServePermit } from '../sharing/gate.js';
 import type { StoredObject } from '../stores/cache-store.js';
 
 /** Sends a permitted object, whole or sliced. Returns false if nothing was sent. `held` is a lease that the caller hands over. */
@@ -59,15 +59,12 @@ export class StaleFallback {
 
   /** The backend has sent an error. Returns false if no stored response may replace it. */
   serve(request: CacheRequest, reserve: Reserve = {}): boolean {
-    const stored = reserve.held?.object ?? candidateOf(request);
-    if (!stored || !this.#serveInstead(request, stored, reserve)) return false;
-    this.recordFailure(request, stored);
-    return true;
+    return this.#replaceFailure(request, reserve, true);
   }
 
   /** The backend has sent no response. */
-  serveWithoutBackend(request: CacheRequest, reserve?: Reserve): boolean {
-    return request.plan.policy.serveOnOriginDown !== false && this.serve(request, reserve);
+  serveWithoutBackend(request: CacheRequest, reserve: Reserve = {}): boolean {
+    return request.plan.policy.serveOnOriginDown !== false && this.#replaceFailure(request, reserve, false);
   }
 
   /** Spares a backend that has just failed: until its pause is over, and while another request tries it again. */
@@ -104,6 +101,21 @@ export class StaleFallback {
 
   recordSuccess({ key }: CacheRequest): void {
     if (this.#backoffs.size > 0) this.#backoffs.delete(key.text);
+  }
+
+  /** A fetch has ended without a result. If it was the retry, the next request takes its place. */
+  recordAbort({ key }: CacheRequest): void {
+    const backoff = this.#backoffs.size > 0 ? this.#backoffs.get(key.text) : undefined;
+    if (backoff?.isRetried === true) this.#backoffs.set(key.text, { ...backoff, untilMs: this.#now() });
+  }
+
+  #replaceFailure(request: CacheRequest, reserve: Reserve, hasResponse: boolean): boolean {
+    const stored = reserve.held?.object ?? candidateOf(request);
+    if (!stored || !this.#serveInstead(request, stored, reserve)) return false;
+    // One user's session may be what the backend fails on.
+    if (!hasResponse || mayRefresh(request, stored.response)) this.recordFailure(request, stored);
+    else this.recordAbort(request);
+    return true;
   }
 
   #backoffOf({ key }: CacheRequest, { response }: StoredObject): Backoff | undefined {

@@ -19,7 +19,14 @@ import { NO_TERMS, type RequestTerms, requestTermsOf } from '../semantics/reques
 import type { Description } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
-import { assess, assessResult, isShared, type SentResponse, type StoringRules } from './storability.js';
+import {
+  assess,
+  assessResult,
+  isPreconditionError,
+  isShared,
+  type SentResponse,
+  type StoringRules,
+} from './storability.js';
 import { tenantOf } from './tenants.js';
 import { graceMs, isNeverFresh, standsInForError, usabilityOf } from './usability.js';
 import type {
@@ -216,8 +223,11 @@ export function permitHit(
   return permit(stored, usability);
 }
 
-/** A stale response is served while it is revalidated only if this request's revalidation could be stored. */
-function mayRefresh({ requester, plan }: ServingRequest, response: Description): boolean {
+/**
+ * Whether this request's revalidation could be stored. If not, the request gets no stale response while it is revalidated,
+ * and its errors say nothing about the stored one.
+ */
+export function mayRefresh({ requester, plan }: ServingRequest, response: Description): boolean {
   if (requester.authorized !== false && !isMarkedShared(response)) return false;
   return !requiresPublic(requester, plan.policy) || directivesOf(response).has('public');
 }
@@ -288,24 +298,46 @@ export function validatorsOf(
 
 /** Headers that describe the body or the server, and that many servers leave out of a 304. */
 const IMPERSONAL_HEADERS: ReadonlySet<string> = new Set(
-  `accept-ranges cache-control connection content-disposition content-encoding content-language content-range content-type
-  date etag expires last-modified referrer-policy server strict-transport-security vary via x-content-type-options
-  x-frame-options x-powered-by`.split(/\s+/),
+  `accept-ranges age cache-control connection content-disposition content-encoding content-language content-length
+  content-range content-security-policy content-type cross-origin-embedder-policy cross-origin-opener-policy
+  cross-origin-resource-policy date etag expires last-modified permissions-policy referrer-policy server
+  strict-transport-security vary via x-content-type-options x-frame-options x-powered-by x-xss-protection`.split(
+    /\s+/,
+  ),
 );
 
 /**
- * Whether a 304 confirms the stored headers too. An `ETag` covers only the body, and the response to a user may carry a
- * token that the response to this request lacks.
+ * The stored headers that a 304 does not confirm. An `ETag` covers only the body, and the response to a user may carry a
+ * token that the response to this request lacks. `public` is no consent to that: Express sends it with every file.
  */
-export function confirmsHeaders(response: Description, notModified: Fields): boolean {
-  const { terms, fields } = response;
-  if (!isNeverFresh(terms) || terms.isAnonymous || isMarkedShared(response)) return true;
-  return fields.every((name, at) => at % 2 === 1 || IMPERSONAL_HEADERS.has(name) || notModified.has(name));
+export function unconfirmedHeaders({ terms, fields }: Description, notModified: Fields): readonly string[] {
+  if (!isNeverFresh(terms) || terms.isAnonymous) return [];
+  return fields.filter((name, at) => at % 2 === 0 && !IMPERSONAL_HEADERS.has(name) && !notModified.has(name));
+}
+
+/** Whether the request must be repeated without validators. A backend that has set a cookie may not accept it twice. */
+export function needsWholeResponse(response: Description, notModified: Fields): boolean {
+  return !notModified.has('set-cookie') && unconfirmedHeaders(response, notModified).length > 0;
+}
+
+/** Whether a 304 may update the stored response. One that sets a cookie may bring other headers of that session. */
+export function mayUpdate(response: Description, notModified: Fields): boolean {
+  if (unconfirmedHeaders(response, notModified).length > 0) return false;
+  if (!notModified.has('set-cookie') || response.terms.withheld.includes('set-cookie')) return true;
+  const stored = new FieldList([...response.fields]);
+  let addsHeaders = false;
+  notModified.forEach((name, value) => {
+    if (name !== 'set-cookie' && !IMPERSONAL_HEADERS.has(name))
+      addsHeaders ||= !stored.getAll(name).includes(value);
+  });
+  return !addsHeaders;
 }
 
 function isFor(request: ServingRequest, { key, response }: StoredObject): boolean {
   // Another thread may have put a variant index under the key since it was chosen.
   if (response.status === VARIANT_INDEX_STATUS) return false;
+  // Earlier releases stored these.
+  if (isPreconditionError(response.status)) return false;
   // The key of a variant includes the selecting headers.
   const isKeyed = request.key !== request.uriKey && key?.text === request.key.text;
   return isKeyed ? admits(response, request) : suits(request, response);

@@ -97,7 +97,7 @@ function refusalOf(
   withheld: readonly string[],
 ): CacheReason | undefined {
   // Partial content is not combined, and a 304 is not a complete response.
-  if (status < 200 || status === 206 || status === 304) return 'status';
+  if (status < 200 || status === 206 || status === 304 || isPreconditionError(status)) return 'status';
   if (directives.has('must-understand')) {
     if (!UNDERSTOOD.has(status)) return 'must-understand';
   } else if (directives.has('no-store')) {
@@ -108,6 +108,11 @@ function refusalOf(
   // leaves this to the cache).
   if (fields.has('set-cookie') && !withheld.includes('set-cookie')) return 'set-cookie';
   return fields.getAll('vary').some((line) => line.includes('*')) ? 'vary' : undefined;
+}
+
+/** These statuses refer to the request's conditions or `Range`, which are not in the key. */
+export function isPreconditionError(status: number): boolean {
+  return status === 412 || status === 416;
 }
 
 function isBare(directives: Directives, name: string): boolean {

@@ -10,7 +10,7 @@ import type { Fetch, FetchServices } from '../fetch/fetch.js';
 import { ALONE, STORED } from '../flights/flight-table.js';
 import type { HitOutcome } from '../hits/hit.js';
 import { type ByteRange, parseRanges } from '../semantics/byte-ranges.js';
-import { confirmsHeaders, isReusable, permitConfirmed, type ServePermit } from '../sharing/gate.js';
+import { isReusable, needsWholeResponse, permitConfirmed, type ServePermit } from '../sharing/gate.js';
 import type { Description } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { SlicedBodySource } from './sliced-body-source.js';
@@ -59,7 +59,7 @@ export class RangeTap extends FetchTap {
     if (!known || (head.status !== 304 && head.status !== 416)) return super.receive(exchange, head, arrival);
     // A 416 refers to a range that the client has not asked for: the file has become shorter.
     if (head.status === 416) return this.#giveUp(exchange, head, 'status');
-    if (!confirmsHeaders(known.response, head.fields)) return this.#giveUp(exchange, head, 'status');
+    if (needsWholeResponse(known.response, head.fields)) return this.#giveUp(exchange, head, 'status');
     this.#renew(known, arrival);
     return SWALLOW;
   }

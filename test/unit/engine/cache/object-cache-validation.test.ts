@@ -45,7 +45,6 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
           'content-length': '99',
           'content-encoding': 'gzip',
           'content-type': 'other',
-          'set-cookie': 'sid=1',
         },
       });
       expect(exchange.status).to.equal(200);
@@ -59,12 +58,24 @@ describe('ObjectCache: validation, HEAD and ranges', () => {
         'content-type': 't',
         age: '0',
       });
-      expect(exchange.sent).to.include({ 'set-cookie': 'sid=1' }).and.not.have.property('content-encoding');
+      expect(exchange.sent).to.not.have.property('content-encoding');
       harness.pass(20_000);
       const hit = harness.send();
-      expect(hit.sent).to.not.have.property('set-cookie');
       expect(trickResultOf(hit)).to.equal('hit');
       expect(hit.sent).to.include({ age: '20', 'x-foo': '2' });
+    });
+
+    it('renews it without the cookie of the 304', () => {
+      const headers = { 'cache-control': 'max-age=1', etag: '"a"', 'x-foo': '1' };
+      harness.sendRequest({}, { headers, body: 'x' });
+      harness.pass(2_000);
+      const own = harness.sendRequest({}, { status: 304, headers: { ...headers, 'set-cookie': 'sid=1' } });
+      const hit = harness.send();
+      expect([own.sent['set-cookie'], hit.sent['set-cookie'], trickResultOf(hit)]).to.deep.equal([
+        'sid=1',
+        undefined,
+        'hit',
+      ]);
     });
 
     it('stores no-cache, and validates it every time', () => {

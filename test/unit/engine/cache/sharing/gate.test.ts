@@ -82,6 +82,45 @@ describe('the revalidation of a response that may be personal', () => {
     expect([stranger.body, stranger.sent['x-csrf-token']]).to.deep.equal(['[]', undefined]);
   });
 
+  it('does not take "public, max-age=0" as consent to share them', async () => {
+    const harness = new CacheHarness();
+    const headers = { etag: '"1"', 'cache-control': 'public, max-age=0' };
+    harness.sendRequest(ANN, { headers: { ...headers, 'x-csrf-token': 'ann' }, body: '[]' });
+    const stranger = harness.sendRequest({}, { status: 304, headers });
+    await until(() => harness.pending.length > 0);
+    harness.reply({ headers, body: '[]' });
+    expect([stranger.body, stranger.sent['x-csrf-token']]).to.deep.equal(['[]', undefined]);
+  });
+
+  it('does not repeat a request whose 304 sets a cookie', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest(ANN, { headers: { etag: '"1"', 'x-csrf-token': 'ann' }, body: '[]' });
+    const bob = harness.sendRequest(
+      { headers: { cookie: 'token=old' } },
+      { status: 304, headers: { etag: '"1"', 'set-cookie': 'token=new' } },
+    );
+    expect([bob.body, bob.sent['set-cookie'], bob.sent['x-csrf-token']]).to.deep.equal([
+      '[]',
+      'token=new',
+      undefined,
+    ]);
+  });
+
+  for (const [method, status] of [
+    ['GET', 304],
+    ['HEAD', 200],
+  ] as const)
+    it(`stores no header of a new session from the ${status} for a ${method}`, () => {
+      const harness = new CacheHarness();
+      const headers = { etag: '"1"', 'cache-control': 'max-age=1' };
+      harness.sendRequest({}, { headers, body: '[]' });
+      harness.pass(2_000);
+      const session = { ...headers, 'set-cookie': 'sid=ann', 'x-csrf-token': 'ann' };
+      const ann = harness.sendRequest({ method }, { status, headers: session, body: '[]' });
+      const stranger = harness.sendRequest({}, { status: 304, headers });
+      expect([ann.sent['x-csrf-token'], stranger.sent['x-csrf-token']]).to.deep.equal(['ann', undefined]);
+    });
+
   it('uses the stored body if the 304 has every such header', () => {
     const harness = new CacheHarness();
     harness.sendRequest(ANN, {
@@ -122,13 +161,14 @@ describe('stale-while-revalidate', () => {
       expect(harness.sendRequest({ headers }, page('max-age=1', 'new')).body).to.equal('new');
     });
 
-  it('ends when the page is deleted', () => {
-    const harness = new CacheHarness();
-    harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600'));
-    harness.pass(2_000);
-    harness.sendRequest({}, { status: 404 });
-    expect(harness.sendRequest({}, { status: 404 }).status).to.equal(404);
-  });
+  for (const status of [401, 403, 404])
+    it(`ends when the page gets a ${status}`, () => {
+      const harness = new CacheHarness();
+      harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600'));
+      harness.pass(2_000);
+      harness.sendRequest({}, { status });
+      expect(harness.sendRequest({}, { status }).status).to.equal(status);
+    });
 });
 
 describe('a policy under which cookies require public', () => {
@@ -276,5 +316,43 @@ describe('collapsing', () => {
     while (harness.pending.length > 0) harness.reply(page('public, max-age=60'));
     sendTwo('/second');
     expect(harness.pending.length).to.equal(1);
+  });
+});
+
+describe('an error that concerns one request', () => {
+  const RESERVE = 'max-age=1, stale-if-error=600';
+
+  for (const status of [412, 416])
+    it(`is not stored if it is a ${status} with a lifetime`, () => {
+      const harness = new CacheHarness();
+      harness.sendRequest({}, { status, headers: { 'cache-control': 'public, max-age=3600' } });
+      expect(harness.sendRequest({}, page('max-age=60', 'file')).body).to.equal('file');
+    });
+
+  it('leaves the stale response for others', () => {
+    const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
+    harness.sendRequest({}, page(RESERVE, 'old'));
+    harness.pass(2_000);
+    harness.sendRequest(ANN, { status: 404 });
+    expect(harness.sendRequest({}, { status: 503 }).body).to.equal('old');
+  });
+
+  it('does not prolong the backoff if the client of the retry leaves', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, page(RESERVE, 'old'));
+    harness.pass(2_000);
+    harness.sendRequest({}, { status: 503 });
+    harness.pass(1_100);
+    harness.send();
+    harness.pending.shift()!.tap.onAbort();
+    expect(harness.sendRequest({}, page(RESERVE, 'new')).body).to.equal('new');
+  });
+
+  it('starts no backoff for others', () => {
+    const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
+    harness.sendRequest({}, page(RESERVE, 'old'));
+    harness.pass(2_000);
+    harness.sendRequest(ANN, { status: 500 });
+    expect(harness.sendRequest({}, page(RESERVE, 'new')).body).to.equal('new');
   });
 });
