@@ -7,7 +7,7 @@
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
-import { blockedNamespaces } from '../apis/source-gaps.js';
+import { unreadNamespaces } from '../apis/source-gaps.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
@@ -77,7 +77,7 @@ export class GraphBuilder {
   /** The graph of the pass before (the same object) when nothing but endpoints changed. */
   build(input: GraphInput): Graph {
     const { publishedAddresses, publishedPorts, hostRecord = '' } = input;
-    const unread = blockedNamespaces(input.cluster).filter((name) => !input.cluster.Namespace.has(name));
+    const unread = unreadNamespaces(input.cluster);
     if (hostRecord !== this.#record.text || !sameItems(unread, this.#record.unread))
       this.#record = new HostRecord(hostRecord, unread);
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });

@@ -1,6 +1,7 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Service } from '../../apis/core/service.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
+import { unreadNamespaces } from '../../apis/source-gaps.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import type { Libraries } from '../libraries.js';
 import type { Tables } from '../memory/lookup.js';
@@ -66,6 +67,7 @@ export class AddressAssigner {
       publishedPorts,
       published,
       cluster.Namespace,
+      unreadNamespaces(cluster).join(),
       ...gateways,
       '|',
       ...pools,
@@ -111,6 +113,7 @@ export class AddressAssigner {
     const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), [recorded, this.#held], {
       lookup,
       libraries,
+      unread: unreadNamespaces(cluster),
     });
     if (this.#settings.recordsAddresses !== true) return outcomes;
     return bindRecorded(outcomes, recorded, (id, address) => {

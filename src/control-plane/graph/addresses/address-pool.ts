@@ -1,4 +1,5 @@
 import type { AddressPool } from '../../apis/infra/address-pool.js';
+import { isImplied } from '../../apis/ingress/implied-names.js';
 import { groupBy, sortedBy } from '../../../shared/util/collections/collections.js';
 import { notUsable } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
@@ -16,6 +17,13 @@ import { checkAddressPool } from '../checks/address-pool.js';
  */
 export type HeldAddresses = ReadonlyMap<string, readonly { readonly value: string }[]>;
 
+interface PoolContext {
+  readonly lookup: GraphLookup;
+  readonly libraries: Libraries;
+  /** Gateways in these namespaces may hold any address that seems free. */
+  readonly unread: readonly string[];
+}
+
 interface Pool {
   readonly pool: AddressPool;
   readonly ranges: readonly AddressRange[];
@@ -32,14 +40,24 @@ export function assignPoolAddresses(
   gateways: readonly GatewayNode[],
   pools: Iterable<AddressPool>,
   held: readonly HeldAddresses[],
-  { lookup, libraries }: { readonly lookup: GraphLookup; readonly libraries: Libraries },
+  { lookup, libraries, unread }: PoolContext,
 ): ReadonlyMap<string, AddressOutcome> {
   const allocation = new Allocation(toPools(pools, libraries), lookup, libraries);
   const ordered = [...gateways].sort(compareAge);
   for (const one of held) for (const gateway of ordered) allocation.keep(gateway, one.get(gateway.id) ?? []);
-  for (const gateway of ordered) allocation.takeRequested(gateway);
-  for (const gateway of ordered) allocation.takeAny(gateway);
-  return new Map(ordered.map((gateway) => [gateway.id, allocation.outcomeOf(gateway)]));
+  // The Gateway of Ingresses has no status, so every new pod must assign its address again.
+  const waits = (gateway: GatewayNode): boolean => unread.length > 0 && !isImplied(gateway.ref);
+  const assignable = ordered.filter((gateway) => !waits(gateway));
+  for (const gateway of assignable) allocation.takeRequested(gateway);
+  for (const gateway of assignable) allocation.takeAny(gateway);
+  return new Map(
+    ordered.map((gateway) => {
+      const outcome = allocation.outcomeOf(gateway);
+      if (!outcome.problem || !waits(gateway)) return [gateway.id, outcome];
+      const message = `No pool address is assigned while namespace ${unread.join(', ')} cannot be read, because its Gateways may hold any of them`;
+      return [gateway.id, { ...outcome, problem: gatewayConditions.addressNotAssigned(message) }];
+    }),
+  );
 }
 
 /**

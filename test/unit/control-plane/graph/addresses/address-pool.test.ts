@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import type { SourceGap } from '../../../../../src/control-plane/apis/source-gaps.js';
 import { DEFAULT_CLASS_PARAMETERS } from '../../../../../src/control-plane/graph/nodes/class-parameters.js';
 import type { JsonObject } from '../../../../../src/control-plane/kube/client/json.js';
 import { createTranslator } from '../../../../../src/control-plane/translation/translate.js';
@@ -13,12 +14,14 @@ const [OLDER, NEWER] = [gatewayManifest('shop/older'), gatewayManifest('shop/new
 const at = (gateway: JsonObject, value: string) => ({ ...gateway, status: { addresses: [{ value }] } });
 
 /** One replica. Each pass returns, by Gateway, its planned address and whether it is bound. */
-function replica(): (...gateways: readonly JsonObject[]) => Record<string, string> {
+function replica(
+  gaps: readonly SourceGap[] = [],
+): (...gateways: readonly JsonObject[]) => Record<string, string> {
   const defaults = { ...DEFAULT_CLASS_PARAMETERS, addressing: 'pool' } as const;
   const translate = createTranslator(testSettings({ defaults, recordsAddresses: true }), fakeLibraries());
   return (...gateways) => {
     const cluster = clusterFrom([OUR_CLASS, POOL, ...gateways].map((one) => objectFrom(one, 'tolerant')));
-    const entries = translate(testInput(cluster)).statuses.flatMap(({ object, status }) => {
+    const entries = translate(testInput({ ...cluster, gaps })).statuses.flatMap(({ object, status }) => {
       if (status.shape !== 'gateway') return [];
       const state = status.listeners[0]?.sockets.length === 1 ? 'bound' : 'waits';
       return [[object.name, `${status.addresses[0]?.value ?? ''} ${state}`] as const];
@@ -46,6 +49,16 @@ describe('pool addresses in a cluster', () => {
     expect(replica()(at(NEWER, '10.0.0.1'), at(OLDER, '10.0.0.1'))).to.deep.equal({
       newer: '10.0.0.2 bound',
       older: '10.0.0.1 waits',
+    });
+  });
+
+  it('are kept but not assigned while a namespace cannot be read', () => {
+    const pass = replica([{ kind: 'Gateway', namespace: 'third', state: 'unreadable', blocksChanges: true }]);
+    const fixed = gatewayManifest('shop/fixed', { addresses: [{ value: '10.0.0.1' }] });
+    expect(pass(at(OLDER, '10.0.0.2'), NEWER, fixed)).to.deep.equal({
+      older: '10.0.0.2 bound',
+      newer: ' waits',
+      fixed: ' waits',
     });
   });
 
