@@ -100,13 +100,6 @@ export function blockedNamespaces({ gaps = [] }: WithGaps): readonly string[] {
   ].sort();
 }
 
-/** The blocked namespaces whose objects the snapshot lacks. */
-export function unreadNamespaces(
-  snapshot: WithGaps & { readonly Namespace: ReadonlyMap<string, unknown> },
-): readonly string[] {
-  return blockedNamespaces(snapshot).filter((name) => !snapshot.Namespace.has(name));
-}
-
 /** Whether the changes of every namespace wait. */
 export function blocksAll({ gaps = [] }: WithGaps): boolean {
   return gaps.some(({ blocksChanges, namespace }) => blocksChanges && namespace === undefined);

@@ -7,7 +7,7 @@
  */
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
-import { unreadNamespaces } from '../apis/source-gaps.js';
+import { blockedNamespaces } from '../apis/source-gaps.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
@@ -77,7 +77,7 @@ export class GraphBuilder {
   /** The graph of the pass before (the same object) when nothing but endpoints changed. */
   build(input: GraphInput): Graph {
     const { publishedAddresses, publishedPorts, hostRecord = '' } = input;
-    const unread = unreadNamespaces(input.cluster);
+    const unread = blockedNamespaces(input.cluster).filter((name) => !input.cluster.Namespace.has(name));
     if (hostRecord !== this.#record.text || !sameItems(unread, this.#record.unread))
       this.#record = new HostRecord(hostRecord, unread);
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
@@ -94,9 +94,13 @@ export class GraphBuilder {
     const { tables, backendTls } = this.#tables.fill(cluster, input.installedKinds);
     const gateways = sortedValues(tables.gateways);
     const listenerSets = sortedValues(tables.listenerSets);
-    const { outcomes: addresses, dedicatedPorts } = this.#addresses.assign(gateways, { ...input, tables });
-    const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
     const record = this.#record;
+    const { outcomes: addresses, dedicatedPorts } = this.#addresses.assign(gateways, {
+      ...input,
+      tables,
+      record,
+    });
+    const withheld = gateways.flatMap(({ id }) => (addresses.get(id)?.isWithheld ? [id] : []));
     const inputs = [record, ...gateways, ...listenerSets, ...withheld, ...dedicatedPorts];
     const resolution = this.#listeners.get('all', inputs, () =>
       resolveListeners(gateways, listenerSets, {

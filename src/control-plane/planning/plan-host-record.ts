@@ -1,4 +1,5 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { isImplied } from '../apis/ingress/implied-names.js';
 import { blockedNamespaces } from '../apis/source-gaps.js';
 import { ownedAddressOf } from '../graph/conflicts/resolve-listeners.js';
 import type { Graph } from '../graph/graph.js';
@@ -10,11 +11,22 @@ export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): stri
   const blocked = blockedNamespaces(cluster);
   let attached: ReadonlySet<string> | undefined;
   let named: ReadonlySet<string> | undefined;
-  return graph.hosts.record.next(graph.hosts.served(), {
-    isSuspended: (namespace, hostname) =>
-      blocked.includes(namespace) || (attached ??= attachedHostnames(graph)).has(`${namespace} ${hostname}`),
-    isNamed: (namespace, hostname) => (named ??= namedHostnames(cluster)).has(`${namespace} ${hostname}`),
-  });
+  return graph.hosts.record.next(
+    graph.hosts.served(),
+    {
+      isSuspended: (namespace, hostname) =>
+        blocked.includes(namespace) ||
+        (attached ??= attachedHostnames(graph)).has(`${namespace} ${hostname}`),
+      isNamed: (namespace, hostname) => (named ??= namedHostnames(cluster)).has(`${namespace} ${hostname}`),
+    },
+    ingressPoolAddresses(graph),
+  );
+}
+
+function ingressPoolAddresses({ gateways }: HostGraph): readonly (readonly [string, string])[] {
+  return gateways
+    .filter(({ node }) => isImplied(node.ref) && node.parameters.addressing === 'pool')
+    .flatMap(({ node, address }) => address.addresses.map(({ value }) => [node.id, value] as const));
 }
 
 /**

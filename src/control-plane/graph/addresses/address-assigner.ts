@@ -1,8 +1,8 @@
 import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
 import type { Service } from '../../apis/core/service.js';
 import { isImplied } from '../../apis/ingress/implied-names.js';
-import { unreadNamespaces } from '../../apis/source-gaps.js';
 import { gatewayConditions } from '../conditions/gateway.js';
+import type { HostRecord } from '../conflicts/host-record.js';
 import type { Libraries } from '../libraries.js';
 import type { Tables } from '../memory/lookup.js';
 import { Memo, StableValues } from '../memory/memo.js';
@@ -27,6 +27,7 @@ interface AddressInput {
   readonly publishedAddresses: PublishedAddresses;
   readonly publishedPorts?: PublishedPorts | undefined;
   readonly tables: Tables<Rows>;
+  readonly record: HostRecord;
 }
 
 const NOTHING_HELD: readonly { readonly value: string }[] = [];
@@ -50,7 +51,7 @@ export class AddressAssigner {
 
   /** The outcomes are those of all Gateways. */
   assign(gateways: readonly GatewayNode[], input: AddressInput): OwnServices {
-    const { cluster, publishedAddresses, publishedPorts } = input;
+    const { cluster, publishedAddresses, publishedPorts, record } = input;
     const pools = [...cluster.AddressPool.values()];
     const inMode = (mode: string): readonly GatewayNode[] =>
       gateways.filter((node) => node.parameters.addressing === mode && !node.refused && wantsAddress(node));
@@ -67,7 +68,8 @@ export class AddressAssigner {
       publishedPorts,
       published,
       cluster.Namespace,
-      unreadNamespaces(cluster).join(),
+      record.unread.join(),
+      pooled.map(({ id }) => record.poolAddressOf(id)).join(),
       ...gateways,
       '|',
       ...pools,
@@ -106,14 +108,21 @@ export class AddressAssigner {
   #fromPools(
     pooled: readonly GatewayNode[],
     recorded: HeldAddresses,
-    { cluster, tables }: AddressInput,
+    { cluster, tables, record }: AddressInput,
   ): ReadonlyMap<string, AddressOutcome> {
     const lookup = { find: <K extends keyof Rows>(table: K, key: string) => tables[table].get(key) };
     const libraries = this.#libraries;
-    const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), [recorded, this.#held], {
+    const ofIngresses = new Map(
+      pooled.flatMap(({ id }) => {
+        const value = record.poolAddressOf(id);
+        return value === undefined ? [] : [[id, [{ value }]] as const];
+      }),
+    );
+    const held = [recorded, ofIngresses, this.#held];
+    const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), held, {
       lookup,
       libraries,
-      unread: unreadNamespaces(cluster),
+      unread: record.unread,
     });
     if (this.#settings.recordsAddresses !== true) return outcomes;
     return bindRecorded(outcomes, recorded, (id, address) => {

@@ -1,5 +1,4 @@
 import type { AddressPool } from '../../apis/infra/address-pool.js';
-import { isImplied } from '../../apis/ingress/implied-names.js';
 import { groupBy, sortedBy } from '../../../shared/util/collections/collections.js';
 import { notUsable } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
@@ -45,15 +44,13 @@ export function assignPoolAddresses(
   const allocation = new Allocation(toPools(pools, libraries), lookup, libraries);
   const ordered = [...gateways].sort(compareAge);
   for (const one of held) for (const gateway of ordered) allocation.keep(gateway, one.get(gateway.id) ?? []);
-  // The Gateway of Ingresses has no status, so every new pod must assign its address again.
-  const waits = (gateway: GatewayNode): boolean => unread.length > 0 && !isImplied(gateway.ref);
-  const assignable = ordered.filter((gateway) => !waits(gateway));
+  const assignable = unread.length > 0 ? [] : ordered;
   for (const gateway of assignable) allocation.takeRequested(gateway);
   for (const gateway of assignable) allocation.takeAny(gateway);
   return new Map(
     ordered.map((gateway) => {
       const outcome = allocation.outcomeOf(gateway);
-      if (!outcome.problem || !waits(gateway)) return [gateway.id, outcome];
+      if (!outcome.problem || unread.length === 0) return [gateway.id, outcome];
       const message = `No pool address is assigned while namespace ${unread.join(', ')} cannot be read, because its Gateways may hold any of them`;
       return [gateway.id, { ...outcome, problem: gatewayConditions.addressNotAssigned(message) }];
     }),

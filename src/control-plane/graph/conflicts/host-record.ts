@@ -2,7 +2,8 @@
  * The order in which namespaces began to serve hostnames. The age of an object does not tell that, because an edit can
  * add a hostname to an old object. The leader stores this record in the cluster, so that all replicas agree.
  *
- * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. Other lines are ignored.
+ * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. The Gateway of an Ingress
+ * class has no status, so its pool address is here too, as `address GATEWAY ADDRESS`. Other lines are ignored.
  */
 
 import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
@@ -40,6 +41,7 @@ export const MAX_RECORD_BYTES = 900_000;
 
 const EVERY_HOST = '*';
 const LINE = /^(\d{1,15}) (\S+) (\S+) (\S+)$/;
+const ADDRESS_LINE = /^address (\S+) (\S+)$/;
 
 export class HostRecord {
   static readonly EMPTY = new HostRecord('');
@@ -48,17 +50,24 @@ export class HostRecord {
   /** The namespaces whose objects are unknown, so that only this record tells which hostnames they have. */
   readonly unread: readonly string[];
   readonly #entries = new Map<string, Entry>();
+  readonly #poolAddresses = new Map<string, string>();
 
   constructor(text: string, unread: readonly string[] = []) {
     this.text = text;
     this.unread = unread;
     for (const line of text.split('\n')) {
+      const [, gateway, address = ''] = ADDRESS_LINE.exec(line) ?? [];
+      if (gateway !== undefined) this.#poolAddresses.set(gateway, address);
       const [, rank, namespace = '', hostname = '', places = ''] = LINE.exec(line) ?? [];
       for (const place of rank === undefined ? [] : places.split(',')) {
         const entry = { rank: Number(rank), namespace, hostname, place };
         this.#entries.set(keyOf(entry), entry);
       }
     }
+  }
+
+  poolAddressOf(gateway: string): string | undefined {
+    return this.#poolAddresses.get(gateway);
   }
 
   /** A lower rank takes precedence. An object that is being deleted has none, so that it loses every conflict. */
@@ -84,7 +93,11 @@ export class HostRecord {
   /**
    * The text of the next record. New uses rank after all recorded ones, and are left out if the record is full.
    */
-  next(served: readonly HostUse[], { isSuspended, isNamed }: Retention): string {
+  next(
+    served: readonly HostUse[],
+    { isSuspended, isNamed }: Retention,
+    poolAddresses: readonly (readonly [gateway: string, address: string])[] = [],
+  ): string {
     let last = 0;
     for (const { rank } of this.#entries.values()) last = Math.max(last, rank);
     const entries = new Map(
@@ -104,9 +117,10 @@ export class HostRecord {
       sorted.map(([, entry]) => entry),
       ({ rank, namespace, hostname }) => `${rank} ${namespace} ${hostname}`,
     );
-    const text = [...lines]
-      .map(([head, group]) => `${head} ${group.map(({ place }) => place).join()}\n`)
-      .join('');
+    const text = [
+      ...poolAddresses.map(([gateway, address]) => `address ${gateway} ${address}\n`),
+      ...[...lines].map(([head, group]) => `${head} ${group.map(({ place }) => place).join()}\n`),
+    ].join('');
     return text.slice(0, text.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);
   }
 }

@@ -69,3 +69,28 @@ describe('pool addresses in a cluster', () => {
     expect(pass(OLDER, fixed)).to.include({ fixed: '10.0.0.5 bound' });
   });
 });
+
+describe('the pool address of an Ingress class', () => {
+  const backend = { service: { name: 'web', port: { number: 80 } } };
+  const ingresses = [
+    manifest('IngressClass networking.k8s.io/v1', 'web', { controller: testSettings().controllerName }),
+    manifest('Ingress networking.k8s.io/v1', 'shop/web', {
+      ingressClassName: 'web',
+      defaultBackend: backend,
+    }),
+  ];
+  /** The record that a new replica plans. */
+  const start = (hostRecord: string, ...gateways: readonly JsonObject[]): string => {
+    const defaults = { ...DEFAULT_CLASS_PARAMETERS, addressing: 'pool' } as const;
+    const translate = createTranslator(testSettings({ defaults, recordsAddresses: true }), fakeLibraries());
+    const objects = [OUR_CLASS, POOL, ...ingresses, ...gateways].map((one) => objectFrom(one, 'tolerant'));
+    return translate({ ...testInput(clusterFrom(objects)), hostRecord }).planHostRecord!();
+  };
+
+  it('survives a restart, although a lower one has become free', () => {
+    const record = start('', at(OLDER, '10.0.0.1'));
+    expect(record).to.match(/^address \S+ 10.0.0.2$/m);
+    expect(start(record)).to.match(/^address \S+ 10.0.0.2$/m);
+    expect(start('')).to.match(/^address \S+ 10.0.0.1$/m);
+  });
+});
