@@ -25,7 +25,10 @@ export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): stri
 
 function ingressPoolAddresses({ gateways }: HostGraph): readonly (readonly [string, string])[] {
   return gateways
-    .filter(({ node }) => isImplied(node.ref) && node.parameters.addressing === 'pool')
+    .filter(({ node }) => isImplied(node.ref))
+    .filter(({ node, address }) =>
+      node.refused ? address.isReserved : node.parameters.addressing === 'pool',
+    )
     .flatMap(({ node, address }) => address.addresses.map(({ value }) => [node.id, value] as const));
 }
 

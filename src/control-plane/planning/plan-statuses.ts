@@ -206,7 +206,7 @@ export class StatusPlanner {
           conditions: [...gatewayConditionsOf(gateway, sets), ...(shared ? [shared] : [])],
           ...scopeOf(gateway),
           // Also while no listener is valid: what is assigned is adopted from here after a restart.
-          addresses: node.refused ? [] : address.addresses,
+          addresses: node.refused && !address.isReserved ? [] : address.addresses,
           ...(address.recorded && { recordedAddresses: address.recorded }),
           listeners: listeners.map((listener, index) =>
             listenerStatusOf(listener, gateway, counts[index] ?? 0, overlaps),

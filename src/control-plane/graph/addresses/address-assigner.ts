@@ -55,14 +55,16 @@ export class AddressAssigner {
     const pools = [...cluster.AddressPool.values()];
     const inMode = (mode: string): readonly GatewayNode[] =>
       gateways.filter((node) => node.parameters.addressing === mode && !node.refused && wantsAddress(node));
-    const [pooled, owning] = [inMode('pool'), inMode('service')];
+    // The mode of a class with invalid parameters is unknown.
+    const refused = pools.length > 0 ? gateways.filter((node) => node.refused) : [];
+    const [pooled, owning] = [[...inMode('pool'), ...refused], inMode('service')];
     const published = publishedPorts && cluster.Service.get(publishedPorts.service);
     const services = this.#services.beside(published, cluster.Service);
     const listenerSets = owning.length > 0 ? [...input.tables.listenerSets.values()] : [];
     const recorded = new Map(
       pooled.map(({ id }) => [id, cluster.Gateway.get(id)?.status?.addresses ?? NOTHING_HELD]),
     );
-    this.#initial ??= new Set(recorded.keys());
+    this.#initial ??= new Set(inMode('pool').map(({ id }) => id));
     const inputs = [
       publishedAddresses,
       publishedPorts,
@@ -96,7 +98,12 @@ export class AddressAssigner {
       );
       return { ...ownServices, outcomes };
     });
-    this.#held = new Map(pooled.map(({ id }) => [id, assigned.outcomes.get(id)?.addresses ?? []]));
+    this.#held = new Map(
+      pooled.map(({ id, refused: isRefused }) => {
+        const { addresses = [], isReserved } = assigned.outcomes.get(id) ?? {};
+        return [id, isRefused && !isReserved ? [] : addresses];
+      }),
+    );
     return assigned;
   }
 
@@ -138,7 +145,7 @@ export class AddressAssigner {
     const { cluster, publishedAddresses, publishedPorts } = input;
     if (!wantsAddress(node))
       return withRoutability(node, { bind: [], addresses: [] }, undefined, this.#libraries);
-    if (own?.isAssumed) return own;
+    if (own?.isAssumed === true || own?.isReserved) return own;
     if (own) {
       const service = own.service && cluster.Service.get(`${own.service.namespace}/${own.service.name}`);
       return withRoutability(node, own, service, this.#libraries);

@@ -20,6 +20,8 @@ export interface AddressOutcome {
   readonly isAssumed?: boolean;
   /** The addresses in the Gateway's status, if that is the record of its pool addresses. */
   readonly recorded?: readonly string[];
+  /** The Gateway is refused, and keeps these pool addresses until it is corrected. */
+  readonly isReserved?: true;
   /** The Gateway's own Service. */
   readonly service?: OwnService;
 }

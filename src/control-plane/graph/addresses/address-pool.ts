@@ -2,6 +2,7 @@ import type { AddressPool } from '../../apis/infra/address-pool.js';
 import { groupBy, sortedBy } from '../../../shared/util/collections/collections.js';
 import { notUsable } from './gateway-address.js';
 import type { AddressOutcome } from './address-outcome.js';
+import type { Condition } from '../../apis/meta.js';
 import { gatewayConditions } from '../conditions/gateway.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { selects } from '../references/label-selector.js';
@@ -31,7 +32,7 @@ interface Pool {
 /**
  * Mode `pool`: every Gateway gets its own address. First each Gateway keeps its current addresses, then
  * requests in `spec.addresses` are met, then the first free address is assigned. Within each step, older
- * Gateways come first.
+ * Gateways come first. A refused Gateway only keeps what it has.
  *
  * @param held what Gateways hold, by decreasing authority
  */
@@ -42,18 +43,29 @@ export function assignPoolAddresses(
   { lookup, libraries, unread }: PoolContext,
 ): ReadonlyMap<string, AddressOutcome> {
   const allocation = new Allocation(toPools(pools, libraries), lookup, libraries);
-  const ordered = [...gateways].sort(compareAge);
-  for (const one of held) for (const gateway of ordered) allocation.keep(gateway, one.get(gateway.id) ?? []);
+  const byAge = [...gateways].sort(compareAge);
+  const [ordered, refused] = [byAge.filter((one) => !one.refused), byAge.filter((one) => one.refused)];
+  for (const one of held)
+    for (const gateway of [...ordered, ...refused]) allocation.keep(gateway, one.get(gateway.id) ?? []);
   const assignable = unread.length > 0 ? [] : ordered;
   for (const gateway of assignable) allocation.takeRequested(gateway);
   for (const gateway of assignable) allocation.takeAny(gateway);
-  return new Map(
-    ordered.map((gateway) => {
-      const outcome = allocation.outcomeOf(gateway);
-      if (!outcome.problem || unread.length === 0) return [gateway.id, outcome];
-      const message = `No pool address is assigned while namespace ${unread.join(', ')} cannot be read, because its Gateways may hold any of them`;
-      return [gateway.id, { ...outcome, problem: gatewayConditions.addressNotAssigned(message) }];
-    }),
+  const outcomes = new Map<string, AddressOutcome>();
+  for (const gateway of ordered) {
+    const outcome = allocation.outcomeOf(gateway);
+    const waits = outcome.problem !== undefined && unread.length > 0;
+    outcomes.set(gateway.id, waits ? { ...outcome, problem: waitingFor(unread) } : outcome);
+  }
+  for (const gateway of refused) {
+    const { addresses } = allocation.outcomeOf(gateway);
+    if (addresses.length > 0) outcomes.set(gateway.id, { bind: [], addresses, isReserved: true });
+  }
+  return outcomes;
+}
+
+function waitingFor(unread: readonly string[]): Condition {
+  return gatewayConditions.addressNotAssigned(
+    `No pool address is assigned while namespace ${unread.join(', ')} cannot be read, because its Gateways may hold any of them`,
   );
 }
 

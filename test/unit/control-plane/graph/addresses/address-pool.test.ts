@@ -62,6 +62,18 @@ describe('pool addresses in a cluster', () => {
     });
   });
 
+  it('stay with a Gateway while it is refused', () => {
+    const invalid = gatewayManifest('shop/older', {
+      infrastructure: { parametersRef: { group: 'example.com', kind: 'Unknown', name: 'typo' } },
+    });
+    const pass = replica();
+    expect(pass(at(invalid, '10.0.0.1'), NEWER)).to.deep.equal({
+      older: '10.0.0.1 waits',
+      newer: '10.0.0.2 bound',
+    });
+    expect(replica()(invalid)).to.deep.equal({ older: ' waits' });
+  });
+
   it('are bound without a status at the start, or if the Gateway requests one', () => {
     const pass = replica();
     expect(pass(OLDER)).to.deep.equal({ older: '10.0.0.1 bound' });
