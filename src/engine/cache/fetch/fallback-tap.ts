@@ -3,7 +3,7 @@ import type { Exchange } from '../../exchange/exchange.js';
 import type { ResponseHead } from '../../exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
-import { isAboutRequest, validatorsOf } from '../sharing/gate.js';
+import { isAboutRequest, mayRefresh, validatorsOf } from '../sharing/gate.js';
 import { isSliced, slicedDescription, wholeOf } from '../slices/sliced-response.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -65,7 +65,8 @@ export function headTap(
     };
     const { response, refusal } = renewResponse(request, before, arrival);
     const { etag, lastModified } = validatorsOf(before, request.requester, arrival.sent);
-    if (refusal !== undefined && isAboutRequest(refusal)) return;
+    const isOutdated = !describes(head, before) && mayRefresh(request, before);
+    if (refusal !== undefined && isAboutRequest(refusal) && !isOutdated) return;
     if (!describes(head, before) || refusal !== undefined) store.remove(stored);
     // Without a validator, nothing has confirmed the stored body.
     else if ((etag ?? lastModified) === undefined) return;

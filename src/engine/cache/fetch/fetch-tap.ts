@@ -12,10 +12,10 @@ import { isNotModified, toNotModified } from '../semantics/conditional.js';
 import { markMiss, receiveFields } from '../semantics/received-fields.js';
 import {
   isAboutRequest,
-  mayRefresh,
   needsWholeResponse,
   permitConfirmed,
   permitOnError,
+  unconfirmedHeaders,
 } from '../sharing/gate.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
@@ -28,6 +28,8 @@ import { headWaitOf, type ProgressHandler, ProgressWatch } from './progress-watc
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
 const MAX_DRAINED_BYTES = 64 * 1024;
 
+/** The 4xx statuses that say nothing about the stored response. */
+const TRANSIENT: readonly number[] = [408, 412, 416, 429];
 /** The statuses which say that a stored response no longer exists, or is no longer public. */
 const GONE: readonly number[] = [401, 403, 404, 410, 451];
 
@@ -170,7 +172,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
       status: 'kmiss',
       cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${refusal}`,
     });
-    if (this.stale && this.#outdates(this.stale, status, refusal)) fetch.request.store.remove(this.stale);
+    if (this.stale && this.#outdatesStale(status, refusal)) fetch.request.store.remove(this.stale);
     // A range that is forwarded unchanged is not meant to be stored.
     const isPart = refusal === 'status';
     // These say nothing about the responses that the waiting requests would get.
@@ -188,10 +190,12 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     fetch.endFlight(refusal === 'stream' ? ENDLESS : ALONE);
   }
 
-  #outdates({ response }: StoredObject, status: number, refusal: CacheReason): boolean {
-    if (status >= 400) return GONE.includes(status) && mayRefresh(this.fetch.request, response);
+  #outdatesStale(status: number, refusal: CacheReason): boolean {
+    const { isBackground, request } = this.fetch;
+    if (status >= 500 || TRANSIENT.includes(status)) return false;
     // Its client has got the stale response, and so would the next one if every refresh were refused.
-    return !isAboutRequest(refusal) || (this.fetch.isBackground && refusal !== 'ignored-query');
+    if (isBackground) return refusal !== 'ignored-query';
+    return status >= 400 ? GONE.includes(status) && !request.requester.isPersonal : !isAboutRequest(refusal);
   }
 
   #recordRefusal(refusal: CacheReason): void {
@@ -223,8 +227,9 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const { request, isBackground, conditions = arrival.sent, since } = this.fetch;
     const { store, plan } = request;
     const stale = held.object;
-    if (needsWholeResponse(stale.response, arrival.fields)) {
+    if (unconfirmedHeaders(stale.response, arrival.fields).length > 0)
       this.services.flights.stopRevalidating(request);
+    if (needsWholeResponse(stale.response, arrival.fields)) {
       if (!isBackground) this.services.startOver(request, conditions);
       return SWALLOW;
     }
@@ -255,7 +260,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const { response, refusal } = renewResponse(request, before, arrival);
     // Another fetch may have replaced it meanwhile. The client still gets what was validated.
     if (refusal === undefined) return replace(response) ?? { response };
-    if (!isAboutRequest(refusal)) request.store.remove(stale);
+    if (this.#outdatesStale(arrival.status, refusal)) request.store.remove(stale);
     this.fetch.endFlight(ALONE);
     return { response };
   }

@@ -3,7 +3,7 @@ import type { Fields } from '../../exchange/message/fields.js';
 import type { CacheRequest, Occasion } from '../cache-request.js';
 import type { HitOutcome } from '../hits/hit.js';
 import type { Lease } from '../hits/stored-body-source.js';
-import { candidateOf, mayRefresh, permitOnError, type ServePermit } from '../sharing/gate.js';
+import { candidateOf, permitOnError, type ServePermit } from '../sharing/gate.js';
 import type { StoredObject } from '../stores/cache-store.js';
 
 /** Sends a permitted object, whole or sliced. Returns false if nothing was sent. `held` is a lease that the caller hands over. */
@@ -32,6 +32,8 @@ interface Backoff {
   readonly untilMs: number;
   /** A request is trying the backend again. */
   readonly isRetried: boolean;
+  /** Only requests with cookies or credentials have failed, perhaps because of them. Anonymous ones still try. */
+  readonly isPersonal: boolean;
 }
 
 /** What a fetch has set aside for the case that it fails. */
@@ -59,12 +61,15 @@ export class StaleFallback {
 
   /** The backend has sent an error. Returns false if no stored response may replace it. */
   serve(request: CacheRequest, reserve: Reserve = {}): boolean {
-    return this.#replaceFailure(request, reserve, true);
+    const stored = reserve.held?.object ?? candidateOf(request);
+    if (!stored || !this.#serveInstead(request, stored, reserve)) return false;
+    this.recordFailure(request, stored);
+    return true;
   }
 
   /** The backend has sent no response. */
-  serveWithoutBackend(request: CacheRequest, reserve: Reserve = {}): boolean {
-    return request.plan.policy.serveOnOriginDown !== false && this.#replaceFailure(request, reserve, false);
+  serveWithoutBackend(request: CacheRequest, reserve?: Reserve): boolean {
+    return request.plan.policy.serveOnOriginDown !== false && this.serve(request, reserve);
   }
 
   /** Spares a backend that has just failed: until its pause is over, and while another request tries it again. */
@@ -95,6 +100,7 @@ export class StaleFallback {
       delayMs,
       untilMs: nowMs + delayMs,
       isRetried: false,
+      isPersonal: request.requester.isPersonal && before?.isPersonal !== false,
     };
     this.#backoffs.set(request.key.text, backoff);
   }
@@ -109,18 +115,10 @@ export class StaleFallback {
     if (backoff?.isRetried === true) this.#backoffs.set(key.text, { ...backoff, untilMs: this.#now() });
   }
 
-  #replaceFailure(request: CacheRequest, reserve: Reserve, hasResponse: boolean): boolean {
-    const stored = reserve.held?.object ?? candidateOf(request);
-    if (!stored || !this.#serveInstead(request, stored, reserve)) return false;
-    // One user's session may be what the backend fails on.
-    if (!hasResponse || mayRefresh(request, stored.response)) this.recordFailure(request, stored);
-    else this.recordAbort(request);
-    return true;
-  }
-
-  #backoffOf({ key }: CacheRequest, { response }: StoredObject): Backoff | undefined {
+  #backoffOf({ key, requester }: CacheRequest, { response }: StoredObject): Backoff | undefined {
     const backoff = this.#backoffs.get(key.text);
-    const isAbout = backoff?.arrivedAtMs === response.arrivedAtMs;
+    const isAbout =
+      backoff?.arrivedAtMs === response.arrivedAtMs && (requester.isPersonal || !backoff.isPersonal);
     return isAbout && this.#now() < backoff.untilMs + REMEMBERED_MS ? backoff : undefined;
   }
 

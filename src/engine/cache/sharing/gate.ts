@@ -130,9 +130,7 @@ function neverFreshRefusal(
   if (!takesDefaultLifetime(status) && !terms.staleWhileRevalidateMs)
     return status >= 400 ? 'no-lifetime' : 'temporary-status';
   // See `validatorsOf`.
-  return terms.isAnonymous || fields.has('etag') || isShared(cacheControlOf(fields).directives)
-    ? undefined
-    : 'no-etag';
+  return terms.isAnonymous || fields.has('etag') ? undefined : 'no-etag';
 }
 
 /** Predicts the terms for an anonymous request without filters and snippets. The result cannot be stored. */
@@ -223,10 +221,7 @@ export function permitHit(
   return permit(stored, usability);
 }
 
-/**
- * Whether this request's revalidation could be stored. If not, the request gets no stale response while it is revalidated,
- * and its errors say nothing about the stored one.
- */
+/** A stale response is served while it is revalidated only if this request's revalidation could be stored. */
 export function mayRefresh({ requester, plan }: ServingRequest, response: Description): boolean {
   if (requester.authorized !== false && !isMarkedShared(response)) return false;
   return !requiresPublic(requester, plan.policy) || directivesOf(response).has('public');
@@ -282,7 +277,8 @@ export function suits(request: ServingRequest, response: Description): boolean {
 
 /**
  * The validators with which the backend can confirm a stored response for a request. A date does not tell one user's
- * response from another's, so it cannot confirm one without a lifetime unless both requests are anonymous.
+ * response from another's, so it cannot confirm one without a lifetime unless both requests are anonymous. `public`
+ * changes nothing, because Express sends it with every file.
  */
 export function validatorsOf(
   response: Description,
@@ -290,7 +286,7 @@ export function validatorsOf(
   sent: Fields,
 ): Pick<Description, 'etag' | 'lastModified'> {
   const { terms, etag } = response;
-  if (!isNeverFresh(terms) || isMarkedShared(response)) return response;
+  if (!isNeverFresh(terms)) return response;
   return terms.isAnonymous && isAnonymousRequest(requester, sent)
     ? response
     : { etag, lastModified: undefined };
@@ -298,27 +294,30 @@ export function validatorsOf(
 
 /** Headers that describe the body or the server, and that many servers leave out of a 304. */
 const IMPERSONAL_HEADERS: ReadonlySet<string> = new Set(
-  `accept-ranges age cache-control connection content-disposition content-encoding content-language content-length
-  content-range content-security-policy content-type cross-origin-embedder-policy cross-origin-opener-policy
-  cross-origin-resource-policy date etag expires last-modified permissions-policy referrer-policy server
-  strict-transport-security vary via x-content-type-options x-frame-options x-powered-by x-xss-protection`.split(
-    /\s+/,
-  ),
+  `accept-ranges cache-control connection content-disposition content-encoding content-language content-range content-type
+  cross-origin-embedder-policy cross-origin-opener-policy cross-origin-resource-policy date etag expires last-modified
+  referrer-policy server strict-transport-security vary via x-content-type-options x-frame-options x-powered-by
+  x-xss-protection`.split(/\s+/),
 );
 
 /**
  * The stored headers that a 304 does not confirm. An `ETag` covers only the body, and the response to a user may carry a
- * token that the response to this request lacks. `public` is no consent to that: Express sends it with every file.
+ * token that the response to this request lacks. Any request may have been a user's, as credentials can be in any header.
  */
 export function unconfirmedHeaders({ terms, fields }: Description, notModified: Fields): readonly string[] {
-  if (!isNeverFresh(terms) || terms.isAnonymous) return [];
+  if (!isNeverFresh(terms)) return [];
   return fields.filter((name, at) => at % 2 === 0 && !IMPERSONAL_HEADERS.has(name) && !notModified.has(name));
 }
 
 /** Whether the request must be repeated without validators. A backend that has set a cookie may not accept it twice. */
 export function needsWholeResponse(response: Description, notModified: Fields): boolean {
-  return !notModified.has('set-cookie') && unconfirmedHeaders(response, notModified).length > 0;
+  const canOmitHeaders = notModified.has('set-cookie') && response.status === 200;
+  return !canOmitHeaders && unconfirmedHeaders(response, notModified).length > 0;
 }
+
+const FRESHNESS_HEADERS: ReadonlySet<string> = new Set(
+  'age cache-control connection content-length date etag expires last-modified set-cookie'.split(' '),
+);
 
 /** Whether a 304 may update the stored response. One that sets a cookie may bring other headers of that session. */
 export function mayUpdate(response: Description, notModified: Fields): boolean {
@@ -327,8 +326,7 @@ export function mayUpdate(response: Description, notModified: Fields): boolean {
   const stored = new FieldList([...response.fields]);
   let addsHeaders = false;
   notModified.forEach((name, value) => {
-    if (name !== 'set-cookie' && !IMPERSONAL_HEADERS.has(name))
-      addsHeaders ||= !stored.getAll(name).includes(value);
+    if (!FRESHNESS_HEADERS.has(name)) addsHeaders ||= !stored.getAll(name).includes(value);
   });
   return !addsHeaders;
 }

@@ -92,6 +92,34 @@ describe('the revalidation of a response that may be personal', () => {
     expect([stranger.body, stranger.sent['x-csrf-token']]).to.deep.equal(['[]', undefined]);
   });
 
+  it("takes a request with an unknown header for a user's", async () => {
+    const harness = new CacheHarness();
+    const headers = { etag: '"1"' };
+    harness.sendRequest(
+      { headers: { 'x-token': 'ann' } },
+      { headers: { ...headers, 'content-security-policy': 'ann' }, body: '[]' },
+    );
+    const stranger = harness.sendRequest({}, { status: 304, headers });
+    await until(() => harness.pending.length > 0);
+    harness.reply({ headers, body: '[]' });
+    expect([stranger.body, stranger.sent['content-security-policy']]).to.deep.equal(['[]', undefined]);
+  });
+
+  it('does not let a date confirm a user\'s file that is "public, max-age=0"', () => {
+    const harness = new CacheHarness();
+    const headers = {
+      'cache-control': 'public, max-age=0',
+      'last-modified': new Date(START - 60_000).toUTCString(),
+    };
+    for (const first of [ANN, {}]) {
+      harness.sendRequest(first, { headers, body: 'ann' });
+      harness.send({ headers: { cookie: 'sid=bob' } });
+      expect(harness.reply({ headers, body: 'bob' }).requests.fields.has('if-modified-since')).to.equal(
+        false,
+      );
+    }
+  });
+
   it('does not repeat a request whose 304 sets a cookie', () => {
     const harness = new CacheHarness();
     harness.sendRequest(ANN, { headers: { etag: '"1"', 'x-csrf-token': 'ann' }, body: '[]' });
@@ -161,7 +189,7 @@ describe('stale-while-revalidate', () => {
       expect(harness.sendRequest({ headers }, page('max-age=1', 'new')).body).to.equal('new');
     });
 
-  for (const status of [401, 403, 404])
+  for (const status of [400, 401, 402, 403, 404])
     it(`ends when the page gets a ${status}`, () => {
       const harness = new CacheHarness();
       harness.sendRequest({}, page('max-age=1, stale-while-revalidate=600'));
@@ -330,7 +358,7 @@ describe('an error that concerns one request', () => {
     });
 
   it('leaves the stale response for others', () => {
-    const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
+    const harness = new CacheHarness();
     harness.sendRequest({}, page(RESERVE, 'old'));
     harness.pass(2_000);
     harness.sendRequest(ANN, { status: 404 });
@@ -348,11 +376,12 @@ describe('an error that concerns one request', () => {
     expect(harness.sendRequest({}, page(RESERVE, 'new')).body).to.equal('new');
   });
 
-  it('starts no backoff for others', () => {
-    const harness = new CacheHarness({ policy: { cookiesRequirePublic: true } });
+  it('starts no backoff for anonymous clients', () => {
+    const harness = new CacheHarness();
     harness.sendRequest({}, page(RESERVE, 'old'));
     harness.pass(2_000);
     harness.sendRequest(ANN, { status: 500 });
+    expect(harness.send({ headers: { cookie: '_ga=1' } }).body).to.equal('old');
     expect(harness.sendRequest({}, page(RESERVE, 'new')).body).to.equal('new');
   });
 });
