@@ -85,7 +85,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
   }
 
   get isConnecting(): boolean {
-    return this.#connection !== undefined && !this.#isConnected;
+    return !this.#isConnected;
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {

@@ -36,7 +36,10 @@ function saferThan<M extends Reachable>(
   const { near } = pickers;
   const responsive = near?.isKeyed
     ? undefined
-    : near?.pick((one) => isAmong(tried, one) || isRisky(one), subject);
+    : near?.pick(
+        (one) => isAmong(tried, one) || isRisky(one) || one.reachability?.isFailing === true,
+        subject,
+      );
   if (responsive || !isSuspect(member)) return responsive;
   return nearest(pickers, (one) => isAmong(tried, one) || isSuspect(one), subject);
 }

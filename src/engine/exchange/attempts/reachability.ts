@@ -32,6 +32,9 @@ export class Reachability {
   /** Consecutive requests without a response. */
   #unanswered = 0;
   #doubtedUntil = 0;
+  /** The timeouts of earlier requests must not postpone the next trial again and again. */
+  #isDoubtSpent = false;
+  #status = 0;
   /** The requests whose clients have left since the latest response, and the last of their deadlines. */
   #abandoned = 0;
   #abandonedDueAt = 0;
@@ -62,11 +65,20 @@ export class Reachability {
     return this.#doubtedUntil > 0 && this.#now() < this.#doubtedUntil;
   }
 
-  /** The endpoint may hang, which would take a whole timeout to show. It may also just be slow. */
+  /** The endpoint may hang, which would take a whole timeout to show. It may also just be slow, so trials follow at doubling intervals. */
   get isSilent(): boolean {
     if (this.#requests < SILENT_REQUESTS) return false;
     const now = this.#now();
-    return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < DOUBTED_MS;
+    const pauseMs = Math.min(
+      DOUBTED_MS,
+      Math.max(FIRST_AVOIDED_MS, this.#lastRequestAt - this.#firstRequestAt),
+    );
+    return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < pauseMs;
+  }
+
+  /** The latest response was a server error or 429. Those are often fast, which must not attract requests. */
+  get isFailing(): boolean {
+    return this.#status >= 500 || this.#status === 429;
   }
 
   /** Does not read the clock while the endpoint is reachable and no connection is being opened. */
@@ -93,11 +105,14 @@ export class Reachability {
     if (this.#hasEjection) return;
     if (this.#requests++ === 0) this.#firstRequestAt = now;
     this.#lastRequestAt = now;
+    this.#isDoubtSpent = false;
     for (; this.#abandoned > 0 && now >= this.#abandonedDueAt; this.#abandoned--) this.unanswered();
     if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
   }
 
-  responded(): void {
+  responded(status = 200): void {
+    this.#status = status;
+    this.#isDoubtSpent = false;
     this.#requests = 0;
     this.#abandoned = 0;
     this.#doubtedUntil = 0;
@@ -115,6 +130,7 @@ export class Reachability {
 
   /** A client has left `leftMs` before its deadline. The request counts as unanswered unless any response comes by then. */
   abandoned(leftMs: number): void {
+    if (this.#requests > 0) this.#requests--;
     if (this.#hasEjection || leftMs === Infinity || this.#abandoned >= UNANSWERED_LIMIT) return;
     const dueAt = this.#now() + leftMs;
     this.#abandonedDueAt = this.#abandoned++ === 0 ? dueAt : Math.max(this.#abandonedDueAt, dueAt);
@@ -122,7 +138,9 @@ export class Reachability {
 
   /** A request was lost, although perhaps only to the end of an idle connection. */
   doubt(): void {
-    if (!this.#hasEjection) this.#doubtedUntil = this.#now() + DOUBTED_MS;
+    if (this.#hasEjection || this.#isDoubtSpent) return;
+    this.#isDoubtSpent = true;
+    this.#doubtedUntil = this.#now() + DOUBTED_MS;
   }
 
   /** The endpoint has accepted a connection. */

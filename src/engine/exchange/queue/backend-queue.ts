@@ -64,7 +64,7 @@ export class BackendQueue {
     return this.#waiting.size === 0;
   }
 
-  /** Returns an active or a waiting place, or undefined if the queue is full. `waitedMs` is deducted from the timeout. */
+  /** Returns an active or a waiting place, or undefined if the queue is full. `waitedMs` is deducted from the timeout, down to a quarter. */
   enter(
     waiter: Waiter,
     upstream: QueuedUpstream,
@@ -82,7 +82,7 @@ export class BackendQueue {
     place.ticket = ticket;
     place.sinceMs = this.#wheel.now();
     this.#waiting.add(place);
-    this.#wheel.arm(place, Math.max(queueTimeoutMs - Math.floor(waitedMs), 0));
+    this.#wheel.arm(place, Math.ceil(Math.max(queueTimeoutMs - waitedMs, queueTimeoutMs / 4)));
     if (!this.#isWatching) void this.#watch();
     // A slot may have been released before the request was counted as waiting.
     else if (this.#waiting.size === 1) this.#counts.wake();

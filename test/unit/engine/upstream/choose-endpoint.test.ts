@@ -72,6 +72,34 @@ describe('chooseEndpoint', () => {
     expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
   });
 
+  it('tries a silent endpoint after 1 s, and does not count cancelled requests', () => {
+    const { chosen, of, clock } = setUp();
+    for (const port of [0, 0, 1, 1]) of(port).requested();
+    clock.now += 500;
+    of(1).abandoned(60_000);
+    expect(chosen(undefined, 'POST')).to.deep.equal([1, 2]);
+    clock.now += 500;
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
+  });
+
+  it('does not move POSTs from slow endpoints to one that fails fast', () => {
+    const { chosen, of, clock } = setUp();
+    for (const port of [0, 0, 1, 1]) of(port).requested();
+    of(2).responded(500);
+    clock.now += 100;
+    const ports = Array.from({ length: 4 }, () => chosen(undefined, 'POST'));
+    expect(ports).to.deep.equal(Array(4).fill([0, 1, 2]));
+  });
+
+  it('lets the timeouts of earlier requests postpone a trial only once', () => {
+    const { chosen, of, clock } = setUp();
+    of(0).unanswered();
+    clock.now += 14_000;
+    of(0).unanswered();
+    clock.now += 1_000;
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
+  });
+
   for (const [what, isKeyed, silent] of [
     ['its zone', false, [0, 1, 2]],
     ['the endpoint of its hash key', true, [0]],
