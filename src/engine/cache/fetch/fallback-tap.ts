@@ -64,15 +64,19 @@ export function headTap(
       receivedAtMs: now(),
     };
     const { response, refusal } = renewResponse(request, before, arrival);
-    const { etag, lastModified } = validatorsOf(before, request.requester, arrival.sent);
-    const isOutdated = !describes(head, before) && mayRefresh(request, before);
-    if (refusal !== undefined && isAboutRequest(refusal) && !isOutdated) return;
-    if (!describes(head, before) || refusal !== undefined) store.remove(stored);
+    const isCurrent = describes(head, before);
+    if (refusal !== undefined && isAboutRequest(refusal)) {
+      if (!isCurrent && mayRefresh(request, before)) store.remove(stored);
+    } else if (!isCurrent || refusal !== undefined) store.remove(stored);
     // Without a validator, nothing has confirmed the stored body.
-    else if ((etag ?? lastModified) === undefined) return;
+    else if (!hasValidator(validatorsOf(before, request.requester, arrival.sent))) return;
     else if (isSliced(stored)) store.replace(stored, slicedDescription(response), since);
     else renewWithVariants(store, { stale: stored, response, since, codings: plan.codings ?? [] });
   });
+}
+
+function hasValidator({ etag, lastModified }: Pick<StoredResponse, 'etag' | 'lastModified'>): boolean {
+  return (etag ?? lastModified) !== undefined;
 }
 
 function describes(

@@ -32,7 +32,8 @@ const ruleCase: Step = (exchange, tenant) => {
 };
 
 const CONSTANT: Readonly<Record<string, Step>> = {
-  'a URLRewrite filter': (exchange) => compileUrlRewrite({ type: 'rewrite', hostname: 'app.test' }).run(exchange),
+  'a URLRewrite filter': (exchange) =>
+    compileUrlRewrite({ type: 'rewrite', hostname: 'app.test' }).run(exchange),
   'a header operation': (exchange) =>
     new HeaderOperations([{ operation: 'set', name: 'Host', value: 'app.test' }])
       .asRequestStep()
