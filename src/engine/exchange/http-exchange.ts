@@ -151,7 +151,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
   #mayReplay(): boolean {
     const reused = this.#upstream?.reused ?? false;
     if (mayReplay(this.body, { policy: this.rule?.retry, method: this.request.method, reused })) return true;
-    // A connection that is being opened pauses the client, which bounds the body. FastCGI has a limit of its own.
+    // A connection that is being opened pauses the client, which bounds the body.
     this.#keepsUnsent = this.body.bytes > 0 && this.#upstream?.isConnecting === true;
     return this.#keepsUnsent;
   }
@@ -187,7 +187,8 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
   }
 
   #blameEndpoint(failure: UpstreamFailure, reused: boolean): void {
-    if (isUnanswered(failure, reused)) this.#reachability?.unanswered();
+    if (isUnanswered(failure, reused))
+      this.#reachability?.unanswered(failure.kind === 'timeout' ? this.upstreamStartedAt : Infinity);
     else if (failure.kind === 'early' && !isIdempotent(this.request.method)) this.#reachability?.doubt();
   }
 
@@ -303,7 +304,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     this.upstreamHeadAt = performance.now();
     if (this.trace) this.trace.backendStatus = head.status;
     this.headReceived();
-    this.#reachability?.responded(head.status);
+    this.#reachability?.responded(head.status, this.upstreamHeadAt);
     this.#forgetSent();
     if (head.status === 408 && this.#isOfIdleness(head, chunk.last)) return FAILED;
     if (this.#retriesResponse(head.status, chunk.last)) return FAILED;

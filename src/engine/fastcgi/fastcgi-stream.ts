@@ -84,8 +84,9 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.sendData(request.chunk);
   }
 
+  /** False while a chunked body is collected, because the exchange would keep a second copy of it. */
   get isConnecting(): boolean {
-    return !this.#isConnected;
+    return this.#connection !== undefined && !this.#isConnected;
   }
 
   sendData(chunk: BodyChunk): WriteOutcome {

@@ -12,6 +12,7 @@ const DOUBTED_MS = 15_000;
 /** An endpoint is silent if it has got this many requests since its last response, the first of them this long ago. */
 const SILENT_REQUESTS = 2;
 const SILENT_MS = 100;
+const FAILING_RESPONSES = 3;
 
 const clock = (): number => performance.now();
 
@@ -34,7 +35,9 @@ export class Reachability {
   #doubtedUntil = 0;
   /** The timeouts of earlier requests must not postpone the next trial again and again. */
   #isDoubtSpent = false;
-  #status = 0;
+  /** Consecutive responses with an error status. */
+  #errors = 0;
+  #respondedAt = 0;
   /** The requests whose clients have left since the latest response, and the last of their deadlines. */
   #abandoned = 0;
   #abandonedDueAt = 0;
@@ -76,9 +79,9 @@ export class Reachability {
     return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < pauseMs;
   }
 
-  /** The latest response was a server error or 429. Those are often fast, which must not attract requests. */
+  /** The latest responses were errors. Those are often fast, which must not attract requests. */
   get isFailing(): boolean {
-    return this.#status >= 500 || this.#status === 429;
+    return this.#errors >= FAILING_RESPONSES;
   }
 
   /** Does not read the clock while the endpoint is reachable and no connection is being opened. */
@@ -110,8 +113,9 @@ export class Reachability {
     if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
   }
 
-  responded(status = 200): void {
-    this.#status = status;
+  responded(status = 200, now = this.#now()): void {
+    this.#errors = status >= 400 ? this.#errors + 1 : 0;
+    this.#respondedAt = now;
     this.#isDoubtSpent = false;
     this.#requests = 0;
     this.#abandoned = 0;
@@ -121,16 +125,18 @@ export class Reachability {
     this.succeeded();
   }
 
-  /** The endpoint got a whole request, and has closed the connection or let the request time out. */
-  unanswered(): void {
-    if (this.#hasEjection) return;
+  /**
+   * The endpoint got a whole request, and has closed the connection or let the request time out.
+   * @param sentAt for a timeout, which says nothing about an endpoint that has responded since then
+   */
+  unanswered(sentAt = Infinity): void {
+    if (this.#hasEjection || sentAt < this.#respondedAt) return;
     this.doubt();
     if (++this.#unanswered === UNANSWERED_LIMIT) this.failed();
   }
 
   /** A client has left `leftMs` before its deadline. The request counts as unanswered unless any response comes by then. */
   abandoned(leftMs: number): void {
-    if (this.#requests > 0) this.#requests--;
     if (this.#hasEjection || leftMs === Infinity || this.#abandoned >= UNANSWERED_LIMIT) return;
     const dueAt = this.#now() + leftMs;
     this.#abandonedDueAt = this.#abandoned++ === 0 ? dueAt : Math.max(this.#abandonedDueAt, dueAt);

@@ -72,12 +72,12 @@ describe('chooseEndpoint', () => {
     expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
   });
 
-  it('tries a silent endpoint after 1 s, and does not count cancelled requests', () => {
+  it('tries a silent endpoint after 1 s, also if its requests were cancelled', () => {
     const { chosen, of, clock } = setUp();
     for (const port of [0, 0, 1, 1]) of(port).requested();
     clock.now += 500;
     of(1).abandoned(60_000);
-    expect(chosen(undefined, 'POST')).to.deep.equal([1, 2]);
+    expect(chosen(undefined, 'POST')).to.deep.equal([2]);
     clock.now += 500;
     expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
   });
@@ -85,10 +85,19 @@ describe('chooseEndpoint', () => {
   it('does not move POSTs from slow endpoints to one that fails fast', () => {
     const { chosen, of, clock } = setUp();
     for (const port of [0, 0, 1, 1]) of(port).requested();
-    of(2).responded(500);
     clock.now += 100;
+    of(2).responded(429);
+    expect(chosen(undefined, 'POST'), 'after one error').to.deep.equal([2]);
+    for (const status of [404, 500]) of(2).responded(status);
     const ports = Array.from({ length: 4 }, () => chosen(undefined, 'POST'));
     expect(ports).to.deep.equal(Array(4).fill([0, 1, 2]));
+  });
+
+  it('ignores the timeout of a request that was sent before the latest response', () => {
+    const { chosen, of, clock } = setUp();
+    of(0).responded();
+    of(0).unanswered(clock.now - 1);
+    expect(chosen(undefined, 'POST')).to.deep.equal([0, 1, 2]);
   });
 
   it('lets the timeouts of earlier requests postpone a trial only once', () => {
