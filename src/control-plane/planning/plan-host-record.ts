@@ -1,6 +1,7 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
-import { isImplied } from '../apis/ingress/implied-names.js';
 import { blockedNamespaces } from '../apis/source-gaps.js';
+import { CLUSTER_SCOPE } from '../graph/addresses/address-requests.js';
+import { reservedAddresses } from '../graph/addresses/recorded-addresses.js';
 import { ownedAddressOf } from '../graph/conflicts/resolve-listeners.js';
 import type { Graph } from '../graph/graph.js';
 
@@ -19,17 +20,31 @@ export function planHostRecord(graph: HostGraph, cluster: ClusterSnapshot): stri
         (attached ??= attachedHostnames(graph)).has(`${namespace} ${hostname}`),
       isNamed: (namespace, hostname) => (named ??= namedHostnames(cluster)).has(`${namespace} ${hostname}`),
     },
-    ingressPoolAddresses(graph),
+    poolAddresses(graph, cluster),
   );
 }
 
-function ingressPoolAddresses({ gateways }: HostGraph): readonly (readonly [string, string])[] {
-  return gateways
-    .filter(({ node }) => isImplied(node.ref))
-    .filter(({ node, address }) =>
-      node.refused ? address.isReserved : node.parameters.addressing === 'pool',
-    )
-    .flatMap(({ node, address }) => address.addresses.map(({ value }) => [node.id, value] as const));
+function poolAddresses(
+  { gateways, hosts }: HostGraph,
+  cluster: ClusterSnapshot,
+): ReadonlyMap<string, readonly string[]> {
+  const planned = new Map(
+    reservedAddresses(
+      hosts.record,
+      gateways.map(({ node }) => node),
+      cluster,
+    ),
+  );
+  for (const { node, address } of gateways) {
+    const isPooled = node.refused ? address.isReserved : node.parameters.addressing === 'pool';
+    const assigned = address.addresses.filter(({ routability }) => routability !== CLUSTER_SCOPE);
+    if (isPooled && assigned.length > 0)
+      planned.set(
+        node.id,
+        assigned.map(({ value }) => value),
+      );
+  }
+  return planned;
 }
 
 /**

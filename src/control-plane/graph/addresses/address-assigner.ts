@@ -10,7 +10,7 @@ import type { Rows } from '../memory/rows.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { GraphSettings } from '../settings.js';
 import type { AddressOutcome, PublishedPorts, StatusAddress } from './address-outcome.js';
-import { assignPoolAddresses, bindRecorded, type HeldAddresses } from './address-pool.js';
+import { assignPoolAddresses, bindRecorded, type HeldAddresses, type Holdings } from './address-pool.js';
 import {
   type AddressRequests,
   CLUSTER_SCOPE,
@@ -19,6 +19,7 @@ import {
   wantsAddress,
 } from './address-requests.js';
 import { AddressServiceIndex } from './address-services.js';
+import { reservedAddresses } from './recorded-addresses.js';
 import { type PublishedAddresses, refuseSharedAddress, sharedAddress } from './gateway-address.js';
 import { assignOwnServices, type OwnServices } from './own-services.js';
 
@@ -65,13 +66,14 @@ export class AddressAssigner {
       pooled.map(({ id }) => [id, cluster.Gateway.get(id)?.status?.addresses ?? NOTHING_HELD]),
     );
     this.#initial ??= new Set(inMode('pool').map(({ id }) => id));
+    const reserved = reservedAddresses(record, gateways, cluster);
     const inputs = [
       publishedAddresses,
       publishedPorts,
       published,
       cluster.Namespace,
       record.unread.join(),
-      pooled.map(({ id }) => record.poolAddressOf(id)).join(),
+      JSON.stringify([...reserved]),
       ...gateways,
       '|',
       ...pools,
@@ -92,7 +94,7 @@ export class AddressAssigner {
         assumesServices: this.#settings.assumesOwnServices === true,
         libraries: this.#libraries,
       });
-      const fromPools = this.#fromPools(pooled, recorded, input);
+      const fromPools = this.#fromPools(pooled, recorded, { ...input, reserved });
       const outcomes = this.#settle(gateways, (node) =>
         this.#outcomeOf(node, fromPools.get(node.id) ?? ownServices.outcomes.get(node.id), input),
       );
@@ -115,17 +117,11 @@ export class AddressAssigner {
   #fromPools(
     pooled: readonly GatewayNode[],
     recorded: HeldAddresses,
-    { cluster, tables, record }: AddressInput,
+    { cluster, tables, record, reserved }: AddressInput & Pick<Holdings, 'reserved'>,
   ): ReadonlyMap<string, AddressOutcome> {
     const lookup = { find: <K extends keyof Rows>(table: K, key: string) => tables[table].get(key) };
     const libraries = this.#libraries;
-    const ofIngresses = new Map(
-      pooled.flatMap(({ id }) => {
-        const value = record.poolAddressOf(id);
-        return value === undefined ? [] : [[id, [{ value }]] as const];
-      }),
-    );
-    const held = [recorded, ofIngresses, this.#held];
+    const held = { statuses: recorded, reserved, remembered: this.#held };
     const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), held, {
       lookup,
       libraries,

@@ -17,6 +17,14 @@ import { checkAddressPool } from '../checks/address-pool.js';
  */
 export type HeldAddresses = ReadonlyMap<string, readonly { readonly value: string }[]>;
 
+/** What Gateways hold, by decreasing authority. */
+export interface Holdings {
+  readonly statuses: HeldAddresses;
+  /** No other Gateway gets these, even while their owner cannot use them. */
+  readonly reserved: ReadonlyMap<string, readonly string[]>;
+  readonly remembered: HeldAddresses;
+}
+
 interface PoolContext {
   readonly lookup: GraphLookup;
   readonly libraries: Libraries;
@@ -33,20 +41,17 @@ interface Pool {
  * Mode `pool`: every Gateway gets its own address. First each Gateway keeps its current addresses, then
  * requests in `spec.addresses` are met, then the first free address is assigned. Within each step, older
  * Gateways come first. A refused Gateway only keeps what it has.
- *
- * @param held what Gateways hold, by decreasing authority
  */
 export function assignPoolAddresses(
   gateways: readonly GatewayNode[],
   pools: Iterable<AddressPool>,
-  held: readonly HeldAddresses[],
+  holdings: Holdings,
   { lookup, libraries, unread }: PoolContext,
 ): ReadonlyMap<string, AddressOutcome> {
   const allocation = new Allocation(toPools(pools, libraries), lookup, libraries);
   const byAge = [...gateways].sort(compareAge);
   const [ordered, refused] = [byAge.filter((one) => !one.refused), byAge.filter((one) => one.refused)];
-  for (const one of held)
-    for (const gateway of [...ordered, ...refused]) allocation.keep(gateway, one.get(gateway.id) ?? []);
+  allocation.restore([...ordered, ...refused], holdings);
   const assignable = unread.length > 0 ? [] : ordered;
   for (const gateway of assignable) allocation.takeRequested(gateway);
   for (const gateway of assignable) allocation.takeAny(gateway);
@@ -116,6 +121,7 @@ function toPools(
 class Allocation {
   /** Address to the Gateway that has it. */
   readonly #holders = new Map<string, string>();
+  readonly #reservedFor = new Map<string, string>();
   readonly #byGateway = new Map<string, string[]>();
 
   readonly #pools: readonly Pool[];
@@ -128,7 +134,16 @@ class Allocation {
     this.#libraries = libraries;
   }
 
-  keep(gateway: GatewayNode, held: readonly { readonly value: string }[]): void {
+  restore(gateways: readonly GatewayNode[], { statuses, reserved, remembered }: Holdings): void {
+    for (const gateway of gateways) this.#keep(gateway, statuses.get(gateway.id) ?? []);
+    for (const [id, addresses] of reserved)
+      for (const address of addresses) this.#reservedFor.set(address, id);
+    for (const gateway of gateways)
+      this.#keep(gateway, reserved.get(gateway.id)?.map((value) => ({ value })) ?? []);
+    for (const gateway of gateways) this.#keep(gateway, remembered.get(gateway.id) ?? []);
+  }
+
+  #keep(gateway: GatewayNode, held: readonly { readonly value: string }[]): void {
     const requested = this.#requestedValues(gateway);
     for (const { value } of held) {
       const address = this.#libraries.canonicalAddress(value);
@@ -149,7 +164,7 @@ class Allocation {
     if (open <= 0) return;
     const ranges = this.#poolsOf(gateway).flatMap((one) => (one.pool.spec.autoAssign ? one.ranges : []));
     for (const address of addressesOf(ranges)) {
-      if (this.#holders.has(address)) continue;
+      if (!this.#isFree(gateway, address)) continue;
       this.#take(gateway, address);
       if (--open === 0) return;
     }
@@ -224,8 +239,12 @@ class Allocation {
     return this.#byGateway.get(gateway.id) ?? [];
   }
 
+  #isFree({ id }: GatewayNode, address: string): boolean {
+    return !this.#holders.has(address) && (this.#reservedFor.get(address) ?? id) === id;
+  }
+
   #take(gateway: GatewayNode, address: string): void {
-    if (this.#holders.has(address)) return;
+    if (!this.#isFree(gateway, address)) return;
     this.#holders.set(address, gateway.id);
     const held = this.#byGateway.get(gateway.id);
     if (held) held.push(address);

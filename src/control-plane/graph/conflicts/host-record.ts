@@ -2,8 +2,8 @@
  * The order in which namespaces began to serve hostnames. The age of an object does not tell that, because an edit can
  * add a hostname to an old object. The leader stores this record in the cluster, so that all replicas agree.
  *
- * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. The Gateway of an Ingress
- * class has no status, so its pool address is here too, as `address GATEWAY ADDRESS`. Other lines are ignored.
+ * Each line is `RANK NAMESPACE HOSTNAME PLACES`, such as `7 shop shop.example.com 80,443`. Pool addresses are here too, as
+ * `address GATEWAY ADDRESSES`, because a fault clears a Gateway's status and an Ingress class has none. Other lines are ignored.
  */
 
 import { compareText, groupBy } from '../../../shared/util/collections/collections.js';
@@ -49,25 +49,23 @@ export class HostRecord {
   readonly text: string;
   /** The namespaces whose objects are unknown, so that only this record tells which hostnames they have. */
   readonly unread: readonly string[];
+  readonly poolAddresses: ReadonlyMap<string, readonly string[]>;
   readonly #entries = new Map<string, Entry>();
-  readonly #poolAddresses = new Map<string, string>();
 
   constructor(text: string, unread: readonly string[] = []) {
     this.text = text;
     this.unread = unread;
+    const poolAddresses = new Map<string, readonly string[]>();
+    this.poolAddresses = poolAddresses;
     for (const line of text.split('\n')) {
-      const [, gateway, address = ''] = ADDRESS_LINE.exec(line) ?? [];
-      if (gateway !== undefined) this.#poolAddresses.set(gateway, address);
+      const [, gateway, addresses = ''] = ADDRESS_LINE.exec(line) ?? [];
+      if (gateway !== undefined) poolAddresses.set(gateway, addresses.split(','));
       const [, rank, namespace = '', hostname = '', places = ''] = LINE.exec(line) ?? [];
       for (const place of rank === undefined ? [] : places.split(',')) {
         const entry = { rank: Number(rank), namespace, hostname, place };
         this.#entries.set(keyOf(entry), entry);
       }
     }
-  }
-
-  poolAddressOf(gateway: string): string | undefined {
-    return this.#poolAddresses.get(gateway);
   }
 
   /** A lower rank takes precedence. An object that is being deleted has none, so that it loses every conflict. */
@@ -96,7 +94,7 @@ export class HostRecord {
   next(
     served: readonly HostUse[],
     { isSuspended, isNamed }: Retention,
-    poolAddresses: readonly (readonly [gateway: string, address: string])[] = [],
+    poolAddresses: ReadonlyMap<string, readonly string[]> = new Map(),
   ): string {
     let last = 0;
     for (const { rank } of this.#entries.values()) last = Math.max(last, rank);
@@ -118,7 +116,7 @@ export class HostRecord {
       ({ rank, namespace, hostname }) => `${rank} ${namespace} ${hostname}`,
     );
     const text = [
-      ...poolAddresses.map(([gateway, address]) => `address ${gateway} ${address}\n`),
+      ...[...poolAddresses].map(([gateway, addresses]) => `address ${gateway} ${addresses.join()}\n`).sort(),
       ...[...lines].map(([head, group]) => `${head} ${group.map(({ place }) => place).join()}\n`),
     ].join('');
     return text.slice(0, text.lastIndexOf('\n', MAX_RECORD_BYTES - 1) + 1);

@@ -82,27 +82,55 @@ describe('pool addresses in a cluster', () => {
   });
 });
 
-describe('the pool address of an Ingress class', () => {
+describe('the record of pool addresses', () => {
+  const { controllerName } = testSettings();
   const backend = { service: { name: 'web', port: { number: 80 } } };
-  const ingresses = [
-    manifest('IngressClass networking.k8s.io/v1', 'web', { controller: testSettings().controllerName }),
-    manifest('Ingress networking.k8s.io/v1', 'shop/web', {
-      ingressClassName: 'web',
-      defaultBackend: backend,
-    }),
-  ];
+  const INGRESS_CLASS = manifest('IngressClass networking.k8s.io/v1', 'web', { controller: controllerName });
+  const INGRESS = manifest('Ingress networking.k8s.io/v1', 'shop/web', {
+    ingressClassName: 'web',
+    defaultBackend: backend,
+  });
+  const OTHER = gatewayManifest('shop/other');
   /** The record that a new replica plans. */
-  const start = (hostRecord: string, ...gateways: readonly JsonObject[]): string => {
+  const start = (hostRecord: string, ...objects: readonly JsonObject[]): string => {
     const defaults = { ...DEFAULT_CLASS_PARAMETERS, addressing: 'pool' } as const;
     const translate = createTranslator(testSettings({ defaults, recordsAddresses: true }), fakeLibraries());
-    const objects = [OUR_CLASS, POOL, ...ingresses, ...gateways].map((one) => objectFrom(one, 'tolerant'));
-    return translate({ ...testInput(clusterFrom(objects)), hostRecord }).planHostRecord!();
+    const cluster = clusterFrom([OUR_CLASS, ...objects].map((one) => objectFrom(one, 'tolerant')));
+    return translate({ ...testInput(cluster), hostRecord }).planHostRecord!();
   };
+  const addressesIn = (record: string) =>
+    [...record.matchAll(/^address \S+?(\w+) 10.0.0.(\d)$/gm)].map(([, name, last]) => `${name} ${last}`);
 
-  it('survives a restart, although a lower one has become free', () => {
-    const record = start('', at(OLDER, '10.0.0.1'));
-    expect(record).to.match(/^address \S+ 10.0.0.2$/m);
-    expect(start(record)).to.match(/^address \S+ 10.0.0.2$/m);
-    expect(start('')).to.match(/^address \S+ 10.0.0.1$/m);
+  it("keeps an Ingress class's address after a restart, although a lower one has become free", () => {
+    const record = start('', POOL, INGRESS_CLASS, INGRESS, at(OLDER, '10.0.0.1'));
+    expect(addressesIn(record)).to.deep.equal(['web 2', 'older 1']);
+    expect(addressesIn(start(record, POOL, INGRESS_CLASS, INGRESS))).to.deep.equal(['web 2']);
+  });
+
+  it('reserves it until the class is deleted', () => {
+    const record = start('', POOL, INGRESS_CLASS, INGRESS);
+    expect(addressesIn(start(record, POOL, INGRESS_CLASS, OTHER))).to.deep.equal(['web 1', 'other 2']);
+    expect(addressesIn(start(record, POOL, OTHER))).to.deep.equal(['other 1']);
+  });
+
+  it('keeps addresses while their pool is missing', () => {
+    const record = start(start('', POOL, at(OLDER, '10.0.0.5')), OLDER);
+    expect(addressesIn(start(record, POOL, OLDER))).to.deep.equal(['older 5']);
+  });
+
+  for (const [what, spec] of [
+    ['its class is missing', { gatewayClassName: 'missing' }],
+    ['it asks for an unsupported address', { addresses: [{ type: 'NamedAddress', value: 'x' }] }],
+  ] as const)
+    it(`reserves a Gateway's address while ${what}`, () => {
+      const record = start(start('', POOL, OLDER), POOL, gatewayManifest('shop/older', spec), OTHER);
+      expect(addressesIn(record)).to.deep.equal(['older 1', 'other 2']);
+    });
+
+  it('lets two Gateways exchange their addresses', () => {
+    const asking = (name: string, value: string) => gatewayManifest(name, { addresses: [{ value }] });
+    const record = start('', POOL, at(OLDER, '10.0.0.1'), at(NEWER, '10.0.0.2'));
+    const next = start(record, POOL, asking('shop/older', '10.0.0.2'), asking('shop/newer', '10.0.0.1'));
+    expect(addressesIn(next)).to.deep.equal(['newer 1', 'older 2']);
   });
 });

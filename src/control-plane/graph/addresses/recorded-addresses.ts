@@ -1,0 +1,39 @@
+/** Decides how long the record of hostnames keeps a pool address for its Gateway or Ingress class. */
+import type { ClusterSnapshot } from '../../apis/cluster-snapshot.js';
+import { GATEWAY_NAMESPACE, shownName } from '../../apis/ingress/implied-names.js';
+import type { HostRecord } from '../conflicts/host-record.js';
+import type { GatewayNode } from '../nodes/gateway-node.js';
+
+/**
+ * The recorded addresses that no other Gateway may get, by owner. Only the owner's deletion or its own choice of another
+ * address releases one. A missing pool, class or Ingress does not, because clients still connect to the address.
+ */
+export function reservedAddresses(
+  record: HostRecord,
+  gateways: readonly GatewayNode[],
+  cluster: ClusterSnapshot,
+): ReadonlyMap<string, readonly string[]> {
+  if (record.poolAddresses.size === 0) return record.poolAddresses;
+  const nodes = new Map(gateways.map((node) => [node.id, node]));
+  return new Map(
+    [...record.poolAddresses].filter(([id]) => {
+      const node = nodes.get(id);
+      return node ? !choosesOther(node) : mayReturn(id, cluster, record.unread);
+    }),
+  );
+}
+
+function choosesOther({ refused, parameters, requestedAddresses }: GatewayNode): boolean {
+  if (refused) return false;
+  if (parameters.addressing !== 'pool') return true;
+  // What it requests is its own claim, and two Gateways may exchange their addresses.
+  return requestedAddresses.length > 0 && requestedAddresses.every(({ value = '' }) => value !== '');
+}
+
+/** For an owner that is not in the graph. */
+function mayReturn(id: string, cluster: ClusterSnapshot, unread: readonly string[]): boolean {
+  const [namespace = '', name = ''] = id.split('/');
+  if (namespace === GATEWAY_NAMESPACE) return unread.length > 0 || cluster.IngressClass.has(shownName(name));
+  const gateway = cluster.Gateway.get(id);
+  return gateway ? !cluster.GatewayClass.has(gateway.spec.gatewayClassName) : unread.includes(namespace);
+}
