@@ -42,8 +42,8 @@ class Site {
     const text = `${this.version}${TEXT}`;
     if (headers['if-none-match']?.endsWith(etag)) response.writeHead(304, fields).end();
     else if (pathname === '/film') {
-      const [first = 0, end = 0] = String(headers.range).slice('bytes='.length).split('-').map(Number);
-      const last = Math.min(end, FILM.length - 1);
+      const [start, end] = String(headers.range).slice('bytes='.length).split('-');
+      const [first, last] = [Number(start), Math.min(end ? Number(end) : Infinity, FILM.length - 1)];
       response.writeHead(206, { ...fields, 'content-range': `bytes ${first}-${last}/${FILM.length}` });
       response.end(FILM.slice(first, last + 1));
     } else if (pathname.startsWith('/gzip') && String(headers['accept-encoding']).includes('gzip')) {
@@ -224,6 +224,6 @@ describe('variants and slices in the second tier', function () {
     await second.pool.purge({ ...NOTHING, prefixes: ['http://a.test/f'] });
 
     await (await restart()).sendRequest('/film', range);
-    expect(site.requests).to.have.length(fetches + 3);
+    expect(site.requests).to.have.length(fetches + 1);
   });
 });

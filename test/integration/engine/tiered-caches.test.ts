@@ -267,7 +267,7 @@ describeWithRedis('a cache with Redis below memory', function () {
     await until(() => bytesWritten() > FILM.length, 20, TIMEOUT_MS / 2);
     const { headers, body } = await second.sendRequest('/film', range);
     expect(headers[CACHE_STATUS]).to.include('hit; detail=redis');
-    expect([body === FILM.slice(1_000_000, 1_100_001), replicas.slices]).to.deep.equal([true, 2]);
+    expect([body === FILM.slice(1_000_000, 1_100_001), replicas.slices]).to.deep.equal([true, 1]);
   });
 
   it('gives every replica what one of them has fetched, and takes away what one of them has purged', async () => {
