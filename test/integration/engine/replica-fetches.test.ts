@@ -28,7 +28,7 @@ function respond({ url = '', headers }: IncomingMessage, response: ServerRespons
     etag: '"1"',
     ...(url.includes('variant') && { vary: 'accept-language' }),
   };
-  const [, first, last] = /^bytes=(\d+)-(\d+)$/.exec(headers.range ?? '') ?? [];
+  const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(headers.range ?? '') ?? [];
   if (url.includes('invalid')) response.writeHead(400).end('invalid query');
   else if (pathname.startsWith('/api/')) {
     const isRange = pathname.endsWith('range');
@@ -37,7 +37,7 @@ function respond({ url = '', headers }: IncomingMessage, response: ServerRespons
   } else if (headers['if-none-match'] === '"1"') response.writeHead(304, cacheable).end();
   else if (first === undefined) response.writeHead(200, cacheable).end('page');
   else {
-    const part = FILM.slice(Number(first), Number(last) + 1);
+    const part = FILM.slice(Number(first), last ? Number(last) + 1 : undefined);
     const range = `bytes ${first}-${Number(first) + part.length - 1}/${FILM.length}`;
     response.writeHead(206, { ...cacheable, 'content-range': range }).end(part);
   }
