@@ -16,7 +16,7 @@ import { isJsonObject, listAt, textAt, type JsonObject } from '../kube/client/js
 import { sameValue } from '../kube/watch/same-value.js';
 import { mergeConditions, type MergeTime, type OwnedTypes } from './merge-conditions.js';
 import { ANCESTORS, mergeEntries, PARENTS, type EntryList, type EntryOwner } from './merge-entries.js';
-import { SOURCES_CONDITION } from './overlay-gaps.js';
+import { SOURCES_CONDITION } from '../graph/conditions/sources.js';
 import { HTTP3_CONDITION } from '../graph/conditions/http3.js';
 
 export interface MergeContext {

@@ -1,15 +1,12 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Condition } from '../apis/meta.js';
 import { DELETED_ROUTE, describeGaps, gapOf, isReported, type SourceGap } from '../apis/source-gaps.js';
-import { condition } from '../graph/conditions/condition.js';
+import { sourcesNotCurrent } from '../graph/conditions/sources.js';
 import { absentObjectOf } from '../graph/references/absence.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { DesiredStatus, StatusPlan } from '../planning/status-plan.js';
 import { KINDS } from '../apis/kinds.js';
 import { mapSame, mapStatuses } from './statuses-of-kind.js';
-
-/** Present only while it is false. */
-export const SOURCES_CONDITION = 'SourcesCurrent';
 
 /** A longer message would not be read. */
 const MAX_SENTENCES = 5;
@@ -31,7 +28,7 @@ export function overlayGaps(plan: StatusPlan, { gaps: all = [] }: Knowledge): St
   if (sources.length === 0) return corrected;
   const reason = sources.some(({ state }) => state === 'unreadable') ? 'Unreadable' : 'Stale';
   const message = describeGaps(sources).slice(0, MAX_SENTENCES).join('; ');
-  const notCurrent = condition(SOURCES_CONDITION, 'False', reason, message);
+  const notCurrent = sourcesNotCurrent(reason, message);
   return mapStatuses(corrected, ['GatewayClass', 'Gateway'], (status) =>
     'conditions' in status ? { ...status, conditions: [...status.conditions, notCurrent] } : status,
   );

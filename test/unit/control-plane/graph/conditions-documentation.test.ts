@@ -3,11 +3,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'chai';
 
 import { HTTP3_CONDITION } from '../../../../src/control-plane/graph/conditions/http3.js';
+import { SOURCES_CONDITION } from '../../../../src/control-plane/graph/conditions/sources.js';
 
 /** Sections of docs/reference/conditions.md by the files whose constructors they describe. */
 const SECTIONS: Readonly<Record<string, readonly string[]>> = {
-  GatewayClass: ['gateway-class'],
-  Gateway: ['gateway'],
+  GatewayClass: ['gateway-class', 'sources'],
+  Gateway: ['gateway', 'sources'],
   Listener: ['listener'],
   'HTTP/3': ['http3'],
   ListenerSet: ['listener-set'],
@@ -24,7 +25,9 @@ const DIRECTORY = 'src/control-plane/graph/conditions/';
 
 /** `Type=Status Reason` of every constructor of a file; a reason that is a parameter counts with each of its values. */
 function constructed(file: string): string[] {
-  const source = readFileSync(file, 'utf8').replaceAll('(HTTP3_CONDITION,', `('${HTTP3_CONDITION}',`);
+  const source = readFileSync(file, 'utf8')
+    .replaceAll('(HTTP3_CONDITION,', `('${HTTP3_CONDITION}',`)
+    .replaceAll('(SOURCES_CONDITION,', `('${SOURCES_CONDITION}',`);
   const fixed = [...source.matchAll(/condition\(\s*'([\w./]+)',\s*'(\w+)',\s*'(\w+)'/g)].map(
     ([, type, status, reason]) => `${type ?? ''}=${status ?? ''} ${reason ?? ''}`,
   );
@@ -67,7 +70,7 @@ describe('docs/reference/conditions.md', () => {
 
   it('leaves out no file of constructors', () => {
     const files = readdirSync(DIRECTORY).map((file) => file.replace('.ts', ''));
-    expect([...Object.values(SECTIONS).flat(), 'condition'].sort()).to.deep.equal(files.sort());
+    expect([...new Set(Object.values(SECTIONS).flat()), 'condition'].sort()).to.deep.equal(files.sort());
   });
 
   it('describes what the engine can add', () => {
