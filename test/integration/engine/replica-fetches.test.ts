@@ -20,6 +20,8 @@ const THEN = 1_700_000_100;
 const WINDOW = `start=${THEN}&end=${THEN + 600}&step=15`;
 const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
 
+const endOf = (last: string | undefined): number => Number(last ?? Infinity) + 1;
+
 function respond({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
   const { pathname, searchParams } = new URL(url, 'http://a.test');
   const lifetime = `max-age=600${url.includes('behind') ? ', stale-while-revalidate=600' : ''}`;
@@ -28,7 +30,7 @@ function respond({ url = '', headers }: IncomingMessage, response: ServerRespons
     etag: '"1"',
     ...(url.includes('variant') && { vary: 'accept-language' }),
   };
-  const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(headers.range ?? '') ?? [];
+  const [, first, last] = /^bytes=(\d+)-(\d+)?$/.exec(headers.range ?? '') ?? [];
   if (url.includes('invalid')) response.writeHead(400).end('invalid query');
   else if (pathname.startsWith('/api/')) {
     const isRange = pathname.endsWith('range');
@@ -37,7 +39,7 @@ function respond({ url = '', headers }: IncomingMessage, response: ServerRespons
   } else if (headers['if-none-match'] === '"1"') response.writeHead(304, cacheable).end();
   else if (first === undefined) response.writeHead(200, cacheable).end('page');
   else {
-    const part = FILM.slice(Number(first), last ? Number(last) + 1 : undefined);
+    const part = FILM.slice(Number(first), endOf(last));
     const range = `bytes ${first}-${Number(first) + part.length - 1}/${FILM.length}`;
     response.writeHead(206, { ...cacheable, 'content-range': range }).end(part);
   }
