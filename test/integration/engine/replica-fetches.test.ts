@@ -178,6 +178,9 @@ describeWithRedis('replicas that share Redis', function () {
 
   it('fetch a further slice once, and the further steps of a series', async () => {
     await b.sendRequest('/longer-film', { headers: { range: 'bytes=0-9' } });
+    // The response ends before its slice has arrived. A replica without the description would take another lock.
+    await until(async () => (await locks()).length === 0);
+    await a.sendRequest('/longer-film', { headers: { range: 'bytes=0-9' } });
     const body = await collapsed('/longer-film', { headers: { range: 'bytes=2500003-2500007' } });
     expect([body, fetches]).to.deep.equal(['34567', 1]);
     await collapsed(`/api/v1/query_range?query=longer&${WINDOW}`);
