@@ -22,12 +22,17 @@ const layerRules = Object.entries(layers)
     },
   }));
 
+const engineFolderOf = (name) => Object.keys(engine).find((folder) => folder.split('/').at(-1) === name);
+
 /** Folders of the engine are a tree. */
 const engineRules = Object.entries(engine).map(([folder, { mayImport }]) => ({
   name: `engine-${folder}`,
   severity: 'error',
   from: { path: `^src/engine/${folder}/` },
-  to: { path: '^src/engine/', pathNot: `^src/engine/(${[folder, ...mayImport].join('|')})/` },
+  to: {
+    path: '^src/engine/',
+    pathNot: `^src/engine/(${[folder, ...mayImport.map(engineFolderOf)].join('|')})/`,
+  },
 }));
 
 module.exports = {

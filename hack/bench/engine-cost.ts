@@ -8,16 +8,16 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
 import type { CacheShare } from '../../src/engine/cache/stores/open-stores.js';
 import { SharedCaches } from '../../src/engine/cache/stores/shared/shared-caches.js';
-import { configurationDelta } from '../../src/engine/data-plane/configuration-delta.js';
-import { DataPlane } from '../../src/engine/data-plane/data-plane.js';
-import { BusNode } from '../../src/engine/threads/message-bus.js';
+import { configurationDelta } from '../../src/engine/runtime/data-plane/configuration-delta.js';
+import { DataPlane } from '../../src/engine/runtime/data-plane/data-plane.js';
+import { BusNode } from '../../src/engine/runtime/threads/message-bus.js';
 import {
   type Connection,
   type Transport,
   type WriteOutcome,
   WRITTEN,
 } from '../../src/engine/transport/transport.js';
-import { inlineMore } from '../../src/engine/workers/worker-handle.js';
+import { inlineMore } from '../../src/engine/runtime/workers/worker-handle.js';
 import type { AccessControl } from '../../src/shared/ir/access-control.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../src/shared/telemetry/logger.js';

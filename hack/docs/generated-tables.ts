@@ -9,9 +9,9 @@ import {
   ACCESS_LOG_EXTENSIONS,
   ACCESS_LOG_TOKENS,
   needsArgument,
-} from '../../src/engine/access-log/access-log-tokens.js';
-import { JSON_FIELDS } from '../../src/engine/access-log/access-log-format.js';
-import { TERMINATIONS } from '../../src/engine/exchange/exchange-record.js';
+} from '../../src/engine/observability/access-log/access-log-tokens.js';
+import { JSON_FIELDS } from '../../src/engine/observability/access-log/access-log-format.js';
+import { TERMINATIONS } from '../../src/engine/pipeline/exchange/exchange-record.js';
 import { IRRELEVANT_HEADERS } from '../../src/engine/cache/sharing/irrelevant-headers.js';
 import { EVENT_REASONS } from '../../src/control-plane/planning/events.js';
 import { cachePolicySettings } from '../../src/control-plane/apis/policy/trickster-cache-policy.js';

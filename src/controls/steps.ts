@@ -1,6 +1,6 @@
 /** The registry of controls for the workers. `definitions.ts` is its counterpart for the control plane. */
 
-import type { ControlStep } from '../engine/access/compiled-control.js';
+import type { ControlStep } from '../engine/pipeline/access/compiled-control.js';
 import type { AccessControl, AccessControlTypes } from '../shared/ir/access-control.js';
 import { authenticationStep, identityRemovalStep } from './authentication/step.js';
 import { bodyLimitStep } from './body-limit/step.js';

@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs';
 
-import type { DataPlaneOptions, LiveOptions } from '../engine/data-plane/data-plane-options.js';
+import type { DataPlaneOptions, LiveOptions } from '../engine/runtime/data-plane/data-plane-options.js';
 import { processLimits } from '../shared/util/process/process-limits.js';
 import { defaultWorkers } from './default-sizes.js';
 import type { OptionsState } from './options-file.js';

@@ -1,4 +1,4 @@
-import { loadQuic } from '../../src/engine/quic/library.js';
+import { loadQuic } from '../../src/engine/protocols/quic/library.js';
 import { hasEpoll } from '../../src/engine/transport/epoll/system-calls.js';
 
 /** How a fixture sends its requests. Over TCP, each request may select HTTP/1.1 or HTTP/2. */

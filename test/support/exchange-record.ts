@@ -1,8 +1,8 @@
-import { resolveClient } from '../../src/engine/exchange/client/resolve-client.js';
-import type { DownstreamContext } from '../../src/engine/exchange/contracts/downstream.js';
-import type { ExchangeRecord } from '../../src/engine/exchange/exchange-record.js';
-import { FieldList } from '../../src/engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../src/engine/exchange/message/heads.js';
+import { resolveClient } from '../../src/engine/pipeline/exchange/client/resolve-client.js';
+import type { DownstreamContext } from '../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { ExchangeRecord } from '../../src/engine/pipeline/exchange/exchange-record.js';
+import { FieldList } from '../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../src/engine/pipeline/exchange/message/heads.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../src/shared/ir/listener.js';
 
 const CONTEXT: DownstreamContext = {

@@ -2,13 +2,13 @@ import { ContainerModule } from 'inversify';
 import { type BehaviorSubject, skip } from 'rxjs';
 
 import { StoringReport } from '../../engine/cache/admin/storing-report.js';
-import { WorkerPool } from '../../engine/workers/worker-pool.js';
+import { WorkerPool } from '../../engine/runtime/workers/worker-pool.js';
 import { registerCaches } from '../../shared/telemetry/cache-metrics.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { PrometheusMetrics } from '../../shared/telemetry/metrics.js';
 import { registerTraffic } from '../../shared/telemetry/traffic-metrics.js';
 import type { Tracing } from '../../shared/telemetry/tracing/tracing.js';
-import { SPANS } from '../../engine/tracing/request-tracing.js';
+import { SPANS } from '../../engine/observability/tracing/request-tracing.js';
 import { TOKENS } from '../../control-plane/tokens.js';
 import type { Options } from '../../options/options.js';
 import { registerQueues } from '../../tools/diagnostics/report-queues.js';
@@ -16,7 +16,7 @@ import { registerEndpoints } from '../../tools/diagnostics/report-endpoints.js';
 import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-options.js';
 import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { registerMemoryBudget } from '../../shared/telemetry/memory-metrics.js';
-import { FailureReport } from '../../engine/sandbox/failure-report.js';
+import { FailureReport } from '../../engine/pipeline/sandbox/failure-report.js';
 
 /** The data plane on its worker threads, with its counters among the metrics. */
 export function engineModule(options$: BehaviorSubject<Options>): ContainerModule {

@@ -1,22 +1,22 @@
 import { messageOf } from '../../shared/util/errors.js';
-import { joinCallers } from '../../engine/exchange/client/caller.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { FieldList } from '../../engine/exchange/message/fields.js';
-import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
-import type { ResponseHead } from '../../engine/exchange/message/heads.js';
+import { joinCallers } from '../../engine/pipeline/exchange/client/caller.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
+import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
+import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import {
   RESPONDED,
   CONTINUE,
   type StepOutcome,
   SUSPENDED,
-} from '../../engine/exchange/contracts/step-outcome.js';
-import type { CompiledControl } from '../../engine/access/compiled-control.js';
+} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { CompiledControl } from '../../engine/pipeline/access/compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
 import type { IdentityFields } from './identity-fields.js';
-import type { CredentialSource } from '../../engine/exchange/client/credentials.js';
-import { addSessionCookies } from '../../engine/exchange/responses/response-steps.js';
+import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
+import { addSessionCookies } from '../../engine/pipeline/exchange/responses/response-steps.js';
 import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
-import { deny } from '../../engine/filters/external-auth/authorization-outcome.js';
+import { deny } from '../../engine/pipeline/filters/external-auth/authorization-outcome.js';
 
 /** Allows a request if its authenticator does, and passes the caller's identity to the backend. */
 export class AuthenticationGuard implements CompiledControl {

@@ -1,12 +1,12 @@
-import type { ControlServices } from '../../engine/access/compiled-control.js';
-import type { Caller } from '../../engine/exchange/client/caller.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import type { FieldList } from '../../engine/exchange/message/fields.js';
+import type { ControlServices } from '../../engine/pipeline/access/compiled-control.js';
+import type { Caller } from '../../engine/pipeline/exchange/client/caller.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import type { Revealed } from '../../shared/util/revealed.js';
 import type { IpAcl } from '../ip-acl/config.js';
 import type { Identification } from './config.js';
 import type { IdentityFields } from './identity-fields.js';
-import type { CredentialSource } from '../../engine/exchange/client/credentials.js';
+import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
 
 /** An authentication method. It keeps no per-request state. */
 export interface Authenticator extends CredentialSource {

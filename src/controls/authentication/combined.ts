@@ -1,6 +1,6 @@
-import { type Caller, joinCallers } from '../../engine/exchange/client/caller.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import type { RequestHead } from '../../engine/exchange/message/heads.js';
+import { type Caller, joinCallers } from '../../engine/pipeline/exchange/client/caller.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import {
   type Admission,
   ANONYMOUS,

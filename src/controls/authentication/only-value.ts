@@ -1,4 +1,4 @@
-import type { Fields } from '../../engine/exchange/message/fields.js';
+import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 
 /**
  * The value of a header that may occur only once. With two, the backend could use the one that was not

@@ -1,6 +1,6 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
 import { AddressGuard } from '../ip-acl/step.js';
 import { authRequestStep } from './auth-request/step.js';
 import { AuthenticationGuard } from './authentication-guard.js';
@@ -14,7 +14,7 @@ import { IdentityFields } from './identity-fields.js';
 import { jwtStep } from './jwt/step.js';
 import { stripSessionCookies } from './oidc/session-cookies.js';
 import { oidcStep } from './oidc/step.js';
-import type { CredentialSource } from '../../engine/exchange/client/credentials.js';
+import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
 
 /** Browsers send login cookies to every host of a cookie domain, also to one that has no route. */
 export const DOMAIN_CREDENTIALS: CredentialSource = { strip: stripSessionCookies };

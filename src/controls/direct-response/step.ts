@@ -1,8 +1,8 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import { RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { FieldList } from '../../engine/exchange/message/fields.js';
-import { PlainResponseHead } from '../../engine/exchange/message/heads.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import { RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import type { DirectResponse } from './config.js';
 
 /** Responds instead of a backend. */

@@ -1,14 +1,17 @@
-import type { UpstreamTarget } from '../../engine/exchange/contracts/upstream.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { writeCdnLoop } from '../../engine/exchange/message/cdn-loop.js';
-import { FieldList } from '../../engine/exchange/message/fields.js';
-import { PlainRequestHead, PlainResponseHead } from '../../engine/exchange/message/heads.js';
-import { newRequestId } from '../../engine/exchange/message/request-id.js';
-import type { PageCause, PageService } from '../../engine/exchange/responses/error-pages.js';
-import type { GatewayResponse } from '../../engine/exchange/responses/gateway-response.js';
-import { isAboutContent, isForwardable } from '../../engine/filters/external-auth/forwardable-fields.js';
-import type { TimerWheel } from '../../engine/time/timer-wheel.js';
-import { callService } from '../../engine/exchange/attempts/call-service.js';
+import type { UpstreamTarget } from '../../engine/pipeline/exchange/contracts/upstream.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { writeCdnLoop } from '../../engine/pipeline/exchange/message/cdn-loop.js';
+import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead, PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
+import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
+import type { PageCause, PageService } from '../../engine/pipeline/exchange/responses/error-pages.js';
+import type { GatewayResponse } from '../../engine/pipeline/exchange/responses/gateway-response.js';
+import {
+  isAboutContent,
+  isForwardable,
+} from '../../engine/pipeline/filters/external-auth/forwardable-fields.js';
+import type { TimerWheel } from '../../engine/runtime/time/timer-wheel.js';
+import { callService } from '../../engine/pipeline/exchange/attempts/call-service.js';
 import type { ErrorPageSource } from './config.js';
 
 /** The services needed to fetch error pages. */

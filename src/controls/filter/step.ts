@@ -6,24 +6,28 @@ import type {
   ControlServices,
   ControlStep,
   PlainControl,
-} from '../../engine/access/compiled-control.js';
-import { StepFailure } from '../../engine/exchange/contracts/filter-effects.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { PlainResponseHead } from '../../engine/exchange/message/heads.js';
-import { isGrpc } from '../../engine/exchange/responses/grpc-response.js';
-import { isDenied } from '../../engine/filters/external-auth/authorization-outcome.js';
+} from '../../engine/pipeline/access/compiled-control.js';
+import { StepFailure } from '../../engine/pipeline/exchange/contracts/filter-effects.js';
+import {
+  CONTINUE,
+  RESPONDED,
+  type StepOutcome,
+} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
+import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
+import { isDenied } from '../../engine/pipeline/filters/external-auth/authorization-outcome.js';
 import {
   addToCacheKey,
   audienceOf,
   effectsOf,
   FilterCall,
   type FilterResponse,
-} from '../../engine/sandbox/filter-call.js';
-import { compiledModule, MAX_HEAP_BYTES } from '../../engine/sandbox/quickjs.js';
-import { isStoredApart } from '../../engine/sandbox/response-privacy.js';
-import type { SandboxPool } from '../../engine/sandbox/sandbox-pool.js';
-import { type FilterLog, Sandbox } from '../../engine/sandbox/sandbox.js';
+} from '../../engine/pipeline/sandbox/filter-call.js';
+import { compiledModule, MAX_HEAP_BYTES } from '../../engine/pipeline/sandbox/quickjs.js';
+import { isStoredApart } from '../../engine/pipeline/sandbox/response-privacy.js';
+import type { SandboxPool } from '../../engine/pipeline/sandbox/sandbox-pool.js';
+import { type FilterLog, Sandbox } from '../../engine/pipeline/sandbox/sandbox.js';
 import type { FilterFailureReport, FilterHook } from '../../shared/ir/filter-program.js';
 import { CPU_LIMIT_EXCEEDED, MAX_CPU_MS } from '../../shared/util/cpu-meter.js';
 import type { FilterControl } from './config.js';
@@ -34,7 +38,7 @@ const REPORT_INTERVAL_MS = 1000;
 /** 132 bits of the digest. */
 const VERSION_LENGTH = 22;
 
-declare module '../../engine/access/compiled-control.js' {
+declare module '../../engine/pipeline/access/compiled-control.js' {
   interface ControlServices {
     readonly filters: FilterServices;
   }

@@ -1,7 +1,11 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { compilePatternSet, type PatternSet } from '../../engine/routing/pattern.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import {
+  CONTINUE,
+  RESPONDED,
+  type StepOutcome,
+} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { compilePatternSet, type PatternSet } from '../../engine/pipeline/routing/pattern.js';
 import type { HeaderAcl } from './config.js';
 
 /** Denies requests by their headers. */

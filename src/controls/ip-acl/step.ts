@@ -1,6 +1,10 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import {
+  CONTINUE,
+  RESPONDED,
+  type StepOutcome,
+} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
 import { addressFilterOf, type IpAcl } from './config.js';
 
 /** Allows or denies requests by IP address. */

@@ -1,7 +1,11 @@
-import type { CompiledControl, ControlServices, ControlStep } from '../../engine/access/compiled-control.js';
-import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { mirrorChecked } from '../../engine/filters/mirror.js';
+import type {
+  CompiledControl,
+  ControlServices,
+  ControlStep,
+} from '../../engine/pipeline/access/compiled-control.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { mirrorChecked } from '../../engine/pipeline/filters/mirror.js';
 import type { RequestMirrors } from './config.js';
 
 /** Mirrors the request as the client sent it, before any changes. */

@@ -1,8 +1,12 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import { CONTINUE } from '../../engine/exchange/contracts/step-outcome.js';
-import { AuthRequestControl } from '../../engine/snippets/auth-request.js';
-import { ProxyPassControl } from '../../engine/snippets/proxy-pass.js';
-import { ProxyHeaderControl, SharedServer, SnippetControl } from '../../engine/snippets/snippet-control.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import { CONTINUE } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import { AuthRequestControl } from '../../engine/pipeline/snippets/auth-request.js';
+import { ProxyPassControl } from '../../engine/pipeline/snippets/proxy-pass.js';
+import {
+  ProxyHeaderControl,
+  SharedServer,
+  SnippetControl,
+} from '../../engine/pipeline/snippets/snippet-control.js';
 import type { NginxCalls, NginxServerSnippet, NginxSnippets, NginxStep } from './config.js';
 
 const UNDERSCORE_FILTER: CompiledControl = {

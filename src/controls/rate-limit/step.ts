@@ -1,10 +1,14 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { cookieOf } from '../../engine/exchange/message/cookies.js';
-import { FieldBlock } from '../../engine/exchange/message/fields.js';
-import type { ResponseHead } from '../../engine/exchange/message/heads.js';
-import { queryParam } from '../../engine/routing/query-string.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import {
+  CONTINUE,
+  RESPONDED,
+  type StepOutcome,
+} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { cookieOf } from '../../engine/pipeline/exchange/message/cookies.js';
+import { FieldBlock } from '../../engine/pipeline/exchange/message/fields.js';
+import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
+import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { NetworkTable } from '../../shared/formats/network/network-table.js';
 import type { RateLimit } from './config.js';
 import { createCountMemory, resetActive } from './count-memory.js';

@@ -1,17 +1,17 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import type { Captures } from '../../engine/exchange/contracts/path-captures.js';
-import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { removeEverySpelling } from '../../engine/exchange/message/field-spellings.js';
-import type { RequestHead } from '../../engine/exchange/message/heads.js';
-import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../engine/filters/literal.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
+import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
+import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../engine/pipeline/filters/literal.js';
 import {
   instructionProblem,
   type RewriteInstruction,
 } from '../../shared/formats/http/rewrite-instruction.js';
 import type { Rewriter } from './config.js';
 import { Template } from './template.js';
-import { hasUrlDerivedAuthority } from '../../engine/exchange/sent-authority.js';
+import { hasUrlDerivedAuthority } from '../../engine/pipeline/exchange/sent-authority.js';
 import { noteUrlDerivedRewrite } from '../../engine/cache/keys/cache-keys.js';
 
 /** Edits query parameters in place. Untouched parameters stay as they were sent. */

@@ -1,6 +1,6 @@
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import type { Captures } from '../../engine/exchange/contracts/path-captures.js';
-import { newRequestId } from '../../engine/exchange/message/request-id.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
+import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
 
 /** The request variables that a template may use. A capture group of the same name takes precedence. */
 const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {

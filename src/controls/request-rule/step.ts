@@ -1,13 +1,17 @@
 import { createHash } from 'node:crypto';
 
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import type { Captures, PathCaptures } from '../../engine/exchange/contracts/path-captures.js';
-import { CONTINUE, RESPONDED, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { FieldList } from '../../engine/exchange/message/fields.js';
-import { PlainResponseHead, type RequestHead } from '../../engine/exchange/message/heads.js';
-import { compilePattern, PathPattern } from '../../engine/routing/pattern.js';
-import { queryParam } from '../../engine/routing/query-string.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import type { Captures, PathCaptures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
+import {
+  CONTINUE,
+  RESPONDED,
+  type StepOutcome,
+} from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
+import { compilePattern, PathPattern } from '../../engine/pipeline/routing/pattern.js';
+import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { RequestRewriter } from '../request-rewriter/step.js';
 import { Template } from '../request-rewriter/template.js';
 import type { RequestRule, RequestRuleContent, RuleInput, RuleOutcome } from './config.js';

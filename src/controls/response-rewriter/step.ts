@@ -1,8 +1,8 @@
-import type { CompiledControl, ControlStep } from '../../engine/access/compiled-control.js';
-import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import type { Fields } from '../../engine/exchange/message/fields.js';
-import type { ResponseHead } from '../../engine/exchange/message/heads.js';
+import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
+import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import type { ResponseChange, ResponseRewriter } from './config.js';
 
 /** Rewrites the redirect targets and cookie scopes in backend responses. */

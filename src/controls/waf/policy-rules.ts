@@ -1,7 +1,7 @@
 /** Writes the settings of a firewall as ModSecurity rules. They run between the Core Rule Set's setup and its rules. */
 import { hash } from 'node:crypto';
 
-import type { PlainControl } from '../../engine/access/compiled-control.js';
+import type { PlainControl } from '../../engine/pipeline/access/compiled-control.js';
 import { MAX_RULE_ID } from '../../shared/formats/seclang/restrict-rules.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
 import type { Waf, WafExclusion } from './config.js';

@@ -5,18 +5,18 @@ import type {
   ControlServices,
   ControlStep,
   PlainControl,
-} from '../../engine/access/compiled-control.js';
-import type { WafReporter } from '../../engine/data-plane/waf-reporter.js';
+} from '../../engine/pipeline/access/compiled-control.js';
+import type { WafReporter } from '../../engine/runtime/data-plane/waf-reporter.js';
 import type {
   BackendCheck,
   CheckedRequest,
   CheckResult,
   CheckSubject,
-} from '../../engine/exchange/backend-checks.js';
-import { CONTINUE, type StepOutcome } from '../../engine/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/exchange/exchange.js';
-import { hostnameOf } from '../../engine/exchange/message/heads.js';
-import { newRequestId } from '../../engine/exchange/message/request-id.js';
+} from '../../engine/pipeline/exchange/backend-checks.js';
+import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import { hostnameOf } from '../../engine/pipeline/exchange/message/heads.js';
+import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { mayBlock, type Waf } from './config.js';
@@ -27,7 +27,7 @@ import type { RuleSource, Verdict } from './inspector/protocol.js';
 import { excludesAll, flagsText, type RequestFlag, ruleTextsOf } from './policy-rules.js';
 import { beginningOf, type BodyKind, bodyKindOf, transactionOf } from './transaction.js';
 
-declare module '../../engine/access/compiled-control.js' {
+declare module '../../engine/pipeline/access/compiled-control.js' {
   interface ControlServices {
     readonly inspectors: Pick<Inspectors, 'prepare' | 'inspect'>;
     readonly wafReporter: Pick<WafReporter, 'allowed' | 'report' | 'setProblem'>;

@@ -1,6 +1,6 @@
 /** Presents a request to ModSecurity in the same form, whichever protocol carried it. */
-import type { CheckedRequest, CheckSubject } from '../../engine/exchange/backend-checks.js';
-import type { RequestHead } from '../../engine/exchange/message/heads.js';
+import type { CheckedRequest, CheckSubject } from '../../engine/pipeline/exchange/backend-checks.js';
+import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { headerCase } from '../../shared/formats/seclang/rule-parts.js';
 import type { Transaction } from './inspector/protocol.js';
 

@@ -1,8 +1,8 @@
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { ContentCoding } from '../../shared/ir/http.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
-import type { BackendEntry, RuleEntry } from '../exchange/exchange.js';
-import { type ResponseChanges, responseChangesOf } from '../filters/policy-response-headers.js';
+import type { BackendEntry, RuleEntry } from '../pipeline/exchange/exchange.js';
+import { type ResponseChanges, responseChangesOf } from '../pipeline/filters/policy-response-headers.js';
 import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';
 import { MissReasons } from './admin/miss-reasons.js';
 import { Bypass, ReloadRules, RequestStripper } from './semantics/request-rules.js';

@@ -1,7 +1,7 @@
-import type { Exchange } from '../exchange/exchange.js';
-import { FieldList, FieldNames, type Fields } from '../exchange/message/fields.js';
-import { PlainRequestHead } from '../exchange/message/heads.js';
-import { signedHeadersOf } from '../exchange/message/request-signature.js';
+import type { Exchange } from '../pipeline/exchange/exchange.js';
+import { FieldList, FieldNames, type Fields } from '../pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../pipeline/exchange/message/heads.js';
+import { signedHeadersOf } from '../pipeline/exchange/message/request-signature.js';
 import { explanationOf } from './admin/explanation.js';
 import type { CachePlan } from './cache-plan.js';
 import type { Hit, HitOutcome } from './hits/hit.js';

@@ -9,15 +9,15 @@ import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../shared/t
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightTable, OWN_TABLE } from '../cache/flights/flight-table.js';
 import { permitQuery } from '../cache/sharing/gate.js';
-import type { Exchange } from '../exchange/exchange.js';
-import { FieldList } from '../exchange/message/fields.js';
-import { PlainResponseHead } from '../exchange/message/heads.js';
+import type { Exchange } from '../pipeline/exchange/exchange.js';
+import { FieldList } from '../pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../pipeline/exchange/message/heads.js';
 import {
   PASS,
   TAKEN,
   type BackgroundFetcher,
   type CacheVerdict,
-} from '../exchange/contracts/response-cache.js';
+} from '../pipeline/exchange/contracts/response-cache.js';
 import { FetchDelays } from './fetch/fetch-delays.js';
 import { RecentRefusals } from './fetch/recent-refusals.js';
 import type { RecordingServices } from './fetch/recording-tap.js';

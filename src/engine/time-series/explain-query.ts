@@ -1,5 +1,5 @@
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
-import type { RequestHead } from '../exchange/message/heads.js';
+import type { RequestHead } from '../pipeline/exchange/message/heads.js';
 import type { Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
 import { readQuery } from './query/read-query.js';

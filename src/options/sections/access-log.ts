@@ -1,5 +1,5 @@
-import { compileAccessLogFormat } from '../../engine/access-log/access-log-format.js';
-import type { AccessLogOptions } from '../../engine/access-log/access-log-writer.js';
+import { compileAccessLogFormat } from '../../engine/observability/access-log/access-log-format.js';
+import type { AccessLogOptions } from '../../engine/observability/access-log/access-log-writer.js';
 import { section, value } from '../../shared/formats/options/fields.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { readFlag, type Reader, readShare, readText } from '../../shared/formats/options/readers.js';

@@ -3,7 +3,7 @@ import type { PlannedEvent } from '../../control-plane/planning/events.js';
 import type { StatusPlan } from '../../control-plane/planning/status-plan.js';
 import { overlayStoring } from '../../control-plane/status/overlay-storing.js';
 import type { TierState } from '../../engine/cache/tiers/tier-state.js';
-import type { EndpointFailure } from '../../engine/data-plane/backend-watch.js';
+import type { EndpointFailure } from '../../engine/runtime/data-plane/backend-watch.js';
 import type { UpstreamHealth } from '../../shared/ir/endpoint-health.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { StoringState } from '../../shared/ir/storing-state.js';

@@ -1,8 +1,8 @@
-import { FieldList } from '../../engine/exchange/message/fields.js';
-import { PlainRequestHead, type RequestHead } from '../../engine/exchange/message/heads.js';
-import { normalisePath } from '../../engine/http/normalise-path.js';
-import { explainRoute } from '../../engine/routing/explain-route.js';
-import { RoutingCompiler, sectionsOf } from '../../engine/routing/routing-compiler.js';
+import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
+import { normalisePath } from '../../engine/protocols/http/normalise-path.js';
+import { explainRoute } from '../../engine/pipeline/routing/explain-route.js';
+import { RoutingCompiler, sectionsOf } from '../../engine/pipeline/routing/routing-compiler.js';
 import { explainQuery } from '../../engine/time-series/explain-query.js';
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { HttpRoute, HttpRule } from '../../shared/ir/http.js';

@@ -1,5 +1,5 @@
-import { WAF_BATCHES, type WafBatch } from '../../engine/data-plane/waf-reporter.js';
-import type { MessageBus } from '../../engine/threads/message-bus.js';
+import { WAF_BATCHES, type WafBatch } from '../../engine/runtime/data-plane/waf-reporter.js';
+import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
 import type { WafEvent } from '../../shared/ir/waf-finding.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
 import type { Problem } from '../management/api/overview.js';

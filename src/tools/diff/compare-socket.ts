@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 
-import type { ListenerTable } from '../../engine/routing/routing-tables.js';
+import type { ListenerTable } from '../../engine/pipeline/routing/routing-tables.js';
 import type { HttpRule } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
 import { type Behavior, without } from './behavior.js';

@@ -5,7 +5,7 @@
  * only require things to be present. So if any request is won by match A before and by match B after, then so is the
  * smallest request that satisfies A and B, and probing each pair of matches is enough. Regular expressions are sampled.
  */
-import { compilePattern } from '../../engine/routing/pattern.js';
+import { compilePattern } from '../../engine/pipeline/routing/pattern.js';
 import type { HttpMatch, PathMatch, ValueMatch } from '../../shared/ir/http.js';
 import { memoized } from './settings.js';
 

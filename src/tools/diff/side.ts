@@ -4,9 +4,9 @@ import {
   compareCandidates,
   spellingsOf,
   toCandidate,
-} from '../../engine/routing/candidate.js';
-import { RoutingCompiler, sectionsOf } from '../../engine/routing/routing-compiler.js';
-import type { ListenerTable } from '../../engine/routing/routing-tables.js';
+} from '../../engine/pipeline/routing/candidate.js';
+import { RoutingCompiler, sectionsOf } from '../../engine/pipeline/routing/routing-compiler.js';
+import type { ListenerTable } from '../../engine/pipeline/routing/routing-tables.js';
 import type { HttpRoute, HttpRule, VirtualHost } from '../../shared/ir/http.js';
 import type { Listener } from '../../shared/ir/listener.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';

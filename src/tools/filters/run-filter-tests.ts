@@ -1,20 +1,20 @@
 /** `trickster-gateway test-filter`: runs a filter on example requests, in the sandbox and with the safeguards of the gateway. */
 import { tagsOf } from '../../engine/cache/semantics/response-tags.js';
-import { FieldList, type Fields } from '../../engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../engine/exchange/message/heads.js';
-import { toFieldValue } from '../../engine/filters/literal.js';
+import { FieldList, type Fields } from '../../engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../engine/pipeline/exchange/message/heads.js';
+import { toFieldValue } from '../../engine/pipeline/filters/literal.js';
 import {
   FilterCall,
   type FilterResponse,
   type FilterSubject,
   nameOfBackend,
-} from '../../engine/sandbox/filter-call.js';
-import { FilterCompiler } from '../../engine/sandbox/filter-compiler.js';
-import { Sandbox } from '../../engine/sandbox/sandbox.js';
+} from '../../engine/pipeline/sandbox/filter-call.js';
+import { FilterCompiler } from '../../engine/pipeline/sandbox/filter-compiler.js';
+import { Sandbox } from '../../engine/pipeline/sandbox/sandbox.js';
 import type { FilterHook } from '../../shared/ir/filter-program.js';
 import { messageOf } from '../../shared/util/errors.js';
 import { readTestFile, type TestCase } from './test-file.js';
-import type { UpstreamTarget } from '../../engine/exchange/contracts/upstream.js';
+import type { UpstreamTarget } from '../../engine/pipeline/exchange/contracts/upstream.js';
 
 const TAG_FIELD = 'cache-tag';
 const DEFAULT_ORIGIN = 'https://example.com';

@@ -4,9 +4,9 @@ import { text } from 'node:stream/consumers';
 import { expect } from 'chai';
 
 import { STEPS } from '../../../src/controls/steps.js';
-import type { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
-import { backendConnections } from '../../../src/engine/exchange/attempts/backend-connections.js';
-import type { HttpVersion } from '../../../src/engine/exchange/message/heads.js';
+import type { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
+import { backendConnections } from '../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
+import type { HttpVersion } from '../../../src/engine/pipeline/exchange/message/heads.js';
 import { cpuMeter } from '../../../src/shared/util/cpu-meter.js';
 import {
   AccessFixture,

@@ -14,9 +14,9 @@ import { expect } from 'chai';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
 import type { Authentication } from '../../../src/controls/authentication/config.js';
-import type { DataPlaneOptions } from '../../../src/engine/data-plane/data-plane-options.js';
-import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
-import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import type { DataPlaneOptions } from '../../../src/engine/runtime/data-plane/data-plane-options.js';
+import { WorkerHandle } from '../../../src/engine/runtime/workers/worker-handle.js';
+import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';

@@ -2,8 +2,8 @@ import { get } from 'node:http';
 
 import { expect } from 'chai';
 
-import { SESSION_KEYS } from '../../../src/engine/data-plane/process-keys.js';
-import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import { SESSION_KEYS } from '../../../src/engine/runtime/data-plane/process-keys.js';
+import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import type { HttpTimeouts, SessionPersistence } from '../../../src/shared/ir/http.js';
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import type { BackendSettings, Ejection, HealthCheck } from '../../../src/shared/ir/upstream.js';

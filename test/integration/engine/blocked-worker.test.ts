@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
-import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import { WorkerHandle } from '../../../src/engine/runtime/workers/worker-handle.js';
+import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { RawClient } from '../../support/engine/raw-client.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';

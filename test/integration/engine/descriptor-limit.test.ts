@@ -2,10 +2,10 @@ import { readdirSync } from 'node:fs';
 
 import { expect } from 'chai';
 
-import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
-import { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
-import { BusNode } from '../../../src/engine/threads/message-bus.js';
-import { OPENING_GRACE_MS } from '../../../src/engine/time/idle-connections.js';
+import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
+import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
+import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
+import { OPENING_GRACE_MS } from '../../../src/engine/runtime/time/idle-connections.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';

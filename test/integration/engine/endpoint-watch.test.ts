@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 
-import { EndpointWatch } from '../../../src/engine/workers/endpoint-watch.js';
+import { EndpointWatch } from '../../../src/engine/runtime/workers/endpoint-watch.js';
 import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import type { ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import { DEFAULT_LISTENER_SETTINGS } from '../../../src/shared/ir/listener.js';
 import { SecretBytes } from '../../../src/shared/util/secret-bytes.js';
-import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { selfSigned } from '../../support/certificates.js';

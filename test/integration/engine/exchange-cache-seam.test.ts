@@ -1,17 +1,17 @@
 import { expect } from 'chai';
 import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import {
   FETCH,
   PASS,
   TAKEN,
   type ResponseCache,
-} from '../../../src/engine/exchange/contracts/response-cache.js';
-import type { ResponseTap } from '../../../src/engine/exchange/exchange.js';
-import { RELAY, SWALLOW } from '../../../src/engine/exchange/contracts/step-outcome.js';
-import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
+} from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import type { ResponseTap } from '../../../src/engine/pipeline/exchange/exchange.js';
+import { RELAY, SWALLOW } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';

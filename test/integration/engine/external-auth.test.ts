@@ -5,9 +5,9 @@ import type { AddressInfo } from 'node:net';
 import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
 
-import type { DataPlaneOptions } from '../../../src/engine/data-plane/data-plane-options.js';
-import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
-import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import type { DataPlaneOptions } from '../../../src/engine/runtime/data-plane/data-plane-options.js';
+import { WorkerHandle } from '../../../src/engine/runtime/workers/worker-handle.js';
+import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import type { ExternalAuth } from '../../../src/shared/ir/http-filter.js';
 import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';

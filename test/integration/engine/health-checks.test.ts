@@ -5,7 +5,7 @@ import { type AddressInfo, createServer as createTcp, type Server, type Socket }
 
 import { expect } from 'chai';
 
-import { EndpointWatch } from '../../../src/engine/workers/endpoint-watch.js';
+import { EndpointWatch } from '../../../src/engine/runtime/workers/endpoint-watch.js';
 import type { Certificate } from '../../../src/shared/ir/tls.js';
 import type { HealthCheck, HttpProbe, Upstream } from '../../../src/shared/ir/upstream.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';

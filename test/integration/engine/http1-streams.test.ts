@@ -4,10 +4,10 @@ import { buffer } from 'node:stream/consumers';
 
 import { expect } from 'chai';
 
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import { RESPONDED } from '../../../src/engine/exchange/contracts/step-outcome.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import { RESPONDED } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import * as counter from '../../../src/shared/telemetry/engine-counters.js';
-import { modifierOperations } from '../../../src/engine/filters/header-operations.js';
-import { compileUrlRewrite } from '../../../src/engine/filters/compile-filters.js';
+import { modifierOperations } from '../../../src/engine/pipeline/filters/header-operations.js';
+import { compileUrlRewrite } from '../../../src/engine/pipeline/filters/compile-filters.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok, type OriginScript } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import * as counter from '../../../src/shared/telemetry/engine-counters.js';
-import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
+import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import type { Http1Fixture } from '../../support/engine/http1-fixture.js';
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 
 import { expect } from 'chai';
 
-import { parseProxyHeader } from '../../../src/engine/proxy-protocol/parse-proxy-header.js';
+import { parseProxyHeader } from '../../../src/engine/protocols/proxy-protocol/parse-proxy-header.js';
 import type { Listener } from '../../../src/shared/ir/listener.js';
 import { freePort } from '../../support/free-port.js';
 import {

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { purgeRequest } from '../../support/purge-request.js';
 import { until } from '../../support/until.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';
-import { routeHitsOf } from '../../../src/engine/workers/route-hits.js';
+import { routeHitsOf } from '../../../src/engine/runtime/workers/route-hits.js';
 
 /** Enough new connections that each of two workers gets some. */
 const SOME = 40;

@@ -4,9 +4,9 @@ import { createServer as createTcpServer } from 'node:net';
 
 import { expect } from 'chai';
 
-import type { DataPlaneOptions } from '../../../src/engine/data-plane/data-plane-options.js';
-import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
-import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import type { DataPlaneOptions } from '../../../src/engine/runtime/data-plane/data-plane-options.js';
+import { WorkerHandle } from '../../../src/engine/runtime/workers/worker-handle.js';
+import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import { EMPTY_CONFIGURATION } from '../../../src/shared/ir/proxy-configuration.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';

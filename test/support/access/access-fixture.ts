@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { CompactSign } from 'jose';
 import { stringify } from 'yaml';
 
-import type { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
+import type { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
 import { type IssuedCertificate, selfSigned, TestAuthority } from '../certificates.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';

@@ -1,13 +1,20 @@
 import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache, type ObjectCacheOptions } from '../../../src/engine/cache/object-cache.js';
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import type { ResponseSource, ResponseTap, BackendEntry } from '../../../src/engine/exchange/exchange.js';
-import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import { type BackgroundFetcher, FETCH } from '../../../src/engine/exchange/contracts/response-cache.js';
-import { RELAY } from '../../../src/engine/exchange/contracts/step-outcome.js';
-import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import type {
+  ResponseSource,
+  ResponseTap,
+  BackendEntry,
+} from '../../../src/engine/pipeline/exchange/exchange.js';
+import { PlainRequestHead, PlainResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import {
+  type BackgroundFetcher,
+  FETCH,
+} from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import { RELAY } from '../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
 import { FakeExchange, routeEntryOf } from './fake-exchange.js';
 import type { RequestFixture } from './routing-fixture.js';
 import { privateStore } from './private-store.js';

@@ -8,8 +8,8 @@ import {
   type Server,
 } from 'node:http';
 import type { TierOptions } from '../../../src/engine/cache/tiers/tier-options.js';
-import { WorkerHandle } from '../../../src/engine/workers/worker-handle.js';
-import { WorkerPool } from '../../../src/engine/workers/worker-pool.js';
+import { WorkerHandle } from '../../../src/engine/runtime/workers/worker-handle.js';
+import { WorkerPool } from '../../../src/engine/runtime/workers/worker-pool.js';
 import type { AccessControl } from '../../../src/shared/ir/access-control.js';
 import type { CachePolicy } from '../../../src/shared/ir/cache-policy.js';
 import type { Compression } from '../../../src/shared/ir/http.js';

@@ -1,13 +1,16 @@
-import type { Caller } from '../../../src/engine/exchange/client/caller.js';
-import type { Client } from '../../../src/engine/exchange/client/client.js';
-import { alignWithClient, resolveClient } from '../../../src/engine/exchange/client/resolve-client.js';
-import { applyOwnResponseSteps } from '../../../src/engine/exchange/responses/response-steps.js';
+import type { Caller } from '../../../src/engine/pipeline/exchange/client/caller.js';
+import type { Client } from '../../../src/engine/pipeline/exchange/client/client.js';
+import {
+  alignWithClient,
+  resolveClient,
+} from '../../../src/engine/pipeline/exchange/client/resolve-client.js';
+import { applyOwnResponseSteps } from '../../../src/engine/pipeline/exchange/responses/response-steps.js';
 import type { UpstreamEndpoint } from '../../../src/shared/ir/upstream.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
-import type { ResponsePace } from '../../../src/engine/exchange/body/byte-allowance.js';
-import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
-import type { Termination } from '../../../src/engine/exchange/exchange-record.js';
-import type { ErrorPages } from '../../../src/engine/exchange/responses/error-pages.js';
+import type { ResponsePace } from '../../../src/engine/pipeline/exchange/body/byte-allowance.js';
+import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { Termination } from '../../../src/engine/pipeline/exchange/exchange-record.js';
+import type { ErrorPages } from '../../../src/engine/pipeline/exchange/responses/error-pages.js';
 import type {
   Exchange,
   RequestBodyTap,
@@ -16,16 +19,16 @@ import type {
   BackendEntry,
   RouteEntry,
   RuleEntry,
-} from '../../../src/engine/exchange/exchange.js';
-import { FieldList, type Fields } from '../../../src/engine/exchange/message/fields.js';
+} from '../../../src/engine/pipeline/exchange/exchange.js';
+import { FieldList, type Fields } from '../../../src/engine/pipeline/exchange/message/fields.js';
 import {
   type PlainRequestHead,
   PlainResponseHead,
   type ResponseHead,
   type SharedResponseHead,
-} from '../../../src/engine/exchange/message/heads.js';
-import type { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import type { TraceContext } from '../../../src/engine/exchange/message/trace-context.js';
+} from '../../../src/engine/pipeline/exchange/message/heads.js';
+import type { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import type { TraceContext } from '../../../src/engine/pipeline/exchange/message/trace-context.js';
 import { contextOf } from './exchange-fixture.js';
 import { requestOf, type RequestFixture } from './routing-fixture.js';
 

@@ -4,7 +4,7 @@ import {
   NOTHING_YET,
   type QuicConnection,
   type QuicStream,
-} from '../../../src/engine/quic/quic.js';
+} from '../../../src/engine/protocols/quic/quic.js';
 
 /** A stream whose peer is the test. */
 export class FakeQuicStream implements QuicStream {

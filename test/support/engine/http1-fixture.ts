@@ -1,35 +1,35 @@
-import { TrustedProxies } from '../../../src/engine/exchange/client/trusted-proxies.js';
+import { TrustedProxies } from '../../../src/engine/pipeline/exchange/client/trusted-proxies.js';
 import {
   ConnectionContext,
   type ForwardedForm,
-} from '../../../src/engine/exchange/contracts/connection-context.js';
-import type { ResponseCache } from '../../../src/engine/exchange/contracts/response-cache.js';
-import { NO_ROUTE } from '../../../src/engine/exchange/contracts/route-status.js';
-import type { Router } from '../../../src/engine/exchange/contracts/router.js';
+} from '../../../src/engine/pipeline/exchange/contracts/connection-context.js';
+import type { ResponseCache } from '../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import { NO_ROUTE } from '../../../src/engine/pipeline/exchange/contracts/route-status.js';
+import type { Router } from '../../../src/engine/pipeline/exchange/contracts/router.js';
 import type {
   ExchangeObserver,
   ExchangeRecord,
   Termination,
-} from '../../../src/engine/exchange/exchange-record.js';
-import type { ExchangeServices } from '../../../src/engine/exchange/exchange-services.js';
-import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/exchange/exchange.js';
-import { HttpExchangeRunner } from '../../../src/engine/exchange/http-exchange-runner.js';
-import { Http1Connector } from '../../../src/engine/http1/http1-connector.js';
-import { Http1Server, type Http1ServerOptions } from '../../../src/engine/http1/http1-server.js';
-import { Http1UpstreamWorker } from '../../../src/engine/http1/http1-upstream-worker.js';
+} from '../../../src/engine/pipeline/exchange/exchange-record.js';
+import type { ExchangeServices } from '../../../src/engine/pipeline/exchange/exchange-services.js';
+import type { BackendEntry, RouteEntry, RuleEntry } from '../../../src/engine/pipeline/exchange/exchange.js';
+import { HttpExchangeRunner } from '../../../src/engine/pipeline/exchange/http-exchange-runner.js';
+import { Http1Connector } from '../../../src/engine/protocols/http1/http1-connector.js';
+import { Http1Server, type Http1ServerOptions } from '../../../src/engine/protocols/http1/http1-server.js';
+import { Http1UpstreamWorker } from '../../../src/engine/protocols/http1/http1-upstream-worker.js';
 import {
   DEFAULT_DOWNSTREAM_TIMEOUTS,
   type DownstreamTimeouts,
-} from '../../../src/engine/http1/http1-worker.js';
-import { DeadlineTimers } from '../../../src/engine/time/deadlines.js';
-import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
+} from '../../../src/engine/protocols/http1/http1-worker.js';
+import { DeadlineTimers } from '../../../src/engine/runtime/time/deadlines.js';
+import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { transportFactories } from '../../../src/engine/transport/select-transport.js';
 import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';
 import type { Acceptor, Transport } from '../../../src/engine/transport/transport.js';
-import type { EndpointConnector } from '../../../src/engine/exchange/contracts/upstream.js';
-import { UpstreamRegistry } from '../../../src/engine/upstream/upstream-registry.js';
-import { WeightedBackends } from '../../../src/engine/upstream/weighted-backends.js';
+import type { EndpointConnector } from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import { UpstreamRegistry } from '../../../src/engine/backends/upstream/upstream-registry.js';
+import { WeightedBackends } from '../../../src/engine/backends/upstream/weighted-backends.js';
 import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../src/shared/ir/listener.js';
 import type { Upstream } from '../../../src/shared/ir/upstream.js';
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';

@@ -2,14 +2,14 @@ import type { AddressInfo } from 'node:net';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
-import type { DownstreamContext } from '../../../src/engine/exchange/contracts/downstream.js';
-import type { ExchangeRunner } from '../../../src/engine/exchange/exchange-runner.js';
-import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
-import { Http2Connector, type Http2ConnectorOptions } from '../../../src/engine/http2/connector.js';
+import type { DownstreamContext } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { ExchangeRunner } from '../../../src/engine/pipeline/exchange/exchange-runner.js';
+import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import { Http2Connector, type Http2ConnectorOptions } from '../../../src/engine/protocols/http2/connector.js';
 import {
   Http2DownstreamConnection,
   type Http2DownstreamOptions,
-} from '../../../src/engine/http2/downstream-connection.js';
+} from '../../../src/engine/protocols/http2/downstream-connection.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import type {
   Acceptor,

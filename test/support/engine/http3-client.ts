@@ -1,9 +1,9 @@
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import { FrameReader } from '../../../src/engine/http3/frame-reader.js';
-import { DATA, frame, HEADERS, SETTINGS, varints } from '../../../src/engine/http3/frames.js';
-import { decodeSection } from '../../../src/engine/http3/qpack/section-decoder.js';
-import { encodeSection } from '../../../src/engine/http3/qpack/section-encoder.js';
-import { BROKEN, FINISHED, type QuicStream } from '../../../src/engine/quic/quic.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import { FrameReader } from '../../../src/engine/protocols/http3/frame-reader.js';
+import { DATA, frame, HEADERS, SETTINGS, varints } from '../../../src/engine/protocols/http3/frames.js';
+import { decodeSection } from '../../../src/engine/protocols/http3/qpack/section-decoder.js';
+import { encodeSection } from '../../../src/engine/protocols/http3/qpack/section-encoder.js';
+import { BROKEN, FINISHED, type QuicStream } from '../../../src/engine/protocols/quic/quic.js';
 import { QuicClient, type QuicClientOptions } from './quic-client.js';
 
 export type Headers = Readonly<Record<string, string>>;

@@ -1,7 +1,10 @@
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import { PlainResponseHead, type RequestHead } from '../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
-import type { UpstreamHandler, UpstreamTarget } from '../../../src/engine/exchange/contracts/upstream.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead, type RequestHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import type {
+  UpstreamHandler,
+  UpstreamTarget,
+} from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
 
 /** A service that the test plays. */
 export class PlayedService implements UpstreamTarget {

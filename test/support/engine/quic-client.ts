@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram';
-import { DatagramQueues } from '../../../src/engine/quic/datagram-queues.js';
-import { loadQuic, NativeMemory } from '../../../src/engine/quic/library.js';
-import { OpenSslStream, OpenStreams } from '../../../src/engine/quic/openssl-stream.js';
+import { DatagramQueues } from '../../../src/engine/protocols/quic/datagram-queues.js';
+import { loadQuic, NativeMemory } from '../../../src/engine/protocols/quic/library.js';
+import { OpenSslStream, OpenStreams } from '../../../src/engine/protocols/quic/openssl-stream.js';
 import { encodeAddress } from '../../../src/engine/transport/epoll/socket-addresses.js';
 import { loadSystemCalls } from '../../../src/engine/transport/epoll/system-calls.js';
 import { loadKoffi } from '../../../src/engine/transport/load-koffi.js';

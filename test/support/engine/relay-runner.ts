@@ -1,21 +1,21 @@
-import type { DownstreamStream } from '../../../src/engine/exchange/contracts/downstream.js';
-import type { InboundExchange } from '../../../src/engine/exchange/exchange.js';
-import type { ExchangeRunner } from '../../../src/engine/exchange/exchange-runner.js';
-import type { Fields } from '../../../src/engine/exchange/message/fields.js';
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
+import type { DownstreamStream } from '../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import type { InboundExchange } from '../../../src/engine/pipeline/exchange/exchange.js';
+import type { ExchangeRunner } from '../../../src/engine/pipeline/exchange/exchange-runner.js';
+import type { Fields } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
 import {
   PlainResponseHead,
   type RequestHead,
   type ResponseHead,
-} from '../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
+} from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import {
   ANY,
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../../src/engine/exchange/contracts/upstream.js';
-import type { Http2Connector } from '../../../src/engine/http2/connector.js';
+} from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import type { Http2Connector } from '../../../src/engine/protocols/http2/connector.js';
 import { WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 
 /** Relays every request to one connector: what an exchange does when nothing is configured. */

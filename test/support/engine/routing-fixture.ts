@@ -1,8 +1,8 @@
 import type { HttpMatch, HttpRoute, HttpRule, PathMatch } from '../../../src/shared/ir/http.js';
 import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../src/shared/ir/listener.js';
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../../src/engine/exchange/message/heads.js';
-import type { RuleEntry } from '../../../src/engine/exchange/exchange.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
+import type { RuleEntry } from '../../../src/engine/pipeline/exchange/exchange.js';
 
 /** A match of the prefix `/` unless specified. */
 export function matchOf(match: Partial<HttpMatch> = {}): HttpMatch {

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
-import { DataPlane } from '../../../src/engine/data-plane/data-plane.js';
-import { configurationDelta } from '../../../src/engine/data-plane/configuration-delta.js';
-import type { DataPlaneOptions } from '../../../src/engine/data-plane/data-plane-options.js';
+import { DataPlane } from '../../../src/engine/runtime/data-plane/data-plane.js';
+import { configurationDelta } from '../../../src/engine/runtime/data-plane/configuration-delta.js';
+import type { DataPlaneOptions } from '../../../src/engine/runtime/data-plane/data-plane-options.js';
 import type { WeightedBackend } from '../../../src/shared/ir/http.js';
 import { DEFAULT_LISTENER_SETTINGS, type Listener, type Server } from '../../../src/shared/ir/listener.js';
 import { EMPTY_CONFIGURATION, type ProxyConfiguration } from '../../../src/shared/ir/proxy-configuration.js';
 import type { Certificate } from '../../../src/shared/ir/tls.js';
 import type { UpstreamEndpoint, Upstream } from '../../../src/shared/ir/upstream.js';
-import { BusNode } from '../../../src/engine/threads/message-bus.js';
+import { BusNode } from '../../../src/engine/runtime/threads/message-bus.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import {
   type ListenerCounts,

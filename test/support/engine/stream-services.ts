@@ -1,8 +1,8 @@
 import { COUNTERS_LENGTH } from '../../../src/shared/telemetry/engine-counters.js';
-import { TimerWheel } from '../../../src/engine/time/timer-wheel.js';
-import type { RelayServices } from '../../../src/engine/l4/relay-services.js';
-import { StreamEndpoints, type StreamEndpoint } from '../../../src/engine/l4/stream-endpoint.js';
-import { UpstreamRegistry } from '../../../src/engine/upstream/upstream-registry.js';
+import { TimerWheel } from '../../../src/engine/runtime/time/timer-wheel.js';
+import type { RelayServices } from '../../../src/engine/protocols/l4/relay-services.js';
+import { StreamEndpoints, type StreamEndpoint } from '../../../src/engine/protocols/l4/stream-endpoint.js';
+import { UpstreamRegistry } from '../../../src/engine/backends/upstream/upstream-registry.js';
 import { BufferPool } from '../../../src/engine/transport/buffer-pool.js';
 import { NetTransport } from '../../../src/engine/transport/net/net-transport.js';
 import { SecureContexts } from '../../../src/engine/transport/tls/secure-contexts.js';

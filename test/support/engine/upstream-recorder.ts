@@ -1,10 +1,10 @@
-import type { Fields } from '../../../src/engine/exchange/message/fields.js';
+import type { Fields } from '../../../src/engine/pipeline/exchange/message/fields.js';
 import {
   PlainRequestHead,
   type RequestHeadInit,
   type ResponseHead,
-} from '../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../src/engine/exchange/body/body-chunk.js';
+} from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import {
   ANY,
   type EndpointConnector,
@@ -12,7 +12,7 @@ import {
   type UpstreamFailure,
   type UpstreamHandler,
   type UpstreamStream,
-} from '../../../src/engine/exchange/contracts/upstream.js';
+} from '../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import { PENDING, WRITTEN, type WriteOutcome } from '../../../src/engine/transport/transport.js';
 import { until } from '../until.js';
 

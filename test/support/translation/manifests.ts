@@ -8,10 +8,10 @@ import { formatProblem } from '../../../src/control-plane/files/file-problem.js'
 import { readFiles } from '../../../src/control-plane/files/read-files.js';
 import { NGINX_CONTROLLER } from '../../../src/control-plane/ingress/settings.js';
 import type { Translation } from '../../../src/control-plane/translation/translation.js';
-import { FieldList } from '../../../src/engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../../src/engine/exchange/message/heads.js';
-import { explainRoute } from '../../../src/engine/routing/explain-route.js';
-import { RoutingCompiler, sectionsOf } from '../../../src/engine/routing/routing-compiler.js';
+import { FieldList } from '../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
+import { explainRoute } from '../../../src/engine/pipeline/routing/explain-route.js';
+import { RoutingCompiler, sectionsOf } from '../../../src/engine/pipeline/routing/routing-compiler.js';
 import { loadOptions } from '../../../src/options/load-options.js';
 import type { HttpRule } from '../../../src/shared/ir/http.js';
 import { servingControllers } from '../../../src/tools/cli/ingress-faults.js';

@@ -4,7 +4,7 @@ import type { RateLimit } from '../../../src/controls/rate-limit/config.js';
 import { createCountMemory, resetActive } from '../../../src/controls/rate-limit/count-memory.js';
 import { CountTable } from '../../../src/controls/rate-limit/count-table.js';
 import { RateGuard } from '../../../src/controls/rate-limit/step.js';
-import { PlainResponseHead } from '../../../src/engine/exchange/message/heads.js';
+import { PlainResponseHead } from '../../../src/engine/pipeline/exchange/message/heads.js';
 import { rateLimitOf } from '../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../support/engine/fake-exchange.js';
 

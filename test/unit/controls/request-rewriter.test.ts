@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { RequestRewriter } from '../../../src/controls/request-rewriter/step.js';
-import { PathPattern } from '../../../src/engine/routing/pattern.js';
+import { PathPattern } from '../../../src/engine/pipeline/routing/pattern.js';
 import { instructionProblem } from '../../../src/shared/formats/http/rewrite-instruction.js';
 import { FakeExchange, routeEntryOf } from '../../support/engine/fake-exchange.js';
 

@@ -1,4 +1,4 @@
-import type { Exchange } from '../../../engine/exchange/exchange.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
 
 export interface SignIn {
   /**

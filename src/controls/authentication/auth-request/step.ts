@@ -1,25 +1,28 @@
 import { hash } from 'node:crypto';
 
-import type { ServiceFault, ServiceResponse } from '../../../engine/exchange/attempts/service-call.js';
-import type { UpstreamTarget } from '../../../engine/exchange/contracts/upstream.js';
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { writeCdnLoop } from '../../../engine/exchange/message/cdn-loop.js';
-import { cookieOf, removeCookies } from '../../../engine/exchange/message/cookies.js';
-import { withHyphens } from '../../../engine/exchange/message/field-spellings.js';
-import { FieldList, type Fields } from '../../../engine/exchange/message/fields.js';
-import { PlainRequestHead, type RequestHead } from '../../../engine/exchange/message/heads.js';
+import type {
+  ServiceFault,
+  ServiceResponse,
+} from '../../../engine/pipeline/exchange/attempts/service-call.js';
+import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { writeCdnLoop } from '../../../engine/pipeline/exchange/message/cdn-loop.js';
+import { cookieOf, removeCookies } from '../../../engine/pipeline/exchange/message/cookies.js';
+import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
+import { FieldList, type Fields } from '../../../engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead, type RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import {
   forwardableNames,
   isAboutContent,
   isForwardable,
-} from '../../../engine/filters/external-auth/forwardable-fields.js';
-import { queryParam } from '../../../engine/routing/query-string.js';
-import { AuthSnippetRun } from '../../../engine/snippets/auth-snippet.js';
-import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
+} from '../../../engine/pipeline/filters/external-auth/forwardable-fields.js';
+import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
+import { AuthSnippetRun } from '../../../engine/pipeline/snippets/auth-snippet.js';
+import type { TimerWheel } from '../../../engine/runtime/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
 import { anyNameTest } from '../../../shared/util/text/name-test.js';
 import { ANONYMOUS, type Authenticator, denial, type MethodStep, type Verdict } from '../authenticator.js';
-import { callService } from '../../../engine/exchange/attempts/call-service.js';
+import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../identity-fields.js';
 import type { AuthRequest, ServiceCredentials } from './config.js';

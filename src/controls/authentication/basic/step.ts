@@ -1,7 +1,7 @@
 import { hash, randomBytes } from 'node:crypto';
 
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import type { RequestHead } from '../../../engine/exchange/message/heads.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { passwordFormatOf } from '../../../shared/formats/credentials/htpasswd.js';
 import {
   type Authenticator,
@@ -167,7 +167,7 @@ function credentialsOf(given: string): { readonly user: string; readonly passwor
 /** Some hash formats take time that is quadratic in the password length. */
 const MAX_PASSWORD_LENGTH = 1_024;
 
-declare module '../../../engine/access/compiled-control.js' {
+declare module '../../../engine/pipeline/access/compiled-control.js' {
   interface ControlServices {
     readonly passwords: PasswordVerifier;
   }

@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 
-import type { DownstreamContext } from '../../../engine/exchange/contracts/downstream.js';
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { FieldList } from '../../../engine/exchange/message/fields.js';
-import { compilePattern, type Pattern } from '../../../engine/routing/pattern.js';
+import type { DownstreamContext } from '../../../engine/pipeline/exchange/contracts/downstream.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
+import { compilePattern, type Pattern } from '../../../engine/pipeline/routing/pattern.js';
 import { alternativeNamesOf } from '../../../engine/transport/tls/identity.js';
 import type { PeerCertificate } from '../../../engine/transport/transport.js';
 import { revocationListsOf } from '../../../shared/formats/tls/x509-details.js';

@@ -1,10 +1,10 @@
 import { hash } from 'node:crypto';
 import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
 
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { cookieOf, withoutCookie } from '../../../engine/exchange/message/cookies.js';
-import type { RequestHead } from '../../../engine/exchange/message/heads.js';
-import { queryParam } from '../../../engine/routing/query-string.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { cookieOf, withoutCookie } from '../../../engine/pipeline/exchange/message/cookies.js';
+import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
+import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../identity-fields.js';

@@ -1,10 +1,10 @@
-import { FieldList } from '../../../engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../../engine/exchange/message/heads.js';
-import { PSEUDONYM } from '../../../engine/exchange/message/own-fields.js';
+import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
+import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.js';
 import { publicKeysOf } from '../../../shared/formats/credentials/public-keys.js';
 import type { Revealed } from '../../../shared/util/revealed.js';
 import type { MethodServices, MethodStep } from '../authenticator.js';
-import { callService } from '../../../engine/exchange/attempts/call-service.js';
+import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
 import type { JwtAuth } from './config.js';
 import { JwtAuthenticator } from './jwt-authenticator.js';
 import { fixedKeys, RemoteKeys, type SigningKeys } from './signing-keys.js';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { hostnameOf } from '../../../engine/exchange/message/heads.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { hostnameOf } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { LoginProof } from './provider.js';
 import { isInDomain, type OwnCookies, type SessionCookies } from './session-cookies.js';
 import { randomId, type Sealer } from './session.js';

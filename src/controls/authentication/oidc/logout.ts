@@ -1,5 +1,5 @@
 /** Logout by the user (OpenID Connect RP-Initiated Logout) and by the provider (Back-Channel Logout). */
-import type { Exchange } from '../../../engine/exchange/exchange.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { Denial } from '../authenticator.js';
 import { claimOf, exactClaimsOf } from '../jwt/claims.js';
 import type { OidcPolicies, OidcPolicy } from './oidc-policy.js';

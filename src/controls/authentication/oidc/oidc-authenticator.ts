@@ -1,5 +1,5 @@
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { queryParam } from '../../../engine/routing/query-string.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { isNavigation } from '../auth-request/sign-in.js';
 import { type Authenticator, denial, type Denial, type Verdict } from '../authenticator.js';
 import { IdentityFields } from '../identity-fields.js';

@@ -1,6 +1,6 @@
 import type { OidcAuth } from './config.js';
 import type { Revealed } from '../../../shared/util/revealed.js';
-import type { Signer } from '../../../engine/filters/signer.js';
+import type { Signer } from '../../../engine/pipeline/filters/signer.js';
 import { Logins } from './logins.js';
 import { PolicyMemory } from './policy-memory.js';
 import { ProviderFailure } from './provider-failure.js';

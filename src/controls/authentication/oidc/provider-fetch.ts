@@ -1,12 +1,12 @@
 import type { CustomFetchOptions } from 'openid-client';
 
 import type { ProviderOrigin } from './config.js';
-import type { UpstreamTarget } from '../../../engine/exchange/contracts/upstream.js';
-import { FieldList } from '../../../engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../../engine/exchange/message/heads.js';
-import { PSEUDONYM } from '../../../engine/exchange/message/own-fields.js';
-import type { TimerWheel } from '../../../engine/time/timer-wheel.js';
-import { callService } from '../../../engine/exchange/attempts/call-service.js';
+import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
+import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
+import { PSEUDONYM } from '../../../engine/pipeline/exchange/message/own-fields.js';
+import type { TimerWheel } from '../../../engine/runtime/time/timer-wheel.js';
+import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
 import { ProviderFailure } from './provider-failure.js';
 
 export interface ProviderServices {

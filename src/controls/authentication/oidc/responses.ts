@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 
 import { STATUS_CODES } from '../../../shared/util/process/node-http.js';
 
-import { FieldList } from '../../../engine/exchange/message/fields.js';
+import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { denial, type Denial } from '../authenticator.js';
 
 export function redirect(location: string, cookies: readonly string[]): Denial {

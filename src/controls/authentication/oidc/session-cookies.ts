@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { removeCookies } from '../../../engine/exchange/message/cookies.js';
-import type { RequestHead } from '../../../engine/exchange/message/heads.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { removeCookies } from '../../../engine/pipeline/exchange/message/cookies.js';
+import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 
 const PREFIX = 'trickster-oidc-';
 /** Browsers accept such a cookie only from its own host over https, so a sibling domain cannot plant one. */

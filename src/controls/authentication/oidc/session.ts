@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 
-import type { Signer } from '../../../engine/filters/signer.js';
+import type { Signer } from '../../../engine/pipeline/filters/signer.js';
 
 /** What a session cookie holds (`oidc session 2`). Times are in ms since 1970. */
 export interface Session {

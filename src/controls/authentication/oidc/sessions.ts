@@ -1,8 +1,8 @@
 import type { JWTPayload } from 'jose';
 
 import { messageOf } from '../../../shared/util/errors.js';
-import type { Exchange } from '../../../engine/exchange/exchange.js';
-import { hostnameOf } from '../../../engine/exchange/message/heads.js';
+import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import { hostnameOf } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { Admission } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { type ClaimRules, claimText, identityOf, parseClaims, unmetRequirement } from '../jwt/claims.js';

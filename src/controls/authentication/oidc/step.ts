@@ -5,7 +5,7 @@ import { compileOidc, type OidcPolicies } from './oidc-policy.js';
 import { createPolicyMemory } from './policy-memory.js';
 import type { SharedRefreshes } from './shared-refreshes.js';
 
-declare module '../../../engine/access/compiled-control.js' {
+declare module '../../../engine/pipeline/access/compiled-control.js' {
   interface ControlServices {
     readonly refreshes: SharedRefreshes;
     readonly oidcPolicies: OidcPolicies;

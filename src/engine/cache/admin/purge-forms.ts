@@ -2,7 +2,7 @@
  * Reads PURGE and BAN requests. HTTP does not define them, so this follows what CMS plugins send to Varnish and nginx.
  */
 import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { patternProblem } from '../stores/purge-pattern.js';
 
 export interface PurgeMessage {

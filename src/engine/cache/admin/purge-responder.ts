@@ -5,11 +5,11 @@ import type { CachePolicy, PurgeAccess } from '../../../shared/ir/cache-policy.j
 import { describePurge, type PurgeRequest } from '../../../shared/ir/purge-request.js';
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import { TrustedProxies } from '../../exchange/client/trusted-proxies.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList } from '../../exchange/message/fields.js';
-import { PlainResponseHead } from '../../exchange/message/heads.js';
-import { type MessageBus, Topic } from '../../threads/message-bus.js';
+import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
 import { cacheUriOf } from '../keys/cache-keys.js';
 import { readPurge } from './purge-forms.js';
 

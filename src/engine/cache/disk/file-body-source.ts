@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { Exchange, ResponseSource } from '../../pipeline/exchange/exchange.js';
 import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { BodyPart } from '../hits/conditional-response.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';

@@ -3,9 +3,9 @@ import { type FileHandle, open } from 'node:fs/promises';
 
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import type { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { Exchange, ResponseSource } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { WRITTEN } from '../../transport/transport.js';
 import {
   BodyReference,

@@ -1,8 +1,8 @@
 import type { ContentCoding } from '../../../shared/ir/http.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
-import type { Exchange, ResponseSource, StoredBody } from '../../exchange/exchange.js';
-import { type ResponseHead, SharedResponseHead } from '../../exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { Exchange, ResponseSource, StoredBody } from '../../pipeline/exchange/exchange.js';
+import { type ResponseHead, SharedResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { EncodedVariants } from '../encodings/encoded-variants.js';
 import type { BodyPart } from '../hits/conditional-response.js';

@@ -1,8 +1,8 @@
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
-import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { Exchange, ResponseSource, ResponseTap } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
+import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange, ResponseSource, ResponseTap } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { PENDING } from '../../transport/transport.js';
 import { signsConditions, unconditionalGet } from '../cache-request.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';

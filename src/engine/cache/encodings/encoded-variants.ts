@@ -9,9 +9,9 @@ import { createGunzip } from 'node:zlib';
 
 import type { ContentCoding } from '../../../shared/ir/http.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { describeOtherBytes } from '../../exchange/compression/compressible-head.js';
-import { ENCODERS } from '../../exchange/compression/encoders.js';
-import { FieldList } from '../../exchange/message/fields.js';
+import { describeOtherBytes } from '../../pipeline/exchange/compression/compressible-head.js';
+import { ENCODERS } from '../../pipeline/exchange/compression/encoders.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { type FlightTable, STORED } from '../flights/flight-table.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import { isGzip, type StoredResponse } from '../stored-response.js';

@@ -1,6 +1,6 @@
-import { forbidsTransform } from '../../exchange/compression/compressible-head.js';
-import { preferredCodings } from '../../exchange/message/content-codings.js';
-import { FieldList } from '../../exchange/message/fields.js';
+import { forbidsTransform } from '../../pipeline/exchange/compression/compressible-head.js';
+import { preferredCodings } from '../../pipeline/exchange/message/content-codings.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { type CacheRequest, hasTried, withAttempt } from '../cache-request.js';
 import { gzipVariantOf } from '../keys/variants.js';
 import { candidateOf, permitDecoded, permitHit, type ServePermit } from '../sharing/gate.js';

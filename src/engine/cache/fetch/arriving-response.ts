@@ -1,6 +1,6 @@
 import type { MemoryLease } from '../../../shared/util/memory-budget.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { BodyChunk } from '../../exchange/body/body-chunk.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { FileFill, type FillEvents } from '../disk/file-fill.js';
 import { FilledObject, isDownload } from '../disk/fill-target.js';
 import type { CacheRequest } from '../cache-request.js';

@@ -1,5 +1,5 @@
-import { type BackgroundFetcher, FETCH } from '../../exchange/contracts/response-cache.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import { type BackgroundFetcher, FETCH } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import {
   addValidators,
   type CacheRequest,

@@ -1,7 +1,7 @@
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { FileFill } from '../disk/file-fill.js';
 import { ALONE, ENDLESS, STORED } from '../flights/flight-table.js';
 import { LiveBody, type StoredBody } from '../flights/live-body.js';

@@ -1,6 +1,6 @@
-import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
-import { RELAY, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
+import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { RELAY, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
 import type { CachePlan } from '../cache-plan.js';
 import { applyPolicy, markMiss } from '../semantics/received-fields.js';
 

@@ -1,6 +1,6 @@
 /** Splits a backend's response into what is stored for all clients and what only the requesting client gets. */
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CachePlan } from '../cache-plan.js';
 import type { CacheRequest } from '../cache-request.js';
 import { selectorsOf } from '../keys/vary.js';

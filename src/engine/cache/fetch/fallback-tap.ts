@@ -1,6 +1,6 @@
-import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { isAboutRequest, mayRefresh, validatorsOf } from '../sharing/gate.js';

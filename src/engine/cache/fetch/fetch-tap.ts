@@ -1,9 +1,9 @@
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { RELAY, SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
-import { PlainResponseHead, type ResponseHead } from '../../exchange/message/heads.js';
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import { RELAY, SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheResult } from '../cache-result.js';
 import { renewWithVariants } from '../encodings/encoded-variants.js';
 import { ALONE, ENDLESS, STALE, STORED } from '../flights/flight-table.js';

@@ -1,5 +1,5 @@
-import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { BypassTap } from './bypass-tap.js';
 import { cacheUriOf } from '../keys/cache-keys.js';
 import { normalAuthority, normalTarget } from '../keys/normal-uri.js';

@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheRequest, Occasion } from '../cache-request.js';
 import type { HitOutcome } from '../hits/hit.js';
 import type { Lease } from '../hits/stored-body-source.js';

@@ -1,5 +1,5 @@
-import { type CacheVerdict, FETCH, TAKEN } from '../../exchange/contracts/response-cache.js';
-import { hasPassedGateway } from '../../exchange/message/cdn-loop.js';
+import { type CacheVerdict, FETCH, TAKEN } from '../../pipeline/exchange/contracts/response-cache.js';
+import { hasPassedGateway } from '../../pipeline/exchange/message/cdn-loop.js';
 import { type CacheRequest, hitOf } from '../cache-request.js';
 import type { BackendFetches, FetchCause } from '../fetch/backend-fetches.js';
 import { FallbackTap } from '../fetch/fallback-tap.js';

@@ -1,9 +1,9 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { MAX_VIEW_BYTES } from '../stores/limits.js';
 import { FAILED, PENDING } from '../../transport/transport.js';
-import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
+import type { Exchange, ResponseSource } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 
 interface Part {
   /** The offset of the chunk's first byte. */

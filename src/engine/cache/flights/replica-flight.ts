@@ -1,5 +1,5 @@
 /** Extends the collapsing of requests to all replicas that share the second tier. */
-import { hasPassedGateway } from '../../exchange/message/cdn-loop.js';
+import { hasPassedGateway } from '../../pipeline/exchange/message/cdn-loop.js';
 import type { CacheRequest } from '../cache-request.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { EndFetch } from '../tiers/lower-tier.js';

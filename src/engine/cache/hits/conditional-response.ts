@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { type ByteRange, parseRanges } from '../semantics/byte-ranges.js';
 import { isNotModified, isRangeCurrent } from '../semantics/conditional.js';
 import { fieldOf, type StoredResponse } from '../stored-response.js';

@@ -1,7 +1,7 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import { FieldBlock, fieldLinesOf, FieldList } from '../../exchange/message/fields.js';
-import { PlainResponseHead, SharedResponseHead } from '../../exchange/message/heads.js';
-import { addResponseFields } from '../../exchange/message/own-fields.js';
+import { FieldBlock, fieldLinesOf, FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainResponseHead, SharedResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { addResponseFields } from '../../pipeline/exchange/message/own-fields.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { resultFields, type ResultStatus } from '../cache-result.js';
 import { fieldsNotIn304 } from '../semantics/conditional.js';

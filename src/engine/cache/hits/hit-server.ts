@@ -1,5 +1,5 @@
-import type { Exchange } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { FileHit, type FileHitServices } from '../disk/file-hit.js';
 import { restoreConditions } from '../cache-request.js';
 import { type BodyPart, conditionalResponse } from './conditional-response.js';

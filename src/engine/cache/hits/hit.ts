@@ -1,5 +1,5 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheResult } from '../cache-result.js';
 import type { ServePermit } from '../sharing/gate.js';
 import type { CacheStore } from '../stores/cache-store.js';

@@ -1,6 +1,6 @@
 import type { ContentCoding } from '../../../shared/ir/http.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { Exchange, ResponseSource, StoredBody } from '../../exchange/exchange.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { Exchange, ResponseSource, StoredBody } from '../../pipeline/exchange/exchange.js';
 import { FAILED, type FileSpan, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 import type { EncodedVariants } from '../encodings/encoded-variants.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';

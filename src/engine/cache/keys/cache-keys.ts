@@ -1,10 +1,10 @@
 import { createHash, hash as digestOf } from 'node:crypto';
 
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import { cookieNameOf, cookiesOf } from '../../exchange/message/cookies.js';
-import type { Fields } from '../../exchange/message/fields.js';
-import { hasUrlDerivedAuthority } from '../../exchange/sent-authority.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { cookieNameOf, cookiesOf } from '../../pipeline/exchange/message/cookies.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
 import { type TenantPolicy, Tenants } from '../sharing/tenants.js';
 import { hiddenCookiesOf, hiddenValuesOf, strippedCookieTest } from './hidden-fields.js';
 import { type QueryChoice, queryChoiceOf, withChosenQuery, withoutParameters } from './key-query.js';

@@ -1,8 +1,8 @@
 /** What steps have removed from a request. Bypass rules and keys hold for the request as received and as sent. */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import { cookieNameOf, cookiePairsOf } from '../../exchange/message/cookies.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import { cookieNameOf, cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 
 export function hasOrHad(request: Fields, name: string): boolean {
   return request.has(name) || request.removedValues(name).length > 0;

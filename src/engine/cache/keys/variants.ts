@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { type Description, fieldOf, isGzip, type Selector, type StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { Description, Selector } from '../stored-response.js';
 import { hiddenCookiesOf, hiddenValuesOf } from './hidden-fields.js';
 

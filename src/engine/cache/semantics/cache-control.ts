@@ -1,4 +1,4 @@
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { type Directives, parseDirectives } from './directives.js';
 
 /** The origin's directives for this cache. */

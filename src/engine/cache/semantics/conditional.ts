@@ -1,5 +1,5 @@
-import type { Fields } from '../../exchange/message/fields.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { parseHttpDate } from './http-date.js';
 
 /** The values that a request's conditional headers are compared with. */

@@ -1,5 +1,5 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CacheControl } from './cache-control.js';
 import { parseSeconds, secondsOf } from './directives.js';
 import { parseHttpDate } from './http-date.js';

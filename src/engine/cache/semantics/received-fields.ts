@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import { FieldBlock, type Fields } from '../../exchange/message/fields.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { FieldBlock, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { explanationOf } from '../admin/explanation.js';
 import type { CachePlan } from '../cache-plan.js';
 import { type CacheResult, resultFields } from '../cache-result.js';

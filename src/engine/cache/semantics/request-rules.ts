@@ -1,11 +1,11 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import { TrustedProxies } from '../../exchange/client/trusted-proxies.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import { cookieNameOf, cookiePairsOf } from '../../exchange/message/cookies.js';
-import type { RequestHead } from '../../exchange/message/heads.js';
-import { signedHeadersOf } from '../../exchange/message/request-signature.js';
+import { cookieNameOf, cookiePairsOf } from '../../pipeline/exchange/message/cookies.js';
+import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
+import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import { hasOrHad, strippedCookieTest } from '../keys/hidden-fields.js';
 import { withoutParameters } from '../keys/key-query.js';
 

@@ -1,4 +1,4 @@
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { parseDirectives, secondsOf } from './directives.js';
 
 /** The cache directives of a request (RFC 9111 §5.2.1). Durations are in ms. */

@@ -1,4 +1,4 @@
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { scopeTag } from '../stores/purge.js';
 

@@ -4,9 +4,9 @@
  */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList, type Fields } from '../../exchange/message/fields.js';
-import { signedHeadersOf } from '../../exchange/message/request-signature.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
+import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
 import { hasOrHad } from '../keys/hidden-fields.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';

@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto';
 
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { Caller } from '../../exchange/client/caller.js';
-import { isIdentified } from '../../exchange/exchange-record.js';
-import type { Exchange } from '../../exchange/exchange.js';
+import type { Caller } from '../../pipeline/exchange/client/caller.js';
+import { isIdentified } from '../../pipeline/exchange/exchange-record.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { hasOrHad, hiddenValuesOf } from '../keys/hidden-fields.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { Authorization, Requester } from './verdicts.js';

@@ -1,6 +1,6 @@
 /** The rules of RFC 9111 §3. Only the gate applies them. */
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { cacheControlOf } from '../semantics/cache-control.js';
 import { type Directives, fieldNamesOf, secondsOf } from '../semantics/directives.js';
 import {

@@ -1,9 +1,9 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import { anyNameTest, type NameTest } from '../../../shared/util/text/name-test.js';
-import type { Caller } from '../../exchange/client/caller.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
-import { hasUrlDerivedAuthority } from '../../exchange/sent-authority.js';
+import type { Caller } from '../../pipeline/exchange/client/caller.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
 import { IRRELEVANT_HEADERS } from './irrelevant-headers.js';
 
 type Header = readonly [name: string, value: string];

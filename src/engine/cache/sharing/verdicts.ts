@@ -2,7 +2,7 @@
  * The verdicts of the gate (`gate.ts`). Their brand exists only for the compiler. A store accepts no response without
  * {@link StoringTerms}, and nothing sends a stored response without a {@link Permit}.
  */
-import type { FieldList } from '../../exchange/message/fields.js';
+import type { FieldList } from '../../pipeline/exchange/message/fields.js';
 import type { Tenant } from './tenants.js';
 
 declare const VERDICT: unique symbol;

@@ -1,8 +1,8 @@
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
-import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList } from '../../exchange/message/fields.js';
-import { PlainResponseHead, type ResponseHead } from '../../exchange/message/heads.js';
+import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
 import { type Arrival, describeResponse, ownFieldsOf } from '../fetch/describe-response.js';
 import { FetchTap, REVALIDATED } from '../fetch/fetch-tap.js';

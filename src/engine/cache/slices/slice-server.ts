@@ -1,7 +1,11 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { type BackgroundFetcher, type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import {
+  type BackgroundFetcher,
+  type CacheVerdict,
+  FETCH,
+} from '../../pipeline/exchange/contracts/response-cache.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import {
   addValidators,
   type CacheRequest,

@@ -1,7 +1,7 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { Exchange, ResponseSource } from '../../exchange/exchange.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { Exchange, ResponseSource } from '../../pipeline/exchange/exchange.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { FAILED, PENDING } from '../../transport/transport.js';
 import type { BodyPart, ResponseLayout } from '../hits/conditional-response.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';

@@ -1,7 +1,7 @@
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { SWALLOW, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { Exchange, ResponseTap } from '../../exchange/exchange.js';
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { Exchange, ResponseTap } from '../../pipeline/exchange/exchange.js';
 import type { Fetch, FetchServices } from '../fetch/fetch.js';
 import { type ProgressHandler, ProgressWatch } from '../fetch/progress-watch.js';
 import { STORED } from '../flights/flight-table.js';

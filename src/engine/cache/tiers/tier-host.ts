@@ -7,7 +7,7 @@
 import { setTimeout } from 'node:timers/promises';
 
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { ThreadChannel } from '../../threads/thread-channel.js';
+import { ThreadChannel } from '../../runtime/threads/thread-channel.js';
 import { cacheKeyOf } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import type { Purge } from '../stores/purge.js';

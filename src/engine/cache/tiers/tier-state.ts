@@ -1,4 +1,4 @@
-import { Topic } from '../../threads/message-bus.js';
+import { Topic } from '../../runtime/threads/message-bus.js';
 
 export interface TierUsage {
   /** Undefined if the backing does not count its objects. */

@@ -8,7 +8,7 @@ import {
   OWN_CLAIM,
 } from '../../cache/flights/flight-table.js';
 import { cacheKeyOf } from '../../cache/stores/cache-key.js';
-import type { Exchange } from '../../exchange/exchange.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { type FetchDelays, MAX_BACKOFF_MS } from './fetch-delays.js';
 
 export interface FetchServices {

@@ -4,10 +4,10 @@ import type { ProgressHandler, ProgressWatch } from '../../cache/fetch/progress-
 import { FAILED, type FlightOutcome, NO_RESPONSE } from '../../cache/flights/flight-table.js';
 import { permitResult } from '../../cache/sharing/gate.js';
 import type { SharedResult } from '../../cache/sharing/verdicts.js';
-import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { ResponseTap, Exchange } from '../../exchange/exchange.js';
-import { RELAY, type TapVerdict } from '../../exchange/contracts/step-outcome.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { ResponseTap, Exchange } from '../../pipeline/exchange/exchange.js';
+import { RELAY, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { ClientQuery } from '../query/client-query.js';
 import { type BackendResponse, decodeBody } from './backend-response.js';
 import type { FetchServices } from './collapsed-fetch.js';

@@ -1,8 +1,8 @@
 import { FAILED, NO_RESPONSE, STORED } from '../../cache/flights/flight-table.js';
 import { resultTerms } from '../../cache/sharing/gate.js';
-import type { BackgroundFetcher } from '../../exchange/contracts/response-cache.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import { PlainRequestHead } from '../../exchange/message/heads.js';
+import type { BackgroundFetcher } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import type { RangeQuery } from '../provider.js';
 import type { ClientQuery, SeriesIdentity } from '../query/client-query.js';
 import { subRequestHead } from '../query/query-request.js';

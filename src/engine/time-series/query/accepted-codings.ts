@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
-import { preferredCodings } from '../../exchange/message/content-codings.js';
+import { preferredCodings } from '../../pipeline/exchange/message/content-codings.js';
 
 /** The content codings for responses and for reading from backends, in order of preference. */
 const CODINGS = ['zstd', 'gzip'] as const;

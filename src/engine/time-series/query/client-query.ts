@@ -6,9 +6,9 @@ import type { CachePlan } from '../../cache/cache-plan.js';
 import type { CacheStore } from '../../cache/stores/cache-store.js';
 import { SERIES_KEY_PREFIX } from '../../cache/stores/series-key.js';
 import { TextMemo } from '../text-memo.js';
-import type { Exchange } from '../../exchange/exchange.js';
-import type { Fields } from '../../exchange/message/fields.js';
-import { type CacheVerdict, FETCH } from '../../exchange/contracts/response-cache.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { type CacheVerdict, FETCH } from '../../pipeline/exchange/contracts/response-cache.js';
 import { withScopeTag } from '../../cache/semantics/response-tags.js';
 import type { QueryPermit } from '../../cache/sharing/verdicts.js';
 

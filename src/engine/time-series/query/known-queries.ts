@@ -1,5 +1,5 @@
 import type { CachePlan } from '../../cache/cache-plan.js';
-import type { Exchange } from '../../exchange/exchange.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Provider, Reading } from '../provider.js';
 import { TextMemo } from '../text-memo.js';
 import type { ClientQuery, SeriesIdentity } from './client-query.js';

@@ -1,5 +1,5 @@
-import type { Exchange } from '../../exchange/exchange.js';
-import { PlainRequestHead, type RequestHead } from '../../exchange/message/heads.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
 import { acceptedCodings } from './accepted-codings.js';
 import type { SubQuery } from '../provider.js';
 import type { QueryRequest } from './database-request.js';

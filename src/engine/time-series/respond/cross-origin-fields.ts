@@ -1,4 +1,4 @@
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 
 /**
  * The backend's CORS headers, as a flat list of names and values. They depend on Origin, so Origin is part of

@@ -10,9 +10,9 @@ import {
   type CacheVerdict,
   FETCH,
   TAKEN,
-} from '../../exchange/contracts/response-cache.js';
-import { FieldList, type Fields } from '../../exchange/message/fields.js';
-import { PlainRequestHead } from '../../exchange/message/heads.js';
+} from '../../pipeline/exchange/contracts/response-cache.js';
+import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
 import { describeStored, storedFields } from '../describe-stored.js';
 import type { BackendResponse } from '../fetch/backend-response.js';
 import { CollapsedFetch, type Retry } from '../fetch/collapsed-fetch.js';

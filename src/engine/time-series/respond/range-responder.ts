@@ -6,9 +6,9 @@ import {
   type CacheVerdict,
   FETCH,
   TAKEN,
-} from '../../exchange/contracts/response-cache.js';
-import { FieldList } from '../../exchange/message/fields.js';
-import type { ResponseHead } from '../../exchange/message/heads.js';
+} from '../../pipeline/exchange/contracts/response-cache.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
+import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { RecentRefusals } from '../fetch/recent-refusals.js';
 import type { RecordingServices } from '../fetch/recording-tap.js';
 import { relayResponse } from '../fetch/relay-response.js';

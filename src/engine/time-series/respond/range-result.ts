@@ -1,6 +1,6 @@
 import type { CachePlan } from '../../cache/cache-plan.js';
 import type { ResultStatus } from '../../cache/cache-result.js';
-import type { Fields } from '../../exchange/message/fields.js';
+import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { explanationOf } from '../../cache/admin/explanation.js';
 import { cacheKeyOf } from '../../cache/stores/cache-key.js';
 import type { RangeReport } from './range-response.js';

@@ -1,11 +1,11 @@
 import { constants, gzip, gzipSync, zstdCompress, zstdCompressSync } from 'node:zlib';
 
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
-import { BodyChunk } from '../../exchange/body/body-chunk.js';
-import { ChunksSource, RUN_BYTES } from '../../exchange/body/chunks-source.js';
-import type { ResponseSource } from '../../exchange/exchange.js';
-import type { FieldList } from '../../exchange/message/fields.js';
-import { PlainResponseHead } from '../../exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import { ChunksSource, RUN_BYTES } from '../../pipeline/exchange/body/chunks-source.js';
+import type { ResponseSource } from '../../pipeline/exchange/exchange.js';
+import type { FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { PENDING } from '../../transport/transport.js';
 import type { Coding } from '../query/accepted-codings.js';
 import type { ClientQuery } from '../query/client-query.js';

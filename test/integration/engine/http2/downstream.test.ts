@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import * as frame from '../../../../src/engine/http2/frame.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
+import * as frame from '../../../../src/engine/protocols/http2/frame.js';
+import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import { frameOf, RawPeer, uint32 } from '../../../support/engine/raw-http2.js';
 import { describeHttp2 } from '../../../support/engine/http2-server.js';
 import { RespondingRunner } from '../../../support/engine/relay-runner.js';

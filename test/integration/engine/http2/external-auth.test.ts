@@ -1,14 +1,14 @@
 import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { RESPONDED, SUSPENDED } from '../../../../src/engine/exchange/contracts/step-outcome.js';
-import { TimerWheel } from '../../../../src/engine/time/timer-wheel.js';
-import type { UpstreamTarget } from '../../../../src/engine/exchange/contracts/upstream.js';
+import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
+import { RESPONDED, SUSPENDED } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { TimerWheel } from '../../../../src/engine/runtime/time/timer-wheel.js';
+import type { UpstreamTarget } from '../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import {
   compileExternalAuth,
   type CompiledAuthorization,
-} from '../../../../src/engine/filters/external-auth/external-auth.js';
+} from '../../../../src/engine/pipeline/filters/external-auth/external-auth.js';
 import type { ExternalAuth } from '../../../../src/shared/ir/http-filter.js';
 import { decodeCheck, encodeVerdict, headerOf, type SeenCheck } from '../../../support/engine/ext-authz.js';
 import { FakeExchange, fieldsOf } from '../../../support/engine/fake-exchange.js';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import * as frame from '../../../../src/engine/http2/frame.js';
+import * as frame from '../../../../src/engine/protocols/http2/frame.js';
 import { frameOf } from '../../../support/engine/raw-http2.js';
 import { describeHttp2 } from '../../../support/engine/http2-server.js';
 

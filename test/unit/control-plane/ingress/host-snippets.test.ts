@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { NGINX_CONTROLLER } from '../../../../src/control-plane/ingress/settings.js';
 import { createTranslator } from '../../../../src/control-plane/translation/translate.js';
-import { configurationDelta } from '../../../../src/engine/data-plane/configuration-delta.js';
+import { configurationDelta } from '../../../../src/engine/runtime/data-plane/configuration-delta.js';
 import { printedConfiguration } from '../../../../src/shared/ir/printed-configuration.js';
 import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
 import { clusterFrom, objectFrom } from '../../../support/translation/cluster.js';

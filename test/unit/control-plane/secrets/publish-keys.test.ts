@@ -2,9 +2,9 @@ import { expect } from 'chai';
 import { of } from 'rxjs';
 
 import { publishKeys } from '../../../../src/control-plane/secrets/publish-keys.js';
-import { SESSION_KEYS, TICKET_KEYS } from '../../../../src/engine/data-plane/process-keys.js';
-import { BusNode } from '../../../../src/engine/threads/message-bus.js';
-import { ThreadChannel } from '../../../../src/engine/threads/thread-channel.js';
+import { SESSION_KEYS, TICKET_KEYS } from '../../../../src/engine/runtime/data-plane/process-keys.js';
+import { BusNode } from '../../../../src/engine/runtime/threads/message-bus.js';
+import { ThreadChannel } from '../../../../src/engine/runtime/threads/thread-channel.js';
 import { deliver, FakePort } from '../../../support/engine/fake-ports.js';
 import { until } from '../../../support/until.js';
 

@@ -5,8 +5,8 @@ import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../../../src/control-pla
 import { KINDS, type Kind } from '../../../../src/control-plane/apis/kinds.js';
 import { isOfKind, type AnyObject } from '../../../../src/control-plane/apis/objects.js';
 import type { StatusAddress } from '../../../../src/control-plane/graph/addresses/address-outcome.js';
-import { configurationDelta } from '../../../../src/engine/data-plane/configuration-delta.js';
-import { ConfigurationTables } from '../../../../src/engine/data-plane/configuration-tables.js';
+import { configurationDelta } from '../../../../src/engine/runtime/data-plane/configuration-delta.js';
+import { ConfigurationTables } from '../../../../src/engine/runtime/data-plane/configuration-tables.js';
 import { EMPTY_CONFIGURATION } from '../../../../src/shared/ir/proxy-configuration.js';
 import { createTranslator, translate } from '../../../../src/control-plane/translation/translate.js';
 import type { Translation } from '../../../../src/control-plane/translation/translation.js';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { fieldValueOf, IdentityFields } from '../../../../src/controls/authentication/identity-fields.js';
-import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 
 describe('fields that only the gateway may fill in', () => {
   it('are removed in every spelling that a backend could take for them', () => {

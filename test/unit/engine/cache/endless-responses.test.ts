@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
-import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { BodyChunk } from '../../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { CacheHarness, type PendingFetch } from '../../../support/engine/cache-harness.js';
 
 const FRESH = { 'cache-control': 'max-age=600' };

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
+import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { type FlightClaim, OWN_CLAIM } from '../../../../src/engine/cache/flights/flight-table.js';
 import { backendOf, CacheHarness } from '../../../support/engine/cache-harness.js';
 import { type FakeExchange, trickResultOf } from '../../../support/engine/fake-exchange.js';

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
-import { PlainResponseHead } from '../../../../src/engine/exchange/message/heads.js';
-import { BodyChunk } from '../../../../src/engine/exchange/body/body-chunk.js';
-import { SWALLOW } from '../../../../src/engine/exchange/contracts/step-outcome.js';
+import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import { SWALLOW } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { CacheHarness, type PendingFetch } from '../../../support/engine/cache-harness.js';
 
 describe('ObjectCache: progressive collapsed forwarding', () => {

@@ -10,7 +10,7 @@ import {
 } from '../../../../src/engine/cache/semantics/directives.js';
 import { parseHttpDate } from '../../../../src/engine/cache/semantics/http-date.js';
 import { requestTermsOf } from '../../../../src/engine/cache/semantics/request-terms.js';
-import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
+import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 
 const NOW = Date.UTC(2026, 0, 2, 3, 4, 5);
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { FieldList } from '../../../../src/engine/exchange/message/fields.js';
-import { PlainRequestHead } from '../../../../src/engine/exchange/message/heads.js';
+import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
 import { explainQuery } from '../../../../src/engine/time-series/explain-query.js';
 import type { CachePolicy } from '../../../../src/shared/ir/cache-policy.js';
 import { CACHING_POLICY } from '../../../support/engine/cache-harness.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
-import { parseRequestHead } from '../../../../src/engine/http1/parse-head.js';
-import { RequestHeadPool } from '../../../../src/engine/http1/raw-heads.js';
+import { parseRequestHead } from '../../../../src/engine/protocols/http1/parse-head.js';
+import { RequestHeadPool } from '../../../../src/engine/protocols/http1/raw-heads.js';
 import { BufferPool, HEADROOM, READ_BYTES } from '../../../../src/engine/transport/buffer-pool.js';
 import { copyBytes } from '../../../../src/engine/transport/copy-bytes.js';
 import { OwnershipError } from '../../../../src/engine/transport/pool.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { createLibraries } from '../../../../src/app/translation/libraries.js';
-import { compilePattern, compilePatternSet } from '../../../../src/engine/routing/pattern.js';
+import { compilePattern, compilePatternSet } from '../../../../src/engine/pipeline/routing/pattern.js';
 import {
   CpuLimitExceeded,
   cpuMeter,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { samplesOf } from '../../../../src/tools/diff/probes.js';
-import { compilePattern } from '../../../../src/engine/routing/pattern.js';
+import { compilePattern } from '../../../../src/engine/pipeline/routing/pattern.js';
 import { selfSigned } from '../../../support/certificates.js';
 import { diffOf, runDiff, yamlOf } from '../../../support/diff.js';
 

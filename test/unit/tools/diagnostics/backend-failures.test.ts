@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { pino } from 'pino';
 
 import { BackendFailures } from '../../../../src/tools/diagnostics/backend-failures.js';
-import { BACKEND_EVENTS, BackendWatch } from '../../../../src/engine/data-plane/backend-watch.js';
-import { BusNode } from '../../../../src/engine/threads/message-bus.js';
+import { BACKEND_EVENTS, BackendWatch } from '../../../../src/engine/runtime/data-plane/backend-watch.js';
+import { BusNode } from '../../../../src/engine/runtime/threads/message-bus.js';
 import { workerBusOf } from '../../../support/linked-buses.js';
 
 const REFUSED = { kind: 'connect', detail: 'ECONNREFUSED' } as const;

@@ -8,7 +8,7 @@
  * 4. All strings, concatenated, in UTF-8. The fields come last, in their HTTP/1.1 form, so that a hit can write them at once.
  */
 import { fnv1a } from '../../../../shared/util/hash.js';
-import { areWritable, fieldLinesOf } from '../../../exchange/message/fields.js';
+import { areWritable, fieldLinesOf } from '../../../pipeline/exchange/message/fields.js';
 import { restoredTerms } from '../../sharing/restored-terms.js';
 import type { Selector, StoredResponse } from '../../stored-response.js';
 import type { CacheKey } from '../cache-key.js';

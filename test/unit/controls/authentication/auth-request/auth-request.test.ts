@@ -4,9 +4,9 @@ import {
   type AuthRequestOptions,
 } from '../../../../../src/controls/authentication/auth-request/step.js';
 import { AuthenticationGuard } from '../../../../../src/controls/authentication/authentication-guard.js';
-import { PlainResponseHead } from '../../../../../src/engine/exchange/message/heads.js';
-import { SUSPENDED } from '../../../../../src/engine/exchange/contracts/step-outcome.js';
-import { TimerWheel } from '../../../../../src/engine/time/timer-wheel.js';
+import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
+import { SUSPENDED } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
 import { FakeExchange, fieldsOf } from '../../../../support/engine/fake-exchange.js';
 import { PlayedService } from '../../../../support/engine/played-service.js';
 

@@ -4,8 +4,8 @@ import {
   ClientCertificateAuthenticator,
   type ClientCertificateOptions,
 } from '../../../../../src/controls/authentication/client-certificate/step.js';
-import type { DownstreamContext } from '../../../../../src/engine/exchange/contracts/downstream.js';
-import { compilePattern } from '../../../../../src/engine/routing/pattern.js';
+import type { DownstreamContext } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import { compilePattern } from '../../../../../src/engine/pipeline/routing/pattern.js';
 import { TestAuthority } from '../../../../support/certificates.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 
 import { Nonces } from '../../../../../src/controls/authentication/digest/step.js';
 import { createCountMemory } from '../../../../../src/controls/rate-limit/count-memory.js';
-import { Signer } from '../../../../../src/engine/filters/signer.js';
+import { Signer } from '../../../../../src/engine/pipeline/filters/signer.js';
 
 it('a nonce is good for a minute, and once with each count in all that time', () => {
   let now = 119_000;

@@ -19,8 +19,8 @@ import {
   Sessions,
 } from '../../../../../src/controls/authentication/oidc/sessions.js';
 import { SharedRefreshes } from '../../../../../src/controls/authentication/oidc/shared-refreshes.js';
-import { Signer } from '../../../../../src/engine/filters/signer.js';
-import { BusNode } from '../../../../../src/engine/threads/message-bus.js';
+import { Signer } from '../../../../../src/engine/pipeline/filters/signer.js';
+import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 /** Written by the code that introduced format 1, for ann in the group staff. Its refresh is due at `START_MS`. */

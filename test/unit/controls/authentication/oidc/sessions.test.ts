@@ -4,7 +4,7 @@ import { expect } from 'chai';
 
 import { RefreshOwnership } from '../../../../../src/controls/authentication/oidc/refresh-ownership.js';
 import { Sealer, type Session } from '../../../../../src/controls/authentication/oidc/session.js';
-import { Signer } from '../../../../../src/engine/filters/signer.js';
+import { Signer } from '../../../../../src/engine/pipeline/filters/signer.js';
 
 describe('a sealed session', () => {
   it('survives a restart and key rotation until its key is dropped, for its own purpose only', () => {

@@ -3,11 +3,14 @@ import { expect } from 'chai';
 import { RequestRewriter } from '../../../../../src/controls/request-rewriter/step.js';
 import { CacheKeys } from '../../../../../src/engine/cache/keys/cache-keys.js';
 import { tenantOf } from '../../../../../src/engine/cache/sharing/tenants.js';
-import type { Exchange } from '../../../../../src/engine/exchange/exchange.js';
-import { compileUrlRewrite } from '../../../../../src/engine/filters/compile-filters.js';
-import { HeaderOperations } from '../../../../../src/engine/filters/header-operations.js';
-import { noteUrlDerivedHost, setProxyHeaders } from '../../../../../src/engine/snippets/header-edits.js';
-import { SnippetRun } from '../../../../../src/engine/snippets/snippet-state.js';
+import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
+import { compileUrlRewrite } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
+import { HeaderOperations } from '../../../../../src/engine/pipeline/filters/header-operations.js';
+import {
+  noteUrlDerivedHost,
+  setProxyHeaders,
+} from '../../../../../src/engine/pipeline/snippets/header-edits.js';
+import { SnippetRun } from '../../../../../src/engine/pipeline/snippets/snippet-state.js';
 import type { Template } from '../../../../../src/shared/ir/snippet.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import type { StoredResponse } from '../../../../../src/engine/cache/stored-response.js';
 import { isSelected, selectorsOf } from '../../../../../src/engine/cache/keys/vary.js';
-import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 
 describe('variants', () => {
   const isSame = (name: string, a: string, b: string): boolean => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { cacheControlOf } from '../../../../../src/engine/cache/semantics/cache-control.js';
-import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 
 describe('cacheControlOf', () => {
   const read = (targeted: string): object => {

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 
 import { DEFAULT_TAG_FIELDS, tagsOf } from '../../../../../src/engine/cache/semantics/response-tags.js';
-import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 
 describe('tagsOf', () => {
   const read = (...flat: string[]): readonly string[] => tagsOf(new FieldList(flat), DEFAULT_TAG_FIELDS);

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import type { BackendEntry } from '../../../../../src/engine/exchange/exchange.js';
-import { FETCH } from '../../../../../src/engine/exchange/contracts/response-cache.js';
+import type { BackendEntry } from '../../../../../src/engine/pipeline/exchange/exchange.js';
+import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
 import {
   backendOf,
   CacheHarness,

@@ -2,11 +2,11 @@ import { expect } from 'chai';
 
 import { CacheKeys } from '../../../../../src/engine/cache/keys/cache-keys.js';
 import { permitQuery, permitResult } from '../../../../../src/engine/cache/sharing/gate.js';
-import type { Caller } from '../../../../../src/engine/exchange/client/caller.js';
-import { directivesOf } from '../../../../../src/engine/exchange/contracts/cache-directives.js';
-import type { Exchange } from '../../../../../src/engine/exchange/exchange.js';
-import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
-import { responseChangesOf } from '../../../../../src/engine/filters/policy-response-headers.js';
+import type { Caller } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
+import { directivesOf } from '../../../../../src/engine/pipeline/exchange/contracts/cache-directives.js';
+import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
+import { responseChangesOf } from '../../../../../src/engine/pipeline/filters/policy-response-headers.js';
 import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
 import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';

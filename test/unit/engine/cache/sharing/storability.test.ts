@@ -11,7 +11,7 @@ import {
   type FreshnessContext,
 } from '../../../../../src/engine/cache/sharing/usability.js';
 import { requestTermsOf } from '../../../../../src/engine/cache/semantics/request-terms.js';
-import { FieldList } from '../../../../../src/engine/exchange/message/fields.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
 
 const NOW = Date.UTC(2026, 0, 2, 3, 4, 5);
 const DATE = new Date(NOW).toUTCString();

@@ -9,7 +9,7 @@ import {
   NO_RESPONSE,
   STORED,
 } from '../../../../../src/engine/cache/flights/flight-table.js';
-import type { Exchange } from '../../../../../src/engine/exchange/exchange.js';
+import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
 import { CollapsedFetch, type Retry } from '../../../../../src/engine/time-series/fetch/collapsed-fetch.js';
 import { FetchDelays } from '../../../../../src/engine/time-series/fetch/fetch-delays.js';
 

@@ -1,0 +1,108 @@
+import type { GrpcProbe, HealthCheck, HttpProbe } from '../../../shared/ir/upstream.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
+import { ProtoWriter, readMessage } from '../../pipeline/filters/external-auth/protobuf.js';
+import type { StreamEndpoint } from '../../protocols/l4/stream-endpoint.js';
+import { authorityOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import type { ConnectionHandler, Transport } from '../../transport/transport.js';
+import { callEndpoint, type ProbeResponse } from './probe-call.js';
+
+/** Checks one endpoint once. Rejects with the problem. */
+export type Probe = () => Promise<void>;
+
+export function httpProbe(connector: EndpointConnector, probe: HttpProbe, { timeoutMs }: HealthCheck): Probe {
+  const body = Buffer.from(probe.body ?? '');
+  return async () => {
+    const fields = new FieldList();
+    fields.add('user-agent', 'trickster-health-check');
+    for (const [name, value] of probe.headers) fields.set(name.toLowerCase(), value);
+    if (body.length > 0) fields.set('content-length', String(body.length));
+    const head = new PlainRequestHead({
+      method: probe.method,
+      scheme: 'http',
+      authority: probe.host ?? authorityOf(connector.endpoint),
+      path: probe.path,
+      fields,
+      contentLength: body.length,
+    });
+    const chunk = new BodyChunk().set(body, 0, body.length, true);
+    check(await callEndpoint(connector, { head, chunk }, timeoutMs), probe);
+  };
+}
+
+function check({ status, fields, body }: ProbeResponse, probe: HttpProbe): void {
+  if (!probe.statuses.some(([first, last]) => status >= first && status <= last))
+    throw new Error(`status ${String(status)}`);
+  for (const [name, value] of probe.answerHeaders) {
+    if (!fields.getAll(name.toLowerCase()).includes(value)) throw new Error(`header ${name} is not ${value}`);
+  }
+  const text = probe.answerBody;
+  if (text !== undefined && !body.includes(text))
+    throw new Error('the body does not contain the expected text');
+}
+
+/** The length of the flag and size prefix before each gRPC message. */
+const PREFIX_BYTES = 5;
+/** `ServingStatus.SERVING` of grpc.health.v1. */
+const SERVING = 1;
+
+/** https://github.com/grpc/grpc/blob/master/doc/health-checking.md */
+export function grpcProbe(
+  connector: EndpointConnector,
+  { service }: GrpcProbe,
+  { timeoutMs }: HealthCheck,
+): Probe {
+  const message = new ProtoWriter().text(1, service).finish();
+  const prefix = Buffer.alloc(PREFIX_BYTES);
+  prefix.writeUInt32BE(message.length, 1);
+  const body = Buffer.concat([prefix, message]);
+  return async () => {
+    const head = new PlainRequestHead({
+      method: 'POST',
+      scheme: 'http',
+      authority: authorityOf(connector.endpoint),
+      path: '/grpc.health.v1.Health/Check',
+      fields: new FieldList(['content-type', 'application/grpc']),
+      contentLength: -1,
+      acceptsTrailers: true,
+    });
+    const chunk = new BodyChunk().set(body, 0, body.length, true);
+    const response = await callEndpoint(connector, { head, chunk }, timeoutMs);
+    if (response.status !== 200) throw new Error(`status ${String(response.status)}`);
+    const status = response.trailers.get('grpc-status') ?? response.fields.get('grpc-status');
+    if (status !== '0') throw new Error(`gRPC status ${status ?? 'missing'}`);
+    const serving = readMessage(response.body.subarray(PREFIX_BYTES))?.find(({ field }) => field === 1);
+    if (serving?.number !== SERVING) throw new Error('the gRPC health status is not SERVING');
+  };
+}
+
+/** Checks that a connection can be established, with TLS if real traffic uses it. */
+export function tcpProbe(
+  transport: Transport,
+  { endpoint, tls }: StreamEndpoint,
+  { timeoutMs }: HealthCheck,
+): Probe {
+  return () =>
+    new Promise((resolve, reject) => {
+      const handler: ConnectionHandler = {
+        onConnect: () => {
+          connection.destroy();
+          resolve();
+        },
+        onSecure: ignore,
+        onRead: ignore,
+        onEnd: ignore,
+        onDrain: ignore,
+        onClose: (error) => {
+          reject(new Error(error?.code ?? 'the connection was closed'));
+        },
+      };
+      const connection = transport.connect({ ...endpoint, timeoutMs, ...(tls && { tls }) }, handler);
+    });
+}
+
+function ignore(): void {
+  // No data is exchanged on this connection.
+}

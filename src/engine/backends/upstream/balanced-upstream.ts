@@ -1,0 +1,223 @@
+import { toExactLength } from '../../../shared/util/collections/collections.js';
+import { isWatched, type UpstreamEndpoint, type Upstream } from '../../../shared/ir/upstream.js';
+import type {
+  BalancingSubject,
+  EndpointConnector,
+  EndpointSource,
+  Unavailable,
+} from '../../pipeline/exchange/contracts/upstream.js';
+import type { ClientTlsOptions } from '../../transport/transport.js';
+import { chooseEndpoint } from './choose-endpoint.js';
+import { addressOf } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import { RoundRobin } from './endpoint-picker.js';
+import { EndpointReport } from './endpoint-report.js';
+import type { EndpointState } from './endpoint-state.js';
+import type { EndpointStates } from './endpoint-states.js';
+import { type Watched, WatchedEndpoints } from './watched-endpoints.js';
+
+/** The members common to all kinds of connector. */
+export type Connector = Pick<EndpointConnector, 'endpoint' | 'reachability' | 'retire' | 'close'>;
+
+/**
+ * Creates the connector to an endpoint in the protocol of its upstream. `report`, if defined, receives the
+ * outcome of each request.
+ */
+export type ConnectorFactory<C extends Connector = EndpointConnector> = (
+  upstream: Upstream,
+  endpoint: UpstreamEndpoint,
+  tls: ClientTlsOptions | undefined,
+  report: EndpointReport | undefined,
+) => C;
+
+/** The current state of an upstream: its endpoints, or the reason why no request may be sent. */
+export interface UpstreamState {
+  readonly upstream: Upstream;
+  readonly tls: ClientTlsOptions | undefined;
+  /** Set if TLS is required and cannot be set up. Nothing is ever sent in clear text instead. */
+  readonly fault: string | undefined;
+}
+
+type Rotations<C> = Readonly<Record<'near' | 'far', RoundRobin<C> | undefined>>;
+
+/**
+ * One upstream of a worker across all its revisions. Remaining endpoints keep their connections, and removed endpoints
+ * finish their requests in flight.
+ */
+export class BalancedUpstream<C extends Connector = EndpointConnector> implements EndpointSource<C> {
+  readonly key: string;
+  endpointCount = 0;
+  readonly #create: ConnectorFactory<C>;
+  #state: UpstreamState;
+  readonly #states: EndpointStates;
+  /** Set if the upstream keeps per-endpoint state. */
+  readonly #watched: WatchedEndpoints<C> | undefined;
+  readonly #stateOf = new Map<C, EndpointState>();
+  /** The rotation of an upstream without per-endpoint state. */
+  #pickers: Rotations<C> = NO_ROTATIONS;
+  readonly #byAddress = new Map<string, C>();
+  #unavailable: Unavailable | undefined;
+
+  constructor(state: UpstreamState, create: ConnectorFactory<C>, states: EndpointStates) {
+    const { upstream } = state;
+    this.key = upstream.key;
+    this.#create = create;
+    this.#state = state;
+    this.#states = states;
+    // The settings of a key never change.
+    this.#watched = isWatched(upstream)
+      ? new WatchedEndpoints({ settings: upstream, states, usesTable: upstream.protocol === 'stream' })
+      : undefined;
+    this.#rebuild(state);
+  }
+
+  get isHttp2(): boolean {
+    return this.#state.upstream.protocol === 'h2c';
+  }
+
+  get hasQueue(): boolean {
+    return this.#state.upstream.concurrency !== undefined;
+  }
+
+  get sendTimeoutMs(): number | undefined {
+    return this.#state.upstream.sendTimeoutMs;
+  }
+
+  /** Applies a new state for the same key. */
+  update(state: UpstreamState): void {
+    const before = this.#state;
+    this.#state = state;
+    // If the protocol or TLS settings changed, existing connections were verified under outdated rules.
+    const isOtherTransport =
+      state.tls !== before.tls ||
+      state.upstream.protocol !== before.upstream.protocol ||
+      state.upstream.connectTimeoutMs !== before.upstream.connectTimeoutMs;
+    if (isOtherTransport) this.#retireAll();
+    this.#rebuild(state);
+  }
+
+  choose(
+    preferred: string | undefined,
+    tried: readonly UpstreamEndpoint[] | undefined,
+    subject?: BalancingSubject,
+  ): C | Unavailable {
+    if (this.#unavailable) return this.#unavailable;
+    if (this.#watched) return this.#watched.choose(preferred, tried, subject) ?? NO_ENDPOINT;
+    if (preferred !== undefined) {
+      const connector = this.#byAddress.get(preferred);
+      if (connector) return connector;
+    }
+    return chooseEndpoint(this.#pickers, tried, subject) ?? NO_ENDPOINT;
+  }
+
+  /** Called when the upstream has been removed from the configuration. */
+  retire(): void {
+    this.#unavailable = NO_ENDPOINT;
+    this.#retireAll();
+  }
+
+  /** Ends every connection at once. */
+  close(): void {
+    this.#unavailable = NO_ENDPOINT;
+    for (const connector of this.#byAddress.values()) connector.close();
+    this.#byAddress.clear();
+  }
+
+  #rebuild({ upstream, tls, fault }: UpstreamState): void {
+    this.#unavailable = unavailabilityOf(upstream, fault);
+    const gone = new Map(this.#byAddress);
+    const connectors: C[] = [];
+    const watched: Watched<C>[] = [];
+    if (!upstream.refusal && fault === undefined) {
+      for (const [index, endpoint] of upstream.endpoints.entries()) {
+        const address = addressOf(endpoint);
+        const kept = stillGood(gone.get(address), endpoint, upstream);
+        const connector = kept ?? this.#connectorOf(upstream, index, { endpoint, tls });
+        if (kept) gone.delete(address);
+        this.#byAddress.set(address, connector);
+        if (!endpoint.isLeaving) connectors.push(connector);
+        const state = this.#stateOf.get(connector);
+        if (state)
+          watched.push({
+            name: address,
+            connector,
+            state,
+            isLeaving: endpoint.isLeaving ?? false,
+            distance: endpoint.distance,
+          });
+      }
+    }
+    for (const [address, connector] of gone) {
+      if (this.#byAddress.get(address) === connector) this.#byAddress.delete(address);
+      this.#giveUp(connector);
+    }
+    this.endpointCount = connectors.length;
+    if (this.#watched) this.#watched.replace(watched);
+    else this.#divide(connectors, upstream);
+  }
+
+  /** A connector keeps the endpoint that it was made for, so distances are read from the new list. */
+  #divide(connectors: readonly C[], { endpoints }: Upstream): void {
+    const far = new Set(endpoints.flatMap((endpoint) => (endpoint.distance ? [addressOf(endpoint)] : [])));
+    const isFar = ({ endpoint }: C): boolean => far.size > 0 && far.has(addressOf(endpoint));
+    const rotation = (members: readonly C[], before: RoundRobin<C> | undefined): RoundRobin<C> | undefined =>
+      members.length === 0 ? undefined : new RoundRobin(toExactLength(members), before?.turn ?? 0);
+    this.#pickers = {
+      near: rotation(
+        connectors.filter((one) => !isFar(one)),
+        this.#pickers.near,
+      ),
+      far: rotation(connectors.filter(isFar), this.#pickers.far),
+    };
+  }
+
+  #connectorOf(
+    upstream: Upstream,
+    index: number,
+    { endpoint, tls }: { readonly endpoint: UpstreamEndpoint; readonly tls: ClientTlsOptions | undefined },
+  ): C {
+    const watched = this.#watched;
+    if (!watched) return this.#create(upstream, endpoint, tls, undefined);
+    const state = this.#states.of(upstream, index);
+    const report = new EndpointReport(state, upstream.ejection, (ejection) => {
+      watched.eject(state, ejection);
+    });
+    const connector = this.#create(upstream, endpoint, tls, report);
+    this.#stateOf.set(connector, state);
+    return connector;
+  }
+
+  #giveUp(connector: C): void {
+    const state = this.#stateOf.get(connector);
+    if (state) this.#states.release(state);
+    this.#stateOf.delete(connector);
+    connector.retire();
+  }
+
+  #retireAll(): void {
+    for (const connector of this.#byAddress.values()) this.#giveUp(connector);
+    this.#byAddress.clear();
+    this.#pickers = NO_ROTATIONS;
+  }
+}
+
+/**
+ * Byte streams continue while an endpoint terminates. An HTTP connection pool is replaced, so that its idle connections
+ * do not delay the shutdown.
+ */
+function stillGood<C extends Connector>(
+  known: C | undefined,
+  endpoint: UpstreamEndpoint,
+  { protocol }: Upstream,
+): C | undefined {
+  if (known?.endpoint.fallbackAddresses?.join() !== endpoint.fallbackAddresses?.join()) return undefined;
+  return protocol === 'stream' || known?.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
+}
+
+const NO_ROTATIONS = { near: undefined, far: undefined } as const;
+const NO_ENDPOINT: Unavailable = { status: 503, reason: 'the upstream has no endpoint' };
+
+function unavailabilityOf(upstream: Upstream, fault: string | undefined): Unavailable | undefined {
+  if (upstream.refusal) return upstream.refusal;
+  if (fault !== undefined) return { status: 500, reason: fault };
+  return upstream.endpoints.every(({ isLeaving }) => isLeaving) ? NO_ENDPOINT : undefined;
+}

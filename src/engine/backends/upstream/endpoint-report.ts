@@ -1,0 +1,47 @@
+import type { Ejection } from '../../../shared/ir/upstream.js';
+import type { EndpointState, ErrorKind } from './endpoint-state.js';
+
+/** Records the outcomes of requests to an endpoint, and ejects it if they fail. */
+export class EndpointReport {
+  /** The requests that wait for their deadline although their clients have left. */
+  orphans = 0;
+  readonly #state: EndpointState;
+  readonly #ejection: Ejection | undefined;
+  readonly #eject: (ejection: Ejection) => void;
+
+  constructor(state: EndpointState, ejection: Ejection | undefined, eject: (ejection: Ejection) => void) {
+    this.#state = state;
+    this.#ejection = ejection;
+    this.#eject = eject;
+  }
+
+  /** A response that takes longer to start is an error. */
+  get slowMs(): number {
+    return this.#ejection?.slowMs ?? Infinity;
+  }
+
+  /** Whether another orphan can contribute to an ejection. */
+  get wantsOrphan(): boolean {
+    return this.orphans < (this.#ejection?.errors ?? 0);
+  }
+
+  /** Records the start of a request or connection. `end` must follow exactly once. */
+  begin(): void {
+    this.#state.begin();
+  }
+
+  end(): void {
+    this.#state.end();
+  }
+
+  /** The endpoint responded successfully, as far as can be seen, after `ms`. */
+  succeeded(ms: number): void {
+    if (ms > this.slowMs) this.failed(ms, 'too slow');
+    else this.#state.succeeded(ms, this.#ejection);
+  }
+
+  failed(ms: number, error: number | ErrorKind): void {
+    const ejection = this.#ejection;
+    if (this.#state.failed(ms, error, ejection) && ejection) this.#eject(ejection);
+  }
+}

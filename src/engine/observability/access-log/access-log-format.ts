@@ -1,0 +1,141 @@
+import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import {
+  loggedTarget,
+  ACCESS_LOG_EXTENSIONS,
+  ACCESS_LOG_TOKENS,
+  needsArgument,
+} from './access-log-tokens.js';
+
+/** Formats the log line of one exchange, without the line ending. */
+export type AccessLogFormat = (record: ExchangeRecord, time: Date) => string;
+
+const COMMON = '%h %l %u %t "%r" %>s %b';
+const NAMED: ReadonlyMap<string, string> = new Map([
+  ['common', COMMON],
+  ['combined', `${COMMON} "%{Referer}i" "%{User-Agent}i"`],
+]);
+
+/**
+ * In Apache, `%>s` and `%<s` are the status after and before internal redirects. This gateway has no such
+ * redirects.
+ */
+const TOKEN = /%[<>]?(?:\{([^}]*)\})?([A-Za-z%])|%/g;
+
+/**
+ * Compiles `common`, `combined` or `json` (case-insensitive), or a text with tokens. Throws an error that
+ * describes the first problem. An explicit `%u` always logs user names. The named formats log them only with
+ * `withUsers`.
+ */
+export function compileAccessLogFormat(format: string, withUsers = false): AccessLogFormat {
+  const name = format.trim().toLowerCase();
+  if (name === 'json') return withUsers ? jsonLineWithUser : jsonLine;
+  const parts: AccessLogFormat[] = [];
+  const named = NAMED.get(name);
+  const text = (withUsers ? named : named?.replace('%u', '-')) ?? format;
+  let end = 0;
+  for (const match of text.matchAll(TOKEN)) {
+    const [token, argument = '', letter = ''] = match;
+    const literal = text.slice(end, match.index);
+    end = match.index + token.length;
+    const write = letter === '%' ? () => '%' : writerOf(token, letter, argument);
+    parts.push((record, time) => literal + escaped(write(record, time)));
+  }
+  if (parts.length === 0)
+    throw new Error('must be json, common, combined or a string of tokens such as %h %r %s');
+  const tail = text.slice(end);
+  return (record, time) => parts.map((part) => part(record, time)).join('') + tail;
+}
+
+function writerOf(token: string, letter: string, argument: string): AccessLogFormat {
+  if (letter === 'x') {
+    const extension = ACCESS_LOG_EXTENSIONS.get(argument);
+    if (extension) return extension.write;
+  }
+  const known = ACCESS_LOG_TOKENS.get(letter);
+  if (known && (known.argument ?? NO_ARGUMENT).test(argument))
+    return (record, time) => known.write(record, time, argument);
+  throw new Error(`unknown access log token ${token}; use one of ${knownTokens().join(' ')}`);
+}
+
+const NO_ARGUMENT = /^$/;
+
+function knownTokens(): readonly string[] {
+  return [
+    ...[...ACCESS_LOG_TOKENS].map(([letter, token]) => `%${needsArgument(token) ? '{name}' : ''}${letter}`),
+    ...[...ACCESS_LOG_EXTENSIONS.keys()].map((name) => `%{${name}}x`),
+    '%%',
+  ];
+}
+
+/** Control characters and quotes come from clients: they must not break lines or fields apart. */
+function escaped(value: string): string {
+  return /["\\\u0000-\u001f\u007f]/.test(value) ? JSON.stringify(value).slice(1, -1) : value;
+}
+
+type JsonEntry = Readonly<Record<keyof typeof JSON_FIELDS, string | number | undefined>>;
+
+/** Members of a line of the format `json`, and what they mean for docs/reference/access-log.md. */
+export const JSON_FIELDS = {
+  time: 'The time at which the request ended',
+  listener: 'The listener socket, such as `tcp/127.0.0.1:80`',
+  client: 'The client IP',
+  user: 'The authenticated user, with `access_log.users`',
+  method: 'The request method as the client sent it',
+  authority: 'The requested host and port',
+  path: 'The path, including the query',
+  protocol: 'The protocol, such as `HTTP/1.1`',
+  status: 'The response status; 0 if the client disconnected first',
+  requestBytes: 'The body size in bytes',
+  responseBytes: 'The body size in bytes',
+  durationMs: 'The time from the end of the request headers to the last byte of the response',
+  route: 'The route that matched',
+  rule: 'The index of the rule, starting at 0',
+  backend: 'The backend, such as `Service/shop/web/80`',
+  endpoint: 'The endpoint address and port of the last attempt',
+  attempts: 'The number of backend attempts',
+  cache: 'The cache status, such as `hit`',
+  termination: 'How the request ended; see [termination values](#termination-values)',
+  detail: 'The error, if any',
+  userAgent: 'The `User-Agent` request header',
+} as const;
+
+/** Formats a line in the `json` format. Unknown values are omitted. */
+function jsonLine(record: ExchangeRecord, time: Date): string {
+  return lineOf(record, time, undefined);
+}
+
+function jsonLineWithUser(record: ExchangeRecord, time: Date): string {
+  return lineOf(record, time, record.caller?.user);
+}
+
+function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): string {
+  const { context, request, rule, backend, endpoint } = record;
+  const entry: JsonEntry = {
+    time: time.toISOString(),
+    listener: context.listener,
+    client: record.client.address,
+    user: user === '' ? undefined : user,
+    method: record.originalMethod,
+    authority: record.client.authority,
+    path: loggedTarget(record),
+    protocol: `HTTP/${request.protocol}`,
+    status: record.status,
+    requestBytes: record.requestBytes,
+    responseBytes: record.responseBytes,
+    durationMs: rounded(record.endedAt - record.startedAt),
+    route: rule?.route,
+    rule: rule?.index,
+    backend: backend?.upstream?.key,
+    endpoint: endpoint && `${endpoint.address}:${String(endpoint.port)}`,
+    attempts: record.attempts,
+    cache: record.cacheResult || undefined,
+    termination: record.termination,
+    detail: record.detail || undefined,
+    userAgent: request.fields.get('user-agent'),
+  };
+  return JSON.stringify(entry);
+}
+
+function rounded(milliseconds: number): number {
+  return Math.round(milliseconds * 1000) / 1000;
+}

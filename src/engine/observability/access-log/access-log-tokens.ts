@@ -1,0 +1,146 @@
+import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+
+/** Time as the common log format has it: `[29/Nov/2026:22:12:54 +0000]` */
+function clfTime(time: Date): string {
+  const two = (value: number): string => String(value).padStart(2, '0');
+  const clock = [time.getUTCHours(), time.getUTCMinutes(), time.getUTCSeconds()].map(two).join(':');
+  const month = MONTHS[time.getUTCMonth()] ?? '';
+  return `[${two(time.getUTCDate())}/${month}/${String(time.getUTCFullYear())}:${clock} +0000]`;
+}
+
+/** Whether the token requires an argument in braces. */
+export function needsArgument({ argument }: AccessLogToken): boolean {
+  return argument !== undefined && !argument.test('');
+}
+
+/** Writes one value of a line. `argument` is the text in braces. */
+type Write = (record: ExchangeRecord, time: Date, argument: string) => string;
+
+export interface AccessLogToken {
+  /** For docs/reference/access-log.md. */
+  readonly meaning: string;
+  readonly write: Write;
+  /** The allowed argument in braces before the letter. If absent, no argument is allowed. */
+  readonly argument?: RegExp;
+}
+
+/** A `state` this long is that of a login, not a word that happens to have the name. */
+const LOGIN_STATE = /[?&]state=[^&]{32}/;
+
+/** The path and query for a log. The secrets of an OAuth callback are masked, whether or not it reached its login. */
+export function loggedTarget({ originalPath }: ExchangeRecord): string {
+  return LOGIN_STATE.test(originalPath)
+    ? originalPath.replace(/([?&](?:code|state))=[^&]*/g, '$1=***')
+    : originalPath;
+}
+
+const path = ({ originalPath }: ExchangeRecord): string => originalPath.split('?', 1)[0] ?? '';
+const nothing = (): string => '-';
+const milliseconds = ({ startedAt, endedAt }: ExchangeRecord): number => endedAt - startedAt;
+const TIME_UNITS: Readonly<Record<string, number>> = { '': 1e-3, s: 1e-3, ms: 1, us: 1e3 };
+
+/** Letters of Apache's log formats, by letter. */
+export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
+  Object.entries<AccessLogToken>({
+    h: { meaning: 'The client IP', write: ({ client }) => client.address },
+    a: { meaning: 'The client IP', write: ({ client }) => client.address },
+    A: {
+      meaning: 'The local address that the client connected to',
+      write: ({ context }) => context.localAddress,
+    },
+    p: { meaning: 'The local port that the client connected to', write: ({ client }) => String(client.port) },
+    l: { meaning: 'Always `-` (identd is not supported)', write: nothing },
+    u: {
+      meaning: 'The authenticated user, or `-`; `common` and `combined` need `access_log.users` for it',
+      write: ({ caller }) => (caller?.user ?? '') || '-',
+    },
+    t: {
+      meaning: 'The time at which the request ended: `[29/Nov/2026:22:12:54 +0000]`',
+      write: (_record, time) => clfTime(time),
+    },
+    r: {
+      meaning: 'The request line as the client sent it',
+      write: (record) => `${record.originalMethod} ${loggedTarget(record)} HTTP/${record.request.protocol}`,
+    },
+    m: { meaning: 'method', write: ({ originalMethod }) => originalMethod },
+    U: { meaning: 'The path without the query', write: path },
+    q: {
+      meaning: 'The query string, including `?`',
+      write: (record) => loggedTarget(record).slice(path(record).length),
+    },
+    H: { meaning: 'protocol', write: ({ request }) => `HTTP/${request.protocol}` },
+    v: { meaning: 'The requested host', write: ({ client }) => client.authority },
+    V: { meaning: 'The requested host', write: ({ client }) => client.authority },
+    s: {
+      meaning: 'The response status; 0 if the client disconnected first',
+      write: ({ status }) => String(status),
+    },
+    b: {
+      meaning: 'The response body size in bytes, or `-` if empty',
+      write: ({ responseBytes }) => String(responseBytes || '-'),
+    },
+    B: { meaning: 'The response body size in bytes', write: ({ responseBytes }) => String(responseBytes) },
+    I: { meaning: 'The request body size in bytes', write: ({ requestBytes }) => String(requestBytes) },
+    D: {
+      meaning: 'The duration in microseconds',
+      write: (record) => String(Math.round(milliseconds(record) * 1000)),
+    },
+    T: {
+      meaning: 'The duration in seconds; `%{ms}T` in milliseconds, `%{us}T` in microseconds',
+      argument: /^(?:s|ms|us|)$/,
+      write: (record, _time, unit) => String(Math.floor(milliseconds(record) * (TIME_UNITS[unit] ?? 1e-3))),
+    },
+    i: {
+      meaning: 'A request header: `%{User-Agent}i`',
+      argument: /./,
+      write: ({ request }, _time, name) => request.fields.get(name.toLowerCase()) ?? '-',
+    },
+  }),
+);
+
+export interface AccessLogExtension {
+  readonly meaning: string;
+  readonly write: (record: ExchangeRecord) => string;
+}
+
+/** Trickster's `%{…}x` tokens, plus this engine's additions. */
+export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = new Map(
+  Object.entries<AccessLogExtension>({
+    'cache-status': {
+      meaning: 'The cache status, such as `hit`',
+      write: ({ cacheResult }) => cacheResult || '-',
+    },
+    engine: {
+      meaning: '`ObjectProxyCache` if the cache was consulted, otherwise `HTTPProxy`',
+      write: ({ cacheResult }) => (cacheResult === '' ? 'HTTPProxy' : 'ObjectProxyCache'),
+    },
+    backend: {
+      meaning: 'The backend, such as `Service/shop/web/80`',
+      write: ({ backend }) => backend?.upstream?.key ?? '-',
+    },
+    endpoint: {
+      meaning: 'The endpoint address and port of the last attempt',
+      write: ({ endpoint }) => (endpoint ? `${endpoint.address}:${String(endpoint.port)}` : '-'),
+    },
+    'path-config': {
+      meaning: 'The route and the index of its rule',
+      write: ({ rule }) => (rule ? `${rule.route}/${String(rule.index)}` : '-'),
+    },
+    listener: {
+      meaning: 'The listener socket, such as `tcp/127.0.0.1:80`',
+      write: ({ context }) => context.listener,
+    },
+    peer: {
+      meaning: 'The peer address of the connection, which is the last proxy if there is one',
+      write: ({ context }) => context.remoteAddress,
+    },
+    attempts: { meaning: 'The number of backend attempts', write: ({ attempts }) => String(attempts) },
+    termination: {
+      meaning: 'How the request ended; see [termination values](#termination-values)',
+      write: ({ termination }) => termination,
+    },
+    detail: { meaning: 'The error, if any', write: ({ detail }) => detail || '-' },
+  }),
+);

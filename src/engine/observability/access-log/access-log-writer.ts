@@ -1,0 +1,67 @@
+import { standardOutput } from '../../../shared/telemetry/standard-output.js';
+import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import { compileAccessLogFormat, type AccessLogFormat } from './access-log-format.js';
+
+export interface AccessLogOptions {
+  readonly enabled: boolean;
+  /** `common`, `combined`, `json`, or a format of `%{…}` tokens. */
+  readonly format: string;
+  /** 0 to 1. */
+  readonly sampleRate: number;
+  /** Whether the named formats include user names. */
+  readonly users?: boolean;
+}
+
+interface Sink {
+  write(line: string): unknown;
+}
+
+/** Lines are passed on in blocks of this many characters, or after this time. */
+const BLOCK_LENGTH = 4096;
+const BLOCK_MS = 250;
+
+let block = '';
+let timer: NodeJS.Timeout | undefined;
+
+/** Each thread has one sink, which survives changes to the log settings. */
+const SHARED: Sink = {
+  write: (line) => {
+    block += line;
+    if (block.length >= BLOCK_LENGTH) writeBlock();
+    else timer ??= setTimeout(flushAccessLog, BLOCK_MS).unref();
+  },
+};
+
+function writeBlock(): void {
+  if (block !== '') standardOutput().write('access', block);
+  block = '';
+}
+
+/** Passes on the lines that this thread has collected, which would be lost when it exits. */
+export function flushAccessLog(): void {
+  clearTimeout(timer);
+  timer = undefined;
+  writeBlock();
+}
+
+/** Writes sampled lines to standard output in blocks, so that a request never waits for it. */
+export class AccessLogWriter {
+  readonly #format: AccessLogFormat;
+  readonly #sampleRate: number;
+  readonly #sink: Sink;
+  /** Increases by the sample rate with each request. A line is written whenever it reaches 1. */
+  #due = 0;
+
+  constructor({ format, sampleRate, users }: AccessLogOptions, sink: Sink = SHARED) {
+    this.#format = compileAccessLogFormat(format, users);
+    this.#sampleRate = sampleRate;
+    this.#sink = sink;
+  }
+
+  write(record: ExchangeRecord): void {
+    this.#due += this.#sampleRate;
+    if (this.#due < 1) return;
+    this.#due -= 1;
+    this.#sink.write(`${this.#format(record, new Date())}\n`);
+  }
+}

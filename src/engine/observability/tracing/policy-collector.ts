@@ -1,0 +1,215 @@
+import type { TracePolicy } from '../../../shared/ir/http-filter.js';
+import { RETRYABLE_STATUSES, retryAfterMsOf } from '../../../shared/telemetry/tracing/otlp-client.js';
+import { toOtlpJson } from '../../../shared/telemetry/tracing/otlp-json.js';
+import type { Span } from '../../../shared/telemetry/tracing/span.js';
+import { doubledMs } from '../../../shared/util/async/backoff.js';
+import {
+  BufferedCall,
+  type ServiceFault,
+  type ServiceResponse,
+} from '../../pipeline/exchange/attempts/service-call.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainRequestHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
+import { ProtoWriter } from '../../pipeline/filters/external-auth/protobuf.js';
+import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+
+export interface CollectorServices {
+  readonly upstream: (key: string) => UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+  /** Called when exports begin to fail, not for each failure. */
+  readonly onFailure: (tracer: string, problem: string) => void;
+}
+
+const TIMEOUT_MS = 10_000;
+/** Further batches are dropped, so a collector that hangs costs a bounded amount of memory. */
+const MAX_EXPORTS = 4;
+const MAX_ATTEMPTS = 3;
+const PAUSE = { firstMs: 1_000, maxMs: 60_000 };
+/** CANCELLED, DEADLINE_EXCEEDED, ABORTED, OUT_OF_RANGE, UNAVAILABLE and DATA_LOSS (OTLP specification, "Failures"). */
+const RETRYABLE_GRPC_STATUSES: ReadonlySet<string> = new Set(['1', '4', '10', '11', '14', '15']);
+const HTTP_EXPORT = { path: '/v1/traces', type: 'application/json' };
+const GRPC_EXPORT = {
+  path: '/opentelemetry.proto.collector.trace.v1.TraceService/Export',
+  type: 'application/grpc',
+};
+
+/** Exports the spans of one XTelemetryPolicy. The collector is an upstream, so BackendTLSPolicy and XBackend apply to it. */
+export class PolicyCollector {
+  policy: TracePolicy;
+  readonly #tracer: string;
+  readonly #services: CollectorServices;
+  #exports = 0;
+  #isFailing = false;
+
+  constructor(tracer: string, policy: TracePolicy, services: CollectorServices) {
+    this.#tracer = tracer;
+    this.policy = policy;
+    this.#services = services;
+  }
+
+  /** Gives the spans of a request the policy's name and attributes. The first span is the request's own. */
+  decorate(spans: readonly Span[], { request: { fields } }: ExchangeRecord): readonly Span[] {
+    const { spanName, attributes } = this.policy;
+    const standard = spans[0]?.attributes ?? {};
+    const entries = attributes.flatMap(({ name, source, from }) => {
+      const value =
+        source === 'literal'
+          ? from
+          : source === 'header'
+            ? fields.get(from)
+            : Object.hasOwn(standard, from)
+              ? standard[from]
+              : undefined;
+      return value === undefined ? [] : [[name, value] as const];
+    });
+    const added = Object.fromEntries(entries);
+    return spans.map((span, index) => ({
+      ...span,
+      name: index === 0 ? (spanName ?? span.name) : span.name,
+      attributes: { ...span.attributes, ...added },
+    }));
+  }
+
+  export(spans: readonly Span[]): void {
+    if (this.#exports >= MAX_EXPORTS) {
+      this.#report('the collector is too slow');
+      return;
+    }
+    const { isGrpc, serviceName } = this.policy;
+    const resource = { 'service.name': serviceName };
+    const body = isGrpc ? toOtlpGrpc(spans, resource) : Buffer.from(toOtlpJson(spans, resource));
+    this.#exports++;
+    this.#attempt(body, 1);
+  }
+
+  /** A batch keeps its slot among the exports until its last attempt has ended. */
+  #retry(body: Buffer, attempt: number, pauseMs: number): void {
+    setTimeout(() => {
+      this.#attempt(body, attempt);
+    }, pauseMs).unref();
+  }
+
+  #attempt(body: Buffer, attempt: number): void {
+    const call = new BufferedCall({
+      wheel: this.#services.wheel,
+      timeoutMs: TIMEOUT_MS,
+      maxBytes: 4096,
+      needsBody: () => true,
+      done: (outcome) => {
+        this.#report(problemOf(outcome));
+        if (attempt < MAX_ATTEMPTS && isRetryable(outcome))
+          this.#retry(body, attempt + 1, pauseMsOf(outcome, attempt));
+        else this.#exports--;
+      },
+    });
+    const upstream = this.#services.upstream(this.policy.upstream);
+    const unavailable =
+      upstream && call.begin({ upstream, headFor: () => headOf(this.policy, body.length), body });
+    if (unavailable) this.#report(unavailable.reason);
+    if (unavailable ?? !upstream) this.#exports--;
+  }
+
+  #report(problem: string | undefined): void {
+    if (problem !== undefined && !this.#isFailing) this.#services.onFailure(this.#tracer, problem);
+    this.#isFailing = problem !== undefined;
+  }
+}
+
+function headOf({ isGrpc, authority, headers }: TracePolicy, length: number): RequestHead {
+  const { path, type } = isGrpc ? GRPC_EXPORT : HTTP_EXPORT;
+  const fields = new FieldList(['content-type', type, ...(isGrpc ? [] : ['content-length', String(length)])]);
+  for (const { name, value } of headers)
+    if (!OWN_HEADERS.has(name.toLowerCase())) fields.add(name.toLowerCase(), value);
+  return new PlainRequestHead({
+    method: 'POST',
+    scheme: 'http',
+    authority,
+    path,
+    fields,
+    contentLength: isGrpc ? -1 : length,
+    acceptsTrailers: isGrpc,
+  });
+}
+
+/** They frame the request, so a policy cannot set them. */
+const OWN_HEADERS: ReadonlySet<string> = new Set([
+  'connection',
+  'content-length',
+  'content-type',
+  'host',
+  'te',
+  'transfer-encoding',
+  'upgrade',
+]);
+
+function problemOf(outcome: ServiceResponse | ServiceFault): string | undefined {
+  if ('detail' in outcome) return outcome.detail;
+  const grpcStatus = outcome.fields.get('grpc-status') ?? '0';
+  if (grpcStatus !== '0') return `gRPC status ${grpcStatus}`;
+  return outcome.status < 300 ? undefined : `status ${outcome.status}`;
+}
+
+function isRetryable(outcome: ServiceResponse | ServiceFault): boolean {
+  if ('detail' in outcome) return true;
+  return (
+    RETRYABLE_STATUSES.has(outcome.status) ||
+    RETRYABLE_GRPC_STATUSES.has(outcome.fields.get('grpc-status') ?? '')
+  );
+}
+
+function pauseMsOf(outcome: ServiceResponse | ServiceFault, attempts: number): number {
+  const retryAfterMs =
+    'fields' in outcome ? retryAfterMsOf(outcome.fields.get('retry-after') ?? '') : undefined;
+  return Math.min(retryAfterMs ?? doubledMs(attempts - 1, PAUSE.firstMs), PAUSE.maxMs);
+}
+
+const KINDS = { internal: 1, server: 2, client: 3 } as const;
+const STATUS_ERROR = 2;
+
+/** An `ExportTraceServiceRequest` as one gRPC message. The field numbers are those of opentelemetry-proto v1. */
+function toOtlpGrpc(spans: readonly Span[], resource: Span['attributes']): Buffer {
+  const scopeSpans = new ProtoWriter().message(1, new ProtoWriter().text(1, 'trickster-gateway'));
+  for (const span of spans) scopeSpans.message(2, toSpan(span));
+  const resourceSpans = new ProtoWriter()
+    .message(1, withAttributes(new ProtoWriter(), 1, resource))
+    .message(2, scopeSpans);
+  const message = new ProtoWriter().message(1, resourceSpans).finish();
+  const prefix = Buffer.alloc(5);
+  prefix.writeUInt32BE(message.length, 1);
+  return Buffer.concat([prefix, message]);
+}
+
+function toSpan(span: Span): ProtoWriter {
+  const writer = new ProtoWriter()
+    .bytes(1, Buffer.from(span.traceId, 'hex'))
+    .bytes(2, Buffer.from(span.spanId, 'hex'))
+    .text(3, span.traceState ?? '')
+    .bytes(4, Buffer.from(span.parentId ?? '', 'hex'))
+    .text(5, span.name)
+    .number(6, KINDS[span.kind])
+    .fixed64(7, toNanoseconds(span.startMs))
+    .fixed64(8, toNanoseconds(span.endMs));
+  withAttributes(writer, 9, span.attributes);
+  return span.failure === undefined
+    ? writer
+    : writer.message(15, new ProtoWriter().text(2, span.failure).number(3, STATUS_ERROR));
+}
+
+function toNanoseconds(ms: number): bigint {
+  return BigInt(Math.round(ms * 1000)) * 1000n;
+}
+
+function withAttributes(writer: ProtoWriter, field: number, attributes: Span['attributes']): ProtoWriter {
+  for (const [key, value] of Object.entries(attributes))
+    writer.message(field, new ProtoWriter().text(1, key).message(2, toValue(value)));
+  return writer;
+}
+
+function toValue(value: string | number | boolean): ProtoWriter {
+  const writer = new ProtoWriter();
+  if (typeof value === 'string') return writer.bytes(1, Buffer.from(value));
+  if (typeof value === 'boolean') return writer.choice(2, Number(value));
+  return Number.isInteger(value) ? writer.choice(3, value) : writer.fixed64(4, value);
+}

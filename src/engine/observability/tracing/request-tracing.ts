@@ -1,0 +1,187 @@
+import type { RequestTrace, TracePolicy } from '../../../shared/ir/http-filter.js';
+import type { Span } from '../../../shared/telemetry/tracing/span.js';
+import { newSpanId, newTraceId } from '../../../shared/telemetry/tracing/trace-ids.js';
+import { CONTINUE } from '../../pipeline/exchange/contracts/step-outcome.js';
+import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import type { Exchange, RequestStep } from '../../pipeline/exchange/exchange.js';
+import type { TraceContext } from '../../pipeline/exchange/message/trace-context.js';
+import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
+import { type CollectorServices, PolicyCollector } from './policy-collector.js';
+import { spansOf } from './spans-of-record.js';
+
+export interface SpanBatch {
+  readonly tracer: string;
+  readonly spans: readonly Span[];
+}
+
+/** Finished spans in transit to the exporter. */
+export const SPANS = new Topic<SpanBatch>('spans');
+
+/** The tracer settings that the workers need. */
+export interface Sampling {
+  readonly sampleRate: number;
+}
+
+const INTERVAL_MS = 500;
+const BATCH = 256;
+
+/** Traces the requests of rules that have a tracer. Other requests never reach this class. */
+export class RequestTracing {
+  readonly #bus: MessageBus;
+  readonly #random: () => number;
+  #tracers: Readonly<Record<string, Sampling>> = {};
+  readonly #finished = new Map<string, Span[]>();
+  /** By tracer. An entry is small, and stays for requests that are still in flight when its policy is deleted. */
+  readonly #collectors = new Map<string, PolicyCollector>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(bus: MessageBus, random: () => number = Math.random) {
+    this.#bus = bus;
+    this.#random = random;
+  }
+
+  setTracers(tracers: Readonly<Record<string, Sampling>>): void {
+    this.#tracers = tracers;
+  }
+
+  /**
+   * Makes the sampling decision at the first request of a trace. A client's decision applies (parent-based sampling),
+   * unless `isRoot`.
+   */
+  stepOf(tracer: string, isRoot = false): RequestStep {
+    return this.#step(tracer, isRoot, (parent) => parent?.isSampled ?? this.#isChosen(tracer));
+  }
+
+  /** The same for an XTelemetryPolicy, which may ignore the parent's decision or record only a share of it. */
+  policyStepOf(
+    { tracer, isRoot }: RequestTrace,
+    policy: TracePolicy,
+    services: CollectorServices,
+  ): RequestStep {
+    const collector = this.#collectors.get(tracer) ?? new PolicyCollector(tracer, policy, services);
+    collector.policy = policy;
+    this.#collectors.set(tracer, collector);
+    const { sampleRate, parentSampleRate } = policy;
+    return this.#step(tracer, isRoot, (parent) => {
+      if (!parent || parentSampleRate === undefined) return this.#random() < sampleRate;
+      return parent.isSampled && this.#random() < parentSampleRate;
+    });
+  }
+
+  #step(
+    tracer: string,
+    isRoot: boolean | undefined,
+    isRecorded: (parent: TraceParent | undefined) => boolean,
+  ): RequestStep {
+    return {
+      run: (exchange) => {
+        const { fields } = exchange.request;
+        const [given, duplicate] = isRoot ? [] : fields.getAll('traceparent');
+        const parent = given === undefined || duplicate !== undefined ? undefined : parseTraceParent(given);
+        // A new trace must not inherit the state of another one (Trace Context, "Processing model").
+        if (!parent) fields.remove('tracestate');
+        if (!isRecorded(parent)) {
+          // With a parent, the backend gets the client's header as it is.
+          if (!parent) fields.set('traceparent', formatTraceParent(newTraceId(), newSpanId(), false));
+          return CONTINUE;
+        }
+        const trace = beginTrace(tracer, parent, exchange);
+        exchange.trace = trace;
+        fields.set(
+          'traceparent',
+          formatTraceParent(trace.traceId, trace.backendSpanId, true, parent?.isRandom),
+        );
+        return CONTINUE;
+      },
+    };
+  }
+
+  #isChosen(tracer: string): boolean {
+    return this.#random() < (this.#tracers[tracer]?.sampleRate ?? 0);
+  }
+
+  /** Called when a traced exchange has ended. */
+  add(record: ExchangeRecord): void {
+    if (!record.trace) return;
+    const { tracer } = record.trace;
+    const spans = this.#finished.get(tracer) ?? [];
+    const own = spansOf(record, record.trace);
+    spans.push(...(this.#collectors.get(tracer)?.decorate(own, record) ?? own));
+    this.#finished.set(tracer, spans);
+    if (spans.length >= BATCH) this.flush();
+    else
+      this.#timer ??= setTimeout(() => {
+        this.flush();
+      }, INTERVAL_MS).unref();
+  }
+
+  flush(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    for (const [tracer, spans] of this.#finished) {
+      const collector = this.#collectors.get(tracer);
+      if (collector) collector.export(spans);
+      else this.#bus.publish(SPANS, { tracer, spans });
+    }
+    this.#finished.clear();
+  }
+}
+
+/** The trace context that a client sent. */
+interface TraceParent {
+  readonly traceId: string;
+  readonly parentId: string;
+  readonly isSampled: boolean;
+  /** Trace Context level 2: the trace ID is random. The flag must be passed on. */
+  readonly isRandom: boolean;
+}
+
+/** What Trace Context requires vendors to keep. A longer `tracestate` is forwarded, but not recorded. */
+const MAX_STATE_LENGTH = 512;
+const SAMPLED = 1;
+const RANDOM = 2;
+/** A version after 00 may append parts, but the known parts keep their positions. */
+const TRACE_PARENT =
+  /^(?!ff)([0-9a-f]{2})-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(-.*)?$/;
+
+/** Undefined for an invalid `traceparent`. A new trace then starts, as the specification requires. */
+export function parseTraceParent(text: string): TraceParent | undefined {
+  const [, version, traceId, parentId, flags = '', more] = TRACE_PARENT.exec(text) ?? [];
+  if (traceId === undefined || parentId === undefined) return undefined;
+  if (version === '00' && more !== undefined) return undefined;
+  const bits = parseInt(flags, 16);
+  return { traceId, parentId, isSampled: (bits & SAMPLED) !== 0, isRandom: (bits & RANDOM) !== 0 };
+}
+
+export function formatTraceParent(
+  traceId: string,
+  spanId: string,
+  isSampled: boolean,
+  isRandom = false,
+): string {
+  return `00-${traceId}-${spanId}-0${(isSampled ? SAMPLED : 0) | (isRandom ? RANDOM : 0)}`;
+}
+
+function beginTrace(
+  tracer: string,
+  parent: TraceParent | undefined,
+  { route, request }: Exchange,
+): TraceContext {
+  const state = request.fields.getAll('tracestate').join();
+  return {
+    tracer,
+    traceId: parent?.traceId ?? newTraceId(),
+    parentId: parent?.parentId,
+    spanId: newSpanId(),
+    backendSpanId: newSpanId(),
+    state: state.length <= MAX_STATE_LENGTH ? state : '',
+    route: matchedPathOf(route, request),
+    backendStatus: undefined,
+  };
+}
+
+/** An exact match has neither prefix nor pattern: its path is that of the request. */
+function matchedPathOf(route: Exchange['route'], { path, queryStart }: Exchange['request']): string {
+  const matched = route?.matchedPrefix ?? route?.pattern?.source ?? path.slice(0, queryStart);
+  return matched === '' ? '/' : matched;
+}

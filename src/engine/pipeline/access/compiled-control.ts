@@ -1,0 +1,84 @@
+import type { IdentityFields } from '../../../controls/authentication/identity-fields.js';
+import type { AccessControl } from '../../../shared/ir/access-control.js';
+import type { Revealed } from '../../../shared/util/revealed.js';
+import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
+import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { Exchange } from '../exchange/exchange.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { MirrorSender } from '../filters/mirror.js';
+import type { Signer } from '../filters/signer.js';
+import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { CredentialSource } from '../exchange/client/credentials.js';
+
+/**
+ * A compiled access control. One object serves all rules that refer to it while its content is unchanged. It
+ * keeps no per-request state.
+ */
+export interface CompiledControl {
+  /** The request headers in which it tells the backend who the caller is. */
+  readonly identityFields?: IdentityFields;
+  /** The credentials that it reads. Less trusted steps and the backend do not get them. Needs `releases`. */
+  readonly credentials?: CredentialSource | undefined;
+  /** Whether it reads the caller or an identity header, and so has to run after authentication. */
+  needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
+  /** Whether it has allowed the request for a path that it treats differently from the current one. */
+  guardsNewPath?(exchange: Exchange): boolean;
+  /** Allows the request, responds to it, or suspends it until an external check completes. */
+  admit(exchange: Exchange): StepOutcome;
+  /**
+   * Called once all controls have allowed the request. Removes data that the control needed and the backend must not
+   * see.
+   */
+  release?(exchange: Exchange): void;
+  /** Changes the response to an allowed request. */
+  respond?(exchange: Exchange, head: ResponseHead): void;
+  /** Called when the control is no longer used. */
+  close?(): void;
+}
+
+/** An access control in a worker. Messages cannot carry a class that hides its text, so its secrets are plain strings. */
+export type PlainControl<C extends AccessControl = AccessControl> = Revealed<C>;
+
+/** What controls need from the engine. */
+export interface ControlServices {
+  readonly upstream: (key: string) => UpstreamTarget | undefined;
+  /** Another control of the current revision. */
+  readonly control: (key: string) => CompiledControl | undefined;
+  readonly wheel: TimerWheel;
+  /** Signs with the keys that replicas share. */
+  readonly signer: Signer;
+  readonly mirror: MirrorSender;
+  /** Reports a control that cannot be compiled. */
+  readonly onFault: (control: string, problem: string) => void;
+  /** Reports a failure that may be temporary. */
+  readonly onWarning: (control: string, problem: string) => void;
+}
+
+/**
+ * How workers run one type of control. The flags apply to all controls of the type, so that rules need not be compiled
+ * again when the content of one changes.
+ */
+export interface ControlStep<C extends AccessControl = AccessControl> {
+  /** It may keep a request from the backend, so it applies to every spelling of the paths of its rule. */
+  readonly restricts: boolean;
+  /** It changes the responses to allowed requests: all of them, or only those of backends. */
+  readonly responds?: 'always' | 'from-backends';
+  /** It removes something from requests once all such controls have allowed them. */
+  readonly releases?: boolean;
+  /** It only prepares the response, so it may run before controls that restrict. */
+  readonly prepares?: boolean;
+  /** It may send the request to another rule. */
+  readonly reroutes?: boolean;
+  /** It responds in place of the backend, so it runs after the rule's ExternalAuth filters. */
+  readonly replacesBackend?: boolean;
+  /** It runs the code of users, so it follows every authenticator and ExternalAuth filter, and sees no credentials. */
+  readonly followsAuthentication?: boolean;
+  /** It runs after authentication if its `needsIdentity` says so. */
+  readonly mayDefer?: boolean;
+  /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */
+  compile(control: PlainControl<C>, services: ControlServices, memory: SharedArrayBuffer): CompiledControl;
+  /** Runs on the main thread when a control is added or changed. It may keep the `previous` memory. */
+  createMemory?(control: PlainControl<C>, previous?: SharedArrayBuffer): SharedArrayBuffer | undefined;
+  /** Runs on the main thread when a worker has died with requests in progress. */
+  onWorkerLost?(memory: SharedArrayBuffer): void;
+}

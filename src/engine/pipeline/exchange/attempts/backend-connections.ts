@@ -1,0 +1,40 @@
+/**
+ * The backend connections of a thread, and the namespace that each one works for.
+ *
+ * The pools enter their connections here, so a connection counts whatever made the request: a client of any protocol, a
+ * mirror, an authentication subrequest or a cache refresh. A request only leaves its namespace on the connection, and
+ * nothing is added up until descriptors run short.
+ */
+import { Roster, type RosterMember } from '../../../../shared/util/collections/roster.js';
+import type { UpstreamFailure } from '../contracts/upstream.js';
+
+export interface BackendConnection extends RosterMember {
+  /** The namespace of the request in progress. Undefined while idle, and for the gateway's own requests. */
+  readonly namespace: string | undefined;
+  /** Closes the connection to free its descriptor, and fails its requests. */
+  shed(): void;
+}
+
+/** `truncated` is never retried. */
+export const SHED: UpstreamFailure = {
+  kind: 'truncated',
+  detail: 'the namespace uses more than its share of open files',
+};
+
+class BackendConnections extends Roster<BackendConnection> {
+  /** Adds each connection in use to the count of its namespace. */
+  countDescriptors(held: Map<string, number>): void {
+    for (const { namespace } of this.list())
+      if (namespace !== undefined) held.set(namespace, (held.get(namespace) ?? 0) + 1);
+  }
+
+  /** Closes up to `count` connections of a namespace. */
+  shed(namespace: string, count: number): void {
+    const own = this.list().filter((connection) => connection.namespace === namespace);
+    // Closing one connection may end the request on another, which then serves someone else.
+    for (const connection of own.slice(0, count)) if (connection.namespace === namespace) connection.shed();
+  }
+}
+
+/** Descriptors belong to the process, so this is not passed around, like the memory budget. */
+export const backendConnections = new BackendConnections();

@@ -1,0 +1,135 @@
+import type { RetryPolicy } from '../../../../shared/ir/http.js';
+import type { UpstreamFailure } from '../contracts/upstream.js';
+import { LOOP_DETECTED } from '../message/cdn-loop.js';
+
+/** The delay before a retry if the policy specifies none. */
+export const DEFAULT_BACKOFF_MS = 25;
+/**
+ * How many other endpoints are tried immediately after a connection failure, unless a policy says otherwise.
+ */
+const MAX_FAILOVERS = 2;
+/** The largest request body that is buffered for a retry. */
+const MAX_REPLAY_BYTES = 64 * 1024;
+
+/** Methods that may be sent twice (RFC 9110 section 9.2.2). */
+const IDEMPOTENT: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS', 'TRACE']);
+
+/** The facts about a failed attempt. */
+export interface AttemptOutcome {
+  readonly failure: UpstreamFailure;
+  readonly method: string;
+  /** The connection had served another request. */
+  readonly reused: boolean;
+  /**
+   * The attempts made by policy or as failover, including the failed one. Replacing a dead connection does
+   * not count.
+   */
+  readonly attempts: number;
+  /** A dead connection was replaced before. */
+  readonly replaced: boolean;
+}
+
+/**
+ * - `give-up`: the client gets an error.
+ * - `replace`: retry at once on a new connection to the same endpoint, because the old one was already dead.
+ * - `failover`: retry at once at another endpoint, because nothing was sent yet or an idempotent request was dropped.
+ * - `retry`: retry after the policy's backoff.
+ */
+export type RetryDecision = 'give-up' | 'replace' | 'failover' | 'retry';
+
+export function isIdempotent(method: string): boolean {
+  return IDEMPOTENT.has(method);
+}
+
+/** The number of attempts that a request has, including the first. */
+export function attemptsOf(policy: RetryPolicy | undefined): number {
+  return 1 + (policy?.attempts ?? MAX_FAILOVERS);
+}
+
+/** An attempt that was begun. */
+interface BegunAttempt {
+  readonly policy: RetryPolicy | undefined;
+  readonly method: string;
+  readonly reused: boolean;
+}
+
+/**
+ * Whether another attempt is possible, so that the request body must be buffered. Without a policy, a
+ * non-idempotent request is buffered only while its connection is not open yet.
+ */
+export function mayReplay(
+  { bytes, done }: { readonly bytes: number; readonly done: boolean },
+  { policy, method, reused }: BegunAttempt,
+): boolean {
+  if (done && bytes === 0) return false;
+  return bytes <= MAX_REPLAY_BYTES && (policy !== undefined || !reused || isIdempotent(method));
+}
+
+/** What to do after a failed attempt whose request can be sent again. */
+export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOutcome): RetryDecision {
+  const { failure, attempts } = outcome;
+  if (failure.kind === 'early' && outcome.reused && !outcome.replaced && isIdempotent(outcome.method)) {
+    return 'replace';
+  }
+  if (attempts >= attemptsOf(policy)) return 'give-up';
+  if (!isRetriable(outcome)) return 'give-up';
+  if (policy) return 'retry';
+  return failure.kind === 'connect' || failure.kind === 'early' ? 'failover' : 'give-up';
+}
+
+/**
+ * GEP-1731: connection errors and timeouts are retried regardless of the codes. However, a backend that has
+ * not responded may still have processed the request (RFC 9110 section 9.2.2).
+ */
+function isRetriable({ failure, method }: AttemptOutcome): boolean {
+  if (isUnsent(failure)) return true;
+  return (failure.kind === 'early' || failure.kind === 'timeout') && isIdempotent(method);
+}
+
+/** Whether the attempt failed for want of a connection. */
+export function isUnsent({ kind }: UpstreamFailure): boolean {
+  return kind === 'connect' || kind === 'exhausted';
+}
+
+/**
+ * Whether a response with this status is retried. A status that the route lists is retried for any method.
+ */
+export function isRetriedStatus(
+  policy: RetryPolicy | undefined,
+  {
+    status,
+    method,
+    attempts,
+  }: { readonly status: number; readonly method: string; readonly attempts: number },
+): boolean {
+  if (!policy || attempts > policy.attempts || !policy.codes.includes(status)) return false;
+  // Retries would multiply at each pass of a loop.
+  if (status === LOOP_DETECTED) return false;
+  return !policy.onlyIdempotent || isIdempotent(method);
+}
+
+/** Whether the endpoint has left a request without a response. It may close an idle connection at any time. */
+export function isUnanswered({ kind }: UpstreamFailure, reused: boolean): boolean {
+  return kind === 'timeout' || (kind === 'early' && !reused);
+}
+
+/** The status that the client gets. A connection that cannot be made is 503, never 502. */
+export function statusOf(failure: UpstreamFailure): number {
+  switch (failure.kind) {
+    case 'timeout':
+      return 504;
+    case 'protocol':
+    case 'truncated':
+      return 502;
+    default:
+      return 503;
+  }
+}
+
+/** A gRPC client sets its own deadline, and could have any endpoint ejected with a shorter one. */
+const MIN_CLIENT_DEADLINE_MS = 1_000;
+
+/** Whether a request that timed out after `elapsedMs` counts against the endpoint. `routeMs` is the route's timeout, or 0. */
+export function isFairTimeout(routeMs: number, elapsedMs: number): boolean {
+  return elapsedMs >= MIN_CLIENT_DEADLINE_MS || (routeMs > 0 && Math.ceil(elapsedMs) >= routeMs);
+}

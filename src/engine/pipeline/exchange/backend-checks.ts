@@ -1,0 +1,102 @@
+/**
+ * Checks of the final request, with its body, that a backend must not receive it without.
+ *
+ * A step adds a check. The exchange runs it only when something is about to be sent: the request itself, a mirrored
+ * copy, or a fetch of the cache on its behalf. A cache hit therefore costs nothing.
+ */
+import type { WafFinding } from '../../../shared/ir/waf-finding.js';
+import type { Client } from './client/client.js';
+import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
+import type { RequestHead } from './message/heads.js';
+
+/** What a check knows about a request before the body is read. */
+export interface CheckSubject {
+  readonly request: RequestHead;
+  readonly originalAuthority: string;
+  readonly originalPath: string;
+  readonly client: Client;
+  readonly rule: RuleInfo | undefined;
+  readonly backend: BackendInfo | undefined;
+}
+
+/** A copy that stays valid after the exchange has ended. */
+export interface CheckedRequest extends CheckSubject {
+  /** The part of the body that has arrived. It is shorter than `bodyLimit` only if it is whole or memory is short. */
+  readonly body: Buffer;
+  readonly isWholeBody: boolean;
+  /** False once nothing depends on the result. */
+  readonly isWaiting: () => boolean;
+}
+
+export interface CheckRefusal {
+  readonly status: number;
+  /** Logged, and shown to the client. */
+  readonly detail: string;
+  /** Response headers: name, value, … */
+  readonly fields: readonly string[];
+}
+
+export interface CheckResult {
+  readonly refusal?: CheckRefusal | undefined;
+  readonly finding?: WafFinding | undefined;
+}
+
+export interface BackendCheck {
+  /** Whether cache hits are checked too. */
+  readonly precedesCache: boolean;
+  /** How many bytes of the body to read before `run`. */
+  bodyLimit(subject: CheckSubject): number;
+  /** Must not reject. */
+  run(request: CheckedRequest): Promise<CheckResult>;
+}
+
+/** The checks of one exchange, and their result. */
+export class BackendChecks {
+  /** For the live tail. */
+  finding: WafFinding | undefined = undefined;
+  refusal: CheckRefusal | undefined = undefined;
+  isPassed = false;
+  /** Set from the moment that the checks start. The fetches of one request share it. */
+  outcome: Promise<void> | undefined = undefined;
+  readonly #checks: BackendCheck[];
+  #checkedPath = '';
+
+  constructor(first: BackendCheck) {
+    this.#checks = [first];
+  }
+
+  get precedesCache(): boolean {
+    return this.#checks.some((check) => check.precedesCache);
+  }
+
+  add(check: BackendCheck): void {
+    if (this.#checks.includes(check)) return;
+    this.#checks.push(check);
+    this.#reset();
+  }
+
+  /** A mirror makes the checks run early. They run again if a later step has rewritten the path. */
+  finalize({ path }: RequestHead): void {
+    if (this.isPassed && path !== this.#checkedPath) this.#reset();
+  }
+
+  bodyLimit(subject: CheckSubject): number {
+    return Math.max(...this.#checks.map((check) => check.bodyLimit(subject)));
+  }
+
+  async run(checked: CheckedRequest): Promise<void> {
+    this.#checkedPath = checked.request.path;
+    for (const check of this.#checks) {
+      const { refusal, finding } = await check.run(checked);
+      this.finding = finding ?? this.finding;
+      this.refusal = refusal;
+      if (refusal) return;
+    }
+    this.isPassed = true;
+  }
+
+  #reset(): void {
+    this.isPassed = false;
+    this.outcome = undefined;
+  }
+}

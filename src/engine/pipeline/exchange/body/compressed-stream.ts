@@ -1,0 +1,126 @@
+import type { Transform } from 'node:stream';
+
+import type { ContentCoding } from '../../../../shared/ir/http.js';
+import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
+import { ENCODERS } from '../compression/encoders.js';
+import type { DownstreamContext, DownstreamStream } from '../contracts/downstream.js';
+import type { InboundExchange } from '../exchange.js';
+import type { Fields } from '../message/fields.js';
+import type { ResponseHead } from '../message/heads.js';
+import { BodyChunk } from './body-chunk.js';
+
+type Owner = Pick<InboundExchange, 'onResponseDrain' | 'onRequestAbort'>;
+
+/**
+ * Compresses the body between an exchange and its client, off the event loop. Until a chunk is sent, its
+ * producer waits as it would for a slow client.
+ */
+export class CompressedStream implements DownstreamStream {
+  readonly context: DownstreamContext;
+  readonly #stream: DownstreamStream;
+  readonly #exchange: Owner;
+  readonly #encoder: Transform;
+  readonly #output: Buffer[] = [];
+  /** Sent with the first bytes. */
+  #head: ResponseHead | undefined;
+  #trailers: Fields | undefined;
+  /** The number of chunks, including the end, that the encoder is working on. */
+  #working = 0;
+  /** The encoder has output that has not been sent. */
+  #isDue = false;
+  /** The client has not accepted the last write yet. */
+  #isHeldUp = false;
+  #isReleased = false;
+
+  constructor(stream: DownstreamStream, exchange: Owner, coding: ContentCoding) {
+    this.context = stream.context;
+    this.#stream = stream;
+    this.#exchange = exchange;
+    this.#encoder = ENCODERS[coding]
+      .stream()
+      .on('data', (bytes: Buffer) => this.#output.push(bytes))
+      .on('end', this.#onEncoded)
+      .on('error', ({ message }) => {
+        if (this.#isReleased) return;
+        stream.abort();
+        exchange.onRequestAbort(`the response cannot be compressed: ${message}`);
+      });
+  }
+
+  /** The head describes the compressed body already, and is kept until the first bytes are ready. */
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    this.#head = head;
+    return this.sendData(chunk);
+  }
+
+  sendData(chunk: BodyChunk): WriteOutcome {
+    // Copy the chunk, because it is released if the client disconnects while the encoder still reads it.
+    const bytes = Buffer.allocUnsafe(chunk.length);
+    chunk.copyTo(bytes, 0);
+    this.#working++;
+    if (chunk.last) this.#encoder.end(bytes);
+    else this.#encoder.write(bytes, this.#onEncoded);
+    return PENDING;
+  }
+
+  /** Trailers are sent asynchronously, like a chunk. */
+  sendTrailers(fields: Fields): void {
+    this.#trailers = fields.toList();
+    this.sendData(new BodyChunk().clear(true));
+  }
+
+  /** The client has accepted the last write. Returns true if the exchange may continue. */
+  drained(): boolean {
+    this.#isHeldUp = false;
+    return this.#working === 0 && (!this.#isDue || this.#send());
+  }
+
+  readonly #onEncoded = (): void => {
+    if (this.#isReleased) return;
+    // Output that the encoder has not delivered yet is emitted as `data`.
+    while (this.#encoder.read() !== null);
+    this.#working--;
+    this.#isDue = true;
+    if (this.#working === 0 && !this.#isHeldUp && this.#send()) this.#exchange.onResponseDrain();
+  };
+
+  /** Returns whether the exchange may continue. */
+  #send(): boolean {
+    const [head, trailers] = [this.#head, this.#trailers];
+    const bytes = Buffer.concat(this.#output.splice(0));
+    this.#head = undefined;
+    this.#isDue = false;
+    const chunk = new BodyChunk().set(bytes, 0, bytes.length, this.#encoder.writableEnded && !trailers);
+    const outcome = head ? this.#stream.sendHead(head, chunk) : this.#stream.sendData(chunk);
+    this.#isHeldUp = outcome === PENDING;
+    if (outcome === FAILED) this.#exchange.onRequestAbort('the client disconnected');
+    else if (trailers) this.#stream.sendTrailers(trailers);
+    return outcome === WRITTEN;
+  }
+
+  sendInformational(head: ResponseHead): void {
+    this.#stream.sendInformational(head);
+  }
+
+  abort(): void {
+    this.#stream.abort();
+  }
+
+  resumeBody(): void {
+    this.#stream.resumeBody();
+  }
+
+  pauseBody(): void {
+    this.#stream.pauseBody();
+  }
+
+  tunnelEnd(): undefined {
+    return undefined;
+  }
+
+  release(): void {
+    this.#isReleased = true;
+    this.#encoder.destroy();
+    this.#stream.release();
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Keeps the credentials of a request from steps that are less trusted than the authenticator that reads them.
+ *
+ * Steps read the request as it is, so they need not know about this: before a step runs, the credentials above its level
+ * are moved out of the request, and they are put back for a step that may see them.
+ */
+import { TRUST_LEVELS, type TrustLevel } from '../../../../shared/ir/request-order.js';
+import { cookiePairsOf } from '../message/cookies.js';
+import type { Fields } from '../message/fields.js';
+import type { RequestHead } from '../message/heads.js';
+
+/** Where an authenticator finds its credentials. */
+export interface CredentialSource {
+  /** Removes the credentials from a request. If absent, every step and the backend receive them. */
+  readonly strip?: ((request: RequestHead) => void) | undefined;
+  /**
+   * Replaces `strip` where the authenticator does not run. It leaves credentials that are evidently not the authenticator's,
+   * because the backend may have a login of its own there.
+   */
+  readonly stripOwn?: ((request: RequestHead) => void) | undefined;
+  /** Removes them from a URL that is logged or reported to a service. */
+  readonly hideInUrl?: ((url: string) => string) | undefined;
+}
+
+interface CredentialHolder {
+  readonly request: RequestHead;
+  readonly closed: boolean;
+  originalPath: string;
+}
+
+/** The parts of a request that are moved out of it. */
+interface Withheld {
+  readonly headers: readonly (readonly [name: string, value: string])[];
+  readonly cookies: readonly string[];
+  readonly parameters: readonly string[];
+}
+
+const rankOf = (level: TrustLevel): number => TRUST_LEVELS.indexOf(level);
+
+export class Credentials {
+  readonly #exchange: CredentialHolder;
+  readonly #sources = new Map<CredentialSource, TrustLevel>();
+  /** The sources that count only until the request leaves the current rule. */
+  readonly #temporary: CredentialSource[] = [];
+  #level: TrustLevel = 'route';
+  #withheld: Withheld | undefined = undefined;
+  #isSealed = false;
+
+  constructor(exchange: CredentialHolder) {
+    this.#exchange = exchange;
+  }
+
+  /** The level of the step that is running. */
+  get level(): TrustLevel {
+    return this.#level;
+  }
+
+  /** Takes effect with the next {@link showTo}. */
+  claim(source: CredentialSource, level: TrustLevel): void {
+    this.#sources.set(source, level);
+  }
+
+  /** Like {@link claim}, for the filters of a listener: it is not yet known which authenticators the route has. */
+  claimUntilRouted({ strip, hideInUrl }: CredentialSource, level: TrustLevel): void {
+    const source = { strip, hideInUrl };
+    this.#temporary.push(source);
+    this.claim(source, level);
+  }
+
+  /** Called when the request moves on to another rule. The authenticators of the route no longer concern it. */
+  leaveRule(): void {
+    for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
+    for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
+  }
+
+  /** Leaves in the request exactly the credentials of this level and the lower ones. */
+  showTo(level: TrustLevel): void {
+    // A closed exchange's head may already belong to the next request of the connection.
+    if (this.#isSealed || this.#exchange.closed) return;
+    this.#level = level;
+    const { request } = this.#exchange;
+    if (this.#withheld) restore(request, this.#withheld);
+    this.#withheld = undefined;
+    let before: { readonly fields: Fields; readonly path: string } | undefined;
+    for (const [source, owner] of this.#sources) {
+      if (!source.strip || rankOf(owner) <= rankOf(level)) continue;
+      before ??= { fields: request.fields.toList(), path: request.path };
+      this.#strip(source);
+    }
+    if (before) this.#withheld = difference(before, request);
+  }
+
+  /** Shows all credentials until `verify` has its result. Only for built-in verifiers, which pass nothing on. */
+  lend<T>(verify: () => T | Promise<T>): T | Promise<T> {
+    if (!this.#withheld) return verify();
+    const level = this.#level;
+    const takeBack = (): void => {
+      this.showTo(level);
+    };
+    this.showTo('operator');
+    const result = verify();
+    if (result instanceof Promise) return result.finally(takeBack);
+    takeBack();
+    return result;
+  }
+
+  /** Removes all credentials for good: no authenticator follows, because the request is allowed or refused. */
+  seal(): void {
+    if (this.#isSealed || this.#exchange.closed) return;
+    this.#isSealed = true;
+    this.#level = 'route';
+    this.#withheld = undefined;
+    for (const source of this.#sources.keys()) this.#strip(source);
+  }
+
+  /** Removes every token from the URL as the client sent it, also those that the backend receives. */
+  hideInUrl(): void {
+    const exchange = this.#exchange;
+    for (const { hideInUrl } of this.#sources.keys())
+      if (hideInUrl) exchange.originalPath = hideInUrl(exchange.originalPath);
+  }
+
+  #strip({ strip, hideInUrl }: CredentialSource): void {
+    if (!strip) return;
+    const exchange = this.#exchange;
+    strip(exchange.request);
+    if (hideInUrl) exchange.originalPath = hideInUrl(exchange.originalPath);
+  }
+}
+
+function difference(before: Pick<RequestHead, 'fields' | 'path'>, after: RequestHead): Withheld {
+  const headers: [string, string][] = [];
+  before.fields.forEach((name, value) => {
+    if (name !== 'cookie' && !after.fields.has(name)) headers.push([name, value]);
+  });
+  return {
+    headers,
+    cookies: missing(cookiesOf(before.fields), cookiesOf(after.fields)),
+    parameters:
+      before.path === after.path ? [] : missing(parametersOf(before.path), parametersOf(after.path)),
+  };
+}
+
+/** A header that a step has set in the meantime stays. */
+function restore(request: RequestHead, { headers, cookies, parameters }: Withheld): void {
+  const { fields, path } = request;
+  for (const [name, value] of headers.filter(([one]) => !fields.has(one))) fields.add(name, value);
+  if (cookies.length > 0) fields.set('cookie', [...cookiesOf(fields), ...cookies].join('; '));
+  if (parameters.length > 0) request.path = `${path}${path.includes('?') ? '&' : '?'}${parameters.join('&')}`;
+}
+
+function missing(before: readonly string[], after: readonly string[]): readonly string[] {
+  const kept = new Set(after);
+  return before.filter((one) => !kept.has(one));
+}
+
+function cookiesOf(fields: Fields): readonly string[] {
+  return cookiePairsOf(fields.getAll('cookie'));
+}
+
+function parametersOf(path: string): readonly string[] {
+  const at = path.indexOf('?');
+  return at < 0 ? [] : path.slice(at + 1).split('&');
+}

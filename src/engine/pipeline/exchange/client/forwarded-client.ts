@@ -1,0 +1,141 @@
+import { canonicalAddress } from '../../../../shared/formats/network/canonical-address.js';
+import { isAuthority } from '../../../protocols/http/authority.js';
+import type { Client } from './client.js';
+import type { Fields } from '../message/fields.js';
+import type { TrustedProxies } from './trusted-proxies.js';
+
+type Origin = Pick<Client, 'scheme' | 'authority' | 'port' | 'isPortForwarded'>;
+
+/** One element of `Forwarded` (RFC 7239 section 4): its parameters by lower-case name. */
+type ForwardedElement = ReadonlyMap<string, string>;
+
+export interface ProxyTrust {
+  readonly proxies: TrustedProxies;
+  /** The header that carries the client's address, in lower case. Default: `X-Forwarded-For`, then `Forwarded`. */
+  readonly addressHeader: string | undefined;
+  /** How many of the last addresses were added by proxies. Default: as many as are in `proxies`. */
+  readonly hops?: number | undefined;
+}
+
+const DEFAULT_PORTS = { http: 80, https: 443 } as const;
+const SCHEMES: ReadonlyMap<string, Client['scheme']> = new Map([
+  ['http', 'http'],
+  ['ws', 'http'],
+  ['https', 'https'],
+  ['wss', 'https'],
+]);
+
+/**
+ * Resolves the client behind a trusted proxy. `peer` comes from the connection and `Host`, and fills in missing and
+ * invalid values.
+ */
+export function forwardedClient(peer: Client, fields: Fields, trust: ProxyTrust): Client {
+  const elements = forwardedElements(fields);
+  const origin = originOf(peer, fields, elements[0]);
+  const address = addressOf(peer.address, hopsOf(fields, elements, trust), trust);
+  return { address, ...origin, forwardedOrigin: describeOrigin(origin, peer, elements) };
+}
+
+/** Rewrites the proxy's headers to the resolved values, so that matches, filters and the backend all see one client. */
+export function alignForwardedFields({ address, scheme, authority, port }: Client, fields: Fields): void {
+  if (!fields.isExactly('x-forwarded-proto', scheme)) fields.set('x-forwarded-proto', scheme);
+  if (authority === '') fields.remove('x-forwarded-host');
+  else if (!fields.isExactly('x-forwarded-host', authority)) fields.set('x-forwarded-host', authority);
+  if (fields.has('x-forwarded-port')) fields.set('x-forwarded-port', String(port));
+  if (fields.has('x-real-ip')) fields.set('x-real-ip', address);
+}
+
+/**
+ * Walks from the peer towards the client and stops at the first address that is not a trusted proxy, because earlier entries
+ * may be forged. The peer itself is untrusted if a PROXY header named it: the headers are then the client's own.
+ */
+function addressOf(peer: string, hops: readonly string[], { proxies, hops: count }: ProxyTrust): string {
+  // A request with fewer addresses has not passed all proxies, so none of its addresses is trusted.
+  if (count !== undefined)
+    return (
+      (proxies.has(peer) ? canonicalAddress(withoutPort(hops.at(-count)?.trim() ?? '')) : undefined) ?? peer
+    );
+
+  let client = peer;
+  for (let index = hops.length - 1; index >= 0 && proxies.has(client); index--) {
+    const hop = canonicalAddress(withoutPort(hops[index]?.trim() ?? ''));
+    // A proxy may hide its client (RFC 7239 sections 6.2 and 6.3). The proxy then counts as the client.
+    if (hop === undefined) break;
+    client = hop;
+  }
+  return client;
+}
+
+function hopsOf(
+  fields: Fields,
+  elements: readonly ForwardedElement[],
+  { addressHeader }: ProxyTrust,
+): readonly string[] {
+  const lines = addressHeader === 'forwarded' ? [] : fields.getAll(addressHeader ?? 'x-forwarded-for');
+  if (lines.length > 0) return lines.join().split(',');
+  // A proxy that writes its own header passes the others on unchecked.
+  const readsForwarded = addressHeader === undefined || addressHeader === 'forwarded';
+  return readsForwarded ? elements.map((element) => element.get('for') ?? '') : [];
+}
+
+function withoutPort(hop: string): string {
+  if (hop.startsWith('[')) return hop.slice(1, Math.max(hop.indexOf(']'), 0));
+  const colon = hop.indexOf(':');
+  return colon >= 0 && colon === hop.lastIndexOf(':') ? hop.slice(0, colon) : hop;
+}
+
+function originOf(peer: Client, fields: Fields, first: ForwardedElement | undefined): Origin {
+  const stated = (header: string, parameter: string): string =>
+    firstOf(fields.get(header)) ?? first?.get(parameter) ?? '';
+  const [proto, host] = [stated('x-forwarded-proto', 'proto'), stated('x-forwarded-host', 'host')];
+  const scheme = SCHEMES.get(proto.toLowerCase()) ?? peer.scheme;
+  const authority = isAuthority(host) ? host : peer.authority;
+  const port = portOf(firstOf(fields.get('x-forwarded-port')) ?? '');
+  if (port !== undefined) return { scheme, authority, port, isPortForwarded: true };
+  if (scheme === peer.scheme && authority === peer.authority) return { scheme, authority, port: peer.port };
+  const colon = authority.lastIndexOf(':');
+  const named = colon < 0 ? undefined : portOf(authority.slice(colon + 1));
+  return { scheme, authority, port: named ?? DEFAULT_PORTS[scheme] };
+}
+
+/** In a list, the first entry is from the proxy that faces the client. */
+function firstOf(list: string | undefined): string | undefined {
+  const comma = list?.indexOf(',') ?? -1;
+  return comma < 0 ? list : list?.slice(0, comma).trim();
+}
+
+function portOf(text: string): number | undefined {
+  const port = /^\d{1,5}$/.test(text) ? Number(text) : 0;
+  return port >= 1 && port <= 65_535 ? port : undefined;
+}
+
+/** `Forwarded` reaches the backend unchanged, so any values in it that differ from the resolved origin are included. */
+function describeOrigin(
+  { scheme, authority, port }: Origin,
+  peer: Client,
+  elements: readonly ForwardedElement[],
+): string {
+  const isDirect = scheme === peer.scheme && authority === peer.authority && port === peer.port;
+  const resolved = isDirect ? '' : `${scheme}://${authority.toLowerCase()} ${port}`;
+  if (elements.length === 0) return resolved;
+  const claims = elements.map((element) => [
+    element.get('proto') ?? scheme,
+    element.get('host') ?? authority,
+  ]);
+  const agrees = claims.every(([proto, host]) => proto === scheme && host === authority);
+  return agrees ? resolved : resolved + JSON.stringify(claims);
+}
+
+const NO_ELEMENTS: readonly ForwardedElement[] = [];
+
+function forwardedElements(fields: Fields): readonly ForwardedElement[] {
+  if (!fields.has('forwarded')) return NO_ELEMENTS;
+  const elements = fields.getAll('forwarded').join().split(',');
+  return elements.map((element) => new Map(element.split(';').map(parameterOf)));
+}
+
+function parameterOf(pair: string): readonly [name: string, value: string] {
+  const equals = pair.indexOf('=');
+  const value = pair.slice(equals + 1).replaceAll('"', '');
+  return [pair.slice(0, Math.max(equals, 0)).trim().toLowerCase(), value.trim()];
+}

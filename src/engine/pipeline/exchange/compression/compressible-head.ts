@@ -1,0 +1,125 @@
+import type { Compression, ContentCoding } from '../../../../shared/ir/http.js';
+import { FieldBlock, FieldList, type Fields } from '../message/fields.js';
+import {
+  PlainResponseHead,
+  type RequestHead,
+  type ResponseHead,
+  SharedResponseHead,
+} from '../message/heads.js';
+
+/** Responses without a body, or with a part of one. */
+const LEFT_ALONE: ReadonlySet<number> = new Set([101, 204, 205, 206]);
+
+/** Fields that describe the bytes of a body, and are wrong once it has another coding. */
+const BYTE_FIELDS = ['content-length', 'content-encoding', 'accept-ranges', 'content-digest', 'repr-digest'];
+
+const ofSharedHeads = new WeakMap<
+  ResponseHead,
+  { compression: Compression; head: CompressibleHead | undefined }
+>();
+
+/** The head of a response that is compressed for clients that accept it, in each of its forms. */
+export class CompressibleHead {
+  /** The head for clients that receive the body uncompressed. */
+  readonly plain: ResponseHead;
+  readonly #encoded: Partial<Record<ContentCoding, ResponseHead>> = {};
+
+  private constructor(head: ResponseHead) {
+    const plain = head.shared ? PlainResponseHead.of(head) : head;
+    addVary(plain.fields);
+    this.plain = head.shared ? shareable(plain) : plain;
+  }
+
+  /** Returns undefined if the response is never compressed. A shared head is checked only once. */
+  static of(compression: Compression, head: ResponseHead): CompressibleHead | undefined {
+    const known = head.shared && ofSharedHeads.get(head);
+    if (known?.compression === compression) return known.head;
+    const isWanted = mayTransform(compression, head) && hasTextType(compression, head.fields);
+    const compressible = isWanted ? new CompressibleHead(head) : undefined;
+    if (head.shared) ofSharedHeads.set(head, { compression, head: compressible });
+    return compressible;
+  }
+
+  /** `length` is that of the compressed body, or -1 if it is streamed. */
+  encoded(coding: ContentCoding, length: number): ResponseHead {
+    const known = this.#encoded[coding];
+    if (known?.contentLength === length) return known;
+    const { status, protocol, shared } = this.plain;
+    const fields = this.plain.fields.toList();
+    describeOtherBytes(fields);
+    fields.add('content-encoding', coding);
+    if (length >= 0) fields.add('content-length', String(length));
+    const head = new PlainResponseHead(status, fields, length, protocol);
+    return shared && length > 0 ? (this.#encoded[coding] = shareable(head)) : head;
+  }
+}
+
+/**
+ * Gives a 304 the `ETag` and `Vary` of its 200 (RFC 9110 §15.4.5). The cache leaves `Content-Type` and `Content-Encoding` in
+ * place for this decision. A backend's 304 usually has no type; then it is assumed to be text, unless the client accepts a
+ * coding and holds the strong tag, which shows that its 200 was not compressed.
+ */
+export function alignNotModified(
+  compression: Compression,
+  { fields: request }: RequestHead,
+  head: ResponseHead,
+  isEncoded: boolean,
+): void {
+  const { fields } = head;
+  const isText = fields.has('content-type')
+    ? hasTextType(compression, fields) && mayTransform(compression, head)
+    : !(isEncoded && holdsStrongTag(request, fields.get('etag'))) && allowsTransform(fields);
+  fields.remove('content-type');
+  fields.remove('content-encoding');
+  if (!isText) return;
+  addVary(fields);
+  if (isEncoded) describeOtherBytes(fields);
+}
+
+function holdsStrongTag(request: Fields, etag: string | undefined): boolean {
+  if (!etag?.startsWith('"')) return false;
+  return request.getAll('if-none-match').some((line) => line.split(',').some((tag) => tag.trim() === etag));
+}
+
+/** RFC 9110 §8.8.3.3: a different representation must not have the same strong validator. */
+export function describeOtherBytes(fields: Fields): void {
+  for (const name of BYTE_FIELDS) fields.remove(name);
+  const etag = fields.get('etag');
+  if (etag?.startsWith('"')) fields.set('etag', `W/${etag}`);
+}
+
+/** RFC 9110 §7.7. */
+export function forbidsTransform(fields: Fields): boolean {
+  return fields.getAll('cache-control').some((line) => /no-transform/i.test(line));
+}
+
+function allowsTransform(fields: Fields): boolean {
+  return !fields.has('content-encoding') && !forbidsTransform(fields);
+}
+
+function mayTransform({ minBytes }: Compression, { status, fields, contentLength }: ResponseHead): boolean {
+  if (contentLength >= 0 && contentLength < Math.max(minBytes, 1)) return false;
+  return !LEFT_ALONE.has(status) && allowsTransform(fields);
+}
+
+function hasTextType({ contentTypes }: Compression, fields: Fields): boolean {
+  const type = mediaTypeOf(fields);
+  return contentTypes.includes(type) || (contentTypes.includes('*') && !type.startsWith('application/grpc'));
+}
+
+/** `Content-Type` in lower case, without parameters. */
+export function mediaTypeOf(fields: Fields): string {
+  const value = fields.get('content-type') ?? '';
+  const end = value.indexOf(';');
+  return (end < 0 ? value : value.slice(0, end)).trim().toLowerCase();
+}
+
+function addVary(fields: Fields): void {
+  if (!fields.getAll('vary').some((line) => /accept-encoding|\*/i.test(line)))
+    fields.add('vary', 'Accept-Encoding');
+}
+
+function shareable({ status, fields, contentLength }: ResponseHead): SharedResponseHead {
+  const block = new FieldBlock(fields.toList().toFlat());
+  return new SharedResponseHead(status, new FieldList([], block), contentLength);
+}

@@ -1,0 +1,32 @@
+import type { CacheReason } from '../../../../shared/ir/cache-reasons.js';
+import type { Fields } from '../message/fields.js';
+
+/** How the `proxy_cache…` directives of snippets store a response. */
+export interface SnippetStoring {
+  /** Whether `storing` may depend on the request. */
+  readonly hasConditions: boolean;
+  /** Returns the lifetime of a response, or why it is not stored. Undefined leaves that to the policy. */
+  storing(
+    response: { readonly status: number; readonly fields: Fields; readonly receivedAtMs: number },
+    key: string,
+  ): { readonly lifetimeMs: number; readonly ignoresSetCookie: boolean } | CacheReason | undefined;
+}
+
+/** What the filters and snippets of a request have decided about caching. It applies on top of the cache policy. */
+export class CacheDirectives {
+  /** If set, the request neither reads nor fills the cache. */
+  bypass: CacheReason | undefined = undefined;
+  /** The request goes to the backend, and its response may be stored. */
+  isRefresh = false;
+  /** If set, the response is not stored. */
+  refusal: CacheReason | undefined = undefined;
+  /** A digest of the variables in `proxy_cache_key`; `''` if the URL is the whole key. */
+  snippetKey = '';
+  /** The versions of the filters, and a digest of what they have added to the key. */
+  filterKey: string | undefined = undefined;
+  snippet: SnippetStoring | undefined = undefined;
+}
+
+export function directivesOf(exchange: { cacheDirectives?: CacheDirectives | undefined }): CacheDirectives {
+  return (exchange.cacheDirectives ??= new CacheDirectives());
+}

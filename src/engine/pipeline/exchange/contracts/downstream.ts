@@ -1,0 +1,78 @@
+import type { ListenerSettings } from '../../../../shared/ir/listener.js';
+import type { FileSpan, PeerCertificate, WriteOutcome } from '../../../transport/transport.js';
+import type { Fields } from '../message/fields.js';
+import type { ResponseHead } from '../message/heads.js';
+import type { BodyChunk } from '../body/body-chunk.js';
+import type { TunnelEnd } from '../tunnel.js';
+
+/** The properties that all requests of one client connection share. */
+export interface DownstreamContext {
+  /** `Listener.key`. */
+  readonly listener: string;
+  readonly settings: ListenerSettings;
+  /** TLS terminated here, so the scheme is `https`. */
+  readonly secure: boolean;
+  /** Hostname of the `Server` that SNI chose (`''` is the one for any name); undefined without TLS. */
+  readonly sniServer: string | undefined;
+  /** The peer, or the source in its PROXY header. It may be a proxy: features read `Client.address` instead. */
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly localAddress: string;
+  /** The port that the client connected to, which may differ from the bound port. */
+  readonly publicPort: number;
+  /** The peer is in `trustedProxies`, so its `Forwarded` and `X-Forwarded-*` headers are trusted. */
+  readonly trusted: boolean;
+  /** The certificate that the client presented. Undefined if none was requested or sent. */
+  readonly clientCertificate: PeerCertificate | undefined;
+  /** Whether the handshake verified the certificate. An unverified certificate may be forged. */
+  readonly isClientVerified: boolean;
+  /** On TCP connections of a server with HTTP/3: whether its listener accepts QUIC connections now. */
+  readonly offersHttp3?: (() => boolean) | undefined;
+  /** Adds `X-Forwarded-*` or `Forwarded` to a request to this authority. */
+  addForwarded(fields: Fields, authority: string): void;
+}
+
+/**
+ * The client-facing side of one request in a codec. The exchange calls it.
+ *
+ * After a `sendHead`, `sendData` or `sendTrailers` that is marked as the last, or after `abort`, the exchange
+ * makes no further calls. With status 101 the stream becomes a tunnel: chunks are relayed without framing in
+ * both directions, and `last` closes only that direction.
+ */
+export interface DownstreamStream {
+  readonly context: DownstreamContext;
+  /**
+   * Sends 103 and other interim responses except 100 and 101. A codec or client that does not support them ignores
+   * them.
+   */
+  sendInformational(head: ResponseHead): void;
+  /**
+   * The final head with the first part of the body, in one write where possible. The codec adds its own framing
+   * and connection fields; it sends no body for HEAD, 204 and 304 whatever is given.
+   */
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome;
+  sendData(chunk: BodyChunk): WriteOutcome;
+  /** See `Connection.sendFile`. It never ends the response. A stream that has to see the bytes omits it or returns undefined. */
+  sendFile?(span: FileSpan): WriteOutcome | undefined;
+  /** Ends the response. If the client does not support trailers, they are dropped and the response ends normally. */
+  sendTrailers(fields: Fields): void;
+  /**
+   * The response cannot be completed: the client must notice (connection closed, RST_STREAM). A codec may instead end
+   * the response with `errorTrailers`, which report the failure in the client's own protocol.
+   */
+  abort(errorTrailers?: Fields): void;
+  /** Lets the request body flow (again); sends `100 Continue` when the client waits for it. */
+  resumeBody(): void;
+  /** Pauses the request body. Chunks that were already read may still arrive. */
+  pauseBody(): void;
+  /**
+   * After 101, the tunnel end that bypasses the codec. Undefined while the codec still has bytes in transit,
+   * or if the tunnel shares its connection.
+   */
+  tunnelEnd(): TunnelEnd | undefined;
+  /**
+   * The last call of every exchange for which `begin` returned, made after its record was taken. The head may then be
+   * reused, and the connection's next request may begin.
+   */
+  release(): void;
+}

@@ -1,0 +1,77 @@
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import type { BackendChecks } from './backend-checks.js';
+import type { Caller } from './client/caller.js';
+import type { Client } from './client/client.js';
+import type { DownstreamContext } from './contracts/downstream.js';
+import type { UpstreamFailure } from './contracts/upstream.js';
+import type { RequestHead } from './message/heads.js';
+import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
+import type { TraceContext } from './message/trace-context.js';
+
+/**
+ * The facts about a finished exchange. The exchange itself is the record, so nothing is allocated for a
+ * request that is not logged. It is valid only during {@link ExchangeObserver.onExchangeEnd}. Times come from
+ * `performance.now()`, in ms, and 0 means that the event did not happen.
+ */
+export interface ExchangeRecord {
+  readonly context: DownstreamContext;
+  readonly client: Client;
+  readonly request: RequestHead;
+  /** Method and path as the client sent them, before any filter. */
+  readonly originalMethod: string;
+  readonly originalAuthority: string;
+  readonly originalPath: string;
+  /** Undefined if no authentication ran. */
+  readonly caller: Caller | undefined;
+  /** Undefined when nothing matched. */
+  readonly rule: RuleInfo | undefined;
+  readonly backend: BackendInfo | undefined;
+  /** The endpoint of the last attempt. */
+  readonly endpoint: UpstreamEndpoint | undefined;
+  readonly attempts: number;
+  /** The status sent to the client. 0 if the client disconnected first, and 101 for a tunnel. */
+  readonly status: number;
+  /** The payload bytes of the bodies, or the relayed bytes of a tunnel. */
+  readonly requestBytes: number;
+  readonly responseBytes: number;
+  readonly startedAt: number;
+  readonly upstreamStartedAt: number;
+  readonly upstreamHeadAt: number;
+  readonly responseHeadAt: number;
+  readonly endedAt: number;
+  /** The status in `X-Trickster-Result` (`hit`, `kmiss`, …), or `''` if the cache was not consulted. */
+  readonly cacheResult: string;
+  /** Set if the request is traced. */
+  readonly trace: TraceContext | undefined;
+  /** Undefined unless a step has added a check. */
+  readonly checks?: BackendChecks | undefined;
+  readonly termination: Termination;
+  /** One sentence for the log about what went wrong; `''` when nothing did. */
+  readonly detail: string;
+}
+
+/** How an exchange ends, and what that means for docs/reference/access-log.md. */
+export const TERMINATIONS = {
+  complete: 'The whole response was sent.',
+  gateway: 'The gateway sent its own error response.',
+  client: 'The client disconnected.',
+  upstream: 'The backend aborted its response, so the gateway did too.',
+  timeout: 'A timeout expired during the response.',
+  shutdown: 'The process shut down.',
+} as const;
+
+export type Termination = keyof typeof TERMINATIONS;
+
+/** Metrics and access log. Must not throw and must not keep the record. */
+export interface ExchangeObserver {
+  onExchangeEnd(record: ExchangeRecord): void;
+  /** An attempt at `record.endpoint` got no response. The exchange may go on with a retry or a stale response. */
+  onAttemptFailed?(record: ExchangeRecord, failure: UpstreamFailure): void;
+  /** A request that a codec refused before there was an exchange: malformed, too large, too slow. */
+  onRequestRefused(context: DownstreamContext, status: number, problem: string): void;
+}
+
+/** Whether the gateway has authenticated the request, or passes the caller's identity to the backend. */
+export function isIdentified({ caller }: Pick<ExchangeRecord, 'caller'>): boolean {
+  return caller !== undefined && (caller.principal !== undefined || caller.identity.length > 0);
+}

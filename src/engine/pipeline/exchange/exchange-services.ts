@@ -1,0 +1,33 @@
+import type { Counters } from '../../../shared/telemetry/engine-counters.js';
+import type { DeadlineTimers } from '../../runtime/time/deadlines.js';
+import type { ExchangeObserver } from './exchange-record.js';
+import type { ResponseCache } from './contracts/response-cache.js';
+import type { Router } from './contracts/router.js';
+import type { BackendQueues } from './queue/backend-queues.js';
+import type { Exchange } from './exchange.js';
+
+/** The services that the exchanges of a worker share. */
+export interface ExchangeServices {
+  /**
+   * The routing tables of the newest revision, replaced as a whole. An exchange reads them once, when it
+   * begins.
+   */
+  readonly router: Router;
+  /** The namespaces whose new requests get 503. Undefined while there are none. */
+  throttled?: ReadonlySet<string> | undefined;
+  /** If undefined, nothing is cached. */
+  readonly cache: ResponseCache | undefined;
+  readonly sampler?: ExchangeSampler;
+  readonly queues?: BackendQueues;
+  readonly observer: ExchangeObserver;
+  readonly counters: Counters;
+  readonly deadlines: DeadlineTimers;
+}
+
+/** Samples traffic for `advise`. */
+export interface ExchangeSampler {
+  /** While this is false, callers skip {@link observe}. */
+  readonly isActive: boolean;
+  /** Called where the cache would be. It may set `exchange.tap` if the backend has no cache policy. */
+  observe(exchange: Exchange): void;
+}

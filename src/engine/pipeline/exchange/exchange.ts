@@ -1,0 +1,317 @@
+/**
+ * One request and its response, independent of the codec.
+ *
+ * It receives a head and body chunks from a {@link DownstreamStream}, and a response from a backend, the
+ * cache, a filter or the gateway itself. It sends the response to that stream and produces one {@link
+ * ExchangeRecord}. It must not depend on a codec.
+ *
+ * Order: route → rule's request steps → backend by affinity or weight → backend's request steps → cache →
+ * backend checks → attempts → tap → response steps (backend's, then rule's) → client.
+ */
+import type { Compression, ContentCoding, RetryPolicy } from '../../../shared/ir/http.js';
+import type { Refusal } from '../../../shared/ir/upstream.js';
+import type { CpuAccount } from '../../../shared/util/cpu-meter.js';
+import type { FileSpan, WriteOutcome } from '../../transport/transport.js';
+import type { BackendCheck } from './backend-checks.js';
+import type { BodyChunk } from './body/body-chunk.js';
+import type { ResponsePace } from './body/byte-allowance.js';
+import type { Caller } from './client/caller.js';
+import type { Credentials } from './client/credentials.js';
+import type { CacheDirectives } from './contracts/cache-directives.js';
+import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
+import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
+import type { PathCaptures } from './contracts/path-captures.js';
+import type { NO_ROUTE } from './contracts/route-status.js';
+import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
+import type { StepOutcome, TapVerdict } from './contracts/step-outcome.js';
+import type { BalancingSubject } from './contracts/upstream.js';
+import type { ExchangeRecord } from './exchange-record.js';
+import type { Fields } from './message/fields.js';
+import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
+import type { TraceContext } from './message/trace-context.js';
+import type { ErrorPages } from './responses/error-pages.js';
+
+/** The operations that steps, the cache and other layers may perform on an exchange. */
+export interface Exchange extends ExchangeRecord, CpuAccount {
+  readonly context: DownstreamContext;
+  /** Changed only to remove a secret from it. */
+  originalPath: string;
+  /** Set by the step that authenticates the request. */
+  caller: Caller | undefined;
+  /** Undefined unless an authenticator of the rule has credentials to withhold. */
+  credentials: Credentials | undefined;
+  /** `Set-Cookie` values by the step that issued them. See `addSessionCookies`. */
+  sessionCookies: Map<object, readonly string[]> | undefined;
+  /** The head as it will be forwarded: steps change it. */
+  readonly request: RequestHead;
+  readonly route: RouteEntry | undefined;
+  readonly rule: RuleEntry | undefined;
+  readonly backend: BackendEntry | undefined;
+  /** The client has disconnected or the exchange is over, so nothing more can be sent. */
+  readonly closed: boolean;
+  /** The client has not accepted the last write yet. */
+  readonly isHeldUp: boolean;
+  /** `CDN-Loop` as it was received; `''` if there was none. See `writeCdnLoop`. */
+  readonly cdnLoop: string;
+  /** Set by filters, and by snippets that have cache directives. */
+  cacheDirectives?: CacheDirectives | undefined;
+  /** The `Host` that steps have derived from nothing but the configuration and the URL. Any other is part of cache keys. */
+  urlDerivedAuthority?: string | undefined;
+  /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
+  otherBackend?: BackendEntry | undefined;
+  /** Those of the listener's filters, once the request has passed them. */
+  readonly listenerGuards?: RuleGuards | undefined;
+  /** Set by TricksterFilters. */
+  filterEffects: FilterEffects<Exchange, BackendEntry> | undefined;
+  /** Set by the cache. */
+  cacheResult: string;
+  trace: TraceContext | undefined;
+  /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
+  rateLimit: string;
+  /** Sees the backend's response before the client does. The cache sets it before the attempt. */
+  tap: ResponseTap | undefined;
+
+  /** Pages for errors that the client gets; set before anything can refuse the request. */
+  errorPages: ErrorPages | undefined;
+  /**
+   * Lowers the body limit, and never raises it. Returns false if the body is too large and the request was
+   * rejected. The body may still exceed the limit later. The error names `setting`.
+   */
+  limitBody(maxBytes: number, setting: string): boolean;
+  /**
+   * Limits the bandwidth of the response. If there are several limits, all apply. Call it before the response
+   * starts.
+   */
+  limitPace(pace: ResponsePace): void;
+  /** Passes the body through a filter, before compression. For response steps; responses of the gateway stay as they are. */
+  filterBody(filter: BodyFilter): void;
+  /**
+   * Routes the request again after a step has changed its path. Returns false if the rule stays the same. Otherwise the
+   * new rule has taken over from its first step, and the calling step must return `RESPONDED`.
+   */
+  reroute(): boolean;
+  /** The rule that the request would match as it is now. The exchange stays with its own. */
+  matchingRule(): RuleEntry | undefined;
+  /** True only the first time for each key, so that a step counts a request once although a rewrite runs it again. */
+  isFirstPass(key: string): boolean;
+  /** No backend receives the request, a copy of it or a fetch on its behalf before the check has passed. */
+  addCheck(check: BackendCheck): void;
+  /**
+   * Returns false if no check is pending. Otherwise it runs the checks, and later either calls `resume` or refuses the
+   * request.
+   */
+  awaitChecks(resume: () => void): boolean;
+  /** Calls back once, when the exchange is over, however it ends. */
+  atEnd(callback: () => void): void;
+  /** Continues after a step returned `SUSPENDED`. */
+  proceed(): void;
+  /** Sends the request to the backend although the cache returned `TAKEN`. */
+  forward(): void;
+
+  /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
+  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
+  /**
+   * Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` is only logged.
+   * `fields` (name, value, …) are added to the response.
+   */
+  refuse(status: number, detail: string, fields?: readonly string[]): void;
+  /** Set if the backend's queue turned the request away: the `fields` for every client that waited for its response. */
+  readonly shedFields?: readonly string[] | undefined;
+
+  /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
+  drop(detail: string): void;
+
+  /** Streams a response that another layer produces (the cache); response steps are applied to the head. */
+  respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
+  /** Like `respondHead`, with a head that other exchanges share. Response steps get a copy of it. */
+  respondShared(head: SharedResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
+  respondData(chunk: BodyChunk): WriteOutcome;
+  /** See `DownstreamStream.sendFile`. After undefined, the caller reads the bytes and uses `respondData`. */
+  respondFile(span: FileSpan): WriteOutcome | undefined;
+  /** During `ResponseTap.onData`: this chunk and the later ones go to the tap alone, and `source` continues the response. */
+  divert(source: ResponseSource): void;
+  /** The tap is no longer behind, so the backend's response may flow again. */
+  resumeBackend(): void;
+  /**
+   * During `ResponseTap.onHead`, before it swallows: the backend's response no longer shares the fate of the client's. It
+   * continues for the tap after the client's response is complete, and only the tap learns of its failure.
+   */
+  separateFetch(): void;
+  /** Separates the fetch, and completes the client's response with this head, which the caller must not reuse. */
+  respondWithoutBody(head: ResponseHead): void;
+  /** Aborts the backend request and its tap, but not the response to the client. `forward` may follow. */
+  abandonFetch(): void;
+  /** Repeats the backend request, with the same tap, on an endpoint that has not been tried. Returns false if there is none. */
+  forwardElsewhere(): boolean;
+  respondTrailers(fields: Fields): void;
+  /** The response cannot be completed: the client must notice. */
+  respondAbort(detail: string): void;
+
+  /**
+   * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
+   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
+   * budget is used up; `requestBytes` is within the limit then. Only while suspended.
+   */
+  collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
+  /**
+   * Passes every chunk of the request body to the tap, from the first byte. Call it before the first attempt.
+   */
+  tapBody(tap: RequestBodyTap): void;
+}
+
+/** The producer of a streamed response. */
+export interface ResponseSource {
+  /** The client has accepted everything, so the source may continue. */
+  resume(): void;
+  /** The rest of the response is no longer needed. */
+  cancel(): void;
+  /** Set if the whole body is in a cache. */
+  readonly stored?: StoredBody | undefined;
+}
+
+/** A body in a cache, which can keep compressed copies of it. Its methods are for use before the head is sent. */
+export interface StoredBody {
+  /** Switches to the stored copy in a coding and returns its length; undefined if there is none. */
+  useEncoded(coding: ContentCoding): number | undefined;
+  /** Makes such a copy and calls `done` later, also if that failed. Returns false if none can be made now. */
+  encode(coding: ContentCoding, done: () => void): boolean;
+  /** Starts again at the first byte. */
+  firstChunk(): BodyChunk;
+}
+
+/**
+ * Receives the request body, for mirrors. It must copy what it keeps, and must drop data rather than block if it is
+ * slow.
+ */
+export interface RequestBodyTap {
+  /** `chunk.last` ends the body. */
+  onBody(chunk: BodyChunk): void;
+  onBodyAbort(): void;
+}
+
+/** The methods that a downstream codec calls on the exchange that it began. */
+export interface InboundExchange {
+  readonly rule?: { readonly namespace: string } | undefined;
+  /** More of the request body. After `PENDING`, the codec pauses until `resumeBody`. */
+  onRequestData(chunk: BodyChunk): WriteOutcome;
+  /** The request body ended with trailers. */
+  onRequestTrailers(fields: Fields): void;
+  /** The client disconnected, or sent invalid framing. No call to the stream follows. */
+  onRequestAbort(detail: string): void;
+  /**
+   * The client's connection has ended. Returns true if the exchange goes on to deliver the request, and then needs no
+   * `onRequestAbort`: it ends when it fails to send the response.
+   */
+  outlivesClient?(): boolean;
+  /** The `PENDING` write has been sent. */
+  onResponseDrain(): void;
+}
+
+/** Wraps the stream to the client. Its writes run under the CPU meter. */
+export type BodyFilter = (stream: DownstreamStream) => DownstreamStream;
+
+/** One match of a rule. */
+export interface RouteEntry {
+  readonly rule: RuleEntry;
+  /** The value of the prefix that matched (`''` for `/`). Undefined for exact and regex matches. */
+  readonly matchedPrefix: string | undefined;
+  /** The capture groups of a regex match. */
+  readonly pattern?: PathCaptures | undefined;
+  /** Present if `rule` holds a listener's filters: matches the routes after they have run (GEP-5224). */
+  readonly next?: (head: RequestHead) => RouteEntry | typeof NO_ROUTE;
+}
+
+export interface RuleEntry extends RuleInfo {
+  /** If set, this response is sent regardless of the other fields. */
+  readonly refusal: Refusal | undefined;
+  /** Runs first of all, and tells `exchange.credentials` what the rule's authenticators read. */
+  readonly claimCredentials?: ((exchange: Exchange) => void) | undefined;
+  /** Undefined if nothing protects the rule. */
+  readonly guards?: RuleGuards | undefined;
+  /** In order; empty for a plain rule. */
+  readonly requestSteps: readonly RequestStep[];
+  readonly responseSteps: readonly ResponseStep[];
+  /** Stands in for `BackendEntry.ownResponseSteps` if the gateway responds before a backend is chosen. */
+  readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
+  /** Empty if a step always responds (a redirect). Otherwise an empty list results in 500. */
+  readonly backends: BackendChoice;
+  /** 0 means no timeout. */
+  readonly requestMs: number;
+  readonly backendRequestMs: number;
+  /**
+   * The longest wait for a response head in ms, from the last byte of the request. 0 means no limit. Always 0
+   * if the rule has its own timeout, so that this one never shortens it.
+   */
+  readonly awaitHeadMs: number;
+  readonly retry: RetryPolicy | undefined;
+  readonly compression?: Compression | undefined;
+  readonly affinity: Affinity | undefined;
+}
+
+export interface BackendEntry extends BackendInfo {
+  readonly weight: number;
+  readonly refusal: Refusal | undefined;
+  /** These run after the rule's steps. */
+  readonly requestSteps: readonly RequestStep[];
+  readonly responseSteps: readonly ResponseStep[];
+  /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
+  readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
+  /** Overrides the rule's value if the backend has its own policy. */
+  readonly awaitHeadMs?: number | undefined;
+}
+
+/**
+ * Chooses among the backends of a rule by weight: round-robin (`WeightedBackends` in upstream/) or by a
+ * request key (`KeyedBackends`).
+ */
+export interface BackendChoice {
+  readonly entries: readonly BackendEntry[];
+  /** Undefined if there is no backend or all weights are zero, which results in 500. */
+  next(subject: BalancingSubject): BackendEntry | undefined;
+}
+
+/**
+ * Changes `exchange.request`, responds, or suspends. Created once per rule, so it keeps no per-request state.
+ */
+export interface RequestStep {
+  run(exchange: Exchange): StepOutcome;
+}
+
+/** Changes the head of a response from a backend, the cache or the gateway itself, 101 included. */
+export interface ResponseStep {
+  /** The step is skipped for responses that the gateway generates. */
+  readonly isForBackends?: boolean;
+  run(exchange: Exchange, head: ResponseHead): void;
+}
+
+/** Session persistence (GEP-1619). */
+export interface Affinity {
+  /** Before the choice by weight. The entry must be one of the rule's; `endpoint` is `address:port`. */
+  find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined;
+  /** Called with the response head. `exchange.endpoint` is the endpoint that responded. */
+  remember(exchange: Exchange, head: ResponseHead): void;
+}
+
+/** Observes a backend's response. Exactly one of `onEnd` and `onAbort` is called last. */
+export interface ResponseTap {
+  /**
+   * Receives the backend's head, without hop-by-hop headers and before the response steps. It may change the
+   * head, and may pass the body on by setting `exchange.tap`.
+   */
+  onHead(exchange: Exchange, head: ResponseHead): TapVerdict;
+  /** If true after `onData`, the backend's response pauses until the tap calls `Exchange.resumeBackend`. */
+  readonly isBehind?: boolean;
+  /** Must copy the bytes that it keeps. `chunk.last` is followed by `onEnd`. */
+  onData(chunk: BodyChunk): void;
+  /** The response is complete. */
+  onEnd(trailers: Fields | undefined): void;
+  /** No (complete) response: connect failures, timeouts, truncation, refusals. */
+  onAbort(): void;
+  /**
+   * No attempt produced a response head, and the gateway is about to respond with `status`. Returns true if
+   * the tap has responded to the client itself (stale-if-error). `onAbort` is called afterwards.
+   */
+  onFailure(exchange: Exchange, status: number): boolean;
+  /** Called when the client disconnects. Returns true to continue the fetch for the store. */
+  wantsRest(): boolean;
+}

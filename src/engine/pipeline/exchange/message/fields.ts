@@ -1,0 +1,402 @@
+import { latin1Write } from '../../../runtime/text/latin1.js';
+import { checkRoom } from '../../../transport/copy-bytes.js';
+
+/**
+ * The header or trailer fields of a message, in order, independent of the codec that received them.
+ *
+ * Names are passed and visited in lower case. Values are latin-1 text without leading or trailing white
+ * space. The fields of a request include neither `host` (see `RequestHead.authority`) nor pseudo-headers. The
+ * receiving codec removes framing and connection-specific headers (`transfer-encoding`, `connection`, …).
+ * `content-length` is present if the sender sent it, and the codecs check it.
+ *
+ * Implementations: {@link FieldList} (strings, for HTTP/2, the cache and the gateway's own responses) and
+ * `RawFields` in http1/ (a view of the received bytes plus a list of changes, so that untouched headers never
+ * become strings).
+ */
+export interface Fields {
+  /** The first value, or undefined. */
+  get(name: string): string | undefined;
+  /** Every value, in order. */
+  getAll(name: string): string[];
+  has(name: string): boolean;
+  /** Whether any of the names is present, in one lookup instead of many. */
+  hasAny(names: FieldNames): boolean;
+  /** Whether the header occurs exactly once, with this value. */
+  isExactly(name: string, value: string): boolean;
+  /**
+   * Appends one header. The value must not contain CR, LF or NUL. Callers validate values from external
+   * input.
+   */
+  add(name: string, value: string): void;
+  /** Appends prepared fields: cheaper than {@link add} for what is known before the request. */
+  addBlock(block: FieldBlock): void;
+  /** Replaces every value by one. */
+  set(name: string, value: string): void;
+  remove(name: string): void;
+  /** From now on, the values that are removed or replaced are kept for {@link removedValues}. */
+  recordRemovals(): void;
+  /** The values that the header has lost since {@link recordRemovals}. They may have been added again. */
+  removedValues(name: string): readonly string[];
+  /** Replaces that record, for values that are known not to matter. */
+  setRemovedValues(name: string, values: readonly string[]): void;
+  /** Removes the received fields whose name has an underscore. */
+  removeUnderscored(): void;
+  forEach(visit: (name: string, value: string) => void): void;
+  /** Names that contain `_`. It may include names that have been removed. */
+  underscoredNames(): readonly string[];
+  /** An independent copy, with the same removed values. */
+  toList(): FieldList;
+  /**
+   * Writes `name: value\r\n` for every header at `offset` of `target`. Returns the offset after them, or -1
+   * if they do not fit.
+   */
+  writeHttp1(target: Buffer, offset: number): number;
+}
+
+/** A set of lower-case header names that are looked up together. Create it once. */
+export class FieldNames {
+  readonly all: ReadonlySet<string>;
+  /** A mask of the names, which an implementation computes once. */
+  mask: number | undefined = undefined;
+
+  constructor(names: readonly string[]) {
+    this.all = new Set(names);
+  }
+}
+
+const NO_BLOCKS: readonly never[] = [];
+
+/** The values that were removed from a message, by header name. It is immutable, so copies of the message share it. */
+export class Removals {
+  static readonly NONE = new Removals(new Map());
+  readonly #values: ReadonlyMap<string, readonly string[]>;
+
+  private constructor(values: ReadonlyMap<string, readonly string[]>) {
+    this.#values = values;
+  }
+
+  /** Returns the record with these values added. */
+  with(name: string, values: readonly string[]): Removals {
+    return values.length === 0 ? this : this.replace(name, [...new Set([...this.of(name), ...values])]);
+  }
+
+  replace(name: string, values: readonly string[]): Removals {
+    return new Removals(new Map(this.#values).set(name, values));
+  }
+
+  of(name: string): readonly string[] {
+    return this === Removals.NONE ? NO_BLOCKS : (this.#values.get(name) ?? NO_BLOCKS);
+  }
+}
+
+const POOLED_BYTES = 256;
+
+/** Immutable fields with their HTTP/1.1 form: made once per configuration, connection or stored response. */
+export class FieldBlock {
+  /** name, value, name, value, … */
+  readonly flat: readonly string[];
+  /** `name: value\r\n` for each. */
+  readonly http1: Buffer;
+  #requestedFor: FieldNames | undefined;
+  #hasAny = false;
+
+  constructor(flat: readonly string[]) {
+    this.flat = flat;
+    let length = 0;
+    for (const text of flat) length += text.length + 2;
+    // Small blocks use the runtime's pool. Every connection has one, and a separate allocation would cost
+    // twice its size.
+    const bytes = length <= POOLED_BYTES ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(length);
+    let at = 0;
+    for (let i = 0; i + 1 < flat.length; i += 2) {
+      at = writeFieldLine(bytes, at, flat[i] ?? '', flat[i + 1] ?? '');
+    }
+    this.http1 = bytes;
+  }
+
+  /** As {@link Fields.writeHttp1}. */
+  writeHttp1(target: Buffer, offset: number): number {
+    const { http1 } = this;
+    const { length } = http1;
+    if (offset + length > target.length) return -1;
+    target.set(http1, offset);
+    return offset + length;
+  }
+
+  /** The last result is cached, because a block is long-lived and gets the same query each time. */
+  hasAny(names: FieldNames): boolean {
+    if (names !== this.#requestedFor) {
+      this.#requestedFor = names;
+      this.#hasAny = anyIn(this.flat, names);
+    }
+    return this.#hasAny;
+  }
+
+  /** Returns the same block if it has no header with this name. */
+  without(name: string): FieldBlock {
+    const { flat } = this;
+    if (valueIn(flat, name) === undefined) return this;
+    const kept: string[] = [];
+    for (let i = 0; i + 1 < flat.length; i += 2) {
+      if (flat[i] !== name) kept.push(flat[i] ?? '', flat[i + 1] ?? '');
+    }
+    return new FieldBlock(kept);
+  }
+}
+
+/**
+ * Fields as strings, with an optional immutable beginning and prepared blocks at the end, whose encoded forms are used
+ * while they are untouched.
+ */
+export class FieldList implements Fields {
+  /** The prepared leading fields. Undefined once any of them was changed. */
+  #base: FieldBlock | undefined;
+  readonly #flat: string[];
+  #tail: FieldBlock[] | undefined = undefined;
+  /** The HTTP/1.1 form of the first `#encoded` strings of `#flat`, while they are untouched. */
+  #lines = '';
+  #encoded = 0;
+  #removals: Removals | undefined;
+  /** Names whose values no HTTP/2 hop may index (RFC 7541 section 6.2.3). */
+  neverIndexed: readonly string[] | undefined;
+
+  /** `flat` is name, value, name, value, …; it is not copied. */
+  constructor(flat: string[] = [], base?: FieldBlock, removals?: Removals) {
+    this.#removals = removals;
+    this.#flat = flat;
+    this.#base = base;
+  }
+
+  /** `lines` must be what {@link fieldLinesOf} returns for `flat`. Writing them is several times as fast as writing each string. */
+  static encoded(flat: string[], lines: string): FieldList {
+    const list = new FieldList(flat);
+    list.#lines = lines;
+    list.#encoded = flat.length;
+    return list;
+  }
+
+  /** The prepared beginning, while it is untouched. */
+  get base(): FieldBlock | undefined {
+    return this.#base;
+  }
+
+  /** The fields after {@link base}, as alternating names and values. */
+  get own(): readonly string[] {
+    return this.#flat;
+  }
+
+  /** The prepared blocks that follow {@link own}. */
+  get tail(): readonly FieldBlock[] {
+    return this.#tail ?? NO_BLOCKS;
+  }
+
+  get(name: string): string | undefined {
+    return (this.#base && valueIn(this.#base.flat, name)) ?? valueIn(this.#flat, name) ?? this.#inTail(name);
+  }
+
+  getAll(name: string): string[] {
+    const values: string[] = [];
+    if (this.#base) collect(this.#base.flat, name, values);
+    collect(this.#flat, name, values);
+    if (this.#tail) for (const { flat } of this.#tail) collect(flat, name, values);
+    return values;
+  }
+
+  has(name: string): boolean {
+    return this.get(name) !== undefined;
+  }
+
+  hasAny(names: FieldNames): boolean {
+    if (this.#base?.hasAny(names) === true || anyIn(this.#flat, names)) return true;
+    return this.#tail?.some((block) => block.hasAny(names)) ?? false;
+  }
+
+  isExactly(name: string, value: string): boolean {
+    const values = this.getAll(name);
+    return values.length === 1 && values[0] === value;
+  }
+
+  add(name: string, value: string): void {
+    this.#flattenTail();
+    this.#flat.push(name, value);
+  }
+
+  addBlock(block: FieldBlock): void {
+    (this.#tail ??= []).push(block);
+  }
+
+  set(name: string, value: string): void {
+    this.remove(name);
+    this.add(name, value);
+  }
+
+  recordRemovals(): void {
+    this.#removals ??= Removals.NONE;
+  }
+
+  removedValues(name: string): readonly string[] {
+    return (this.#removals ?? Removals.NONE).of(name);
+  }
+
+  setRemovedValues(name: string, values: readonly string[]): void {
+    this.#removals &&= this.#removals.replace(name, values);
+  }
+
+  remove(name: string): void {
+    this.#removals &&= this.#removals.with(name, this.getAll(name));
+    if (this.#base && valueIn(this.#base.flat, name) !== undefined) this.#dissolve();
+    if (this.#inTail(name) !== undefined) this.#flattenTail();
+    const flat = this.#flat;
+    let kept = 0;
+    for (let i = 0; i + 1 < flat.length; i += 2) {
+      if (flat[i] === name) {
+        if (i < this.#encoded) this.#encoded = 0;
+        continue;
+      }
+      if (kept !== i) {
+        flat[kept] = flat[i] ?? '';
+        flat[kept + 1] = flat[i + 1] ?? '';
+      }
+      kept += 2;
+    }
+    flat.length = kept;
+  }
+
+  removeUnderscored(): void {
+    const flat = this.#flat;
+    this.#encoded = 0;
+    for (let i = flat.length - 2; i >= 0; i -= 2) if (flat[i]?.includes('_') === true) flat.splice(i, 2);
+  }
+
+  forEach(visit: (name: string, value: string) => void): void {
+    if (this.#base) visitAll(this.#base.flat, visit);
+    visitAll(this.#flat, visit);
+    if (this.#tail) for (const { flat } of this.#tail) visitAll(flat, visit);
+  }
+
+  underscoredNames(): readonly string[] {
+    const names: string[] = [];
+    this.forEach((name) => {
+      if (name.includes('_')) names.push(name);
+    });
+    return names;
+  }
+
+  toList(): FieldList {
+    const copy = new FieldList([...this.#flat], this.#base, this.#removals);
+    if (this.#tail) copy.#tail = [...this.#tail];
+    copy.neverIndexed = this.neverIndexed;
+    return copy;
+  }
+
+  /** name, value, name, value, …: a copy. */
+  toFlat(): string[] {
+    const { base, tail } = this;
+    return [...(base?.flat ?? []), ...this.#flat, ...tail.flatMap(({ flat }) => flat)];
+  }
+
+  writeHttp1(target: Buffer, offset: number): number {
+    let at = offset;
+    if (this.#base) {
+      at = this.#base.writeHttp1(target, at);
+      if (at < 0) return -1;
+    }
+    if (this.#encoded > 0) {
+      if (at + this.#lines.length > target.length) return -1;
+      at = latin1Write(target, this.#lines, at);
+    }
+    const flat = this.#flat;
+    for (let i = this.#encoded; i + 1 < flat.length; i += 2) {
+      at = writeFieldLine(target, at, flat[i] ?? '', flat[i + 1] ?? '');
+      if (at < 0) return -1;
+    }
+    if (this.#tail) for (const block of this.#tail) if (at >= 0) at = block.writeHttp1(target, at);
+    return at;
+  }
+
+  #inTail(name: string): string | undefined {
+    if (this.#tail) {
+      for (const { flat } of this.#tail) {
+        const value = valueIn(flat, name);
+        if (value !== undefined) return value;
+      }
+    }
+    return undefined;
+  }
+
+  /** Converts the trailing blocks into ordinary fields. */
+  #flattenTail(): void {
+    const tail = this.#tail;
+    if (!tail) return;
+    this.#tail = undefined;
+    for (const { flat } of tail) for (const text of flat) this.#flat.push(text);
+  }
+
+  #dissolve(): void {
+    const base = this.#base;
+    this.#base = undefined;
+    if (base) this.#flat.unshift(...base.flat);
+  }
+}
+
+/** What {@link writeLatin1} replaces. */
+// oxlint-disable-next-line no-control-regex -- NUL is one of them.
+const UNWRITABLE = /[\0\r\n\u0100-\uffff]/;
+
+/** Whether the fields can be written as they are, so that {@link fieldLinesOf} may be used. */
+export function areWritable(flat: readonly string[]): boolean {
+  return !UNWRITABLE.test(flat.join(''));
+}
+
+/** Returns `name: value\r\n` for each field. It checks nothing: see {@link areWritable}. */
+export function fieldLinesOf(flat: readonly string[]): string {
+  let lines = '';
+  for (let i = 0; i + 1 < flat.length; i += 2) lines += `${flat[i] ?? ''}: ${flat[i + 1] ?? ''}\r\n`;
+  return lines;
+}
+
+/** Writes `name: value\r\n`. Returns the offset after it, or -1 if it does not fit. */
+export function writeFieldLine(target: Buffer, offset: number, name: string, value: string): number {
+  let at = offset;
+  if (at + name.length + value.length + 4 > target.length) return -1;
+  at = writeLatin1(target, at, name);
+  target[at++] = 0x3a;
+  target[at++] = 0x20;
+  at = writeLatin1(target, at, value);
+  target[at++] = 0x0d;
+  target[at++] = 0x0a;
+  return at;
+}
+
+/**
+ * Writes text that is known to fit, and returns the offset after it. Characters that could end a line or a
+ * message early, or have no latin-1 form, become `?`. A value that escaped validation thus never splits a
+ * message.
+ */
+export function writeLatin1(target: Buffer, offset: number, text: string): number {
+  const { length } = text;
+  checkRoom(target, offset, length);
+  for (let i = 0; i < length; i++) {
+    const code = text.charCodeAt(i);
+    target[offset + i] = code > 255 || code === 13 || code === 10 || code === 0 ? 0x3f : code;
+  }
+  return offset + length;
+}
+
+function valueIn(flat: readonly string[], name: string): string | undefined {
+  for (let i = 0; i + 1 < flat.length; i += 2) if (flat[i] === name) return flat[i + 1];
+  return undefined;
+}
+
+function anyIn(flat: readonly string[], { all }: FieldNames): boolean {
+  for (let i = 0; i < flat.length; i += 2) if (all.has(flat[i] ?? '')) return true;
+  return false;
+}
+
+function collect(flat: readonly string[], name: string, values: string[]): void {
+  for (let i = 0; i + 1 < flat.length; i += 2) if (flat[i] === name) values.push(flat[i + 1] ?? '');
+}
+
+function visitAll(flat: readonly string[], visit: (name: string, value: string) => void): void {
+  for (let i = 0; i + 1 < flat.length; i += 2) visit(flat[i] ?? '', flat[i + 1] ?? '');
+}

@@ -1,0 +1,70 @@
+import { backendNameOf, backendPortOf, type Upstream } from '../../../../shared/ir/upstream.js';
+import type { UpstreamTarget } from '../contracts/upstream.js';
+import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import { BackendQueue, type QueuedUpstream } from './backend-queue.js';
+import { QueueCounts } from './queue-counts.js';
+import { joinedQueueMemory } from './queue-memory.js';
+
+type Upstreams = Pick<ReadonlyMap<string, Upstream>, 'get' | 'values'>;
+
+export interface QueueEntrance extends QueuedUpstream {
+  readonly queue: BackendQueue | undefined;
+}
+
+/** The queues of one worker. All upstreams of a Service port share one, whatever their other settings. */
+export class BackendQueues {
+  readonly #wheel: TimerWheel;
+  readonly #thread: number;
+  readonly #targetOf: (key: string) => UpstreamTarget | undefined;
+  /** By backend. A queue without waiting requests is made again when it is needed, on the same counts. */
+  readonly #queues = new Map<string, BackendQueue>();
+  #upstreams: Upstreams = new Map();
+  /** By upstream key, for the served revision. */
+  readonly #entrances = new Map<string, QueueEntrance>();
+
+  constructor(wheel: TimerWheel, thread: number, targetOf: (key: string) => UpstreamTarget | undefined) {
+    this.#wheel = wheel;
+    this.#thread = thread;
+    this.#targetOf = targetOf;
+  }
+
+  /** Waiting requests continue with the upstreams of the new revision. */
+  serve(upstreams: Upstreams): void {
+    if (upstreams === this.#upstreams) return;
+    this.#upstreams = upstreams;
+    this.#entrances.clear();
+    for (const [backend, queue] of this.#queues) if (queue.isEmpty) this.#queues.delete(backend);
+    for (const queue of this.#queues.values()) queue.update(({ target }) => this.entranceOf(target));
+  }
+
+  /** A policy edit changes the key of an upstream, so `target` may have a successor. */
+  entranceOf(target: UpstreamTarget): QueueEntrance {
+    let entrance = this.#entrances.get(target.key);
+    if (!entrance) {
+      const upstream = this.#upstreams.get(target.key) ?? this.#successorOf(target.key);
+      const concurrency = upstream?.refusal ? undefined : upstream?.concurrency;
+      entrance = {
+        target: (upstream && this.#targetOf(upstream.key)) ?? target,
+        concurrency,
+        queue: upstream && concurrency && this.#queueOf(upstream),
+      };
+      this.#entrances.set(target.key, entrance);
+    }
+    return entrance;
+  }
+
+  #successorOf(key: string): Upstream | undefined {
+    const name = backendNameOf(key);
+    const candidates = [...this.#upstreams.values()].filter((other) => backendNameOf(other.key) === name);
+    return candidates.find(({ concurrency }) => concurrency) ?? candidates[0];
+  }
+
+  #queueOf(upstream: Upstream): BackendQueue {
+    const backend = backendPortOf(upstream.key);
+    const memory = joinedQueueMemory(upstream) ?? QueueCounts.allocate(this.#thread + 1);
+    const queue =
+      this.#queues.get(backend) ?? new BackendQueue(new QueueCounts(memory, this.#thread), this.#wheel);
+    this.#queues.set(backend, queue);
+    return queue;
+  }
+}

@@ -1,0 +1,103 @@
+import type { ErrorPage } from '../../../../controls/error-pages/config.js';
+import type { ExchangeRecord } from '../exchange-record.js';
+import { FieldBlock, FieldList } from '../message/fields.js';
+import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
+import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
+
+/** The cause of an error. */
+export interface PageCause {
+  readonly status: number;
+  /** No backend could be reached. */
+  readonly isUnavailable: boolean;
+}
+
+/** A service that provides error pages. */
+export interface PageService {
+  /** Resolves with undefined if the service provides no page. Never rejects, and never completes synchronously. */
+  fetchPage(exchange: ExchangeRecord, cause: PageCause): Promise<GatewayResponse | undefined>;
+}
+
+/** An error page. If it names a service to fetch the page from, this response is the fallback. */
+export interface ErrorResponse extends GatewayResponse {
+  readonly service?: PageService | undefined;
+}
+
+/** An error page with the service that provides it, if any. */
+export interface GivenPage extends Omit<ErrorPage, 'service'> {
+  readonly service: PageService | undefined;
+}
+
+interface PreparedPage {
+  /** Undefined for the gateway's plain response. */
+  readonly text: { readonly type: FieldBlock; readonly body: Buffer } | undefined;
+  readonly service: PageService | undefined;
+  readonly replacesBackends: boolean;
+}
+
+/** Error pages by status. For a status without a page, the more general pages in `above` are consulted. */
+export class ErrorPages {
+  readonly #pages: ReadonlyMap<string, PreparedPage>;
+  readonly #above: ErrorPages | undefined;
+
+  constructor(pages: readonly GivenPage[], above?: ErrorPages) {
+    const prepared = new Map<string, PreparedPage>();
+    for (const { statuses, contentType, body, service, replacesBackends } of pages) {
+      const type = new FieldBlock(['content-type', contentType]);
+      const text = body === undefined ? undefined : { type, body: Buffer.from(body) };
+      const page = { text, service, replacesBackends };
+      for (const status of statuses) if (!prepared.has(status)) prepared.set(status, page);
+    }
+    this.#pages = prepared;
+    this.#above = above;
+  }
+
+  /** Returns the page for an error that the gateway generates. */
+  pageFor(cause: PageCause): ErrorResponse | undefined {
+    const page = this.#find(cause);
+    if (!page) return undefined;
+    const { status } = cause;
+    const { text, service } = page;
+    if (!text) return { ...gatewayResponse(status), service };
+    const fields = new FieldList(['cache-control', 'no-store'], text.type);
+    const head = new PlainResponseHead(status, fields, text.body.length);
+    return { head, body: text.body, service };
+  }
+
+  /** Replaces the body of a backend's error, and keeps its other headers. */
+  replace({ status, fields, protocol }: ResponseHead): ErrorResponse | undefined {
+    if (status < 400) return undefined;
+    const page = this.#find({ status, isUnavailable: false });
+    if (!page?.replacesBackends) return undefined;
+    const { text, service } = page;
+    if (!text) return { ...gatewayResponse(status), service };
+    const kept = fields.toList();
+    for (const name of OF_THE_CONTENT) kept.remove(name);
+    kept.addBlock(text.type);
+    const head = new PlainResponseHead(status, kept, text.body.length, protocol);
+    return { head, body: text.body, service };
+  }
+
+  #find(cause: PageCause): PreparedPage | undefined {
+    const { status, isUnavailable } = cause;
+    const own =
+      (isUnavailable ? this.#pages.get('unavailable') : undefined) ??
+      this.#pages.get(String(status)) ??
+      this.#pages.get(status < 500 ? '4xx' : '5xx');
+    return own ?? (this.#above && this.#above.#find(cause));
+  }
+}
+
+/** The headers that describe the replaced content. */
+const OF_THE_CONTENT = [
+  'accept-ranges',
+  'content-disposition',
+  'content-encoding',
+  'content-language',
+  'content-length',
+  'content-location',
+  'content-range',
+  'content-type',
+  'digest',
+  'etag',
+  'last-modified',
+];

@@ -1,0 +1,135 @@
+import type { Exchange, BackendEntry, ResponseStep, RuleEntry } from '../exchange.js';
+import type { ResponseHead } from '../message/heads.js';
+import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js';
+import type { Fields } from '../message/fields.js';
+import { StepFailure } from '../contracts/filter-effects.js';
+
+/** An exchange that has been routed. */
+interface RoutedExchange extends Exchange {
+  readonly rule: RuleEntry | undefined;
+  readonly backend: BackendEntry | undefined;
+}
+
+/** Whether {@link applyResponseSteps} may change a head. */
+export function changesResponses({ backend, rule, sessionCookies }: RoutedExchange): boolean {
+  if (sessionCookies || (backend && backend.responseSteps.length > 0)) return true;
+  return rule !== undefined && (rule.responseSteps.length > 0 || rule.affinity !== undefined);
+}
+
+/**
+ * Applies the response changes of the backend, the rule and session persistence, in this order. Returns the failure
+ * that cut them short.
+ */
+export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead): StepFailure | undefined {
+  const { backend, rule } = exchange;
+  if (!rule) return undefined;
+  const failure =
+    (backend && run(backend.responseSteps, exchange, head)) ?? run(rule.responseSteps, exchange, head);
+  if (!exchange.otherBackend) rule.affinity?.remember(exchange, head);
+  if (exchange.sessionCookies) writeSessionCookies(exchange.sessionCookies, head.fields);
+  return failure;
+}
+
+/** Runs `onBackendResponse` of the request's filters. */
+export function applyBackendHooks(exchange: Exchange, head: ResponseHead): StepFailure | undefined {
+  for (const hook of exchange.filterEffects?.backendHooks ?? []) {
+    const failure = hook(exchange, head);
+    if (failure) return failure;
+  }
+  return undefined;
+}
+
+/** A header modifier that is meant for content must not make an error cacheable or unreadable. */
+const KEPT_ON_ERRORS = ['cache-control', 'content-encoding', 'content-type', 'expires'];
+
+/**
+ * Applies the steps to a response that the gateway generates. No endpoint served it, so it starts no session. Returns
+ * the failure that cut them short.
+ */
+export function applyOwnResponseSteps(
+  exchange: RoutedExchange,
+  head: ResponseHead,
+  isError: boolean,
+): StepFailure | undefined {
+  const { rule, backend, sessionCookies } = exchange;
+  const ofBackend = backend ? backend.ownResponseSteps : rule?.ownResponseSteps;
+  const steps = [...(ofBackend ?? []), ...(rule?.responseSteps ?? [])].filter((step) => !step.isForBackends);
+  const { fields } = head;
+  const kept = isError && steps.length > 0 ? protectHeaders(fields) : [];
+  const failure = run(steps, exchange, head);
+  for (const [name, values] of kept) {
+    fields.remove(name);
+    for (const value of values) fields.add(name, value);
+  }
+  if (sessionCookies) writeSessionCookies(sessionCookies, fields);
+  return failure;
+}
+
+/** Returns the headers to restore after the steps. The ID token in a logout redirect is a credential, so they do not see it. */
+function protectHeaders(fields: Fields): readonly (readonly [name: string, values: readonly string[]])[] {
+  const hidden = fields.get('location')?.includes('id_token_hint=') === true ? ['location'] : [];
+  const kept = [...KEPT_ON_ERRORS, ...hidden].map((name) => [name, fields.getAll(name)] as const);
+  for (const name of hidden) fields.remove(name);
+  return kept;
+}
+
+/** Steps may change any header except those that frame the message. */
+function run(
+  steps: readonly ResponseStep[],
+  exchange: Exchange,
+  head: ResponseHead,
+): StepFailure | undefined {
+  if (steps.length === 0) return undefined;
+  const outer = cpuMeter.switchTo(exchange);
+  try {
+    for (const step of steps) step.run(exchange, head);
+    return undefined;
+  } catch (error) {
+    if (error instanceof StepFailure) return error;
+    if (error instanceof CpuLimitExceeded) return new StepFailure(503, error.message);
+    throw error;
+  } finally {
+    cpuMeter.switchTo(outer);
+    restoreLength(head);
+  }
+}
+
+function restoreLength({ contentLength, fields }: ResponseHead): void {
+  if (contentLength < 0) fields.remove('content-length');
+  else if (!fields.isExactly('content-length', String(contentLength)) && fields.has('content-length'))
+    fields.set('content-length', String(contentLength));
+}
+
+/**
+ * Has the response set the cookies of a login. They are written after the last response step, so no step can read or
+ * change them, and the response leaves as private. A later call with the same `issuer` replaces its cookies.
+ */
+export function addSessionCookies(exchange: Exchange, issuer: object, cookies: readonly string[]): void {
+  if (cookies.length > 0) (exchange.sessionCookies ??= new Map()).set(issuer, cookies);
+}
+
+/** Headers that a CDN or proxy obeys instead of `Cache-Control`. RFC 9213 defines the first form. */
+const SHARED_CACHE_HEADER = /-cache-control$|^(surrogate-control|edge-control|x-accel-expires)$/;
+/** With a list of header names, `private` lets a shared cache store the rest (RFC 9111 section 5.2.2.7). */
+const SHARING_DIRECTIVE = /^(public|private|s-maxage)\b/i;
+
+function writeSessionCookies(cookies: ReadonlyMap<object, readonly string[]>, fields: Fields): void {
+  for (const cookie of [...cookies.values()].flat()) fields.add('set-cookie', cookie);
+  const overrides: string[] = [];
+  fields.forEach((name) => {
+    if (SHARED_CACHE_HEADER.test(name)) overrides.push(name);
+  });
+  for (const name of overrides) fields.remove(name);
+  const directives = (
+    fields
+      .getAll('cache-control')
+      .join()
+      .match(/(?:[^,"]|"[^"]{0,1024}")+/g) ?? []
+  )
+    .map((directive) => directive.trim())
+    .filter((directive) => directive !== '' && !SHARING_DIRECTIVE.test(directive));
+  fields.set(
+    'cache-control',
+    (directives.includes('no-store') ? directives : ['private', ...directives]).join(', '),
+  );
+}

@@ -1,0 +1,57 @@
+/**
+ * Counters that all workers share: the retry budget of a Service, and the counter of a rule that selects requests for
+ * mirroring. The main thread allocates shared memory for each such Service and route, and sends it with the route. Every
+ * worker maps the same part of the route to the same part of that memory.
+ */
+import type { HttpFilter } from '../../../shared/ir/http-filter.js';
+import type { HttpRoute, RetryBudgetPolicy } from '../../../shared/ir/http.js';
+
+/** The number of 32-bit cells for each part. */
+const CELLS = 16;
+const PART_BYTES = CELLS * Int32Array.BYTES_PER_ELEMENT;
+
+const joined = new WeakMap<object, Int32Array>();
+
+/** Undefined for a route that counts nothing. */
+export function memoryOfCounts(route: HttpRoute): SharedArrayBuffer | undefined {
+  const { length } = countingParts(route);
+  return length === 0 ? undefined : new SharedArrayBuffer(length * PART_BYTES);
+}
+
+/** Makes this thread keep the route's counts in `memory`. */
+export function joinCounts(route: HttpRoute, memory: SharedArrayBuffer): void {
+  for (const [index, part] of countingParts(route).entries()) {
+    joined.set(part, new Int32Array(memory, index * PART_BYTES, CELLS));
+  }
+}
+
+/** The retry budgets of a route's backends. */
+export function budgetsOf({ rules }: HttpRoute): readonly RetryBudgetPolicy[] {
+  return rules.flatMap(({ backends }) => backends.flatMap(({ retryBudget }) => retryBudget ?? []));
+}
+
+export function memoryOfBudget(): SharedArrayBuffer {
+  return new SharedArrayBuffer(PART_BYTES);
+}
+
+/** Makes this thread count a budget in the `memory` of its Service. */
+export function joinBudget(budget: RetryBudgetPolicy, memory: SharedArrayBuffer): void {
+  joined.set(budget, new Int32Array(memory));
+}
+
+/** Returns the counters of a part of a route. They are private if no other thread knows the route. */
+export function countsOf(part: object): Int32Array {
+  return joined.get(part) ?? new Int32Array(CELLS);
+}
+
+/** Returns the parts in an order that is the same in every thread. */
+function countingParts({ rules }: HttpRoute): readonly object[] {
+  return rules.flatMap(({ filters, backends }) => [
+    ...filters.filter(isShare),
+    ...backends.flatMap((backend) => backend.filters.filter(isShare)),
+  ]);
+}
+
+function isShare(filter: HttpFilter): boolean {
+  return filter.type === 'mirror' && filter.numerator < filter.denominator;
+}

@@ -1,0 +1,23 @@
+import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
+import type { RequestStep, ResponseStep } from '../../exchange/exchange.js';
+import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import { GrpcAuthorization } from './grpc-authorization.js';
+import { HttpAuthorization } from './http-authorization.js';
+
+export interface CompiledAuthorization {
+  readonly requestStep: RequestStep;
+  /** Adds the service's headers to the response. */
+  readonly responseStep?: ResponseStep;
+}
+
+/** Compiles the steps of an ExternalAuth filter (GEP-1494). Any failure denies the request. */
+export function compileExternalAuth(
+  filter: ExternalAuth,
+  upstream: UpstreamTarget,
+  wheel: TimerWheel,
+): CompiledAuthorization {
+  if (filter.protocol === 'http') return { requestStep: new HttpAuthorization(filter, upstream, wheel) };
+  const requestStep = new GrpcAuthorization(filter, upstream, wheel);
+  return { requestStep, responseStep: requestStep.responseStep };
+}

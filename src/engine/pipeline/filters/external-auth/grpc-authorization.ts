@@ -1,0 +1,210 @@
+import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
+import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
+import { authorityOf } from '../../exchange/attempts/endpoint-names.js';
+import type { Exchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
+import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
+import { FieldList, type Fields } from '../../exchange/message/fields.js';
+import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
+import type { BodyChunk } from '../../exchange/body/body-chunk.js';
+import type { StepOutcome } from '../../exchange/contracts/step-outcome.js';
+import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
+import { ServiceCall } from '../../exchange/attempts/service-call.js';
+import {
+  AUTHORIZATION_TIMEOUT_MS,
+  deny,
+  recordAuthorized,
+  refuse,
+  suspendFor,
+} from './authorization-outcome.js';
+import {
+  decodeCheckResponse,
+  encodeCheckRequest,
+  type AuthorizedChanges,
+  type AuthorizedHeader,
+} from './check-messages.js';
+import { checkWithBody } from './forwarded-body.js';
+import { isForwardable, forwardableNames } from './forwardable-fields.js';
+import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
+import { addSessionCookies } from '../../exchange/responses/response-steps.js';
+
+const CHECK = '/envoy.service.auth.v3.Authorization/Check';
+/** The length of the flag and size prefix before each gRPC message. */
+const PREFIX_BYTES = 5;
+const MAX_RESPONSE_BYTES = 256 * 1024;
+
+/**
+ * Calls a service that implements Envoy's `ext_authz` protocol, version 3 (GEP-1494). Only a plain "OK"
+ * allows the request. Everything else denies it, including malformed responses.
+ */
+export class GrpcAuthorization implements RequestStep {
+  /** Adds the service's headers to the response. */
+  readonly responseStep: ResponseStep = {
+    run: (exchange, head) => {
+      change(head.fields, this.#responseHeaders.get(exchange) ?? []);
+    },
+  };
+  readonly #filter: ExternalAuth;
+  readonly #upstream: UpstreamTarget;
+  readonly #wheel: TimerWheel;
+  /** If empty, all headers are sent. */
+  readonly #requestHeaders: ReadonlySet<string>;
+  readonly #responseHeaders = new WeakMap<Exchange, readonly AuthorizedHeader[]>();
+
+  constructor(filter: ExternalAuth, upstream: UpstreamTarget, wheel: TimerWheel) {
+    this.#filter = filter;
+    this.#upstream = upstream;
+    this.#wheel = wheel;
+    this.#requestHeaders = new Set(filter.allowedRequestHeaders.map((name) => name.toLowerCase()));
+  }
+
+  run(exchange: Exchange): StepOutcome {
+    return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
+      this.#callService(exchange, body),
+    );
+  }
+
+  #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {
+    const message = framed(encodeCheckRequest(exchange, this.#allowedHeaders(exchange.request.fields), body));
+    const call = new GrpcCall(exchange, this.#wheel, (allowance) => {
+      apply(exchange, allowance);
+      const { responseHeaders } = allowance;
+      if (responseHeaders.length === 0) return;
+      const cookies = responseHeaders.filter(({ name }) => name === 'set-cookie');
+      addSessionCookies(
+        exchange,
+        this,
+        cookies.map(({ value }) => value),
+      );
+      this.#responseHeaders.set(
+        exchange,
+        responseHeaders.filter((header) => !cookies.includes(header)),
+      );
+    });
+    const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, exchange.cdnLoop);
+    return suspendFor(exchange, call.begin({ upstream: this.#upstream, headFor, body: message }));
+  }
+
+  #allowedHeaders(fields: Fields): ReadonlyMap<string, string> {
+    const headers = new Map<string, string>();
+    fields.forEach((name, value) => {
+      if (this.#requestHeaders.size > 0 && !this.#requestHeaders.has(name)) return;
+      const before = headers.get(name);
+      // RFC 9110 section 5.3; RFC 9113 section 8.2.3 for cookies.
+      headers.set(name, before === undefined ? value : `${before}${name === 'cookie' ? '; ' : ','}${value}`);
+    });
+    return headers;
+  }
+}
+
+function checkHead(endpoint: UpstreamEndpoint, cdnLoop: string): PlainRequestHead {
+  const fields = new FieldList([
+    'content-type',
+    'application/grpc',
+    'grpc-timeout',
+    `${String(AUTHORIZATION_TIMEOUT_MS)}m`,
+  ]);
+  writeCdnLoop(fields, cdnLoop);
+  return new PlainRequestHead({
+    method: 'POST',
+    scheme: 'http',
+    authority: authorityOf(endpoint),
+    path: CHECK,
+    fields,
+    contentLength: -1,
+    acceptsTrailers: true,
+  });
+}
+
+class GrpcCall extends ServiceCall {
+  readonly #exchange: Exchange;
+  readonly #allowed: (allowance: AuthorizedChanges) => void;
+  readonly #parts: Buffer[] = [];
+  #length = 0;
+
+  constructor(exchange: Exchange, wheel: TimerWheel, allowed: (allowance: AuthorizedChanges) => void) {
+    super({ wheel, timeoutMs: AUTHORIZATION_TIMEOUT_MS, namespace: exchange.rule?.namespace });
+    this.#exchange = exchange;
+    this.#allowed = allowed;
+  }
+
+  onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    if (this.isOver) return FAILED;
+    const isGrpc = head.fields.get('content-type')?.startsWith('application/grpc') === true;
+    if (head.status !== 200 || !isGrpc) {
+      return this.#give('the response is not gRPC');
+    }
+    // A response that is trailers only.
+    const status = head.fields.get('grpc-status');
+    if (status !== undefined && status !== '0') return this.#give(`gRPC status ${status}`);
+    return this.onUpstreamData(chunk);
+  }
+
+  onUpstreamData(chunk: BodyChunk): WriteOutcome {
+    if (this.isOver) return FAILED;
+    this.#length += chunk.length;
+    if (this.#length > MAX_RESPONSE_BYTES) return this.#give('the response is too large');
+    this.#parts.push(chunk.copy());
+    return chunk.last ? this.#give('the response has no status') : WRITTEN;
+  }
+
+  onUpstreamTrailers(fields: Fields): void {
+    const status = fields.get('grpc-status');
+    if (!this.end()) return;
+    if (status === '0') this.#decide(Buffer.concat(this.#parts));
+    else this.failed(503, `gRPC status ${status ?? 'missing'}`);
+  }
+
+  protected failed(status: number, detail: string): void {
+    if (!this.#exchange.closed) refuse(this.#exchange, status, detail);
+  }
+
+  #give(detail: string): typeof FAILED {
+    this.abandon();
+    if (this.end()) this.failed(503, detail);
+    return FAILED;
+  }
+
+  #decide(bytes: Buffer): void {
+    // Compression was not offered, and there is exactly one message.
+    const isWhole =
+      bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
+    const response = isWhole ? decodeCheckResponse(bytes.subarray(PREFIX_BYTES)) : undefined;
+    if (this.#exchange.closed) return;
+    if (!response) {
+      this.failed(503, 'the response is not a valid CheckResponse or uses an unsupported feature');
+    } else if (response.allowed) {
+      this.#allowed(response);
+      this.#exchange.proceed();
+    } else {
+      const fields = new FieldList();
+      change(fields, response.headers);
+      deny(this.#exchange, response.status, fields, response.body);
+    }
+  }
+}
+
+function apply(exchange: Exchange, { requestHeaders, requestHeadersToRemove }: AuthorizedChanges): void {
+  const { fields } = exchange.request;
+  const overwritten = requestHeaders.filter(({ action }) => action === 'overwrite').map(({ name }) => name);
+  for (const name of forwardableNames([...requestHeadersToRemove, ...overwritten]))
+    removeEverySpelling(fields, name);
+  change(fields, requestHeaders);
+  recordAuthorized(exchange, forwardableNames(requestHeaders.map(({ name }) => name)));
+}
+
+function change(fields: Fields, changes: readonly AuthorizedHeader[]): void {
+  for (const { name, value, action } of changes) {
+    if (!isForwardable(name)) continue;
+    const exists = fields.has(name);
+    if (action === 'append' || (action === 'add-if-absent' && !exists)) fields.add(name, value);
+    else if (action === 'overwrite' || (action === 'overwrite-if-exists' && exists)) fields.set(name, value);
+  }
+}
+
+function framed(message: Buffer): Buffer {
+  const prefix = Buffer.alloc(PREFIX_BYTES);
+  prefix.writeUInt32BE(message.length, 1);
+  return Buffer.concat([prefix, message]);
+}

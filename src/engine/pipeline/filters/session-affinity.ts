@@ -1,0 +1,127 @@
+import type { SessionCookie, SessionIdentity, TokenPersistence } from '../../../shared/ir/http.js';
+import { backendNameOf } from '../../../shared/ir/upstream.js';
+import { cookieOf } from '../exchange/message/cookies.js';
+import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
+import type { ResponseHead } from '../exchange/message/heads.js';
+import type { OpenedSession, Session, SessionTokens } from './session-token.js';
+
+export interface AffinityOptions {
+  readonly persistence: TokenPersistence;
+  /** Names the rule in tokens: the route's key and the rule's name or index. */
+  readonly rule: string;
+  readonly identity?: SessionIdentity | undefined;
+  readonly entries: readonly BackendEntry[];
+  readonly tokens: SessionTokens;
+  /** In ms since 1970. */
+  readonly now: () => number;
+}
+
+/** A token is renewed when this share of the idle timeout has passed since it was issued. */
+const RENEWAL_SHARE = 0.1;
+
+/** Keeps a client's requests on one endpoint by a signed token in a cookie or header (GEP-1619). */
+export class SessionAffinity implements Affinity {
+  readonly #options: AffinityOptions;
+
+  constructor(options: AffinityOptions) {
+    this.#options = options;
+  }
+
+  /** An existing session takes precedence over weights, so a backend with weight 0 keeps its sessions. */
+  find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
+    const session = this.#sessionOf(exchange);
+    if (!session) return undefined;
+    const backend = this.#options.entries.find(
+      ({ upstream }) => upstream && backendNameOf(upstream.key) === session.upstream,
+    );
+    return backend && { backend, endpoint: session.endpoint };
+  }
+
+  remember(exchange: Exchange, head: ResponseHead): void {
+    const { endpoint, backend } = exchange;
+    if (!endpoint || !backend?.upstream) return;
+    const nowMs = this.#options.now();
+    const known = this.#sessionOf(exchange);
+    const where = {
+      upstream: backendNameOf(backend.upstream.key),
+      endpoint: `${endpoint.address}:${endpoint.port}`,
+    };
+    const isKept = known?.upstream === where.upstream && known.endpoint === where.endpoint;
+    if (isKept && !this.#needsRenewal(known, nowMs)) return;
+    const createdAtMs = known?.createdAtMs ?? nowMs;
+    const { rule, identity } = this.#options;
+    const session = { rule, ...(identity && { id: identity.id }), ...where, createdAtMs, usedAtMs: nowMs };
+    this.#give(exchange, head, session);
+  }
+
+  #give(exchange: Exchange, head: ResponseHead, session: Session): void {
+    const { persistence, identity, tokens } = this.#options;
+    const token = tokens.seal(session);
+    if (persistence.type === 'cookie') {
+      head.fields.add('set-cookie', this.#cookie(exchange, token, session));
+      return;
+    }
+    head.fields.set(persistence.name.toLowerCase(), token);
+    // Unlike a browser with a cookie, a client must know the name of the header that it sends back.
+    if (identity?.formerName !== undefined) head.fields.set(identity.formerName.toLowerCase(), token);
+  }
+
+  #cookie(exchange: Exchange, token: string, session: Session): string {
+    const { name, cookie = {} } = this.#options.persistence;
+    const { domain, secure = exchange.client.scheme === 'https' } = cookie;
+    const path = cookie.path ?? exchange.route?.matchedPrefix;
+    return [
+      `${name}=${token}`,
+      `Path=${path === undefined || path === '' ? '/' : path}`,
+      ...this.#maxAge(session),
+      ...(domain === undefined ? [] : [`Domain=${domain}`]),
+      'HttpOnly',
+      ...sameSiteOf(cookie, exchange),
+      ...(secure ? ['Secure'] : []),
+    ].join('; ');
+  }
+
+  #maxAge({ createdAtMs, usedAtMs }: Session): readonly string[] {
+    const { lifetime, absoluteTimeoutMs } = this.#options.persistence;
+    if (lifetime !== 'permanent' || absoluteTimeoutMs === undefined) return [];
+    const leftMs = createdAtMs + absoluteTimeoutMs - usedAtMs;
+    return [`Max-Age=${Math.max(0, Math.floor(leftMs / 1000))}`];
+  }
+
+  #sessionOf({ request: { fields } }: Exchange): OpenedSession | undefined {
+    const { persistence, rule, identity, tokens, now } = this.#options;
+    const read = (name: string | undefined): string | undefined => {
+      if (name === undefined) return undefined;
+      return persistence.type === 'header'
+        ? fields.get(name.toLowerCase())
+        : cookieOf(fields.getAll('cookie'), name);
+    };
+    const token = read(persistence.name) ?? read(identity?.formerName);
+    const session = token === undefined ? undefined : tokens.open(token, rule, identity?.id);
+    return session && !this.#isOver(session, now()) ? session : undefined;
+  }
+
+  #isOver({ createdAtMs, usedAtMs }: Session, nowMs: number): boolean {
+    const { absoluteTimeoutMs = Infinity, idleTimeoutMs = Infinity } = this.#options.persistence;
+    return nowMs - createdAtMs > absoluteTimeoutMs || nowMs - usedAtMs > idleTimeoutMs;
+  }
+
+  #needsRenewal({ usedAtMs, isAging }: OpenedSession, nowMs: number): boolean {
+    const { idleTimeoutMs } = this.#options.persistence;
+    return isAging || (idleTimeoutMs !== undefined && nowMs - usedAtMs > idleTimeoutMs * RENEWAL_SHARE);
+  }
+}
+
+/** Chrome before version 70, iOS 12 and Safari of macOS 10.14: they may drop such a cookie, or take it for `Strict`. */
+const MISREADS_NONE = /Chrome\/[4-6]\d\.|CPU (iPhone )?OS 12_|Mac OS X 10_14.{0,80} Version\//;
+
+function sameSiteOf(
+  { sameSite = 'Strict', conditionalSameSite }: SessionCookie,
+  { request }: Exchange,
+): readonly string[] {
+  const isMisread =
+    sameSite === 'None' &&
+    conditionalSameSite === true &&
+    MISREADS_NONE.test(request.fields.get('user-agent') ?? '');
+  return sameSite === 'Unset' || isMisread ? [] : [`SameSite=${sameSite}`];
+}

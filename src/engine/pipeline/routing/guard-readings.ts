@@ -1,0 +1,62 @@
+import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
+import type { HttpRule } from '../../../shared/ir/http.js';
+import type { RequestStep, RouteEntry, RuleEntry, Exchange } from '../exchange/exchange.js';
+import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import type { RequestHead } from '../exchange/message/heads.js';
+import { type Candidate, mayGuard } from './candidate.js';
+
+/** Returns the entry of `found` with the access controls of `others` added to its own. */
+export type GuardMerger = (found: Candidate<RuleEntry>, others: readonly HttpRule[]) => RuleEntry;
+
+/**
+ * A request goes to the rule that its path matches as sent, and is forwarded as sent. A backend may decode it to a path of
+ * another rule, so it must pass the guards of that rule too.
+ *
+ * @param readings the matches of the paths that a backend may take it for.
+ */
+export function guardReadings(
+  found: Candidate<RuleEntry>,
+  readings: readonly Candidate<RuleEntry>[],
+  { head, mergeGuards }: { readonly head: RequestHead; readonly mergeGuards: GuardMerger },
+): RouteEntry {
+  if (neverForwards(found.source.rule)) return found;
+  const others = readings.filter(({ rule, source }) => rule !== found.rule && mayGuard(source.rule));
+  const closed = others.find(({ source }) => neverForwards(source.rule));
+  if (closed) return closed;
+  const merged = mergeGuards(found, [...new Set(others.map(({ source }) => source.rule))]);
+  const rule = hidesParentSegment(head.path.slice(0, head.queryStart))
+    ? withoutRewrites(merged, found.source.rule)
+    : merged;
+  return rule === found.rule ? found : { ...found, rule };
+}
+
+/**
+ * Such a rule blocks its paths, or sends them to https, where their authentication applies. A redirect to another path only
+ * moves content, and could not be built from an escaped prefix.
+ */
+export function neverForwards({ refusal, backends, filters }: HttpRule): boolean {
+  if (refusal) return true;
+  return backends.length === 0 && !filters.some((filter) => filter.type === 'redirect' && filter.path);
+}
+
+/** After a rewrite, `..%2F` leads to a path that was not checked. Filters of the rule or of a backend may rewrite it. */
+function withoutRewrites(rule: RuleEntry, { backends }: HttpRule): RuleEntry {
+  const isRewritten = backends.some(({ filters }) =>
+    filters.some((one) => one.type === 'rewrite' && one.path),
+  );
+  if (isRewritten) return { ...rule, requestSteps: [{ run: reject }] };
+  return { ...rule, requestSteps: [...rule.requestSteps, REJECT_REWRITTEN] };
+}
+
+function reject(exchange: Exchange): StepOutcome {
+  exchange.refuse(400, 'a path with an escaped dot segment cannot be rewritten');
+  return RESPONDED;
+}
+
+const REJECT_REWRITTEN: RequestStep = {
+  run: (exchange) => {
+    const { request, originalPath } = exchange;
+    const isUnchanged = request.path.slice(0, request.queryStart) === originalPath.split('?', 1)[0];
+    return isUnchanged ? CONTINUE : reject(exchange);
+  },
+};

@@ -1,0 +1,74 @@
+import { isAmbiguous } from '../../../shared/formats/http/path-readings.js';
+import type { DownstreamContext } from '../exchange/contracts/downstream.js';
+import { MISDIRECTED, NO_ROUTE } from '../exchange/contracts/route-status.js';
+import type { Router } from '../exchange/contracts/router.js';
+import type { RouteEntry, RuleEntry } from '../exchange/exchange.js';
+import type { RequestHead } from '../exchange/message/heads.js';
+import { type GuardMerger, guardReadings } from './guard-readings.js';
+import type { ListenerTable, RoutingTables } from './routing-tables.js';
+import type { VirtualHosts } from './virtual-hosts.js';
+
+/** Routes requests with the tables of the newest revision. */
+export class TableRouter implements Router {
+  #tables: RoutingTables<RuleEntry>;
+  readonly #mergeGuards: GuardMerger;
+
+  constructor(tables: RoutingTables<RuleEntry>, mergeGuards: GuardMerger) {
+    this.#mergeGuards = mergeGuards;
+    this.#tables = tables;
+  }
+
+  /** Routes all later requests with these tables. */
+  swap(tables: RoutingTables<RuleEntry>): void {
+    this.#tables = tables;
+  }
+
+  route(context: DownstreamContext, head: RequestHead): RouteEntry | typeof NO_ROUTE | typeof MISDIRECTED {
+    const table = this.#tables.listener(context.listener);
+    if (!table) return NO_ROUTE;
+    const hosts = findHosts(table, context.sniServer, head);
+    if (typeof hosts === 'number') return hosts;
+    const filters = hosts.mayFilter ? hosts.find(head.hostname)?.filters : undefined;
+    return filters ? this.#afterFilters(filters, hosts) : this.#match(hosts, head);
+  }
+
+  #match(hosts: VirtualHosts<RuleEntry>, head: RequestHead): RouteEntry | typeof NO_ROUTE {
+    const found = hosts.match(head);
+    if (!found) return NO_ROUTE;
+    if (!isAmbiguous(head.path, head.queryStart) || !hosts.find(head.hostname)?.paths.hasGuards) return found;
+    return guardReadings(found, hosts.matchReadings(head), { head, mergeGuards: this.#mergeGuards });
+  }
+
+  /** The entry holds the tables, so the request is matched in the revision whose filters it passed. */
+  #afterFilters(filters: RuleEntry, hosts: VirtualHosts<RuleEntry>): RouteEntry {
+    const next = (head: RequestHead): RouteEntry | typeof NO_ROUTE => {
+      const found = this.#match(hosts, head);
+      if (found === NO_ROUTE || filters.responseSteps.length === 0) return found;
+      const { rule, matchedPrefix, pattern } = found;
+      return {
+        rule: { ...rule, responseSteps: [...rule.responseSteps, ...filters.responseSteps] },
+        matchedPrefix,
+        pattern,
+      };
+    };
+    return { rule: filters, matchedPrefix: undefined, next };
+  }
+
+  /** Returns one name for the Gateway API listeners that serve a host on a socket. */
+  entryPointOf({ listener }: DownstreamContext, hostname: string): string {
+    const server = this.#tables.listener(listener)?.servers.find(hostname)?.server;
+    return server ? server.listeners.join() : listener;
+  }
+}
+
+/** `sniServer` is the hostname of the server that SNI chose, undefined without TLS. */
+export function findHosts(
+  table: ListenerTable<RuleEntry>,
+  sniServer: string | undefined,
+  head: RequestHead,
+): VirtualHosts<RuleEntry> | typeof NO_ROUTE | typeof MISDIRECTED {
+  const server = table.servers.find(head.hostname);
+  // RFC 9110 §15.5.20 and GatewayHTTPListenerIsolation: another server's routes are not for this connection.
+  if (sniServer !== undefined && server?.server.hostname !== sniServer) return MISDIRECTED;
+  return server?.hosts ?? NO_ROUTE;
+}

@@ -1,0 +1,171 @@
+import { mergeSlashes } from '../../../shared/formats/http/paths.js';
+import { readingsOf } from '../../../shared/formats/http/path-readings.js';
+import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
+import type { Candidate } from './candidate.js';
+import { HostTable } from './host-table.js';
+import { type Leaf, matchPrefixes, type PathMatcher } from './path-table.js';
+import type { PrefixSet } from './prefix-set.js';
+import type { VirtualHostTable } from './virtual-host-table.js';
+
+/**
+ * The arrays that a request reads on its way from a hostname to a rule. The next version shares the arrays
+ * and only appends to them, so a change copies nothing and this version stays valid.
+ */
+interface HostLayout<R> {
+  readonly rows: HostTable<number>;
+  /** Indexed by row, like the next two fields. */
+  readonly tables: VirtualHostTable<R>[];
+  readonly prefixes: PrefixSet[];
+  /** The index at which the leaves of each row's prefixes begin. */
+  readonly begins: number[];
+  readonly leaves: Leaf<R>[];
+  /** Indexed by row. Most rows have none. */
+  readonly special: Map<number, PathMatcher<R>>;
+  /** Number of rows and leaves that this version finds. */
+  readonly used: number;
+}
+
+/** The maximum amount of unreachable entries, as a share of those in use. */
+const MAX_UNUSED = 0.5;
+
+function layOut<R>(tables: readonly VirtualHostTable<R>[]): HostLayout<R> {
+  let begin = 0;
+  const leaves = tables.flatMap(({ paths }) => paths.leaves);
+  return {
+    rows: new HostTable(tables.map(({ virtualHost }, row) => [virtualHost.hostname, row] as const)),
+    tables: [...tables],
+    prefixes: tables.map(({ paths }) => paths.prefixes),
+    begins: tables.map(({ paths }) => (begin += paths.leaves.length) - paths.leaves.length),
+    leaves,
+    special: new Map(
+      tables.flatMap(({ paths: { special } }, row) => (special ? [[row, special] as const] : [])),
+    ),
+    used: tables.length + leaves.length,
+  };
+}
+
+/** Returns the next version. `changes` are keyed by hostname, and undefined removes the host. */
+function updateLayout<R>(
+  before: HostLayout<R>,
+  changes: ReadonlyMap<string, VirtualHostTable<R> | undefined>,
+): HostLayout<R> {
+  const { tables, leaves } = before;
+  const changedRows = new Map<string, number | undefined>();
+  let { used } = before;
+  for (const [hostname, table] of changes) {
+    const known = before.rows.get(hostname);
+    used += roomOf(table) - roomOf(known === undefined ? undefined : tables[known]);
+    changedRows.set(hostname, table && append(before, table));
+  }
+  const rows = before.rows.with(changedRows);
+  if (tables.length + leaves.length - used <= used * MAX_UNUSED) return { ...before, rows, used };
+  return layOut([...rows.values()].flatMap((row) => tables[row] ?? []));
+}
+
+/** Returns the row of the appended table. */
+function append<R>(layout: HostLayout<R>, table: VirtualHostTable<R>): number {
+  const { paths } = table;
+  const row = layout.tables.push(table) - 1;
+  layout.prefixes.push(paths.prefixes);
+  layout.begins.push(layout.leaves.length);
+  for (const leaf of paths.leaves) layout.leaves.push(leaf);
+  if (paths.special) layout.special.set(row, paths.special);
+  return row;
+}
+
+function roomOf(table: VirtualHostTable<unknown> | undefined): number {
+  return table ? 1 + table.paths.leaves.length : 0;
+}
+
+/**
+ * The virtual hosts of a server. With tens of thousands of them, every object that a request visits is a CPU
+ * cache miss, so the lookup from hostname to rule uses a few dense arrays. Immutable once built.
+ */
+export class VirtualHosts<R> {
+  /** False if no host has listener filters, so that requests need not look for them. */
+  readonly mayFilter: boolean;
+  readonly #layout: HostLayout<R>;
+
+  constructor(layout: HostLayout<R>, mayFilter: boolean) {
+    this.mayFilter = mayFilter;
+    this.#layout = layout;
+  }
+
+  static of<R>(tables: readonly VirtualHostTable<R>[]): VirtualHosts<R> {
+    return new VirtualHosts(layOut(tables), tables.some(hasFilters));
+  }
+
+  /** Returns a new version in which some hosts are changed, added or removed. */
+  with(changed: readonly VirtualHostTable<R>[], left: readonly string[] = []): VirtualHosts<R> {
+    const changes = new Map<string, VirtualHostTable<R> | undefined>();
+    for (const hostname of left) changes.set(hostname, undefined);
+    for (const table of changed) changes.set(table.virtualHost.hostname, table);
+    return new VirtualHosts(updateLayout(this.#layout, changes), this.mayFilter || changed.some(hasFilters));
+  }
+
+  /** The table of the hostname itself, `''` or `*.suffix` included. */
+  get(hostname: string): VirtualHostTable<R> | undefined {
+    const row = this.#layout.rows.get(hostname);
+    return row === undefined ? undefined : this.#layout.tables[row];
+  }
+
+  hostnames(): readonly string[] {
+    const { rows, tables } = this.#layout;
+    return [...rows.values()].flatMap((row) => tables[row]?.virtualHost.hostname ?? []);
+  }
+
+  find(hostname: string): VirtualHostTable<R> | undefined {
+    const row = this.#layout.rows.find(hostname);
+    return row === undefined ? undefined : this.#layout.tables[row];
+  }
+
+  /**
+   * Matches the request against the paths of its host. Backends treat `//admin` as `/admin`, so access
+   * controls must cover both: the path is matched with and without repeated slashes, and the more specific
+   * match wins.
+   */
+  match(request: RequestHead): Candidate<R> | undefined {
+    const row = this.#layout.rows.find(request.hostname);
+    if (row === undefined) return undefined;
+    const found = this.#matchAt(row, request);
+    const repeated = request.path.indexOf('//');
+    if (repeated < 0 || repeated >= request.queryStart) return found;
+    const merged = mergeSlashes(request.path.slice(0, request.queryStart));
+    return moreSpecific(found, this.#matchAt(row, withPath(request, merged)));
+  }
+
+  /** Returns the matches for the other paths that a backend may interpret this one as. */
+  matchReadings(request: RequestHead): readonly Candidate<R>[] {
+    const row = this.#layout.rows.find(request.hostname) ?? -1;
+    const readings = readingsOf(request.path.slice(0, request.queryStart));
+    return readings.flatMap((path) => this.#matchAt(row, withPath(request, path)) ?? []);
+  }
+
+  #matchAt(row: number, request: RequestHead): Candidate<R> | undefined {
+    const { prefixes: all, special, leaves, begins } = this.#layout;
+    const prefixes = all[row];
+    if (!prefixes) return undefined;
+    const prefix = matchPrefixes(prefixes, leaves, begins[row] ?? 0, request);
+    const paths = special.size > 0 ? special.get(row) : undefined;
+    return paths ? paths.match(request, prefix) : prefix;
+  }
+}
+
+function hasFilters({ filters }: VirtualHostTable<unknown>): boolean {
+  return filters !== undefined;
+}
+
+function withPath(request: RequestHead, path: string): RequestHead {
+  const { method, scheme, authority, hostname, fields } = request;
+  const query = request.path.slice(request.queryStart);
+  return new PlainRequestHead({ method, scheme, authority, hostname, fields, path: path + query });
+}
+
+const TYPES = ['exact', 'regex', 'prefix'];
+
+function moreSpecific<R>(a: Candidate<R> | undefined, b: Candidate<R> | undefined): Candidate<R> | undefined {
+  if (!a || !b) return a ?? b;
+  const [first, second] = [a.source.match.path, b.source.match.path];
+  const order = TYPES.indexOf(first.type) - TYPES.indexOf(second.type);
+  return (order || second.value.length - first.value.length) > 0 ? b : a;
+}

@@ -1,0 +1,93 @@
+import type {
+  Block,
+  BlockSettings,
+  Condition,
+  RewriteStatement,
+  Statement,
+} from '../../../shared/ir/snippet.js';
+import type { SnippetState } from './snippet-state.js';
+import { encodeArgument, encodePath } from './uri-text.js';
+
+/** The response of `return`, or of a `rewrite` that redirects. */
+export interface Reply {
+  readonly status: number;
+  /** The target of a redirect, otherwise the body. */
+  readonly text?: string | undefined;
+}
+
+/** Runs the statements of one block for one request, as nginx's rewrite module does. */
+export class StatementRunner {
+  /** The settings of the block, or of the last `if` whose condition was true. */
+  settings: BlockSettings;
+  reply: Reply | undefined = undefined;
+  /** Whether the path has changed and has to be routed again. `break` keeps the request where it is. */
+  needsRouting = false;
+  readonly #block: Block;
+  readonly #state: SnippetState;
+
+  constructor(block: Block, state: SnippetState) {
+    this.#block = block;
+    this.#state = state;
+    this.settings = block.settings;
+  }
+
+  run(): this {
+    this.#runAll(this.#block.statements);
+    return this;
+  }
+
+  /** Returns false if a statement ended the run. */
+  #runAll(statements: readonly Statement[]): boolean {
+    return statements.every((statement) => this.#run(statement));
+  }
+
+  #run(statement: Statement): boolean {
+    const state = this.#state;
+    state.charge();
+    switch (statement.type) {
+      case 'set':
+        state.set(statement.variable, state.expand(statement.value));
+        return true;
+      case 'if':
+        if (this.#holds(statement.condition) === statement.condition.isNegated) return true;
+        this.settings = statement.settings ?? this.#block.settings;
+        return this.#runAll(statement.statements);
+      case 'rewrite':
+        return !state.matches(statement, statement.pattern, state.uri) || this.#rewrite(statement);
+      case 'return':
+        this.reply = { status: statement.status, text: statement.text && state.expand(statement.text) };
+        return false;
+      case 'close':
+        this.reply = { status: 503 };
+        return false;
+      case 'break':
+        this.needsRouting = false;
+        return false;
+    }
+  }
+
+  #holds(condition: Condition): boolean {
+    const value = this.#state.get(condition.variable);
+    if (condition.test === 'matches') return this.#state.matches(condition, condition.pattern, value);
+    return condition.test === 'equals'
+      ? value === this.#state.expand(condition.value)
+      : value !== '' && value !== '0';
+  }
+
+  #rewrite({ path, query, keepsQuery, flag }: RewriteStatement): boolean {
+    const state = this.#state;
+    // nginx encodes groups only if the client had encoded something.
+    const isEncoded = /[%+]/.test(state.exchange.originalPath.split('?', 1)[0] ?? '');
+    const added = query ? state.expand(query, isEncoded ? encodeArgument : undefined) : '';
+    const args = [added, keepsQuery ? state.args : ''].filter((part) => part !== '').join('&');
+    if (flag === 'redirect' || flag === 'permanent') {
+      const text = `${state.expand(path, encodePath)}${args === '' ? '' : '?'}${args}`;
+      this.reply = { status: flag === 'permanent' ? 301 : 302, text };
+      return false;
+    }
+    state.uri = state.expand(path);
+    state.args = args;
+    this.needsRouting = flag !== 'break';
+    return flag === 'none';
+  }
+}

@@ -1,0 +1,36 @@
+import { mergeSlashes, resolveDotSegments } from '../../../shared/formats/http/paths.js';
+
+/** nginx's `$uri`: the path decoded once, with slashes merged and dot segments resolved. */
+export function decodeUri(path: string): string {
+  if (!path.includes('%')) return mergeSlashes(path);
+  const decoded = path.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)));
+  return resolveDotSegments(mergeSlashes(decoded));
+}
+
+export function hasDotSegment(uri: string): boolean {
+  return uri.split('/').some((segment) => segment === '.' || segment === '..');
+}
+
+/** Encodes a decoded path as nginx does for a backend. */
+export function encodePath(uri: string): string {
+  return uri.replace(/[^!-~]|["#%<>?\\^`{|}]/g, percentEncoded);
+}
+
+/** Encodes decoded text for a query parameter. */
+export function encodeArgument(text: string): string {
+  return text.replace(/[^!-~]|["#%&+;<>?\\^`{|}]/g, percentEncoded);
+}
+
+/** Encodes only what cannot be in a request target. */
+export function toTargetText(text: string): string {
+  return text.replace(/[^!-~]|#/g, percentEncoded);
+}
+
+/** Decoded text can hold line breaks, which must never reach a header. */
+export function toHeaderText(text: string): string {
+  return text.replace(/[^\t -~\x80-\xff]/g, percentEncoded).trim();
+}
+
+function percentEncoded(character: string): string {
+  return `%${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
+}

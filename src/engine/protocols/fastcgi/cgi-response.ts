@@ -1,0 +1,102 @@
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
+import { NEVER_FORWARDED_NAMES } from '../http/known-fields.js';
+import { BadResponse, END_REQUEST, RecordReader, STDERR, STDOUT } from './records.js';
+
+const MAX_HEAD_BYTES = 64 * 1024;
+const FIELD = /^([\w!#$%&'*+.^`|~-]+):([\t -~\x80-\xff]*)$/;
+const NOT_FOR_CLIENTS = [
+  'status',
+  'connection',
+  'keep-alive',
+  'transfer-encoding',
+  'upgrade',
+  ...NEVER_FORWARDED_NAMES,
+];
+
+/** A received part of a response. */
+export interface ResponsePart {
+  /** Set only on the first part. */
+  readonly head: PlainResponseHead | undefined;
+  readonly body: Buffer;
+  readonly isLast: boolean;
+}
+
+/** Reads what a FastCGI application writes as a response (RFC 3875 section 6). */
+export class CgiResponse {
+  /** At least one byte has arrived. */
+  isBegun = false;
+  readonly #records = new RecordReader();
+  readonly #method: string;
+  /** The part of the head received so far. Undefined once it is complete. */
+  #head: Buffer | undefined = Buffer.alloc(0);
+  /** The number of announced body bytes that have not arrived yet. */
+  #left = Infinity;
+
+  constructor(method: string) {
+    this.#method = method;
+  }
+
+  /**
+   * Returns undefined while the head is incomplete.
+   * @throws BadResponse
+   */
+  read(bytes: Buffer): ResponsePart | undefined {
+    this.isBegun = true;
+    const { output, isOver } = this.#outputOf(bytes);
+    if (!this.#head) return this.#partOf(undefined, output, isOver);
+    const all = Buffer.concat([this.#head, output]);
+    const gap = /\r?\n\r?\n/.exec(all.toString('latin1', 0, MAX_HEAD_BYTES));
+    if (!gap) {
+      if (isOver || all.length > MAX_HEAD_BYTES)
+        throw new BadResponse('the response headers are incomplete or too large');
+      this.#head = all;
+      return undefined;
+    }
+    this.#head = undefined;
+    const head = parseHead(all.toString('latin1', 0, gap.index));
+    if (this.#method === 'HEAD' || head.status === 204 || head.status === 304) this.#left = 0;
+    else if (head.contentLength >= 0) this.#left = head.contentLength;
+    return this.#partOf(head, all.subarray(gap.index + gap[0].length), isOver);
+  }
+
+  #partOf(head: PlainResponseHead | undefined, bytes: Buffer, isOver: boolean): ResponsePart {
+    const body = bytes.subarray(0, Math.min(bytes.length, this.#left));
+    this.#left -= body.length;
+    if (isOver && this.#left > 0 && this.#left < Infinity)
+      throw new BadResponse('the body is shorter than its Content-Length');
+    return { head, body, isLast: isOver || this.#left === 0 };
+  }
+
+  /** The application's standard error output is meant for its own log. */
+  #outputOf(bytes: Buffer): { readonly output: Buffer; readonly isOver: boolean } {
+    const parts: Buffer[] = [];
+    for (const { type, content } of this.#records.read(bytes)) {
+      if (type === END_REQUEST) return { output: Buffer.concat(parts), isOver: true };
+      if (type === STDOUT) parts.push(content);
+      else if (type !== STDERR) throw new BadResponse(`unexpected FastCGI record type ${type}`);
+    }
+    return { output: Buffer.concat(parts), isOver: false };
+  }
+}
+
+function parseHead(text: string): PlainResponseHead {
+  const fields = new FieldList();
+  for (const line of text.split(/\r?\n/)) {
+    const [, name, value = ''] = FIELD.exec(line) ?? [];
+    if (name === undefined) throw new BadResponse('malformed response header line');
+    // Not `trim`, for which the byte 0xA0 is white space.
+    fields.add(name.toLowerCase(), /[^\t ](?:.*[^\t ])?/.exec(value)?.[0] ?? '');
+  }
+  const status = fields.get('status') ?? (fields.has('location') ? '302' : '200');
+  if (!/^[2-5]\d\d( |$)/.test(status)) throw new BadResponse('bad Status');
+  for (const name of NOT_FOR_CLIENTS) fields.remove(name);
+  return new PlainResponseHead(parseInt(status, 10), fields, lengthOf(fields));
+}
+
+function lengthOf(fields: FieldList): number {
+  const lengths = fields.getAll('content-length');
+  if (lengths.length === 0) return -1;
+  if (!/^\d{1,15}$/.test(lengths.join())) throw new BadResponse('bad Content-Length');
+  return Number(lengths[0]);
+}

@@ -1,0 +1,42 @@
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import type {
+  EndpointConnector,
+  OutboundRequest,
+  UpstreamHandler,
+  UpstreamStream,
+} from '../../pipeline/exchange/contracts/upstream.js';
+import { type FastCgiOptions, FastCgiStream } from './fastcgi-stream.js';
+
+/**
+ * Sends requests to one FastCGI application. Connections are not reused, because an idle one would tie up a
+ * PHP-FPM process.
+ */
+export class FastCgiConnector implements EndpointConnector {
+  readonly endpoint: UpstreamEndpoint;
+  readonly reachability: EndpointConnector['reachability'];
+  readonly #options: FastCgiOptions;
+  readonly #streams = new Set<FastCgiStream>();
+
+  constructor(options: FastCgiOptions) {
+    this.#options = options;
+    this.endpoint = options.endpoint;
+    this.reachability = options.reachability;
+  }
+
+  open(request: OutboundRequest, handler: UpstreamHandler): UpstreamStream {
+    const stream: FastCgiStream = new FastCgiStream(this.#options, request, handler, () =>
+      this.#streams.delete(stream),
+    );
+    this.#streams.add(stream);
+    return stream;
+  }
+
+  retire(): void {
+    // Each connection ends with its request.
+  }
+
+  close(): void {
+    for (const stream of [...this.#streams])
+      stream.fail({ kind: 'truncated', detail: 'the gateway is shutting down' });
+  }
+}

@@ -1,0 +1,332 @@
+import { TOKEN } from '../http/characters.js';
+import * as known from '../http/known-fields.js';
+import { viewOf } from '../../runtime/text/view-of.js';
+import type { RawFields } from './raw-fields.js';
+
+/** More bytes are needed. */
+export const INCOMPLETE = 0;
+
+export type Section = 'request' | 'response' | 'trailers';
+
+const CR = 13;
+const LF = 10;
+const SP = 32;
+const HTAB = 9;
+const COLON = 58;
+const COMMA = 44;
+const DEL = 127;
+
+/** 15 digits are exact in a double. */
+const MAX_LENGTH_DIGITS = 15;
+
+/**
+ * Parses the lines of a header or trailer section, and records what they say about the connection and
+ * framing. Headers that are not forwarded are marked. The results are valid until the next {@link
+ * FieldParser.parse}.
+ */
+export class FieldParser {
+  /** For requests: the peer is trusted, so its `Forwarded` and `X-Forwarded-*` headers are kept. */
+  trusted = false;
+  hosts = 0;
+  hostStart = 0;
+  hostEnd = 0;
+  /** -1 if there is no `Content-Length`. */
+  contentLength = -1;
+  chunked = false;
+  close = false;
+  keepAlive = false;
+  /** `Connection` has the option `upgrade`. */
+  upgradeOption = false;
+  /** The one protocol of `Upgrade`, in lower case; `''` when there is none or more than one. */
+  upgrade = '';
+  acceptsTrailers = false;
+  expect = '';
+  keepAliveSeconds = 0;
+  /** The status to reject the message with after `parse` returned -1. */
+  status = 400;
+  problem = '';
+  readonly #section: Section;
+  #nominated: string[] | undefined = undefined;
+  #upgrades = 0;
+
+  constructor(section: Section) {
+    this.#section = section;
+  }
+
+  /**
+   * Parses the lines in `buffer[start, end)`, through the empty one, into `fields`, which the caller has
+   * reset. Returns the offset after them, {@link INCOMPLETE}, or -1 with `status` and `problem` set.
+   */
+  parse(buffer: Buffer, start: number, end: number, fields: RawFields): number {
+    this.#reset();
+    const view = viewOf(buffer);
+    let at = start;
+    for (;;) {
+      if (at >= end) return INCOMPLETE;
+      if (buffer[at] === CR) {
+        if (at + 1 >= end) return INCOMPLETE;
+        if (buffer[at + 1] !== LF) return this.#refuse('the empty line does not end in CRLF');
+        fields.finish(at);
+        if (this.#nominated) dropNominated(fields, this.#nominated);
+        return at + 2;
+      }
+      const nameStart = at;
+      at = skipPlainName(view, at, end);
+      let marks = 0;
+      let mark = 0;
+      while (at < end && (mark = TOKEN[buffer[at] ?? 0] ?? 0) !== 0) {
+        marks |= mark;
+        at++;
+      }
+      if (at >= end) return INCOMPLETE;
+      // Also refuses folded lines and white space before the colon (RFC 9112 sections 5.1 and 5.2).
+      if (buffer[at] !== COLON || at === nameStart) return this.#refuse('a field name is malformed');
+      const nameEnd = at++;
+      while (at < end && (buffer[at] === SP || buffer[at] === HTAB)) at++;
+      const valueStart = at;
+      at = skipPlainValue(view, at, end);
+      // Equivalent to the VALUE table, but avoids the lookup for most bytes.
+      let byte = 0;
+      while (at < end && ((byte = buffer[at] ?? 0) > 0x1f ? byte !== DEL : byte === HTAB)) at++;
+      if (at >= end) return INCOMPLETE;
+      if (buffer[at] !== CR) return this.#refuse('a field value has a forbidden character');
+      if (at + 1 >= end) return INCOMPLETE;
+      if (buffer[at + 1] !== LF) return this.#refuse('a field line does not end in CRLF');
+      let valueEnd = at;
+      while (valueEnd > valueStart && (buffer[valueEnd - 1] === SP || buffer[valueEnd - 1] === HTAB))
+        valueEnd--;
+      at += 2;
+      if (!fields.append(nameStart, nameEnd, valueStart, valueEnd)) {
+        this.#refuse('there are too many fields');
+        this.status = 431;
+        return -1;
+      }
+      const id = known.knownId(view, nameStart, nameEnd - nameStart);
+      if (id !== 0) {
+        if (!this.#record(id, buffer, fields)) return -1;
+      } else if ((marks & 2) !== 0 && this.#section === 'request') {
+        this.#dropDisguised(buffer.toString('latin1', nameStart, nameEnd), fields);
+      }
+    }
+  }
+
+  #reset(): void {
+    this.hosts = 0;
+    this.hostStart = 0;
+    this.hostEnd = 0;
+    this.contentLength = -1;
+    this.chunked = false;
+    this.close = false;
+    this.keepAlive = false;
+    this.upgradeOption = false;
+    this.upgrade = '';
+    this.acceptsTrailers = false;
+    this.expect = '';
+    this.keepAliveSeconds = 0;
+    this.status = 400;
+    this.#nominated = undefined;
+    this.#upgrades = 0;
+  }
+
+  #refuse(problem: string): -1 {
+    this.problem = problem;
+    return -1;
+  }
+
+  /** Returns false if the message is rejected. */
+  #record(id: number, buffer: Buffer, fields: RawFields): boolean {
+    const start = fields.lastValueStart;
+    const end = fields.lastValueEnd;
+    switch (id) {
+      case known.CONTENT_LENGTH:
+        // A repeated Content-Length is rejected, even if the values are equal (RFC 9112 section 6.3).
+        if (this.contentLength >= 0 || this.chunked)
+          return this.#framing('Content-Length is repeated or conflicts with Transfer-Encoding');
+        this.contentLength = lengthAt(buffer, start, end);
+        if (this.contentLength < 0) return this.#framing('Content-Length is not a number');
+        if (this.#section === 'trailers') fields.dropLast();
+        else fields.identify(id);
+        return true;
+      case known.TRANSFER_ENCODING:
+        fields.dropLast();
+        if (this.contentLength >= 0 || this.chunked)
+          return this.#framing('Transfer-Encoding is repeated or conflicts with Content-Length');
+        if (buffer.toString('latin1', start, end).toLowerCase() !== 'chunked') {
+          return this.#framing('Transfer-Encoding is not chunked');
+        }
+        this.chunked = true;
+        return true;
+      case known.CONNECTION:
+        fields.dropLast();
+        return this.#recordConnection(buffer, start, end);
+      default:
+        this.#recordOther(id, buffer, fields);
+        return true;
+    }
+  }
+
+  #recordOther(id: number, buffer: Buffer, fields: RawFields): void {
+    const start = fields.lastValueStart;
+    const end = fields.lastValueEnd;
+    switch (id) {
+      case known.HOST:
+        this.hosts++;
+        this.hostStart = start;
+        this.hostEnd = end;
+        if (this.#section === 'request') fields.identify(id);
+        else fields.dropLast();
+        return;
+      case known.UPGRADE:
+        fields.dropLast();
+        this.upgrade = this.#upgrades++ === 0 ? upgradeOf(buffer.toString('latin1', start, end)) : '';
+        return;
+      case known.TE:
+        fields.dropLast();
+        if (/(^|[,\s])trailers($|[,;\s])/i.test(buffer.toString('latin1', start, end)))
+          this.acceptsTrailers = true;
+        return;
+      case known.EXPECT:
+        fields.dropLast();
+        this.expect = buffer.toString('latin1', start, end).toLowerCase();
+        return;
+      case known.KEEP_ALIVE:
+        fields.dropLast();
+        this.keepAliveSeconds = keepAliveSecondsOf(buffer.toString('latin1', start, end));
+        return;
+      case known.NEVER_FORWARDED:
+        fields.dropLast();
+        return;
+      case known.RESULT:
+        if (this.#section === 'request') fields.dropLast();
+        return;
+      case known.FORWARDED:
+        if (this.#section === 'request' && !this.trusted) fields.dropLast();
+        return;
+      default:
+        fields.identify(id);
+    }
+  }
+
+  #recordConnection(buffer: Buffer, start: number, end: number): boolean {
+    let at = start;
+    while (at < end) {
+      while (at < end && (buffer[at] === COMMA || buffer[at] === SP || buffer[at] === HTAB)) at++;
+      const from = at;
+      while (at < end && TOKEN[buffer[at] ?? 0] !== 0) at++;
+      if (at > from) this.#recordOption(buffer, from, at);
+      while (at < end && (buffer[at] === SP || buffer[at] === HTAB)) at++;
+      if (at < end && buffer[at] !== COMMA) return this.#framing('Connection is malformed');
+    }
+    return true;
+  }
+
+  #recordOption(buffer: Buffer, start: number, end: number): void {
+    if (isToken(buffer, start, end, 'keep-alive')) this.keepAlive = true;
+    else if (isToken(buffer, start, end, 'close')) this.close = true;
+    else if (isToken(buffer, start, end, 'upgrade')) this.upgradeOption = true;
+    else {
+      const option = buffer.toString('latin1', start, end).toLowerCase();
+      if (!NOT_BY_NOMINATION.has(option)) (this.#nominated ??= []).push(option);
+    }
+  }
+
+  #framing(problem: string): false {
+    this.#refuse(problem);
+    return false;
+  }
+
+  /**
+   * Drops `X_Forwarded_For` and the like, because backends that read headers as CGI variables treat `_` as
+   * `-`.
+   */
+  #dropDisguised(name: string, fields: RawFields): void {
+    const plain = name.toLowerCase().replaceAll('_', '-');
+    if (known.RESULT_NAMES.has(plain) || known.FORWARDED_NAMES.has(plain)) fields.dropLast();
+    else fields.recordUnderscored(name.toLowerCase());
+  }
+}
+
+/** `Connection` cannot remove these headers, because the message would change its meaning without them. */
+const NOT_BY_NOMINATION: ReadonlySet<string> = new Set([
+  'host',
+  'content-length',
+  'transfer-encoding',
+  'te',
+  'cdn-loop',
+]);
+
+/** Compares the bytes case-insensitively with `token`, which consists of lower-case letters and `-`. */
+function isToken(buffer: Buffer, start: number, end: number, token: string): boolean {
+  if (end - start !== token.length) return false;
+  for (let i = 0; i < token.length; i++)
+    if (((buffer[start + i] ?? 0) | 0x20) !== token.charCodeAt(i)) return false;
+  return true;
+}
+
+function dropNominated(fields: RawFields, names: readonly string[]): void {
+  for (const name of names) fields.remove(name);
+}
+
+/** Parses a length of digits only (RFC 9110 section 8.6). Returns -1 if it is invalid. */
+function lengthAt(buffer: Buffer, start: number, end: number): number {
+  if (end === start || end - start > MAX_LENGTH_DIGITS) return -1;
+  let length = 0;
+  for (let i = start; i < end; i++) {
+    const digit = (buffer[i] ?? 0) - 0x30;
+    if (digit < 0 || digit > 9) return -1;
+    length = length * 10 + digit;
+  }
+  return length;
+}
+
+/** `h2c` is never passed on: HTTP/2 through a tunnel would bypass every rule of the gateway. */
+function upgradeOf(value: string): string {
+  const protocol = value.toLowerCase();
+  if (!/^[!#$%&'*+.^_`|~0-9a-z/-]+$/.test(protocol)) return '';
+  return protocol === 'h2c' ? '' : protocol;
+}
+
+/** Servers that wait for less than a second send `timeout=0`. */
+function keepAliveSecondsOf(text: string): number {
+  const [, seconds] = /(?:^|[\s,])timeout=(\d{1,6})/i.exec(text) ?? [];
+  return seconds === undefined ? 0 : Math.max(Number(seconds), 0.5);
+}
+
+/**
+ * Skips the ordinary bytes of a header line, four at a time. Both functions stop at the first other byte, or
+ * less than four bytes before `end`, and the parser continues from there. A sum that carries into the top bit
+ * of a byte compares its lower seven bits.
+ */
+const LOW_BITS = 0x7f7f7f7f;
+const TOP_BITS = ~LOW_BITS;
+
+/** Skips letters and `-`. */
+export function skipPlainName(view: DataView, start: number, end: number): number {
+  let at = start;
+  for (; at + 4 <= end; at += 4) {
+    const word = view.getInt32(at, true);
+    const low = word & LOW_BITS;
+    const lowerCase = low | 0x20202020;
+    const letters = (lowerCase + 0x1f1f1f1f) & ~(lowerCase + 0x05050505);
+    const dashes = ~((low ^ 0x2d2d2d2d) + LOW_BITS);
+    const others = (~(letters | dashes) | word) & TOP_BITS;
+    if (others !== 0) return at + firstMarked(others);
+  }
+  return at;
+}
+
+/** Skips everything except control characters. */
+export function skipPlainValue(view: DataView, start: number, end: number): number {
+  let at = start;
+  for (; at + 4 <= end; at += 4) {
+    const word = view.getInt32(at, true);
+    const low = word & LOW_BITS;
+    const controls = (~(low + 0x60606060) | (low + 0x01010101)) & ~word & TOP_BITS;
+    if (controls !== 0) return at + firstMarked(controls);
+  }
+  return at;
+}
+
+function firstMarked(marks: number): number {
+  return (31 - Math.clz32(marks & -marks)) >> 3;
+}

@@ -1,0 +1,83 @@
+/**
+ * The HTTP/1.1 server for clients.
+ *
+ * It takes accepted connections (after TLS and PROXY headers) with their contexts, and starts exchanges at an
+ * {@link ExchangeRunner}. It must not depend on routes, filters, caches or backends.
+ */
+import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
+import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { Connection } from '../../transport/transport.js';
+import type { BufferPool } from '../../transport/buffer-pool.js';
+import { Http1DownstreamConnection } from './downstream-connection.js';
+import {
+  DEFAULT_DOWNSTREAM_TIMEOUTS,
+  Http1Worker,
+  type DownstreamTimeouts,
+  type Http2Takeover,
+} from './http1-worker.js';
+import { Roster } from '../../../shared/util/collections/roster.js';
+
+export interface Http1ServerOptions {
+  readonly runner: ExchangeRunner;
+  readonly wheel: TimerWheel;
+  readonly buffers: BufferPool;
+  readonly timeouts?: DownstreamTimeouts;
+  /** Takes over cleartext connections that begin with the HTTP/2 preface. If absent, they are rejected with 505. */
+  readonly http2?: Http2Takeover;
+  /** Called for every connection that is no longer served here, because it closed or HTTP/2 took it over. */
+  readonly onClosed?: (context: DownstreamContext) => void;
+}
+
+/** The HTTP/1.1 client connections of a worker. */
+export class Http1Server {
+  readonly #worker: Http1Worker;
+  readonly #connections = new Roster<Http1DownstreamConnection>();
+
+  constructor(options: Http1ServerOptions) {
+    const { onClosed, timeouts = DEFAULT_DOWNSTREAM_TIMEOUTS } = options;
+    const closed = (connection: Http1DownstreamConnection): void => {
+      this.#connections.delete(connection);
+      onClosed?.(connection.context);
+    };
+    this.#worker = new Http1Worker({ ...options, timeouts, closed });
+  }
+
+  /** The number of open connections. */
+  get size(): number {
+    return this.#connections.size;
+  }
+
+  /** The namespace of each request in progress. */
+  namespaces(): string[] {
+    return this.#connections.list().flatMap(({ namespace }) => namespace ?? []);
+  }
+
+  /** Closes up to `count` connections that have a request of the namespace in progress. Returns how many. */
+  abortRequests(namespace: string, count: number): number {
+    const connections = this.#connections.list().filter((connection) => connection.namespace === namespace);
+    for (const connection of connections.slice(0, count)) connection.abort();
+    return Math.min(connections.length, count);
+  }
+
+  /** Serves a connection from now on; `received` are bytes that were read from it already. */
+  serve(transport: Connection, context: DownstreamContext, received: Buffer = EMPTY): void {
+    const connection = new Http1DownstreamConnection(this.#worker, transport, context);
+    this.#connections.add(connection);
+    connection.start(received);
+  }
+
+  /** Closes idle connections now, and the others after their current response, which carries `Connection: close`. */
+  drain(): void {
+    this.#worker.draining = true;
+    for (const connection of this.#connections.list()) connection.drain();
+  }
+
+  /** Ends every connection at once. */
+  close(): void {
+    this.#worker.draining = true;
+    for (const connection of this.#connections.list()) connection.destroy();
+  }
+}
+
+const EMPTY = Buffer.alloc(0);

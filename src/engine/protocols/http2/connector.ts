@@ -1,0 +1,163 @@
+import * as counter from '../../../shared/telemetry/engine-counters.js';
+import type { Counters } from '../../../shared/telemetry/engine-counters.js';
+import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
+import type { RequestHead } from '../../pipeline/exchange/message/heads.js';
+import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import {
+  type EndpointConnector,
+  FRESH,
+  type OutboundRequest,
+  type UpstreamHandler,
+} from '../../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { NO_HANDLER } from '../../transport/transport-faults.js';
+import type { ClientTlsOptions, Transport } from '../../transport/transport.js';
+import type { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
+import type { WatchLimits } from './connection-watch.js';
+import { Http2UpstreamConnection, type UpstreamConnectionOwner } from './upstream-connection.js';
+import type { Http2UpstreamStream } from './upstream-stream.js';
+
+export interface Http2ConnectorOptions {
+  readonly transport: Transport;
+  readonly endpoint: UpstreamEndpoint;
+  readonly reachability?: Reachability;
+  /** Time in ms to open a connection. */
+  readonly connectTimeoutMs: number;
+  /** Enables HTTP/2 over TLS, and `alpn` must be `['h2']`. If absent, h2c with prior knowledge is used. */
+  readonly tls?: ClientTlsOptions;
+  readonly wheel: TimerWheel;
+  readonly counters: Counters;
+  /** Connections that may be open at a time. */
+  readonly maxConnections?: number;
+  readonly limits?: WatchLimits;
+}
+
+/** The number of connections used while they have free streams. Fewer connections mean more frames in each write. */
+const FEW_CONNECTIONS = 4;
+/** The number of streams on every connection before another of those few connections is opened. */
+const STREAMS_BEFORE_ANOTHER = 128;
+/** The connection limit when all connections are full, as with long-lived streams. Beyond it, requests wait. */
+const MAX_CONNECTIONS = 256;
+/**
+ * gRPC servers allow one PING per five minutes on a quiet connection, and close connections that send more
+ * (`too_many_pings`). TCP keep-alive and `SilenceWatch` detect a dead host sooner.
+ */
+const QUIET_MS = 330_000;
+const LIMITS: WatchLimits = { headMs: 10_000, idleMs: 90_000, writeMs: 60_000, quietMs: QUIET_MS };
+
+/** Requests to one endpoint over a few multiplexed HTTP/2 connections. */
+export class Http2Connector implements EndpointConnector, UpstreamConnectionOwner {
+  readonly endpoint: UpstreamEndpoint;
+  readonly reachability: Reachability | undefined;
+  /** Requests in flight. */
+  active = 0;
+  readonly #options: Http2ConnectorOptions;
+  readonly #maxConnections: number;
+  /** The connections that accept new streams. */
+  #usable: Http2UpstreamConnection[] = [];
+  /** Connections that were open when another one ended, and may have been lost with it. */
+  #doubtful: readonly Http2UpstreamConnection[] = [];
+  /** The stream limit that the endpoint announced last. */
+  #maxStreams: number | undefined;
+  readonly #all = new Set<Http2UpstreamConnection>();
+  #retired = false;
+
+  constructor(options: Http2ConnectorOptions) {
+    this.endpoint = options.endpoint;
+    this.reachability = options.reachability;
+    this.#options = options;
+    this.#maxConnections = options.maxConnections ?? MAX_CONNECTIONS;
+  }
+
+  open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
+    this.active++;
+    return this.#choose(request.reuse === FRESH, request.connectLimitMs).open(request, handler);
+  }
+
+  retire(): void {
+    this.#retired = true;
+    for (const connection of [...this.#usable]) connection.finish();
+  }
+
+  close(): void {
+    this.#retired = true;
+    for (const connection of [...this.#all]) connection.destroy();
+  }
+
+  /**
+   * Returns the least loaded connection, or a new one if all are busy. `isFresh` limits the choice to connections
+   * opened since one last ended.
+   */
+  #choose(isFresh: boolean, limitMs?: number): Http2UpstreamConnection {
+    let best: Http2UpstreamConnection | undefined;
+    for (const connection of this.#usable) {
+      if (isFresh && this.#doubtful.includes(connection)) continue;
+      if (best === undefined || connection.load < best.load) best = connection;
+    }
+    if (best === undefined) return this.#connect(limitMs);
+    const isBusy = best.load >= STREAMS_BEFORE_ANOTHER && this.#usable.length < FEW_CONNECTIONS;
+    const isWanted = isBusy || !best.hasRoom;
+    return isWanted && this.#usable.length < this.#maxConnections ? this.#connect(limitMs) : best;
+  }
+
+  #connect(limitMs: number | undefined): Http2UpstreamConnection {
+    const { transport: network, tls, wheel, limits } = this.#options;
+    this.reachability?.beginConnecting();
+    // No callback runs within the call, and the connection becomes the handler at once.
+    const transport = network.connect(connectOptionsOf(this.#options, limitMs), NO_HANDLER);
+    const connection = new Http2UpstreamConnection(transport, this, {
+      secure: tls !== undefined,
+      wheel,
+      limits: limits ?? LIMITS,
+      maxStreams: this.#maxStreams,
+    });
+    this.#all.add(connection);
+    this.#usable.push(connection);
+    return connection;
+  }
+
+  #count(index: number, by = 1): void {
+    const { counters } = this.#options;
+    counters[index] = (counters[index] ?? 0) + by;
+  }
+
+  // ---- callbacks from connections and streams
+
+  onConnected(connection: Http2UpstreamConnection): void {
+    this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL);
+    this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE);
+    this.reachability?.succeeded();
+    this.reachability?.endConnecting();
+    if (this.#retired) connection.finish();
+  }
+
+  onUnreachable(): void {
+    this.reachability?.failed();
+  }
+
+  onUnusable(connection: Http2UpstreamConnection): void {
+    this.#usable = this.#usable.filter((usable) => usable !== connection);
+    this.#doubtful = [...this.#usable];
+  }
+
+  onMaxStreams(count: number): void {
+    this.#maxStreams = count;
+  }
+
+  onClosed(connection: Http2UpstreamConnection, wasConnected: boolean): void {
+    this.#all.delete(connection);
+    if (wasConnected) this.#count(counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
+    else {
+      this.#count(counter.UPSTREAM_CONNECT_FAILURES);
+      this.reachability?.endConnecting();
+    }
+  }
+
+  restart(stream: Http2UpstreamStream, head: RequestHead): void {
+    this.#choose(false).adopt(stream, head);
+  }
+
+  onStreamOver(): void {
+    this.active--;
+  }
+}

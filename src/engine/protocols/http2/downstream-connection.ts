@@ -1,0 +1,281 @@
+import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import { PROXY_STATUS, refusalStatus } from '../../pipeline/exchange/responses/proxy-status.js';
+import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
+import { FieldList } from '../../pipeline/exchange/message/fields.js';
+import { PlainRequestHead } from '../../pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import type { Connection } from '../../transport/transport.js';
+import { ConnectionWatch } from './connection-watch.js';
+import { Http2DownstreamStream } from './downstream-stream.js';
+import { readTrailers } from './field-rules.js';
+import {
+  ENHANCE_YOUR_CALM,
+  MAX_WINDOW,
+  NO_ERROR,
+  PROTOCOL_ERROR,
+  REFUSED_STREAM,
+  SETTINGS_ENABLE_CONNECT_PROTOCOL,
+  SETTINGS_MAX_CONCURRENT_STREAMS,
+  SETTINGS_MAX_HEADER_LIST_SIZE,
+} from './frame.js';
+import { MAX_HEADER_LENGTH } from './header-assembler.js';
+import type { HeaderBlock } from './header-block.js';
+import { Http2Connection } from './http2-connection.js';
+import { inboundGather } from './inbound-gather.js';
+import { CLIENT_PREFACE } from '../http/preface.js';
+import { MALFORMED, readRequest, type RequestTemplate } from './request-head.js';
+
+/** The options that all HTTP/2 connections of a worker share. */
+export interface Http2DownstreamOptions {
+  readonly runner: ExchangeRunner;
+  readonly wheel: TimerWheel;
+  /** The time in ms within which a client must accept some of the pending DATA. */
+  readonly writeMs: number;
+  /** How long a client with open streams may be silent, in ms, before it is probed with a PING. */
+  readonly quietMs: number;
+}
+
+/** RFC 9113 §10.5.1: an oversized head gets a response. */
+const FIELDS_TOO_LARGE = 431;
+const PING_PAYLOAD = Buffer.from('draining', 'latin1');
+const chunk = new BodyChunk();
+
+/** The connection of an HTTP/2 client: requests in, responses out. */
+export class Http2DownstreamConnection extends Http2Connection<
+  Http2DownstreamStream,
+  RequestTemplate | number
+> {
+  readonly #context: DownstreamContext;
+  readonly #options: Http2DownstreamOptions;
+  readonly #onClose: () => void;
+  readonly #watch: ConnectionWatch;
+  /** The limit that was announced. It outlasts a change of the listener's settings. */
+  readonly #maxStreams: number;
+  #prefaceLength = 0;
+  /** `announced`: new streams may still be in transit. `final`: the client has been told the last stream ID. */
+  #draining: 'no' | 'announced' | 'final' = 'no';
+
+  /** @param onClose called once, when the transport has closed. */
+  constructor(
+    transport: Connection,
+    context: DownstreamContext,
+    options: Http2DownstreamOptions,
+    onClose: () => void,
+  ) {
+    super(transport, true, true);
+    this.#context = context;
+    this.#options = options;
+    this.#onClose = onClose;
+    this.#maxStreams = context.settings.maxConcurrentStreams;
+    this.#watch = new ConnectionWatch(this, options.wheel, {
+      headMs: context.settings.readHeaderTimeoutMs,
+      idleMs: context.settings.keepAliveTimeoutMs,
+      writeMs: options.writeMs,
+      quietMs: options.quietMs,
+    });
+  }
+
+  /** Takes the transport over. `received` are bytes that were read before the protocol was known. */
+  start(received: Buffer): void {
+    this.transport.handler = this;
+    this.sendPreface([
+      SETTINGS_MAX_CONCURRENT_STREAMS,
+      this.#maxStreams,
+      SETTINGS_MAX_HEADER_LIST_SIZE,
+      MAX_HEADER_LENGTH,
+      SETTINGS_ENABLE_CONNECT_PROTOCOL,
+      1,
+    ]);
+    this.#watch.start();
+    this.startReading();
+    if (received.length > 0) this.read(received, 0, received.length);
+  }
+
+  /**
+   * Closes the connection without losing a request (RFC 9113 §6.8). The first GOAWAY stops new streams. A
+   * round trip later, a second one names the last stream, and the connection closes when that ends.
+   */
+  drain(): void {
+    if (this.#draining !== 'no' || this.stopped) return;
+    this.#draining = 'announced';
+    this.writer.goAway(MAX_WINDOW, NO_ERROR);
+    this.writer.ping(PING_PAYLOAD, 0, false);
+  }
+
+  /** Closes immediately. Open requests are lost. */
+  close(): void {
+    this.fail(NO_ERROR, 'the connection is closed by the gateway');
+  }
+
+  /** Called when no stream is open and no more will be opened. */
+  finish(): void {
+    if (this.#draining !== 'final' && !this.stopped) this.writer.goAway(this.lastStreamId, NO_ERROR);
+    this.#draining = 'final';
+    this.onStreamClosed();
+  }
+
+  /** Closes the transport without a GOAWAY. */
+  destroy(): void {
+    this.transport.destroy();
+  }
+
+  get isDraining(): boolean {
+    return this.#draining !== 'no';
+  }
+
+  protected override read(buffer: Buffer, start: number, end: number): void {
+    let at = start;
+    while (this.#prefaceLength < CLIENT_PREFACE.length && at < end && !this.stopped) {
+      if (buffer[at++] !== CLIENT_PREFACE[this.#prefaceLength++]) this.fail(PROTOCOL_ERROR, 'bad preface');
+    }
+    if (at < end) super.read(buffer, at, end);
+  }
+
+  protected override isIdle(id: number): boolean {
+    // The server never opens streams, so even identifiers stay idle.
+    return id % 2 === 0 || id > this.lastStreamId;
+  }
+
+  protected override onHeaders(
+    id: number,
+    block: HeaderBlock<RequestTemplate | number>,
+    ends: boolean,
+  ): void {
+    const open = this.streams.get(id);
+    if (open) {
+      this.#onTrailers(open, block, ends);
+      return;
+    }
+    if (id % 2 === 0) {
+      this.fail(PROTOCOL_ERROR, 'a client opened a stream with an even identifier');
+      return;
+    }
+    this.lastStreamId = id;
+    if (this.#draining === 'final') {
+      this.refuse(id, REFUSED_STREAM);
+      return;
+    }
+    if (this.streams.size >= this.#maxStreams) {
+      this.failStream(id, REFUSED_STREAM, 'too many streams');
+      return;
+    }
+    if (block.tooLarge) {
+      this.#sendResponse(id, FIELDS_TOO_LARGE, ends);
+      return;
+    }
+    const template = block.malformed
+      ? MALFORMED
+      : (block.template ??= readRequest(block.fields, this.#context.trusted));
+    if (typeof template !== 'number') this.#open(id, block, template, ends);
+    else if (template !== MALFORMED) this.#sendResponse(id, template, ends);
+    else this.#refuseMalformed(id);
+  }
+
+  #refuseMalformed(id: number): void {
+    this.#options.runner.reject(this.#context, 400, 'malformed request');
+    this.failStream(id, PROTOCOL_ERROR, 'malformed request');
+  }
+
+  #open(
+    id: number,
+    block: HeaderBlock<RequestTemplate | number>,
+    template: RequestTemplate,
+    ends: boolean,
+  ): void {
+    const { contentLength, upgrade } = template;
+    const isTunnel = upgrade !== '';
+    // RFC 9113 §8.1.1: content-length is the sum of the DATA frames.
+    if (ends && contentLength > 0) {
+      this.#refuseMalformed(id);
+      return;
+    }
+    const head = new PlainRequestHead({
+      method: template.method,
+      scheme: this.#context.secure ? 'https' : 'http',
+      authority: template.authority,
+      hostname: template.hostname,
+      path: template.path,
+      fields: block.list(template.fields),
+      contentLength: ends || isTunnel ? 0 : contentLength,
+      protocol: '2.0',
+      upgrade,
+      expectContinue: template.expectContinue,
+      acceptsTrailers: template.acceptsTrailers,
+      bytes: template.bytes,
+    });
+    const stream = new Http2DownstreamStream(this, this.#context, head, this.#options.wheel);
+    stream.id = id;
+    stream.sendWindow = this.peer.initialWindow;
+    if (!isTunnel) stream.expectedLength = contentLength;
+    this.streams.add(stream);
+    if (ends) stream.endRemote();
+    // Tunnel data is not a body, so the request is complete without it.
+    if (ends || isTunnel) {
+      this.flushGathered();
+      stream.begin(this.#options.runner, chunk.clear(true));
+    } else this.gatherFor(stream);
+  }
+
+  #onTrailers(
+    stream: Http2DownstreamStream,
+    block: HeaderBlock<RequestTemplate | number>,
+    ends: boolean,
+  ): void {
+    const fields = block.malformed || block.tooLarge || !ends ? undefined : readTrailers(block.fields);
+    if (fields === undefined || !stream.endRemote()) {
+      this.failStream(stream.id, PROTOCOL_ERROR, 'malformed trailers');
+      return;
+    }
+    stream.takeTrailers(fields.length > 0 ? new FieldList(fields) : undefined);
+  }
+
+  /** Sends the codec's own response to a request that never becomes an exchange. */
+  #sendResponse(id: number, status: number, ends: boolean): void {
+    this.#options.runner.reject(this.#context, status, 'refused request head');
+    this.encoder.begin();
+    this.encoder.status(status);
+    this.encoder.field('content-length', '0');
+    this.encoder.field(PROXY_STATUS, refusalStatus(status));
+    this.writer.headers(id, this.encoder.bytes, this.encoder.length, true);
+    // Also when the client has ended the stream: what else comes on it is then known to be stray.
+    if (!ends) this.refuse(id, NO_ERROR);
+    if (!this.control.spend(4)) this.fail(ENHANCE_YOUR_CALM, 'too many bad requests');
+  }
+
+  override takeGathered(stream: Http2DownstreamStream, last: boolean): void {
+    const gathered = inboundGather.finish(last);
+    if (stream.begun) stream.take(gathered);
+    else if (!stream.gone) stream.begin(this.#options.runner, gathered);
+  }
+
+  override onGoAway(): void {
+    // The client opens no more streams. The open streams are still served.
+    this.finish();
+  }
+
+  override onPingAck(): void {
+    super.onPingAck();
+    if (this.#draining === 'announced') this.finish();
+  }
+
+  protected override onSettings(): void {
+    // Only the window settings affect requests.
+  }
+
+  protected override onStreamClosed(): void {
+    if (this.#draining === 'final' && this.streams.size === 0 && !this.stopped) {
+      this.stopped = true;
+      this.endTransport();
+    }
+  }
+
+  protected override onFailed(): void {
+    // The watch destroys the connection if the client does not close it.
+  }
+
+  protected override onClosed(): void {
+    this.#watch.stop();
+    this.#onClose();
+  }
+}

@@ -1,0 +1,188 @@
+import type { DownstreamContext, DownstreamStream } from '../../pipeline/exchange/contracts/downstream.js';
+import type { InboundExchange } from '../../pipeline/exchange/exchange.js';
+import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
+import type { FieldList, Fields } from '../../pipeline/exchange/message/fields.js';
+import type { RequestHead, ResponseHead } from '../../pipeline/exchange/message/heads.js';
+import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import { FAILED, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
+import { INTERNAL_ERROR, NO_ERROR } from './frame.js';
+import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
+import { RefusedUpload } from './refused-upload.js';
+import { isGrpc } from '../../pipeline/exchange/responses/grpc-response.js';
+import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+
+/** One request of an HTTP/2 client, and the response to it. */
+export class Http2DownstreamStream extends Http2Stream implements DownstreamStream {
+  readonly context: DownstreamContext;
+  readonly #head: RequestHead;
+  /** Undefined before the exchange begins and after it has released the stream. */
+  #exchange: InboundExchange | undefined;
+  #begun = false;
+  #released = false;
+  #awaitsContinue: boolean;
+  /** The client got the response instead of 100 Continue, so it sends no body. */
+  #isUploadWithheld = false;
+  #isTunnel = false;
+  /** The head that was sent has no body after it. */
+  #isBodyless = false;
+  /** The tunnel was accepted. Data that arrived earlier is delivered once the exchange has been notified. */
+  #opensTunnel = false;
+  readonly #wheel: TimerWheel;
+  #refusedUpload: RefusedUpload | undefined;
+
+  constructor(host: StreamHost, context: DownstreamContext, head: RequestHead, wheel: TimerWheel) {
+    // Bodies flow from the start, except when the client waits for 100 Continue or a tunnel is not open yet.
+    super(host, head.expectContinue || head.upgrade !== '');
+    this.context = context;
+    this.#head = head;
+    this.#wheel = wheel;
+    this.#awaitsContinue = head.expectContinue;
+  }
+
+  get begun(): boolean {
+    return this.#begun;
+  }
+
+  /** @param chunk the part of the body that arrived with the head. */
+  begin(runner: ExchangeRunner, chunk: BodyChunk): void {
+    const { length } = chunk;
+    this.#begun = true;
+    const exchange = runner.begin(this, this.#head, chunk);
+    // The exchange may already have ended, and may now be serving another stream.
+    if (!this.#released) this.#exchange = exchange;
+    this.consume(length);
+  }
+
+  // ---- what the exchange calls
+
+  sendInformational(head: ResponseHead): void {
+    if (!this.gone && !this.localClosed) this.#writeHead(head.status, head.fields, false);
+  }
+
+  sendHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    if (this.gone || this.localClosed) return FAILED;
+    const { status } = head;
+    this.#isUploadWithheld = this.#awaitsContinue && this.receivedLength === 0;
+    this.#awaitsContinue = false;
+    if (status === 101) {
+      // RFC 8441 §5: 200 accepts the tunnel, and there is no WebSocket key to respond to.
+      this.#isTunnel = true;
+      head.fields.remove('sec-websocket-accept');
+      this.#writeHead(200, head.fields, false);
+      this.#opensTunnel = true;
+      queueMicrotask(() => {
+        if (this.#opensTunnel) this.resumeBody();
+      });
+    } else {
+      this.#isBodyless = this.#head.method === 'HEAD' || status === 204 || status === 304;
+      const ends = this.#isBodyless || (chunk.last && chunk.length === 0);
+      this.#writeHead(status, head.fields, ends);
+      if (ends) {
+        this.endLocal();
+        return WRITTEN;
+      }
+    }
+    return chunk.length > 0 || chunk.last ? this.send(chunk) : WRITTEN;
+  }
+
+  sendData(chunk: BodyChunk): WriteOutcome {
+    // The client got a 304 during a cache fill, so the body goes only to the store.
+    return this.#isBodyless ? WRITTEN : this.send(chunk);
+  }
+
+  sendTrailers(fields: Fields): void {
+    this.sendEnd(fields);
+  }
+
+  abort(errorTrailers?: Fields): void {
+    if (!errorTrailers || this.#isBodyless) {
+      this.end(INTERNAL_ERROR);
+      return;
+    }
+    this.detachOutput();
+    this.sendEnd(errorTrailers);
+  }
+
+  resumeBody(): void {
+    if (this.#awaitsContinue && !this.gone && !this.localClosed) {
+      this.#awaitsContinue = false;
+      if (!this.remoteClosed && this.receivedLength === 0) this.#writeHead(100, undefined, false);
+    }
+    this.#opensTunnel = false;
+    this.resumeInput();
+  }
+
+  pauseBody(): void {
+    this.#opensTunnel = false;
+    this.pauseInput();
+  }
+
+  tunnelEnd(): undefined {
+    // The connection is shared with other streams.
+    return undefined;
+  }
+
+  release(): void {
+    this.#released = true;
+    this.#exchange = undefined;
+  }
+
+  // ---- what the connection calls
+
+  protected override deliver(chunk: BodyChunk): WriteOutcome {
+    return this.#exchange?.onRequestData(chunk) ?? FAILED;
+  }
+
+  protected override deliverTrailers(fields: FieldList): void {
+    this.#exchange?.onRequestTrailers(fields);
+  }
+
+  protected override onSent(): void {
+    this.#exchange?.onResponseDrain();
+  }
+
+  protected override onLocalEnd(): void {
+    if (this.#isTunnel) return;
+    // RFC 9113 §8.1: the response is complete, so the rest of the request is not needed.
+    this.discardInput();
+    // A gRPC client may keep its direction open for as long as the call lasts.
+    if (this.#isUploadWithheld || isGrpc(this.#head)) this.stopUpload();
+    else this.#discardUpload();
+  }
+
+  #discardUpload(): void {
+    // A client may end the upload early once it has the response, as curl does.
+    this.expectedLength = -1;
+    // This covers the bytes that were received and will never be consumed.
+    this.receiveWindow += this.receiveLimit;
+    this.host.writer.windowUpdate(this.id, this.receiveLimit);
+    this.#refusedUpload = new RefusedUpload(this, this.#wheel);
+  }
+
+  stopUpload(): void {
+    this.end(NO_ERROR);
+  }
+
+  override onEvicted(): void {
+    this.#refusedUpload?.cancel();
+  }
+
+  override onPeerReset(code: number): void {
+    this.#refusedUpload?.cancel();
+    this.#exchange?.onRequestAbort(`the client reset the stream with code ${code}`);
+  }
+
+  override onLost(detail: string, why: Loss): void {
+    this.#refusedUpload?.cancel();
+    if (why === 'ended' && this.#exchange?.outlivesClient?.() === true) return;
+    this.#exchange?.onRequestAbort(detail);
+  }
+
+  #writeHead(status: number, fields: Fields | undefined, ends: boolean): void {
+    const { encoder, writer } = this.host;
+    encoder.begin();
+    encoder.status(status);
+    if (fields) encoder.fields(fields);
+    writer.headers(this.id, encoder.bytes, encoder.length, ends);
+  }
+}

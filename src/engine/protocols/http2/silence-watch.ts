@@ -1,0 +1,63 @@
+import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
+
+/** The connection to a backend, as its watch sees it. */
+export interface SilentConnection {
+  /** Counts reads. */
+  readonly reads: number;
+  /** Sends a frame that a live backend acknowledges at once. */
+  requestAcknowledgement(): void;
+  /** Opens no more streams. */
+  finish(): void;
+  destroy(): void;
+}
+
+const PERIOD_MS = 1_000;
+/** The periods of silence after which a connection is probed, takes no more requests, and fails its remaining ones. */
+const PROBE_AFTER = 1;
+const RETIRE_AFTER = 3;
+const DESTROY_AFTER = 60;
+
+/**
+ * Detects a connection that has delivered nothing since a request was sent on it, as after the loss of a node or a NAT
+ * entry. TCP keep-alive cannot, because it is idle while data is unacknowledged. The watch runs on if the client leaves.
+ */
+export class SilenceWatch extends Timer {
+  readonly #connection: SilentConnection;
+  readonly #wheel: TimerWheel;
+  /** The number of reads at the latest request, and at the start of the current period. */
+  #readsAtRequest = 0;
+  #readsBefore = 0;
+  #silentPeriods = 0;
+
+  constructor(connection: SilentConnection, wheel: TimerWheel) {
+    super();
+    this.#connection = connection;
+    this.#wheel = wheel;
+  }
+
+  /** Arms the timer at most once in a period, however many requests there are. */
+  onRequest(): void {
+    const { reads } = this.#connection;
+    this.#readsAtRequest = reads;
+    if (this.dueTick !== 0) return;
+    this.#readsBefore = reads;
+    this.#silentPeriods = 0;
+    this.#wheel.arm(this, PERIOD_MS);
+  }
+
+  stop(): void {
+    this.#wheel.remove(this);
+  }
+
+  override expire(): void {
+    const connection = this.#connection;
+    const { reads } = connection;
+    if (reads !== this.#readsAtRequest) return;
+    this.#silentPeriods = reads === this.#readsBefore ? this.#silentPeriods + 1 : 0;
+    this.#readsBefore = reads;
+    this.#wheel.arm(this, PERIOD_MS);
+    if (this.#silentPeriods === PROBE_AFTER) connection.requestAcknowledgement();
+    else if (this.#silentPeriods === RETIRE_AFTER) connection.finish();
+    else if (this.#silentPeriods === DESTROY_AFTER) connection.destroy();
+  }
+}

@@ -1,0 +1,408 @@
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import {
+  PlainRequestHead,
+  PlainResponseHead,
+  type RequestHead,
+} from '../../pipeline/exchange/message/heads.js';
+import type {
+  OutboundRequest,
+  UpstreamFailure,
+  UpstreamHandler,
+} from '../../pipeline/exchange/contracts/upstream.js';
+import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
+import { isExhaustion } from '../../transport/transport-faults.js';
+import type { Connection, TransportError } from '../../transport/transport.js';
+import { ConnectionWatch, type WatchLimits } from './connection-watch.js';
+import { readTrailers } from './field-rules.js';
+import {
+  CANCEL,
+  MAX_WINDOW,
+  PROTOCOL_ERROR,
+  SETTINGS_ENABLE_PUSH,
+  SETTINGS_MAX_HEADER_LIST_SIZE,
+} from './frame.js';
+import { MAX_HEADER_LENGTH } from './header-assembler.js';
+import type { HeaderBlock } from './header-block.js';
+import { Http2Connection } from './http2-connection.js';
+import { inboundGather } from './inbound-gather.js';
+import { CLIENT_PREFACE } from '../http/preface.js';
+import { readResponse, type ResponseTemplate } from './response-head.js';
+import { SilenceWatch } from './silence-watch.js';
+import { Http2UpstreamStream, type UpstreamStreamOwner } from './upstream-stream.js';
+import {
+  type BackendConnection,
+  backendConnections,
+} from '../../pipeline/exchange/attempts/backend-connections.js';
+
+/** The maximum number of streams opened on one connection, even if the backend allows more. */
+const MAX_STREAMS = 256;
+/** The maximum number of requests that wait for a stream on one connection. */
+const MAX_WAITING = 1024;
+/** A connection is replaced past this identifier, because there are only 2^31. */
+const LAST_USABLE_ID = MAX_WINDOW - 2;
+
+/** The callbacks from a connection to the connector that created it. */
+export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
+  onConnected(connection: Http2UpstreamConnection): void;
+  /** Called before the requests fail, if the endpoint has refused or ignored the connection. */
+  onUnreachable(): void;
+  /** Called when the backend announces its limit of concurrent streams. */
+  onMaxStreams(count: number): void;
+  /** Called once: no more streams may be opened. */
+  onUnusable(connection: Http2UpstreamConnection): void;
+  onClosed(connection: Http2UpstreamConnection, wasConnected: boolean): void;
+}
+
+export interface UpstreamConnectionOptions {
+  readonly secure: boolean;
+  readonly wheel: TimerWheel;
+  readonly limits: WatchLimits;
+  /** The assumed limit until the backend announces its own. */
+  readonly maxStreams: number | undefined;
+}
+
+interface Waiting {
+  readonly stream: Http2UpstreamStream;
+  readonly head: RequestHead;
+}
+
+const NO_TUNNELS: UpstreamFailure = {
+  kind: 'protocol',
+  detail: 'the backend does not support upgrades over HTTP/2',
+};
+
+const chunk = new BodyChunk();
+
+/** A connection to an HTTP/2 backend, which multiplexes requests and responses. */
+export class Http2UpstreamConnection
+  extends Http2Connection<Http2UpstreamStream, ResponseTemplate>
+  implements BackendConnection
+{
+  rosterIndex = -1;
+  /** Of the latest request. */
+  #namespace: string | undefined;
+  /** The requests in progress may belong to several namespaces. */
+  #isShared = false;
+  readonly #owner: UpstreamConnectionOwner;
+  readonly #secure: boolean;
+  #connected = false;
+  #usable = true;
+  #nextId = 1;
+  #waiting: Waiting[] = [];
+  /** Upgrades that wait for the backend's settings. */
+  #upgrades: Waiting[] = [];
+  #hasSettings = false;
+  #unconnected: UpstreamFailure | undefined;
+  readonly #watch: ConnectionWatch;
+  readonly #silence: SilenceWatch;
+
+  constructor(transport: Connection, owner: UpstreamConnectionOwner, options: UpstreamConnectionOptions) {
+    super(transport, false, false);
+    this.#owner = owner;
+    this.#secure = options.secure;
+    this.#watch = new ConnectionWatch(this, options.wheel, options.limits);
+    this.#silence = new SilenceWatch(this, options.wheel);
+    if (options.maxStreams !== undefined) this.peer.maxConcurrentStreams = Math.max(options.maxStreams, 1);
+    transport.handler = this;
+    backendConnections.add(this);
+    this.writer.bytes(CLIENT_PREFACE);
+    // RFC 9113 §8.4: server push is disabled, because pushed responses could not be used.
+    this.sendPreface([SETTINGS_ENABLE_PUSH, 0, SETTINGS_MAX_HEADER_LIST_SIZE, MAX_HEADER_LENGTH]);
+  }
+
+  /** The number of requests on this connection, including queued ones. */
+  get load(): number {
+    return this.streams.size + this.#waiting.length + this.#upgrades.length;
+  }
+
+  get namespace(): string | undefined {
+    return this.load > 0 ? this.#namespace : undefined;
+  }
+
+  shed(): void {
+    if (!this.#isShared) this.destroy();
+  }
+
+  get hasRoom(): boolean {
+    return this.streams.size + this.#waiting.length < this.#maxStreams;
+  }
+
+  get #maxStreams(): number {
+    return Math.min(MAX_STREAMS, this.peer.maxConcurrentStreams);
+  }
+
+  /**
+   * Flow control does not cover HEADERS, so new requests wait while the backend does not read. They also wait for the
+   * connection, because one that has failed over in the meantime must not be sent here too.
+   */
+  get #acceptsHead(): boolean {
+    return this.#connected && this.streams.size < this.#maxStreams && !this.writer.isBacklogged;
+  }
+
+  override get activity(): number {
+    return this.#nextId;
+  }
+
+  /** True once the connection accepts no more streams. The watch then closes it when it is idle. */
+  get isDraining(): boolean {
+    return !this.#usable;
+  }
+
+  open(request: OutboundRequest, handler: UpstreamHandler): Http2UpstreamStream {
+    const { head, namespace } = request;
+    this.#isShared = this.load > 0 && (this.#isShared || namespace !== this.#namespace);
+    this.#namespace = namespace;
+    const stream = new Http2UpstreamStream(this, this.#owner, request, {
+      handler,
+      reused: this.#connected && this.#nextId > 1,
+    });
+    if (head.upgrade !== '' && !this.peer.connectProtocol) {
+      this.#holdUpgrade(stream, head);
+    } else if (this.#mayStart()) {
+      this.#start(stream, head);
+      stream.sendFirst(request.chunk);
+    } else if (this.#waiting.length < MAX_WAITING) {
+      stream.sendFirst(request.chunk);
+      this.#waiting.push({ stream, head: PlainRequestHead.of(head) });
+    } else {
+      // The handler is not called before this call returns.
+      setImmediate(() => {
+        stream.onUnconnected({ kind: 'connect', detail: 'too many requests are waiting for a stream' });
+      });
+    }
+    return stream;
+  }
+
+  /**
+   * RFC 8441 section 3: extended CONNECT requires the server to announce support, so the request waits for its
+   * settings.
+   */
+  #holdUpgrade(stream: Http2UpstreamStream, head: RequestHead): void {
+    if (!this.#hasSettings && this.#upgrades.length < MAX_WAITING) {
+      this.#upgrades.push({ stream, head: PlainRequestHead.of(head) });
+      return;
+    }
+    // The handler is not called before this call returns.
+    setImmediate(() => {
+      stream.onUnconnected(NO_TUNNELS);
+    });
+  }
+
+  #decideUpgrades(): void {
+    const upgrades = this.#upgrades;
+    this.#upgrades = [];
+    for (const waiting of upgrades) {
+      if (this.peer.connectProtocol) this.#waiting.push(waiting);
+      else waiting.stream.onUnconnected(NO_TUNNELS);
+    }
+  }
+
+  #mayStart(): boolean {
+    return this.#acceptsHead && this.#waiting.length === 0;
+  }
+
+  /** Takes over a stream that another connection has not served. */
+  adopt(stream: Http2UpstreamStream, head: RequestHead): void {
+    stream.replayOn(this);
+    if (this.#mayStart()) this.#start(stream, head);
+    else this.#waiting.push({ stream, head });
+  }
+
+  #start(stream: Http2UpstreamStream, head: RequestHead): void {
+    stream.id = this.#nextId;
+    this.#nextId += 2;
+    stream.sendWindow = this.peer.initialWindow;
+    this.streams.add(stream);
+    stream.start(head, this.#secure);
+    this.#silence.onRequest();
+    if (this.#nextId >= LAST_USABLE_ID) this.finish();
+  }
+
+  #startWaiting(): void {
+    while (this.#waiting.length > 0 && this.#acceptsHead && !this.stopped) {
+      const next = this.#waiting.shift();
+      if (next && !next.stream.gone) this.#start(next.stream, next.head);
+    }
+  }
+
+  /** Opens no more streams and closes after the last. */
+  finish(): void {
+    this.#retire();
+    this.#closeIfDone();
+  }
+
+  /**
+   * RFC 9113 §6.5.3: even empty settings are acknowledged. A PING is no option, because gRPC servers close a connection
+   * that sends several without a response in between (`too_many_pings`).
+   */
+  requestAcknowledgement(): void {
+    if (!this.stopped) this.writer.settings([]);
+  }
+
+  onAddressGone(): void {
+    this.finish();
+  }
+
+  destroy(): void {
+    this.transport.destroy();
+  }
+
+  #retire(): void {
+    if (!this.#usable) return;
+    this.#usable = false;
+    this.#owner.onUnusable(this);
+  }
+
+  #closeIfDone(): void {
+    if (this.#usable || this.load > 0 || this.stopped) return;
+    this.stopped = true;
+    this.endTransport();
+  }
+
+  override onConnect(): void {
+    if (this.#secure && this.transport.alpn !== 'h2') {
+      this.#unconnected = { kind: 'tls', detail: 'the backend did not negotiate h2 with ALPN' };
+      this.transport.destroy();
+      return;
+    }
+    this.#connected = true;
+    this.#watch.start();
+    this.#silence.onRequest();
+    this.writer.corked = false;
+    this.startReading();
+    this.#owner.onConnected(this);
+    this.writer.flush();
+    this.#startWaiting();
+    this.#closeIfDone();
+  }
+
+  override onDrain(): void {
+    super.onDrain();
+    this.#startWaiting();
+    this.#closeIfDone();
+  }
+
+  protected override isIdle(id: number): boolean {
+    return id % 2 === 0 || id >= this.#nextId;
+  }
+
+  protected override onHeaders(id: number, block: HeaderBlock<ResponseTemplate>, ends: boolean): void {
+    const stream = this.streams.get(id);
+    if (!stream) return;
+    if (block.malformed || block.tooLarge) {
+      this.failStream(id, PROTOCOL_ERROR, block.malformed ? 'malformed field' : 'head too large');
+    } else if (stream.hasHead) this.#onTrailers(stream, block, ends);
+    else this.#onHead(stream, block, ends);
+  }
+
+  #onHead(stream: Http2UpstreamStream, block: HeaderBlock<ResponseTemplate>, ends: boolean): void {
+    const template = (block.template ??= readResponse(block.fields));
+    if (template === undefined || (template.status < 200 && ends)) {
+      this.failStream(stream.id, PROTOCOL_ERROR, 'malformed response head');
+      return;
+    }
+    const fields = block.list(template.fields);
+    if (template.status < 200) {
+      // The gateway responds to `expect: 100-continue` itself.
+      if (template.status !== 100) {
+        stream.onInformational(new PlainResponseHead(template.status, fields, -1, '2.0'));
+      }
+      return;
+    }
+    if (!stream.onHead(template, fields) || (ends && !stream.endRemote())) {
+      this.failStream(stream.id, PROTOCOL_ERROR, 'body shorter than its content-length');
+      return;
+    }
+    if (!ends) this.gatherFor(stream);
+    else {
+      this.flushGathered();
+      stream.take(chunk.clear(true));
+    }
+  }
+
+  #onTrailers(stream: Http2UpstreamStream, block: HeaderBlock<ResponseTemplate>, ends: boolean): void {
+    const fields = ends ? (block.trailers ??= readTrailers(block.fields)) : undefined;
+    if (fields === undefined || !stream.endRemote()) {
+      this.failStream(stream.id, PROTOCOL_ERROR, 'malformed trailers');
+      return;
+    }
+    stream.takeTrailers(fields.length > 0 ? block.list(fields) : undefined);
+  }
+
+  override takeGathered(stream: Http2UpstreamStream, last: boolean): void {
+    stream.take(inboundGather.finish(last));
+  }
+
+  override onGoAway(lastStreamId: number): void {
+    this.#retire();
+    // RFC 9113 §6.8: streams above the last identifier were not and will not be processed.
+    const detail = 'the backend has sent GOAWAY';
+    for (const stream of this.streams.values()) {
+      if (stream.id <= lastStreamId) continue;
+      this.reset(stream, CANCEL);
+      stream.onLost(detail, 'unprocessed');
+    }
+    for (const { stream } of this.#takeWaiting()) stream.onLost(detail, 'unprocessed');
+    this.#closeIfDone();
+  }
+
+  #loseWaiting(failure: UpstreamFailure): void {
+    for (const { stream } of this.#takeWaiting()) stream.onUnconnected(failure);
+  }
+
+  #takeWaiting(): readonly Waiting[] {
+    const waiting = [...this.#waiting, ...this.#upgrades];
+    this.#waiting = [];
+    this.#upgrades = [];
+    return waiting;
+  }
+
+  protected override onSettings(): void {
+    this.#hasSettings = true;
+    this.#owner.onMaxStreams(this.peer.maxConcurrentStreams);
+    this.#decideUpgrades();
+    this.#startWaiting();
+  }
+
+  protected override onStreamClosed(): void {
+    this.#startWaiting();
+    this.#closeIfDone();
+  }
+
+  /** If the connection was never established, nothing was sent. */
+  protected override onEnded(detail: string): void {
+    this.#retire();
+    if (!this.#connected) {
+      this.#loseWaiting(this.#unconnected ?? { kind: 'connect', detail });
+      return;
+    }
+    super.onEnded(detail);
+    this.#loseWaiting({ kind: 'connect', detail });
+  }
+
+  override onClose(error: TransportError | undefined): void {
+    if (!this.#connected && error) this.#unconnected ??= toFailure(error);
+    if (this.#unconnected?.kind === 'connect') this.#owner.onUnreachable();
+    super.onClose(error);
+  }
+
+  protected override onFailed(): void {
+    // The watch destroys the connection if the backend does not close it.
+  }
+
+  protected override onClosed(): void {
+    backendConnections.delete(this);
+    this.#watch.stop();
+    this.#silence.stop();
+    this.#owner.onClosed(this, this.#connected);
+  }
+}
+
+/** System error codes have no underscore. EPROTO is excluded, because it results from a TLS alert of the peer. */
+const SYSTEM_ERRORS = /^(?:E(?!PROTO)[A-Z0-9]+|ERR_UNKNOWN)$/;
+
+/** Converts the error of a failed connection attempt. */
+function toFailure(error: TransportError): UpstreamFailure {
+  if (isExhaustion(error)) return { kind: 'exhausted', detail: error.code };
+  return { kind: SYSTEM_ERRORS.test(error.code) ? 'connect' : 'tls', detail: error.code };
+}

@@ -1,0 +1,293 @@
+import { createHash } from 'node:crypto';
+import type { FieldList, Fields } from '../../pipeline/exchange/message/fields.js';
+import { PlainResponseHead, type RequestHead } from '../../pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
+import type {
+  OutboundRequest,
+  UpstreamFailure,
+  UpstreamHandler,
+  UpstreamStream,
+} from '../../pipeline/exchange/contracts/upstream.js';
+import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
+import { FAILED, PENDING, type WriteOutcome } from '../../transport/transport.js';
+import { CANCEL, REFUSED_STREAM } from './frame.js';
+import { Http2Stream, type Loss, type StreamHost } from './http2-stream.js';
+import type { ResponseTemplate } from './response-head.js';
+import type { Lease } from '../../transport/pool.js';
+
+/** The connector that created a stream and queues it. */
+export interface UpstreamStreamOwner {
+  readonly endpoint: UpstreamEndpoint;
+  /** The stream is over: the request no longer counts as active. */
+  onStreamOver(stream: Http2UpstreamStream): void;
+  /** Restarts the stream on another connection. */
+  restart(stream: Http2UpstreamStream, head: RequestHead): void;
+}
+
+export interface UpstreamStreamInit {
+  readonly handler: UpstreamHandler;
+  readonly reused: boolean;
+}
+
+/** The size up to which a request that the backend has not processed can be replayed, and the number of replays. */
+const MAX_REPLAYED = 16_384;
+const MAX_RESTARTS = 2;
+
+/** RFC 6455 §1.3. */
+const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
+
+/** One request to an HTTP/2 backend, and its response. Waits without a connection while all are full. */
+export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
+  readonly reused: boolean;
+  readonly #owner: UpstreamStreamOwner;
+  readonly #handler: UpstreamHandler;
+  /** A restart can come after the client has left, when its codec would reuse the head. */
+  readonly #head: Lease<RequestHead>;
+  /** Copies of all data sent so far. Undefined once that exceeds the replay limit. */
+  #sent: Buffer[] | undefined;
+  #sentLength = 0;
+  #sentLast = false;
+  #sentTrailers: Fields | undefined;
+  #restarts = 0;
+  readonly #isHead: boolean;
+  readonly #upgrade: string;
+  readonly #webSocketKey: string;
+  /** The final head until its first delivery. */
+  #response: PlainResponseHead | undefined;
+  #hasHead = false;
+  #isTunnel = false;
+  #endsWithHead = false;
+  #owesDrain = false;
+  /** The handler gets no further calls. */
+  #over = false;
+
+  constructor(
+    host: StreamHost,
+    owner: UpstreamStreamOwner,
+    request: OutboundRequest,
+    init: UpstreamStreamInit,
+  ) {
+    super(host, false);
+    this.#owner = owner;
+    this.#handler = init.handler;
+    this.reused = init.reused;
+    const { head, chunk } = request;
+    this.#head = head.lease();
+    this.#isHead = head.method === 'HEAD';
+    this.#upgrade = head.upgrade;
+    this.#webSocketKey = head.upgrade === 'websocket' ? (head.fields.get('sec-websocket-key') ?? '') : '';
+    this.#endsWithHead = chunk.last && chunk.length === 0 && head.upgrade === '';
+  }
+
+  get endpoint(): UpstreamEndpoint {
+    return this.#owner.endpoint;
+  }
+
+  get isSending(): boolean {
+    return !this.localClosed;
+  }
+
+  get isConnecting(): boolean {
+    return this.id === 0;
+  }
+
+  get hasHead(): boolean {
+    return this.#hasHead;
+  }
+
+  // ---- what the connection calls
+
+  /** Sends the first part of the body, which the caller does not keep. */
+  sendFirst(chunk: BodyChunk): void {
+    if (this.#endsWithHead || this.#upgrade !== '' || (chunk.length === 0 && !chunk.last)) return;
+    this.#record(chunk);
+    if (this.send(chunk) === PENDING) this.detachOutput();
+  }
+
+  /** Keeps a copy of the sent data for replay, as long as it is small. */
+  #record(chunk: BodyChunk): void {
+    this.#sentLast = chunk.last;
+    if (this.#sentLength > MAX_REPLAYED) return;
+    const { length } = chunk;
+    if (length === 0) return;
+    this.#sentLength += length;
+    if (this.#sentLength > MAX_REPLAYED) {
+      this.#sent = undefined;
+      return;
+    }
+    const copy = Buffer.allocUnsafe(length);
+    chunk.copyTo(copy, 0);
+    if (this.#sent) this.#sent.push(copy);
+    else this.#sent = [copy];
+  }
+
+  /** Sends everything again, on another connection; {@link start} follows. */
+  replayOn(host: StreamHost): void {
+    this.renew(host);
+    const bytes = Buffer.concat(this.#sent ?? []);
+    if (bytes.length > 0 || (this.#sentLast && !this.#endsWithHead)) {
+      this.send(new BodyChunk().set(bytes, 0, bytes.length, this.#sentLast));
+    }
+    if (this.#sentTrailers) this.sendEnd(this.#sentTrailers);
+  }
+
+  /** RFC 9113 §8.7: any request that the backend has not processed may be sent again. */
+  #mayRestart(): boolean {
+    if (this.#over || this.#hasHead || this.#upgrade !== '') return false;
+    return this.#sentLength <= MAX_REPLAYED && this.#restarts++ < MAX_RESTARTS;
+  }
+
+  /** Called once the stream has its identifier. Writes the head and any queued data. */
+  start(head: RequestHead, secure: boolean): void {
+    this.#writeHead(head, secure, this.#endsWithHead);
+    if (this.#endsWithHead) this.endLocal();
+    else if (this.pump(Infinity)) this.onSent();
+  }
+
+  #writeHead(head: RequestHead, secure: boolean, ends: boolean): void {
+    const { encoder, writer } = this.host;
+    encoder.begin();
+    encoder.field(':method', this.#upgrade === '' ? head.method : 'CONNECT');
+    encoder.field(':scheme', secure ? 'https' : 'http');
+    encoder.field(':authority', head.authority);
+    encoder.field(':path', head.path);
+    if (this.#upgrade !== '') encoder.field(':protocol', this.#upgrade);
+    // RFC 8441 §5: the key is used only in HTTP/1.1. The head may be retried, so the key is removed from a copy.
+    const fields = this.#webSocketKey === '' ? head.fields : head.fields.toList();
+    if (this.#webSocketKey !== '') fields.remove('sec-websocket-key');
+    encoder.fields(fields);
+    if (head.acceptsTrailers) encoder.field('te', 'trailers');
+    writer.headers(this.id, encoder.bytes, encoder.length, ends);
+  }
+
+  onInformational(head: PlainResponseHead): void {
+    this.#handler.onUpstreamInformational(head);
+  }
+
+  /** Handles the final head. @returns false if its content-length is impossible. */
+  onHead(template: ResponseTemplate, fields: FieldList): boolean {
+    const { status, contentLength } = template;
+    this.#hasHead = true;
+    this.#sent = undefined;
+    this.#sentLength = Infinity;
+    if (this.#upgrade !== '' && status === 200) {
+      this.#isTunnel = true;
+      if (this.#webSocketKey !== '') fields.set('sec-websocket-accept', acceptKey(this.#webSocketKey));
+      this.#response = new PlainResponseHead(101, fields, -1, '2.0');
+      return true;
+    }
+    this.#response = new PlainResponseHead(status, fields, contentLength, '2.0');
+    // RFC 9110 §6.4.1: content-length may describe a body that is not sent.
+    const isBodyless = this.#isHead || status === 304 || status === 204;
+    this.expectedLength = isBodyless ? 0 : contentLength;
+    return status !== 204 || contentLength <= 0;
+  }
+
+  protected override deliver(chunk: BodyChunk): WriteOutcome {
+    const { last } = chunk;
+    const head = this.#response;
+    this.#response = undefined;
+    if (last && !this.#isTunnel) this.#finish();
+    const outcome = head ? this.#handler.onUpstreamHead(head, chunk) : this.#handler.onUpstreamData(chunk);
+    if (last) this.#dropRequest();
+    return outcome;
+  }
+
+  protected override deliverTrailers(fields: FieldList): void {
+    this.#finish();
+    this.#handler.onUpstreamTrailers(fields);
+    this.#dropRequest();
+  }
+
+  /** RFC 9113 §8.1: the response is complete, so the rest of the request is of no use. */
+  #dropRequest(): void {
+    if (!this.#isTunnel && !this.localClosed) this.end(CANCEL);
+  }
+
+  protected override onSent(): void {
+    if (!this.#owesDrain || this.#over) return;
+    this.#owesDrain = false;
+    this.#handler.onUpstreamDrain();
+  }
+
+  protected override onLocalEnd(): void {
+    // The response may still arrive.
+  }
+
+  override onPeerReset(code: number): void {
+    if (this.#over) return;
+    // RFC 9113 §8.1: a server may reset the stream after a complete response, to stop the upload.
+    if (this.remoteClosed) this.keepInput();
+    else if (code === REFUSED_STREAM) this.onLost('the backend refused the stream', 'unprocessed');
+    else this.#fail(this.#hasHead ? 'truncated' : 'early', `the backend reset the stream with code ${code}`);
+  }
+
+  override onLost(detail: string, why: Loss): void {
+    if (why === 'unprocessed' && this.#mayRestart()) this.#owner.restart(this, this.#head.value);
+    else if (why === 'unprocessed' && !this.#hasHead) this.#fail('connect', detail);
+    else if (why === 'fault') this.#fail('protocol', detail);
+    else if (this.remoteClosed) this.keepInput();
+    else this.#fail(this.#hasHead ? 'truncated' : 'early', detail);
+  }
+
+  /** Called if no connection could be established. */
+  onUnconnected(failure: UpstreamFailure): void {
+    this.gone = true;
+    this.#fail(failure.kind, failure.detail);
+  }
+
+  #fail(kind: UpstreamFailure['kind'], detail: string): void {
+    if (this.#over) return;
+    this.#finish();
+    this.discardInput();
+    this.#handler.onUpstreamFailure({ kind, detail });
+  }
+
+  #finish(): void {
+    if (this.#over) return;
+    this.#over = true;
+    this.#head.end();
+    this.#owner.onStreamOver(this);
+  }
+
+  // ---- what the exchange calls
+
+  sendData(chunk: BodyChunk): WriteOutcome {
+    if (this.#over) return FAILED;
+    this.#record(chunk);
+    const outcome = this.send(chunk);
+    if (outcome === PENDING) this.#owesDrain = true;
+    return outcome;
+  }
+
+  sendTrailers(fields: Fields): void {
+    this.#sentTrailers = fields;
+    this.sendEnd(fields);
+  }
+
+  resume(): void {
+    this.resumeInput();
+  }
+
+  tunnelEnd(): undefined {
+    // The connection is shared with other streams.
+    return undefined;
+  }
+
+  abort(): void {
+    this.#finish();
+    this.discardInput();
+    if (this.id !== 0) this.end(CANCEL);
+    this.gone = true;
+  }
+
+  override onEvicted(): void {
+    if (this.#isTunnel) this.#finish();
+  }
+}
+
+function acceptKey(key: string): string {
+  return createHash('sha1')
+    .update(key + WEBSOCKET_GUID)
+    .digest('base64');
+}

@@ -1,0 +1,228 @@
+import * as counter from '../../../shared/telemetry/engine-counters.js';
+import { IdleWatch, type Carrier } from '../../runtime/time/idle-watch.js';
+import { Timer } from '../../runtime/time/timer-wheel.js';
+import { connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
+import { Failover } from '../../pipeline/exchange/attempts/failover.js';
+import { type BalancingSubject, isUnavailable } from '../../pipeline/exchange/contracts/upstream.js';
+import { type ProxyEnds, writeProxyHeader } from '../proxy-protocol/write-proxy-header.js';
+import type { BalancedUpstream } from '../../backends/upstream/balanced-upstream.js';
+import { RECEIVED, SENT, type ForwardedBytes } from '../../transport/forwarder.js';
+import { isExhaustion } from '../../transport/transport-faults.js';
+import { PENDING, type Connection, type TransportError } from '../../transport/transport.js';
+import type { RelayServices } from './relay-services.js';
+import { RelaySide, type RelayOwner } from './relay-side.js';
+import type { EndpointUser, StreamEndpoint } from './stream-endpoint.js';
+
+/** How long a relay continues after its endpoint was removed, in ms, so that long sessions can end by themselves. */
+const REMOVED_ENDPOINT_MS = 60_000;
+
+/** Nothing has been relayed, so every failure counts as one to connect. */
+const NOT_CONNECTED = { failure: { kind: 'connect', detail: '' }, method: '', reused: false } as const;
+
+/** The origin of a connection, and the bytes already received on it. */
+export interface Arrival {
+  /** Both ends of the client's connection. */
+  readonly ends: ProxyEnds;
+  /** The bytes already read. The buffer is not modified afterwards. */
+  readonly received: Buffer;
+}
+
+export interface RelayInit {
+  readonly listener: string;
+  /** The idle timeout in ms. 0 means none. */
+  readonly idleMs: number;
+  /** If undefined, the client is rejected. */
+  readonly upstream: BalancedUpstream<StreamEndpoint> | undefined;
+  readonly onOver: (relay: Relay) => void;
+}
+
+/**
+ * Relays bytes between a client and an endpoint, each direction independently, until both have ended or one
+ * fails.
+ *
+ * It connects to the endpoint at once, because in many protocols the server sends first.
+ */
+export class Relay extends Timer implements RelayOwner, EndpointUser, Carrier {
+  readonly #services: RelayServices;
+  readonly #init: RelayInit;
+  readonly #bytes: ForwardedBytes;
+  readonly #client: RelaySide;
+  readonly #subject: BalancingSubject;
+  /** The bytes that the client sent before the relay started. */
+  #received: Buffer;
+  readonly #ends: ProxyEnds;
+  #upstream: RelaySide | undefined;
+  #endpoint: StreamEndpoint | undefined;
+  #failover: Failover | undefined;
+  #connectingSince = 0;
+  #established = false;
+  #idleWatch: IdleWatch | undefined;
+
+  constructor(services: RelayServices, init: RelayInit, client: Connection, arrival: Arrival) {
+    super();
+    this.#services = services;
+    this.#init = init;
+    this.#received = arrival.received;
+    this.#ends = arrival.ends;
+    this.#subject = { address: arrival.ends.source.address };
+    this.#bytes = services.counts.bytes(init.listener);
+    this.#client = new RelaySide(this, {
+      bytes: this.#bytes,
+      direction: RECEIVED,
+      connect: (handler) => {
+        client.handler = handler;
+        return client;
+      },
+    });
+  }
+
+  start(): void {
+    this.#client.connection.pause();
+    const choice = this.#init.upstream?.choose(undefined, undefined, this.#subject);
+    this.#connect(choice && !isUnavailable(choice) ? choice : undefined);
+  }
+
+  /** Ends both connections at once. */
+  close(): void {
+    this.#client.connection.reset();
+    if (this.#established) this.#upstream?.connection.reset();
+    else this.#upstream?.connection.destroy();
+  }
+
+  sideConnected(upstream: RelaySide): void {
+    const { buffers, counters } = this.#services;
+    this.#established = true;
+    this.#endpoint?.reachability.succeeded();
+    this.#endpoint?.reachability.endConnecting();
+    this.#recordConnection(undefined);
+    this.#endpoint?.report?.succeeded(performance.now() - this.#connectingSince);
+    count(counters, counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
+    count(counters, counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
+    const client = this.#client;
+    client.joinTo(upstream.connection, buffers);
+    upstream.joinTo(client.connection, buffers);
+    const received = this.#received;
+    this.#received = NOTHING;
+    this.#bytes[RECEIVED] = (this.#bytes[RECEIVED] ?? 0) + received.length;
+    const first = this.#introduce(received);
+    const isTaken = first.length === 0 || upstream.connection.write(first) !== PENDING;
+    if (client.ended) upstream.connection.end();
+    else if (isTaken) client.connection.resume();
+    upstream.connection.resume();
+    const { idleMs } = this.#init;
+    if (idleMs > 0) this.#idleWatch = new IdleWatch(this, this.#services.wheel, idleMs);
+  }
+
+  /** Sends the PROXY header ahead of the client's bytes, if the backend expects one. */
+  #introduce(received: Buffer): Buffer {
+    const { proxyProtocol: version, tls } = this.#endpoint ?? {};
+    return version && !tls ? Buffer.concat([writeProxyHeader(version, this.#ends), received]) : received;
+  }
+
+  get carried(): number {
+    return this.#client.chunks + (this.#upstream?.chunks ?? 0);
+  }
+
+  onIdle(): void {
+    this.close();
+  }
+
+  /** Half-close: the end of one direction is passed on, and the other goes on until it ends. */
+  sideEnded(side: RelaySide): void {
+    if (this.#established) this.#otherOf(side)?.connection.end();
+  }
+
+  sideClosed(side: RelaySide, error: TransportError | undefined): void {
+    const other = this.#otherOf(side);
+    if (side !== this.#client && !this.#established) this.#connectFailed(error);
+    else if (!other || other.closed) this.#finish();
+    else if (!this.#established) other.connection.destroy();
+    // After both FINs each connection closes by itself, once it has sent everything.
+    else if (error !== undefined || !side.ended || !other.ended) other.connection.reset();
+  }
+
+  onEndpointGone(): void {
+    this.#services.wheel.arm(this, REMOVED_ENDPOINT_MS);
+  }
+
+  onEndpointBack(): void {
+    this.#services.wheel.disarm(this);
+  }
+
+  override expire(): void {
+    this.close();
+  }
+
+  #connect(choice: StreamEndpoint | undefined): void {
+    if (!choice) {
+      // Resets the connection, because an orderly close might be mistaken for an empty response.
+      this.#client.connection.reset();
+      return;
+    }
+    this.#endpoint = choice;
+    choice.add(this);
+    this.#connectingSince = performance.now();
+    choice.reachability.beginConnecting();
+    this.#upstream = new RelaySide(this, {
+      bytes: this.#bytes,
+      direction: SENT,
+      connect: (handler) => this.#services.transport.connect(connectOptionsOf(choice), handler),
+    });
+  }
+
+  #connectFailed(error: TransportError | undefined): void {
+    count(this.#services.counters, counter.UPSTREAM_CONNECT_FAILURES, 1);
+    const failed = this.#endpoint;
+    // A client that disconnects meanwhile also ends the attempt.
+    if (!this.#client.closed && !(error && isExhaustion(error))) {
+      failed?.reachability.failed();
+      failed?.report?.failed(performance.now() - this.#connectingSince, 'connection failed');
+      this.#recordConnection(error?.message ?? 'connection failed');
+    }
+    failed?.reachability.endConnecting();
+    this.#leaveEndpoint();
+    this.#upstream = undefined;
+    if (this.#client.closed) this.#finish();
+    else this.#connect(failed && this.#nextAfter(failed));
+  }
+
+  #nextAfter({ endpoint }: StreamEndpoint): StreamEndpoint | undefined {
+    const { upstream } = this.#init;
+    const failover = (this.#failover ??= new Failover());
+    const decision = failover.decide(undefined, NOT_CONNECTED);
+    return upstream && failover.follow(decision, upstream, endpoint, this.#subject);
+  }
+
+  #recordConnection(problem: string | undefined): void {
+    const { upstream } = this.#init;
+    if (upstream && this.#endpoint)
+      this.#services.backends?.recordConnection(upstream.key, this.#endpoint.endpoint, problem);
+  }
+
+  #finish(): void {
+    const { counts, counters, buffers } = this.#services;
+    if (this.#established) count(counters, counter.UPSTREAM_CONNECTIONS_ACTIVE, -1);
+    this.#idleWatch?.stop();
+    this.#leaveEndpoint();
+    this.#client.release(buffers);
+    this.#upstream?.release(buffers);
+    counts.closed(this.#init.listener);
+    this.#init.onOver(this);
+  }
+
+  #leaveEndpoint(): void {
+    this.#services.wheel.remove(this);
+    this.#endpoint?.remove(this);
+    this.#endpoint = undefined;
+  }
+
+  #otherOf(side: RelaySide): RelaySide | undefined {
+    return side === this.#client ? this.#upstream : this.#client;
+  }
+}
+
+const NOTHING = Buffer.alloc(0);
+
+function count(counters: Float64Array, cell: number, by: number): void {
+  counters[cell] = (counters[cell] ?? 0) + by;
+}

@@ -1,0 +1,45 @@
+import type { WeightedBackend } from '../../../shared/ir/http.js';
+import type { StreamApplication } from '../../../shared/ir/listener.js';
+import { hashText } from '../../../shared/util/hash.js';
+import { backendIdentities } from '../../pipeline/exchange/attempts/endpoint-names.js';
+import { MaglevTable } from '../../backends/upstream/maglev.js';
+import { WeightedBackends } from '../../backends/upstream/weighted-backends.js';
+
+/** Chooses a backend by weight for each connection or session of a stream server. */
+export class StreamDestination {
+  readonly #backends: WeightedBackends<WeightedBackend>;
+  /** Set if a client keeps the same backend. */
+  readonly #table: MaglevTable<NamedBackend> | undefined;
+
+  constructor({ backends, isByClient = false }: StreamApplication) {
+    this.#backends = new WeightedBackends(backends);
+    if (isByClient && backends.length > 1) this.#table = new MaglevTable(named(backends));
+  }
+
+  /**
+   * Returns the upstream key for the next connection from a client address, or undefined if it must be closed. Invalid
+   * backends keep their share (GEP-1364).
+   */
+  next(client: string): string | undefined {
+    const backend = this.#table ? this.#table.find(hashText(client))?.backend : this.#backends.next();
+    return backend?.refusal ? undefined : backend?.upstream;
+  }
+
+  /** Whether connections may go to this upstream. */
+  includes(upstream: string): boolean {
+    return this.#backends.entries.some(
+      (backend) => backend.weight > 0 && !backend.refusal && backend.upstream === upstream,
+    );
+  }
+}
+
+interface NamedBackend {
+  readonly name: string;
+  readonly weight: number;
+  readonly backend: WeightedBackend;
+}
+
+function named(backends: readonly WeightedBackend[]): readonly NamedBackend[] {
+  const names = backendIdentities(backends.map(({ upstream }) => upstream));
+  return backends.map((backend, index) => ({ name: names[index] ?? '', weight: backend.weight, backend }));
+}

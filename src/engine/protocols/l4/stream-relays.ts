@@ -1,0 +1,62 @@
+/**
+ * Relays TCP, and TLS that is passed through or terminated here.
+ *
+ * It takes client connections, with the bytes already read and their listener's destination. It relays the
+ * bytes in both directions, including half-closes, resets and backpressure. It must not inspect the bytes.
+ */
+import type { Listener } from '../../../shared/ir/listener.js';
+import type { Connection } from '../../transport/transport.js';
+import type { RelayServices } from './relay-services.js';
+import { Relay, type Arrival } from './relay.js';
+import type { StreamDestination } from './stream-destination.js';
+
+/**
+ * The relays of a worker. A new configuration does not affect them, but removing an endpoint does. See {@link Relay}.
+ */
+export class StreamRelays {
+  readonly #services: RelayServices;
+  /** Maps each relay to the namespace of its backend. */
+  readonly #relays = new Map<Relay, string | undefined>();
+  /** New connections to backends of these namespaces are closed. */
+  throttled: ReadonlySet<string> = new Set();
+
+  constructor(services: RelayServices) {
+    this.#services = services;
+  }
+
+  /** The number of open relays. */
+  get size(): number {
+    return this.#relays.size;
+  }
+
+  /** Adds the two descriptors of each relay to the count of its namespace. */
+  countDescriptors(held: Map<string, number>): void {
+    for (const namespace of this.#relays.values())
+      if (namespace !== undefined) held.set(namespace, (held.get(namespace) ?? 0) + 2);
+  }
+
+  /** Takes the connection over. */
+  relay(
+    connection: Connection,
+    { key: listener, settings }: Pick<Listener, 'key' | 'settings'>,
+    destination: StreamDestination | undefined,
+    arrival: Arrival,
+  ): void {
+    const key = destination?.next(arrival.ends.source.address);
+    const namespace = key?.split('/', 2)[1];
+    const isAdmitted = key !== undefined && !this.throttled.has(namespace ?? '');
+    const upstream = isAdmitted ? this.#services.upstreams.get(key) : undefined;
+    const onOver = (over: Relay): void => {
+      this.#relays.delete(over);
+    };
+    const idleMs = settings.streamIdleTimeoutMs;
+    const relay = new Relay(this.#services, { listener, idleMs, upstream, onOver }, connection, arrival);
+    this.#relays.set(relay, namespace);
+    relay.start();
+  }
+
+  /** Ends every relay at once. */
+  close(): void {
+    for (const relay of [...this.#relays.keys()]) relay.close();
+  }
+}

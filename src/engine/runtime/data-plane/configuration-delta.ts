@@ -1,0 +1,84 @@
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { HttpRoute, VirtualHost } from '../../../shared/ir/http.js';
+import type { Listener } from '../../../shared/ir/listener.js';
+import type { ProxyConfiguration } from '../../../shared/ir/proxy-configuration.js';
+import type { Certificate } from '../../../shared/ir/tls.js';
+import type { Upstream } from '../../../shared/ir/upstream.js';
+import { listDifference } from '../../../shared/util/collections/differences.js';
+import type { List } from '../../../shared/util/collections/list.js';
+import { revealed } from '../../../shared/util/revealed.js';
+import type { PlainControl } from '../../pipeline/access/compiled-control.js';
+import type { SectionDelta } from './section-delta.js';
+import { listenersDelta, type ServerChange } from './server-changes.js';
+
+/** A certificate as it travels to a worker: structured clones cannot carry a class that hides its text. */
+export interface PlainCertificate {
+  readonly key: string;
+  readonly chain: string;
+  readonly privateKey: string;
+}
+
+/** The changes from one configuration to the next. Unchanged sections are absent. */
+export interface ConfigurationDelta {
+  readonly listeners?: SectionDelta<Listener>;
+  /**
+   * For listeners in which only servers changed. A listener may have thousands of servers, and a server as
+   * many hosts.
+   */
+  readonly servers?: readonly ServerChange[];
+  readonly virtualHosts?: SectionDelta<VirtualHost>;
+  readonly routes?: SectionDelta<HttpRoute>;
+  readonly upstreams?: SectionDelta<Upstream>;
+  readonly certificates?: SectionDelta<PlainCertificate>;
+  readonly policies?: SectionDelta<CachePolicy>;
+  readonly accessControls?: SectionDelta<PlainControl>;
+}
+
+/** Compares by identity: an element that is the same object is not looked into. */
+export function configurationDelta(from: ProxyConfiguration, to: ProxyConfiguration): ConfigurationDelta {
+  const { listeners, servers } = listenersDelta(sectionDelta(from.listeners, to.listeners), from.listeners);
+  const certificates = sectionDelta(from.certificates, to.certificates);
+  const controls = sectionDelta(from.accessControls, to.accessControls);
+  return {
+    ...present('listeners', listeners),
+    ...present('servers', servers),
+    ...present('virtualHosts', sectionDelta(from.virtualHosts, to.virtualHosts)),
+    ...present('routes', sectionDelta(from.routes, to.routes)),
+    ...present('upstreams', sectionDelta(from.upstreams, to.upstreams)),
+    ...present(
+      'certificates',
+      certificates && { ...certificates, upserts: certificates.upserts.map(toPlainCertificate) },
+    ),
+    ...present('policies', sectionDelta(from.policies, to.policies)),
+    ...present(
+      'accessControls',
+      controls && { ...controls, upserts: controls.upserts.map((control) => revealed(control)) },
+    ),
+  };
+}
+
+export function isEmptyDelta(delta: ConfigurationDelta): boolean {
+  return Object.keys(delta).length === 0;
+}
+
+function present<K extends string, V>(name: K, value: V | undefined): Partial<Record<K, V>> {
+  // A computed key has the type `string`; the name is known to be K.
+  return value === undefined ? {} : ({ [name]: value } as Record<K, V>);
+}
+
+function sectionDelta<T extends { readonly key: string }>(
+  from: List<T>,
+  to: List<T>,
+): SectionDelta<T> | undefined {
+  const { removed, added } = listDifference(from, to);
+  if (removed.length === 0 && added.length === 0) return undefined;
+  const replaced = new Set(added.map(({ key }) => key));
+  return {
+    upserts: added,
+    removals: removed.flatMap(({ key }) => (replaced.has(key) ? [] : [key])),
+  };
+}
+
+function toPlainCertificate({ key, chain, privateKey }: Certificate): PlainCertificate {
+  return { key, chain, privateKey: privateKey.reveal() };
+}

@@ -1,0 +1,40 @@
+import type { Counters } from '../../../shared/telemetry/engine-counters.js';
+import type { EndpointConnector } from '../../pipeline/exchange/contracts/upstream.js';
+import { FastCgiConnector } from '../../protocols/fastcgi/fastcgi-connector.js';
+import { Http1Connector } from '../../protocols/http1/http1-connector.js';
+import { Http1UpstreamWorker } from '../../protocols/http1/http1-upstream-worker.js';
+import { Http2Connector } from '../../protocols/http2/connector.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
+import type { ConnectorFactory } from '../../backends/upstream/balanced-upstream.js';
+import { Reachability } from '../../pipeline/exchange/attempts/reachability.js';
+import { SchemeConnector } from '../../backends/upstream/scheme-connector.js';
+import { WatchedConnector } from '../../backends/upstream/watched-connector.js';
+import type { BufferPool } from '../../transport/buffer-pool.js';
+import type { ClientTlsOptions, Transport } from '../../transport/transport.js';
+
+interface ConnectorServices {
+  readonly transport: Transport;
+  readonly wheel: TimerWheel;
+  readonly counters: Counters;
+  readonly buffers: BufferPool;
+}
+
+/** Creates connectors to HTTP endpoints, in the protocol of their upstream. */
+export function httpConnectors(services: ConnectorServices): ConnectorFactory {
+  const { transport: network, wheel, counters } = services;
+  const worker = new Http1UpstreamWorker(services);
+  return (upstream, endpoint, tls, report) => {
+    const { protocol, connectTimeoutMs, fastCgi = {}, isSingleUse = false } = upstream;
+    const reachability = new Reachability({ hasEjection: upstream.ejection !== undefined });
+    const create = (transport: { readonly tls?: ClientTlsOptions }): EndpointConnector => {
+      const options = { endpoint, reachability, connectTimeoutMs, ...transport };
+      if (protocol === 'h2c') return new Http2Connector({ ...options, transport: network, wheel, counters });
+      if (protocol === 'fastcgi')
+        return new FastCgiConnector({ ...options, transport: network, counters, settings: fastCgi });
+      return new Http1Connector(worker, { ...options, isSingleUse });
+    };
+    const usual = create(tls ? { tls } : {});
+    const connector = upstream.tls?.isForHttpsOnly ? new SchemeConnector(create({}), usual) : usual;
+    return report ? new WatchedConnector(connector, report, wheel) : connector;
+  };
+}

@@ -1,0 +1,253 @@
+import { PasswordThread } from '../../../controls/authentication/basic/passwords/password-verifier.js';
+import { SharedRefreshes } from '../../../controls/authentication/oidc/shared-refreshes.js';
+import { Inspectors } from '../../../controls/waf/inspector/inspectors.js';
+import type { Certificate } from '../../../shared/ir/tls.js';
+import type { Upstream } from '../../../shared/ir/upstream.js';
+import type { Steps } from '../../../shared/util/async/steps.js';
+import { AccessControls } from '../../pipeline/access/access-controls.js';
+import type { ResponseCache } from '../../pipeline/exchange/contracts/response-cache.js';
+import type { ExchangeServices } from '../../pipeline/exchange/exchange-services.js';
+import type { RuleEntry } from '../../pipeline/exchange/exchange.js';
+import { HttpExchangeRunner } from '../../pipeline/exchange/http-exchange-runner.js';
+import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
+import { BackendQueues } from '../../pipeline/exchange/queue/backend-queues.js';
+import { compileFilters, type FilterServices } from '../../pipeline/filters/compile-filters.js';
+import { compileExternalAuth } from '../../pipeline/filters/external-auth/external-auth.js';
+import { MirrorClient } from '../../pipeline/filters/mirror-client.js';
+import { SessionTokens } from '../../pipeline/filters/session-token.js';
+import type { ConnectionCounts } from '../listeners/connection-acceptor.js';
+import type { GuardMerger } from '../../pipeline/routing/guard-readings.js';
+import { RoutingCompiler } from '../../pipeline/routing/routing-compiler.js';
+import { RoutingTables } from '../../pipeline/routing/routing-tables.js';
+import { TableRouter } from '../../pipeline/routing/table-router.js';
+import { TrafficSampler } from '../../observability/sampling/traffic-sampler.js';
+import { DeadlineTimers } from '../time/deadlines.js';
+import type { TimerWheel } from '../time/timer-wheel.js';
+import type { CollectorServices } from '../../observability/tracing/policy-collector.js';
+import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
+import type { BufferPool } from '../../transport/buffer-pool.js';
+import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
+import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';
+import { SessionTable } from '../../backends/upstream/session-table.js';
+import { type UpstreamChanges, UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
+import { ConfigurationTables } from './configuration-tables.js';
+import type { DataPlaneInit } from './data-plane-init.js';
+import { httpConnectors } from './http-connectors.js';
+import { SESSION_KEYS } from './process-keys.js';
+import { ProtocolServer } from './protocol-server.js';
+import { authorizationsOf, guardsOf, RuleCompiler, type RuleServices } from './rule-compiler.js';
+import type { ThreadCaches } from './thread-caches.js';
+import type { TrafficObserver } from './traffic-observer.js';
+import { WafReporter } from './waf-reporter.js';
+import { DEFAULT_TAG_FIELDS } from '../../cache/semantics/response-tags.js';
+import { FILTER_FAILED } from '../../pipeline/sandbox/failure-report.js';
+import { SandboxPool } from '../../pipeline/sandbox/sandbox-pool.js';
+
+interface HttpPlaneServices {
+  readonly wheel: TimerWheel;
+  readonly buffers: BufferPool;
+  readonly contexts: SecureContexts;
+  readonly endpoints: EndpointStates;
+  readonly caches: ThreadCaches;
+  readonly observer: TrafficObserver;
+  readonly tracing: RequestTracing;
+  readonly counts: ConnectionCounts;
+  /** This worker's part of the descriptor limit. */
+  readonly descriptors: number;
+}
+
+/** The HTTP data path, from client connections through the rules to the upstreams. */
+export class HttpPlane {
+  readonly protocols: ProtocolServer;
+  readonly #services: HttpPlaneServices;
+  readonly #router: TableRouter;
+  readonly #passwords = new PasswordThread();
+  readonly #inspectors: Inspectors;
+  readonly #tokens = new SessionTokens();
+  #exchangeServices: ExchangeServices | undefined;
+  readonly #mirror: MirrorClient;
+  readonly #controls: AccessControls;
+  readonly #upstreams: UpstreamRegistry;
+  readonly #queues: BackendQueues;
+  readonly #routing: RoutingCompiler<RuleEntry>;
+  /** The tables that rules are compiled against. */
+  #compiling = new ConfigurationTables(undefined, {});
+
+  constructor(init: DataPlaneInit, services: HttpPlaneServices) {
+    this.#services = services;
+    const { transport, counters } = init;
+    const { wheel, buffers, contexts, endpoints, counts } = services;
+    this.#mirror = new MirrorClient({
+      counters,
+      wheel,
+      signer: this.#tokens,
+      descriptors: services.descriptors,
+    });
+    this.#inspectors = new Inspectors(init.options.waf);
+    this.#controls = this.#createControls(init);
+    this.#upstreams = new UpstreamRegistry(
+      contexts,
+      httpConnectors({ transport, wheel, counters: counters.cells, buffers }),
+      endpoints,
+    );
+    this.#queues = new BackendQueues(wheel, init.share?.thread ?? 0, (key) => this.#upstreams.get(key));
+    const ruleServices = this.#ruleServices(init);
+    const rules = new RuleCompiler(ruleServices);
+    this.#router = new TableRouter(new RoutingTables(new Map()), guardMerger(this.#controls, ruleServices));
+    this.#routing = new RoutingCompiler((rule, route) => rules.compile(rule, route));
+    this.protocols = new ProtocolServer({ runner: this.#createRunner(init), wheel, buffers }, counts);
+  }
+
+  /** Compiles the rules of the tables. Their upstreams must already exist. */
+  compile(tables: ConfigurationTables): Steps<RoutingTables<RuleEntry>> {
+    this.#compiling = tables;
+    return this.#routing.compileInSteps(tables);
+  }
+
+  /** Requests that begin from now on follow these rules. */
+  serve({ accessControls, upstreams }: ConfigurationTables, routing: RoutingTables<RuleEntry>): void {
+    this.#controls.apply(accessControls);
+    this.#router.swap(routing);
+    this.#queues.serve(upstreams);
+  }
+
+  /** Ignores the upstreams of TCP, TLS and UDP routes. */
+  apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
+    this.#upstreams.apply(upstreams.filter(isHttp), certificates);
+  }
+
+  /** Like `apply`, but leaves all other upstreams unchanged. */
+  update({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    this.#upstreams.update({ upserts: upserts.filter(isHttp), removals }, certificates);
+  }
+
+  /** New requests of these namespaces get 503, until the next call. */
+  throttle(namespaces: ReadonlySet<string>): void {
+    if (this.#exchangeServices)
+      this.#exchangeServices.throttled = namespaces.size > 0 ? namespaces : undefined;
+  }
+
+  async close(): Promise<void> {
+    this.protocols.close();
+    this.#upstreams.close();
+    this.#services.tracing.flush();
+    this.#controls.close();
+    this.#inspectors.close();
+    await this.#passwords.close();
+  }
+
+  #createControls({ bus, logger, options, share }: DataPlaneInit): AccessControls {
+    return new AccessControls({
+      upstream: (key) => this.#upstreams.get(key),
+      wheel: this.#services.wheel,
+      signer: this.#tokens,
+      passwords: this.#passwords,
+      refreshes: new SharedRefreshes(bus),
+      oidcPolicies: new Map(),
+      inspectors: this.#inspectors,
+      wafReporter: new WafReporter(bus, logger, share?.thread ?? 0),
+      mirror: this.#mirror,
+      filters: {
+        pool: new SandboxPool(),
+        tagField: (options.tagFields ?? DEFAULT_TAG_FIELDS)[0],
+        log: (filter, level, text) => {
+          logger[level]({ filter, text }, 'filter log');
+        },
+        onFailure: (failure) => {
+          logger.warn({ filter: failure.filter, problem: failure.message }, 'filter failed');
+          bus.publish(FILTER_FAILED, failure);
+        },
+      },
+      onFault: (control, problem) => {
+        logger.error({ control, problem }, 'access control is invalid, failing closed');
+      },
+      onWarning: (control, problem) => {
+        logger.warn({ control, problem }, 'access control reported a problem');
+      },
+    });
+  }
+
+  #ruleServices({ sessions, bus, logger }: DataPlaneInit): RuleServices {
+    const { tracing, wheel } = this.#services;
+    const tokens = this.#tokens;
+    bus.subscribe(SESSION_KEYS, ([current, ...earlier]) => {
+      tokens.setKeys([fromHex(current), ...earlier.map(fromHex)]);
+    });
+    const collectors: CollectorServices = {
+      upstream: (key) => this.#upstreams.get(key),
+      wheel,
+      onFailure: (tracer, problem) => {
+        logger.warn({ tracer, problem }, 'cannot export spans');
+      },
+    };
+    return {
+      upstream: (key) => this.#upstreams.get(key),
+      policy: (key) => this.#compiling.policies.get(key),
+      controls: (rule) => this.#controls.steps(rule, this.#compiling.accessControls),
+      mirror: this.#mirror,
+      trace: (filter) =>
+        filter.policy
+          ? tracing.policyStepOf(filter, filter.policy, collectors)
+          : tracing.stepOf(filter.tracer, filter.isRoot),
+      authorize: (filter, upstream) => compileExternalAuth(filter, upstream, wheel),
+      sessions: tokens,
+      sessionTable: new SessionTable(sessions),
+    };
+  }
+
+  #createRunner({ counters, bus }: DataPlaneInit): HttpExchangeRunner {
+    const { observer, wheel, caches } = this.#services;
+    const services = {
+      router: this.#router,
+      // The cache uses the runner for background fetches, and the runner uses the cache, so one is assigned
+      // late.
+      cache: undefined as ResponseCache | undefined,
+      sampler: new TrafficSampler(bus),
+      queues: this.#queues,
+      observer,
+      counters: counters.cells,
+      deadlines: new DeadlineTimers(wheel),
+    };
+    const runner = new HttpExchangeRunner(services);
+    services.cache = caches.responses(runner, wheel, ({ context, originalAuthority }) =>
+      this.#router.entryPointOf(context, hostnameOf(originalAuthority)),
+    );
+    this.#exchangeServices = services;
+    return runner;
+  }
+}
+
+function isHttp({ protocol }: Upstream): boolean {
+  return protocol !== 'stream';
+}
+
+function fromHex(text: string): Buffer {
+  return Buffer.from(text, 'hex');
+}
+
+/**
+ * Compiles the steps of a rule again, with the access controls and external authorization of other rules. Only a path that is
+ * spelled to miss a guarded rule needs that, so the result is not kept.
+ */
+function guardMerger(controls: AccessControls, services: FilterServices): GuardMerger {
+  return ({ rule: entry, source: { rule } }, others) => {
+    const own = rule.accessControls ?? [];
+    const keys = controls.merge(
+      own,
+      others.flatMap(({ accessControls = [] }) => accessControls),
+    );
+    const authorizations = others.flatMap(authorizationsOf);
+    if (keys === own && authorizations.length === 0) return entry;
+    const filters = [...authorizations, ...rule.filters];
+    const trustLevels = Object.fromEntries(
+      [...others, rule].flatMap((one) => Object.entries(one.trustLevels ?? {})),
+    );
+    const steps = controls.steps({ accessControls: keys, trustLevels, filters });
+    return {
+      ...entry,
+      ...compileFilters(filters, services, steps),
+      claimCredentials: steps.claimCredentials,
+      guards: guardsOf({ ...rule, filters }, steps.guards),
+    };
+  };
+}

@@ -1,0 +1,95 @@
+import type { Listener, Server } from '../../../shared/ir/listener.js';
+import type { Logger } from '../../../shared/telemetry/logger.js';
+import { ConnectionContext } from '../../pipeline/exchange/contracts/connection-context.js';
+import type { ExchangeRunner } from '../../pipeline/exchange/exchange-runner.js';
+import { Http3Connection } from '../../protocols/http3/http3-connection.js';
+import {
+  type ConnectionCounts,
+  type ListenerRuntime,
+  tlsServerFor,
+} from '../listeners/connection-acceptor.js';
+import type { QuicTls } from '../../protocols/quic/handshakes.js';
+import type { OpenSslConnection } from '../../protocols/quic/openssl-connection.js';
+import type { QuicService } from '../../protocols/quic/quic-endpoint.js';
+import type { QuicHandler } from '../../protocols/quic/quic.js';
+import type { DatagramPeer } from '../../transport/datagrams/datagram-socket.js';
+
+export interface Http3Services {
+  readonly runner: ExchangeRunner;
+  readonly runtime: (listener: string) => ListenerRuntime | undefined;
+  readonly counts: ConnectionCounts;
+  readonly logger: Logger;
+}
+
+export interface Http3Server extends QuicTls {
+  readonly name: string;
+  readonly server: Server;
+  readonly runtime: ListenerRuntime;
+}
+
+/** Serves the QUIC connections of one listener with the servers of the current revision, and counts them with its TCP ones. */
+export class Http3Listener implements QuicService<Http3Server> {
+  readonly alpn = ['h3'];
+  readonly #key: Listener['key'];
+  readonly #services: Http3Services;
+
+  constructor(key: Listener['key'], services: Http3Services) {
+    this.#key = key;
+    this.#services = services;
+  }
+
+  admits(): boolean {
+    const limit = this.#services.runtime(this.#key)?.listener.settings.connectionsLimit;
+    return limit !== undefined && (limit === 0 || this.#services.counts.active(this.#key) < limit);
+  }
+
+  select(name: string): Http3Server | undefined {
+    const runtime = this.#services.runtime(this.#key);
+    const found = runtime && tlsServerFor(runtime, name);
+    if (!runtime || !found?.tls || !found.server.tls?.http3) return undefined;
+    const { server } = found;
+    const ciphers = found.server.tls.parameters?.ciphers?.split(':') ?? [];
+    const cipherSuites = ciphers.filter((cipher) => cipher.startsWith('TLS_')).join(':');
+    return { ...found.tls.find(name), cipherSuites, name, server, runtime };
+  }
+
+  serve(
+    connection: OpenSslConnection,
+    peer: DatagramPeer,
+    { server, runtime, clientCertificate }: Http3Server,
+  ): QuicHandler {
+    const { listener, trusted } = runtime;
+    const context = new ConnectionContext({
+      listener: listener.key,
+      settings: listener.settings,
+      secure: true,
+      sniServer: server.hostname,
+      remoteAddress: peer.address,
+      remotePort: peer.port,
+      localAddress: listener.address,
+      publicPort: listener.publicPort ?? listener.port,
+      trusted: trusted.has(peer.address),
+      forwarded: 'x',
+      connection,
+      isClientVerified: clientCertificate === 'require',
+    });
+    return new Http3Connection(connection, context, this.#services.runner);
+  }
+
+  onOpened(): void {
+    this.#services.counts.opened(this.#key);
+  }
+
+  onRefused(): void {
+    this.#services.counts.refused(this.#key);
+  }
+
+  onClosed(wasSecure: boolean): void {
+    this.#services.counts.closed(this.#key);
+    if (!wasSecure) this.#services.counts.handshakeFailed(this.#key);
+  }
+
+  onFault(error: unknown): void {
+    this.#services.logger.warn({ listener: this.#key, err: error }, 'HTTP/3 connection failed');
+  }
+}

@@ -1,0 +1,130 @@
+import type { Listener, Server } from '../../../shared/ir/listener.js';
+import type { Certificate } from '../../../shared/ir/tls.js';
+import { messageOf } from '../../../shared/util/errors.js';
+import type { Steps } from '../../../shared/util/async/steps.js';
+import { TrustedProxies } from '../../pipeline/exchange/client/trusted-proxies.js';
+import type { ListenerRuntime, TlsServer } from '../listeners/connection-acceptor.js';
+import { StreamDestination } from '../../protocols/l4/stream-destination.js';
+import { HostTable } from '../../pipeline/routing/host-table.js';
+import { CertificateChoice } from '../../transport/tls/certificate-choice.js';
+import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
+
+interface Compiled {
+  readonly servers: readonly TlsServer[];
+  readonly runtime: ListenerRuntime;
+}
+
+interface CompiledServer extends TlsServer {
+  readonly certificates: readonly (Certificate | undefined)[];
+}
+
+/** Few enough to create within a few ms, as OpenSSL parses the certificates of each. */
+const FEW_SERVERS = 4;
+
+export interface ListenerRuntimeOptions {
+  readonly contexts: SecureContexts;
+  /**
+   * Called for servers whose certificates TLS rejects. They fail handshakes and do not affect other servers.
+   */
+  readonly onFault: (server: string, problem: string) => void;
+}
+
+/**
+ * Creates the state with which connections are accepted. Only servers that changed (by identity) are rebuilt.
+ */
+export class ListenerRuntimes {
+  readonly #options: ListenerRuntimeOptions;
+  readonly #servers = new WeakMap<Server, CompiledServer>();
+  #compiled: ReadonlyMap<string, Compiled> = new Map();
+
+  constructor(options: ListenerRuntimeOptions) {
+    this.#options = options;
+  }
+
+  *compile(
+    listeners: ReadonlyMap<string, Listener>,
+    certificates: ReadonlyMap<string, Certificate>,
+  ): Steps<ReadonlyMap<string, ListenerRuntime>> {
+    const compiled = new Map<string, Compiled>();
+    for (const [key, listener] of listeners) {
+      const servers = yield* this.#compileServers(listener, certificates);
+      const before = this.#compiled.get(key);
+      const isSame =
+        before?.runtime.listener === listener &&
+        servers.every((each, index) => each === before.servers[index]);
+      compiled.set(key, isSame ? before : { servers, runtime: runtimeOf(listener, servers) });
+    }
+    this.#compiled = compiled;
+    return new Map([...compiled].map(([key, { runtime }]) => [key, runtime]));
+  }
+
+  *#compileServers(
+    { servers }: Listener,
+    all: ReadonlyMap<string, Certificate>,
+  ): Steps<readonly TlsServer[]> {
+    const compiled: TlsServer[] = [];
+    let made = 0;
+    for (const server of servers) {
+      const keys = server.tls?.certificates ?? [];
+      let known = this.#servers.get(server);
+      if (!known?.certificates.every((each, index) => each === all.get(keys[index] ?? ''))) {
+        if (server.tls && ++made % FEW_SERVERS === 0) yield;
+        const certificates = keys.map((key) => all.get(key));
+        known = { server, certificates, tls: this.#tlsOf(server, all), stream: streamOf(server) };
+        this.#servers.set(server, known);
+      }
+      compiled.push(known);
+    }
+    return compiled;
+  }
+
+  #tlsOf(
+    { tls, listeners, application }: Server,
+    certificates: ReadonlyMap<string, Certificate>,
+  ): TlsServer['tls'] {
+    if (!tls) return undefined;
+    const { contexts, onFault } = this.#options;
+    const keyPairs = tls.certificates.flatMap((key) => {
+      const certificate = certificates.get(key);
+      return certificate ? [{ chain: certificate.chain, privateKey: certificate.privateKey.reveal() }] : [];
+    });
+    const validation = tls.clientValidation;
+    try {
+      if (keyPairs.length === 0) throw new Error('all of its certificates are missing');
+      // A server that accepts every certificate must not verify any.
+      const clients = validation?.mode === 'require' ? { clientCa: validation.caBundle } : {};
+      const alpn = application.type === 'http' ? ['h2', 'http/1.1'] : (tls.parameters?.alpn ?? []);
+      const clientCertificate = clientCertificateOf(validation?.mode);
+      return new CertificateChoice(keyPairs, (suited) => {
+        const context = contexts.server({ keyPairs: suited, ...clients, parameters: tls.parameters });
+        return { context, alpn, clientCertificate };
+      });
+    } catch (error) {
+      onFault(listeners.join(', '), messageOf(error));
+      return undefined;
+    }
+  }
+}
+
+function runtimeOf(listener: Listener, servers: readonly TlsServer[]): ListenerRuntime {
+  const secure = listener.protocol === 'tls' ? servers : [];
+  const isBare = listener.protocol === 'tcp' || listener.protocol === 'udp';
+  return {
+    listener,
+    trusted: new TrustedProxies(listener.settings.trustedProxies),
+    tlsServers: new HostTable(secure.map((each) => [each.server.hostname, each])),
+    tlsWithoutName: secure.find(({ tls, stream }) => tls && !stream),
+    stream: isBare ? servers[0]?.stream : undefined,
+  };
+}
+
+function streamOf({ application }: Server): StreamDestination | undefined {
+  return application.type === 'stream' ? new StreamDestination(application) : undefined;
+}
+
+function clientCertificateOf(
+  mode: 'require' | 'insecure-fallback' | undefined,
+): 'none' | 'request' | 'require' {
+  if (mode === undefined) return 'none';
+  return mode === 'require' ? 'require' : 'request';
+}

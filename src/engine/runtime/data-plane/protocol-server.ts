@@ -1,0 +1,87 @@
+import { Http1Server, type Http1ServerOptions } from '../../protocols/http1/http1-server.js';
+import {
+  Http2DownstreamConnection,
+  type Http2DownstreamOptions,
+} from '../../protocols/http2/downstream-connection.js';
+import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { ConnectionCounts, ProtocolServers } from '../listeners/connection-acceptor.js';
+import type { Connection } from '../../transport/transport.js';
+import { backendConnections } from '../../pipeline/exchange/attempts/backend-connections.js';
+
+const WRITE_MS = 60_000;
+const QUIET_MS = 60_000;
+
+/** Serves HTTP/1.1 and HTTP/2 clients side by side. */
+export class ProtocolServer implements ProtocolServers {
+  readonly runner: Http1ServerOptions['runner'];
+  readonly #http1: Http1Server;
+  readonly #http2 = new Set<Http2DownstreamConnection>();
+  readonly #http2Options: Http2DownstreamOptions;
+  readonly #counts: ConnectionCounts;
+  #draining = false;
+
+  constructor(options: Http1ServerOptions, counts: ConnectionCounts) {
+    this.runner = options.runner;
+    this.#counts = counts;
+    this.#http2Options = {
+      runner: options.runner,
+      wheel: options.wheel,
+      writeMs: WRITE_MS,
+      quietMs: QUIET_MS,
+    };
+    this.#http1 = new Http1Server({
+      ...options,
+      http2: (connection, context, received) => {
+        counts.passedOn(context.listener);
+        this.http2(connection, context, received);
+      },
+      onClosed: ({ listener }) => {
+        counts.closed(listener);
+      },
+    });
+  }
+
+  http1(connection: Connection, context: DownstreamContext, received: Buffer): void {
+    this.#http1.serve(connection, context, received);
+  }
+
+  http2(connection: Connection, context: DownstreamContext, received: Buffer): void {
+    const served = new Http2DownstreamConnection(connection, context, this.#http2Options, () => {
+      this.#http2.delete(served);
+      this.#counts.closed(context.listener);
+    });
+    this.#http2.add(served);
+    served.start(received);
+    if (this.#draining) served.drain();
+  }
+
+  /** The number of open connections. */
+  get size(): number {
+    return this.#http1.size + this.#http2.size;
+  }
+
+  /** HTTP/1.1 requests come first, because each frees two descriptors. */
+  abortRequests(namespace: string, count: number): void {
+    backendConnections.shed(namespace, count - this.#http1.abortRequests(namespace, count));
+  }
+
+  /** The backend connections in use, and the client connections that carry a single request. */
+  descriptorsByNamespace(): Map<string, number> {
+    const held = new Map<string, number>();
+    for (const namespace of this.#http1.namespaces()) held.set(namespace, (held.get(namespace) ?? 0) + 1);
+    backendConnections.countDescriptors(held);
+    return held;
+  }
+
+  /** Closes idle connections now, and the others when their requests have ended. */
+  drain(): void {
+    this.#draining = true;
+    this.#http1.drain();
+    for (const connection of this.#http2) connection.drain();
+  }
+
+  close(): void {
+    this.#http1.close();
+    for (const connection of [...this.#http2]) connection.destroy();
+  }
+}

@@ -1,0 +1,86 @@
+import { maskUrl } from '../../../shared/formats/http/mask-url.js';
+import { TAIL_ENTRIES_PER_SECOND, type TailEntry, type TailFilter } from '../../../shared/ir/tail.js';
+import { cutText } from '../../../shared/util/text/cut-text.js';
+import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
+import { type MessageBus, Topic } from '../threads/message-bus.js';
+
+export interface TailBatch {
+  readonly stream: number;
+  readonly entries: readonly TailEntry[];
+  /** Matching requests beyond the rate limit. */
+  readonly dropped: number;
+}
+
+/** The filters of all open streams, by stream number. */
+export const TAIL_STREAMS = new Topic<ReadonlyMap<number, TailFilter>>('tail streams', { keepsLast: true });
+export const TAIL_BATCHES = new Topic<TailBatch>('tail batches');
+
+const BATCH_MS = 250;
+const BATCH_ENTRIES = (TAIL_ENTRIES_PER_SECOND * BATCH_MS) / 1000;
+const MAX_TEXT_BYTES = 512;
+
+/** A worker's part of the live tail: sends matching requests to the main thread in batches of a limited size. */
+export class RequestTail {
+  /** While this is false, callers skip {@link add}. */
+  isActive = false;
+  readonly #bus: MessageBus;
+  #streams: ReadonlyMap<number, TailFilter> = new Map();
+  readonly #batches = new Map<number, { readonly entries: TailEntry[]; dropped: number }>();
+
+  constructor(bus: MessageBus) {
+    this.#bus = bus;
+    bus.subscribe(TAIL_STREAMS, (streams) => {
+      this.#streams = streams;
+      this.isActive = streams.size > 0;
+    });
+  }
+
+  add(record: ExchangeRecord, status: number): void {
+    for (const [stream, filter] of this.#streams) {
+      if (!matches(filter, record, status)) continue;
+      const batch = this.#batches.get(stream) ?? this.#beginBatch(stream);
+      if (batch.entries.length < BATCH_ENTRIES) batch.entries.push(entryOf(record, status));
+      else batch.dropped += 1;
+    }
+  }
+
+  #beginBatch(stream: number): { readonly entries: TailEntry[]; dropped: number } {
+    const batch = { entries: [], dropped: 0 };
+    this.#batches.set(stream, batch);
+    setTimeout(() => {
+      this.#batches.delete(stream);
+      this.#bus.publish(TAIL_BATCHES, { stream, ...batch });
+    }, BATCH_MS).unref();
+    return batch;
+  }
+}
+
+function matches(
+  { host, routePrefixes, statuses }: TailFilter,
+  record: ExchangeRecord,
+  status: number,
+): boolean {
+  if (statuses && (status < statuses[0] || status > statuses[1])) return false;
+  if (routePrefixes && !routePrefixes.some((prefix) => record.rule?.route.startsWith(prefix))) return false;
+  return host === undefined || hostnameOf(record.originalAuthority) === host;
+}
+
+function entryOf(record: ExchangeRecord, status: number): TailEntry {
+  const { rule, endpoint, cacheResult, detail } = record;
+  return {
+    atMs: Date.now(),
+    client: record.client.address,
+    method: cutText(record.originalMethod, 32),
+    host: cutText(record.originalAuthority, MAX_TEXT_BYTES),
+    path: cutText(maskUrl(record.originalPath), MAX_TEXT_BYTES),
+    status,
+    durationMs: Math.round((record.endedAt - record.startedAt) * 100) / 100,
+    bytes: record.responseBytes,
+    ...(rule && { route: rule.route, rule: rule.name ?? String(rule.index) }),
+    ...(endpoint && { endpoint: `${endpoint.address}:${endpoint.port}` }),
+    ...(cacheResult !== '' && { cache: cacheResult }),
+    ...(detail !== '' && { error: cutText(detail, MAX_TEXT_BYTES) }),
+    ...(record.checks?.finding && { waf: record.checks.finding }),
+  };
+}

@@ -1,0 +1,216 @@
+import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { HttpRoute, HttpRule, HttpTimeouts, WeightedBackend } from '../../../shared/ir/http.js';
+import type { Affinity, BackendChoice, BackendEntry, RuleEntry } from '../../pipeline/exchange/exchange.js';
+import { RetryBudget } from '../../pipeline/exchange/attempts/retry-budget.js';
+import { countsOf } from '../../pipeline/exchange/shared-counts.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import {
+  type CompiledFilters,
+  compileFilters,
+  compileOwnResponseHeaders,
+  compilePolicyHeaders,
+  type FilterServices,
+  NO_FILTERS,
+} from '../../pipeline/filters/compile-filters.js';
+import { SessionAffinity } from '../../pipeline/filters/session-affinity.js';
+import type { SessionTokens } from '../../pipeline/filters/session-token.js';
+import { KeyedBackends } from '../../backends/upstream/keyed-backends.js';
+import type { SessionTable } from '../../backends/upstream/session-table.js';
+import { TableAffinity } from '../../backends/upstream/table-affinity.js';
+import { WeightedBackends } from '../../backends/upstream/weighted-backends.js';
+import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
+import { listsHeader } from '../../pipeline/access/access-controls.js';
+import { neverForwards } from '../../pipeline/routing/guard-readings.js';
+
+/** The default time in ms that a backend has to start its response. */
+const DEFAULT_AWAIT_HEAD_MS = 60_000;
+
+export interface RuleServices extends FilterServices {
+  readonly policy: (key: string) => CachePolicy | undefined;
+  readonly sessions: SessionTokens;
+  readonly sessionTable: SessionTable;
+  /** Returns the steps that run the access controls of a rule. */
+  readonly controls: (rule: HttpRule) => CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
+}
+
+/**
+ * Compiles configuration rules into the entries that an exchange executes. Everything is resolved here, once.
+ * Rules share stateless parts, because most of tens of thousands of rules send everything to one upstream.
+ */
+export class RuleCompiler {
+  readonly #services: RuleServices;
+  readonly #plain = new WeakMap<UpstreamTarget, WeightedBackends>();
+
+  constructor(services: RuleServices) {
+    this.#services = services;
+  }
+
+  compile(rule: HttpRule, route: HttpRoute): RuleEntry {
+    const { accessControls, trustLevels, filters } = rule;
+    const controls = (accessControls ?? trustLevels) && this.#services.controls(rule);
+    const { requestSteps, responseSteps } = compileFilters(filters, this.#services, controls);
+    const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
+    const backends = this.#backends(rule, policy);
+    const { timeouts } = rule;
+    // The fields that every request reads come first, so that they are adjacent in memory.
+    return {
+      refusal: rule.refusal,
+      claimCredentials: controls?.claimCredentials,
+      requestMs: timeouts.requestMs ?? 0,
+      requestSteps,
+      affinity: affinityOf(rule, route, backends.entries, this.#services),
+      backends,
+      responseSteps,
+      ownResponseSteps: ownResponseStepsOf(backends, policy),
+      compression: rule.compression,
+      retry: rule.retry,
+      backendRequestMs: timeouts.backendRequestMs ?? 0,
+      awaitHeadMs: awaitHeadMsOf(timeouts, policy),
+      sendTimeoutMs: timeouts.sendMs,
+      route: route.key,
+      namespace: route.namespace,
+      index: rule.index,
+      name: rule.name,
+      isUnlogged: rule.isUnlogged,
+      guards: guardsOf(rule, controls?.guards),
+    };
+  }
+
+  #backends({ backends, timeouts, balancingKey }: HttpRule, policy: CachePolicy | undefined): BackendChoice {
+    const [only, ...others] = backends;
+    const upstream = only && others.length === 0 && !policy ? this.#plainUpstream(only) : undefined;
+    if (!upstream) {
+      const common = { policy, timeouts };
+      const entries = backends.map((backend) => compileBackend(backend, common, this.#services));
+      return balancingKey && others.length > 0
+        ? new KeyedBackends(entries, balancingKey)
+        : new WeightedBackends(entries);
+    }
+    let shared = this.#plain.get(upstream);
+    if (!shared) {
+      const plain = {
+        weight: 1,
+        upstream,
+        refusal: undefined,
+        ...NO_FILTERS,
+        ownResponseSteps: NO_FILTERS.responseSteps,
+        awaitHeadMs: undefined,
+        policy,
+        retryBudget: undefined,
+      };
+      shared = new WeightedBackends([plain]);
+      this.#plain.set(upstream, shared);
+    }
+    return shared;
+  }
+
+  /**
+   * Undefined for a backend with anything besides an upstream. Such backends cannot be shared, because cached
+   * responses belong to one rule.
+   */
+  #plainUpstream({
+    weight,
+    upstream,
+    refusal,
+    filters,
+    policy,
+    retryBudget,
+  }: WeightedBackend): UpstreamTarget | undefined {
+    const isPlain = weight > 0 && !refusal && filters.length === 0 && policy === undefined && !retryBudget;
+    return isPlain && upstream !== undefined ? this.#services.upstream(upstream) : undefined;
+  }
+}
+
+/** Adds to the access controls of a rule the other ways in which it keeps requests from a backend. */
+export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleEntry['guards'] {
+  const authorizations = authorizationsOf(rule);
+  const others = authorizations.map((filter) => JSON.stringify(filter));
+  if (neverForwards(rule)) others.push('closed');
+  if (others.length === 0) return ofControls;
+  return {
+    names: [...(ofControls?.names ?? []), ...others],
+    isIdentityHeader: (name) =>
+      ofControls?.isIdentityHeader(name) === true ||
+      authorizations.some((filter) => listsHeader(filter, name)),
+  };
+}
+
+export function authorizationsOf({ filters, backends }: HttpRule): readonly ExternalAuth[] {
+  const all = [...filters, ...backends.flatMap((backend) => backend.filters)];
+  return all.filter((filter) => filter.type === 'external-auth');
+}
+
+/** With one backend it is known whose settings apply, even before the request reaches it. */
+function ownResponseStepsOf(
+  { entries }: BackendChoice,
+  policy: CachePolicy | undefined,
+): RuleEntry['ownResponseSteps'] {
+  return entries.length === 1 ? entries[0]?.ownResponseSteps : compileOwnResponseHeaders(policy);
+}
+
+function affinityOf(
+  rule: HttpRule,
+  route: HttpRoute,
+  entries: readonly BackendEntry[],
+  { sessions: tokens, sessionTable: table }: RuleServices,
+): Affinity | undefined {
+  const { sessionPersistence: persistence, sessionIdentity: identity } = rule;
+  if (!persistence) return undefined;
+  const name = `${route.key}/${rule.name ?? String(rule.index)}`;
+  const common = { entries, now: Date.now };
+  return persistence.type === 'table'
+    ? new TableAffinity({
+        ...common,
+        rule: identity ? `${route.key}/${identity.id}` : name,
+        persistence,
+        table,
+      })
+    : new SessionAffinity({ ...common, rule: persistence.scope ?? name, identity, persistence, tokens });
+}
+
+/** GEP-1742: the route's own timeouts apply, whether they are longer or shorter. */
+function awaitHeadMsOf(
+  { requestMs, backendRequestMs, answerMs = DEFAULT_AWAIT_HEAD_MS }: HttpTimeouts,
+  policy: CachePolicy | undefined,
+): number {
+  return requestMs === undefined && backendRequestMs === undefined ? (policy?.timeoutMs ?? answerMs) : 0;
+}
+
+function compileBackend(
+  backend: WeightedBackend,
+  rule: { readonly policy: CachePolicy | undefined; readonly timeouts: HttpTimeouts },
+  services: RuleServices,
+): BackendEntry {
+  const own = backend.policy === undefined ? undefined : services.policy(backend.policy);
+  const policy = own ?? rule.policy;
+  const filters = compileFilters(backend.filters, services);
+  const headers = policy ? compilePolicyHeaders(policy) : NO_FILTERS;
+  return {
+    weight: backend.weight,
+    ...destinationOf(backend, services),
+    requestSteps: joined(filters.requestSteps, headers.requestSteps),
+    responseSteps: joined(headers.responseSteps, filters.responseSteps),
+    ownResponseSteps: joined(compileOwnResponseHeaders(policy), filters.responseSteps),
+    awaitHeadMs: own && awaitHeadMsOf(rule.timeouts, own),
+    policy,
+    retryBudget: backend.retryBudget && new RetryBudget(backend.retryBudget, countsOf(backend.retryBudget)),
+  };
+}
+
+function joined<T>(first: readonly T[], second: readonly T[]): readonly T[] {
+  if (first.length === 0) return second;
+  return second.length === 0 ? first : [...first, ...second];
+}
+
+type Destination = Pick<BackendEntry, 'upstream' | 'refusal'>;
+
+function destinationOf(backend: WeightedBackend, services: RuleServices): Destination {
+  if (backend.refusal) return { upstream: undefined, refusal: backend.refusal };
+  const upstream: UpstreamTarget | undefined =
+    backend.upstream === undefined ? undefined : services.upstream(backend.upstream);
+  if (upstream) return { upstream, refusal: undefined };
+  return {
+    upstream: undefined,
+    refusal: { status: 500, reason: `upstream ${backend.upstream ?? ''} is not configured` },
+  };
+}

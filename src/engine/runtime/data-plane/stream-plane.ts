@@ -1,0 +1,74 @@
+import type { Listener } from '../../../shared/ir/listener.js';
+import type { Certificate } from '../../../shared/ir/tls.js';
+import type { Upstream } from '../../../shared/ir/upstream.js';
+import { DatagramListener, type DatagramServices } from '../../protocols/l4/datagram-listener.js';
+import type { RelayServices } from '../../protocols/l4/relay-services.js';
+import { StreamEndpoints, type StreamEndpoint } from '../../protocols/l4/stream-endpoint.js';
+import { StreamRelays } from '../../protocols/l4/stream-relays.js';
+import type { RelayServer } from '../listeners/connection-acceptor.js';
+import type { EndpointStates } from '../../backends/upstream/endpoint-states.js';
+import { type UpstreamChanges, UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
+import type { SecureContexts } from '../../transport/tls/secure-contexts.js';
+
+type StreamPlaneInit = Omit<RelayServices, 'upstreams'> &
+  Omit<DatagramServices, 'upstreams'> & {
+    readonly contexts: SecureContexts;
+    readonly endpoints: EndpointStates;
+  };
+
+/** Serves TCP, non-HTTP TLS and UDP, with the upstreams that they share. */
+export class StreamPlane implements RelayServer {
+  readonly #services: RelayServices & DatagramServices;
+  readonly #relays: StreamRelays;
+
+  constructor(init: StreamPlaneInit) {
+    const endpoints = new StreamEndpoints();
+    const upstreams = new UpstreamRegistry<StreamEndpoint>(
+      init.contexts,
+      (...endpoint) => endpoints.create(...endpoint),
+      init.endpoints,
+    );
+    this.#services = { ...init, upstreams };
+    this.#relays = new StreamRelays(this.#services);
+  }
+
+  /** Ignores the upstreams of other protocols. */
+  apply(upstreams: readonly Upstream[], certificates: ReadonlyMap<string, Certificate>): void {
+    this.#services.upstreams.apply(
+      upstreams.filter(({ protocol }) => protocol === 'stream'),
+      certificates,
+    );
+  }
+
+  /** Like `apply`, but leaves all other upstreams unchanged. */
+  update({ upserts, removals }: UpstreamChanges, certificates: ReadonlyMap<string, Certificate>): void {
+    const own = upserts.filter(({ protocol }) => protocol === 'stream');
+    this.#services.upstreams.update({ upserts: own, removals }, certificates);
+  }
+
+  relay(...connection: Parameters<RelayServer['relay']>): void {
+    this.#relays.relay(...connection);
+  }
+
+  countDescriptors(held: Map<string, number>): void {
+    this.#relays.countDescriptors(held);
+  }
+
+  throttle(namespaces: ReadonlySet<string>): void {
+    this.#relays.throttled = namespaces;
+  }
+
+  openDatagrams(listener: Listener): Promise<DatagramListener> {
+    return DatagramListener.open(listener, this.#services);
+  }
+
+  /** The number of open relays. UDP sessions end with their sockets. */
+  get size(): number {
+    return this.#relays.size;
+  }
+
+  close(): void {
+    this.#relays.close();
+    this.#services.upstreams.close();
+  }
+}

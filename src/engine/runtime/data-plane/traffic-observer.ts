@@ -1,0 +1,116 @@
+import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
+import type { DownstreamContext } from '../../pipeline/exchange/contracts/downstream.js';
+import type { UpstreamFailure } from '../../pipeline/exchange/contracts/upstream.js';
+import type { ExchangeObserver, ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
+import type { RequestTracing } from '../../observability/tracing/request-tracing.js';
+import type { BackendWatch } from './backend-watch.js';
+import type { ConfigurationDelta } from './configuration-delta.js';
+import type { RequestTail } from './request-tail.js';
+
+/** Gets one line of the access log for each exchange. */
+export interface AccessLog {
+  write(record: ExchangeRecord): void;
+}
+
+/** The row of a name that the main thread assigned none. Nothing is counted for it. */
+const NO_ROW = -1;
+
+/** Counts every exchange in shared memory, and hands it to the access log when there is one. */
+export class TrafficObserver implements ExchangeObserver {
+  readonly #counters: TrafficCounters;
+  readonly #backends: BackendWatch;
+  readonly #tracing: Pick<RequestTracing, 'add'>;
+  readonly #tail: RequestTail;
+  #accessLog: AccessLog | undefined;
+  readonly #rows = new Map<string, number>();
+  /** Requests of one listener often follow each other. */
+  #lastListener = '';
+  #lastRow = 0;
+  #lastRoute = '';
+  #lastRouteRow = 0;
+  /** Reused: one object less for each request. */
+  readonly #bytes = { received: 0, sent: 0 };
+
+  constructor(
+    counters: TrafficCounters,
+    backends: BackendWatch,
+    tracing: Pick<RequestTracing, 'add'>,
+    tail: RequestTail,
+  ) {
+    this.#tail = tail;
+    this.#counters = counters;
+    this.#backends = backends;
+    this.#tracing = tracing;
+  }
+
+  /** Undefined turns the access log off. */
+  setAccessLog(accessLog: AccessLog | undefined): void {
+    this.#accessLog = accessLog;
+  }
+
+  /**
+   * Drops removed routes and upstreams. A listener keeps its row for its remaining connections.
+   * @param rows the rows of new listeners, routes and upstreams, by key.
+   */
+  follow(parts: readonly ConfigurationDelta[], rows: readonly (readonly [string, number])[]): void {
+    for (const section of parts.flatMap(({ routes, upstreams }) => [routes, upstreams]))
+      for (const name of section?.removals ?? []) this.#rows.delete(name);
+    for (const [name, row] of rows) this.#rows.set(name, row);
+    this.#lastListener = '';
+    this.#lastRoute = '';
+  }
+
+  rowOf(listener: string): number {
+    if (listener !== this.#lastListener) {
+      this.#lastListener = listener;
+      this.#lastRow = this.#rows.get(listener) ?? 0;
+    }
+    return this.#lastRow;
+  }
+
+  onRequestRefused({ listener }: DownstreamContext, status: number): void {
+    const bytes = this.#bytes;
+    bytes.received = 0;
+    bytes.sent = 0;
+    this.#counters.countRequest(this.rowOf(listener), status, 0, bytes);
+  }
+
+  onAttemptFailed(record: ExchangeRecord, failure: UpstreamFailure): void {
+    this.#backends.recordFailure(record, failure);
+  }
+
+  onExchangeEnd(record: ExchangeRecord): void {
+    // If the client disconnected before a response, log the status that many proxies use for that.
+    const status = record.status === 0 ? 499 : record.status;
+    const bytes = this.#bytes;
+    bytes.received = record.request.bytes + record.requestBytes;
+    bytes.sent = record.responseBytes;
+    const row = this.rowOf(record.context.listener);
+    this.#counters.countRequest(row, status, record.endedAt - record.startedAt, bytes);
+    if (record.rule) this.#countRoute(record, record.rule.route, status);
+    if (record.cacheResult === '') this.#counters.countUncached();
+    else this.#counters.countCacheResult(record.cacheResult, bytes.sent);
+    this.#backends.record(record);
+    if (this.#accessLog && record.rule?.isUnlogged !== true) this.#accessLog.write(record);
+    if (record.trace) this.#tracing.add(record);
+    if (this.#tail.isActive) this.#tail.add(record, status);
+  }
+
+  /** Counts by route, and by backend if one was used. */
+  #countRoute(record: ExchangeRecord, route: string, status: number): void {
+    if (route !== this.#lastRoute) {
+      this.#lastRoute = route;
+      this.#lastRouteRow = this.#rows.get(route) ?? NO_ROW;
+    }
+    const counters = this.#counters;
+    if (this.#lastRouteRow !== NO_ROW) {
+      counters.countRequest(this.#lastRouteRow, status, record.endedAt - record.startedAt, this.#bytes);
+      if (record.cacheResult !== '') counters.countRouteCacheResult(this.#lastRouteRow, record.cacheResult);
+    }
+    const upstream = record.attempts > 0 ? record.backend?.upstream : undefined;
+    const backendRow = upstream && this.#rows.get(upstream.key);
+    if (backendRow === undefined) return;
+    const respondedAt = record.upstreamHeadAt === 0 ? record.endedAt : record.upstreamHeadAt;
+    counters.countRequest(backendRow, status, respondedAt - record.upstreamStartedAt, this.#bytes);
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * The main thread's part in watching endpoints. It assigns the rows that workers count in, runs the health
+ * checks, and reports unhealthy and ejected endpoints. It does nothing while no upstream is watched.
+ */
+import type { EndpointHealth, UpstreamHealth, WatchedBackends } from '../../../shared/ir/endpoint-health.js';
+import type { Certificate } from '../../../shared/ir/tls.js';
+import { listDifference } from '../../../shared/util/collections/differences.js';
+import { backendNameOf, isWatched, type Upstream } from '../../../shared/ir/upstream.js';
+import type { Logger } from '../../../shared/telemetry/logger.js';
+import { COUNTERS_LENGTH } from '../../../shared/telemetry/engine-counters.js';
+import type { Metrics } from '../../../shared/telemetry/metrics.js';
+import { httpConnectors } from '../data-plane/http-connectors.js';
+import { HealthChecks, type ProbedEndpoint } from '../../backends/health/health-checks.js';
+import { StreamEndpoints, type StreamEndpoint } from '../../protocols/l4/stream-endpoint.js';
+import { TimerWheel } from '../time/timer-wheel.js';
+import { EndpointTable } from '../../backends/upstream/endpoint-table.js';
+import type { EndpointState } from '../../backends/upstream/endpoint-state.js';
+import { UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
+import { usableOf } from '../../backends/upstream/watched-endpoints.js';
+import { BufferPool } from '../../transport/buffer-pool.js';
+import { NetTransport } from '../../transport/net/net-transport.js';
+import { SecureContexts } from '../../transport/tls/secure-contexts.js';
+import { EndpointRows } from './endpoint-rows.js';
+import type { List } from '../../../shared/util/collections/list.js';
+
+/** How often to check for unhealthy and ejected endpoints, in ms. */
+const CHECK_INTERVAL_MS = 1_000;
+
+export interface EndpointWatchOptions {
+  readonly workers: number;
+  readonly logger: Logger;
+  readonly metrics: Metrics;
+}
+
+export class EndpointWatch implements WatchedBackends {
+  readonly sharedTable: EndpointTable;
+  readonly rows: EndpointRows;
+  onChange: () => void = () => undefined;
+  readonly #options: EndpointWatchOptions;
+  readonly #problems = new Map<string, string>();
+  #upstreams: List<Upstream> = [];
+  #watched: readonly Upstream[] = [];
+  #checks: HealthChecks | undefined;
+  #wheel: TimerWheel | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #seen = '';
+
+  constructor(options: EndpointWatchOptions) {
+    this.#options = options;
+    this.sharedTable = new EndpointTable(EndpointTable.allocate(options.workers), 0);
+    this.rows = new EndpointRows(this.sharedTable);
+  }
+
+  /** Applies the configuration that is now served. */
+  apply(upstreams: List<Upstream>, certificates: readonly Certificate[]): void {
+    this.#follow(upstreams);
+    if (this.#checks || this.#watched.some(({ health }) => health)) {
+      this.#checks ??= this.#createChecks();
+      this.#checks.apply(this.#watched, new Map(certificates.map((one) => [one.key, one])));
+    }
+    if (this.#watched.length === 0) {
+      clearInterval(this.#timer);
+      this.#timer = undefined;
+      return;
+    }
+    // A running timer is not restarted, because changes may arrive faster than it fires.
+    this.#timer ??= setInterval(() => {
+      this.#look();
+    }, CHECK_INTERVAL_MS).unref();
+  }
+
+  /** Usually none of tens of thousands of upstreams is watched. */
+  #follow(upstreams: List<Upstream>): void {
+    const { removed, added } = listDifference(this.#upstreams, upstreams);
+    this.#upstreams = upstreams;
+    if ([...removed, ...added].some(isWatched)) this.#watched = upstreams.filter(isWatched);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    this.#checks?.close();
+    this.#wheel?.stop();
+  }
+
+  /** The health of each watched endpoint. */
+  get endpoints(): readonly EndpointHealth[] {
+    return this.#watched.flatMap(({ key }) =>
+      [...this.rows.statesOf(key)].map(([endpoint, state]) => this.#healthOf(key, endpoint, state)),
+    );
+  }
+
+  get impaired(): readonly UpstreamHealth[] {
+    return this.#watched.flatMap((upstream) => {
+      const states = [...this.rows.statesOf(upstream.key)];
+      const out = states
+        .map(([endpoint, state]) => this.#healthOf(upstream.key, endpoint, state))
+        .filter(({ problem }) => problem !== undefined);
+      if (out.length === 0) return [];
+      const usable = usableOf(
+        states.map(([, state]) => ({ state })),
+        upstream.panicPercent,
+      );
+      const isPanic = usable.length === states.length;
+      return [{ upstream: upstream.key, endpoints: states.length, out, isPanic }];
+    });
+  }
+
+  #healthOf(upstream: string, endpoint: string, state: EndpointState): EndpointHealth {
+    const common = { upstream, endpoint, inFlight: state.inFlight, ejections: state.ejections };
+    if (state.isProbedOut) {
+      const found = this.#problems.get(`${upstream}|${endpoint}`) ?? 'no successful response';
+      return { ...common, problem: `health check failed: ${found}` };
+    }
+    const backInMs = state.ejectedForMs;
+    if (backInMs === 0) return { ...common, problem: undefined };
+    return {
+      ...common,
+      problem: `ejected after consecutive errors, most recently ${state.lastError}`,
+      backInMs,
+    };
+  }
+
+  /** An ejection expires here if no request ends it first. */
+  #look(): void {
+    for (const { key, ejection } of this.#watched) {
+      if (!ejection) continue;
+      for (const state of this.rows.statesOf(key).values()) state.returnWhenDue(ejection.errors);
+    }
+    const { impaired } = this;
+    const seen = impaired
+      .map(({ upstream, isPanic, out }) => `${upstream} ${String(isPanic)} ${out.map(idOf).join()}`)
+      .join('\n');
+    if (seen === this.#seen) return;
+    this.#seen = seen;
+    this.onChange();
+  }
+
+  #createChecks(): HealthChecks {
+    const { logger, metrics } = this.#options;
+    const transport = new NetTransport(({ code, error }) => {
+      logger.error({ code, err: error }, 'transport fault in a health check');
+    });
+    const wheel = new TimerWheel();
+    wheel.start();
+    this.#wheel = wheel;
+    const contexts = new SecureContexts();
+    const counters = new Float64Array(COUNTERS_LENGTH);
+    const streamEndpoints = new StreamEndpoints();
+    return new HealthChecks({
+      transport,
+      http: new UpstreamRegistry(
+        contexts,
+        httpConnectors({ transport, wheel, counters, buffers: new BufferPool() }),
+      ),
+      streams: new UpstreamRegistry<StreamEndpoint>(contexts, (...endpoint) =>
+        streamEndpoints.create(...endpoint),
+      ),
+      onResult: ({ upstream }, { ms, problem }) => {
+        const result = problem === undefined ? 'success' : 'failure';
+        metrics.observe('probeLatency', ms / 1_000, { backend: backendNameOf(upstream), result });
+      },
+      onVerdict: (probed, problem) => {
+        this.#evaluate(probed, problem);
+      },
+    });
+  }
+
+  #evaluate({ upstream, endpoint }: ProbedEndpoint, problem: string | undefined): void {
+    const id = `${upstream}|${endpoint}`;
+    if (problem === undefined) this.#problems.delete(id);
+    else this.#problems.set(id, problem);
+    const state = this.rows.stateOf(upstream, endpoint);
+    if (!state || state.isProbedOut === (problem !== undefined)) return;
+    state.setProbedOut(problem !== undefined);
+    this.#look();
+  }
+}
+
+function idOf({ endpoint }: EndpointHealth): string {
+  return endpoint;
+}

@@ -1,0 +1,24 @@
+import type { RouteHits } from '../../../shared/ir/cache-survey.js';
+import { CACHE_HITS, CACHE_STATUSES } from '../../../shared/telemetry/traffic-counters.js';
+import type { TrafficSource } from '../../../shared/telemetry/traffic-metrics.js';
+
+/**
+ * Returns the cache results of each caching route since the process started, summed over its Gateways, busiest first.
+ */
+export function routeHitsOf(source: TrafficSource): readonly RouteHits[] {
+  const routes = new Map<string, { requests: number; hits: number }>();
+  for (const [name, row] of source.rows('routes')) {
+    const [route = ''] = name.split('@');
+    const sum = routes.get(route) ?? { requests: 0, hits: 0 };
+    routes.set(route, sum);
+    for (const status of CACHE_STATUSES) {
+      const count = source.blocks().reduce((all, block) => all + block.readRouteCacheResult(row, status), 0);
+      sum.requests += count;
+      if (CACHE_HITS.includes(status)) sum.hits += count;
+    }
+  }
+  return [...routes]
+    .map(([route, sum]) => ({ route, ...sum }))
+    .filter(({ requests }) => requests > 0)
+    .sort((a, b) => b.requests - a.requests);
+}

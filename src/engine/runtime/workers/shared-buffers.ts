@@ -1,0 +1,130 @@
+import type { HttpRoute } from '../../../shared/ir/http.js';
+import { stepOfControl } from '../../../controls/steps.js';
+import type { ControlStep } from '../../pipeline/access/compiled-control.js';
+import { createControlMemory, joinControlMemory } from '../../pipeline/access/control-memory.js';
+import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
+import type { SectionDelta } from '../data-plane/section-delta.js';
+import {
+  budgetsOf,
+  joinBudget,
+  joinCounts,
+  memoryOfBudget,
+  memoryOfCounts,
+} from '../../pipeline/exchange/shared-counts.js';
+
+/** Memory by the key of the route, access control or Service that counts in it. */
+export type CounterBuffers = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
+
+/**
+ * The shared memory in which workers count, kept for workers that start later. A changed route or control starts from
+ * zero.
+ */
+export class SharedBuffers {
+  readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
+  readonly #ofControls = new Map<string, SharedArrayBuffer>();
+  /** The retry budgets that each route counts in. A budget lasts as long as any route uses it. */
+  readonly #budgetsOfRoutes = new Map<string, CounterBuffers>();
+  readonly #steps = new Map<string, ControlStep>();
+
+  /** Allocates memory for the routes and controls of a revision that is about to be served. */
+  allocate({ routes, accessControls }: ConfigurationDelta): CounterBuffers {
+    return [
+      ...create(routes, memoryOfCounts),
+      ...this.#allocateBudgets(routes?.upserts ?? []),
+      ...create(accessControls, (control) => createControlMemory(control, this.ofControl(control.key))),
+    ];
+  }
+
+  #allocateBudgets(routes: readonly HttpRoute[]): CounterBuffers {
+    const services = new Set(routes.flatMap(budgetsOf).map(({ service }) => service));
+    if (services.size === 0) return [];
+    const known = this.#budgets();
+    return [...services].map((service) => [service, known.get(service) ?? memoryOfBudget()]);
+  }
+
+  #budgets(): ReadonlyMap<string, SharedArrayBuffer> {
+    return new Map([...this.#budgetsOfRoutes.values()].flat());
+  }
+
+  #keepBudgets(
+    { upserts, removals }: SectionDelta<HttpRoute>,
+    created: ReadonlyMap<string, SharedArrayBuffer>,
+  ): void {
+    for (const key of removals) this.#budgetsOfRoutes.delete(key);
+    for (const route of upserts) {
+      const budgets = budgetsOf(route).flatMap(({ service }) => {
+        const memory = created.get(service);
+        return memory ? [[service, memory] as const] : [];
+      });
+      if (budgets.length > 0) this.#budgetsOfRoutes.set(route.key, budgets);
+      else this.#budgetsOfRoutes.delete(route.key);
+    }
+  }
+
+  /** Called once the revision is served. */
+  keep({ routes, accessControls }: ConfigurationDelta, buffers: CounterBuffers): void {
+    const created = new Map(buffers);
+    replace(this.#ofRoutes, routes, created);
+    if (routes) this.#keepBudgets(routes, created);
+    replace(this.#ofControls, accessControls, created);
+    for (const key of accessControls?.removals ?? []) this.#steps.delete(key);
+    for (const control of accessControls?.upserts ?? []) this.#steps.set(control.key, stepOfControl(control));
+  }
+
+  ofControl(key: string): SharedArrayBuffer | undefined {
+    return this.#ofControls.get(key);
+  }
+
+  all(): CounterBuffers {
+    return [...this.#ofRoutes, ...this.#ofControls, ...this.#budgets()];
+  }
+
+  /** The requests of a lost worker have ended, but it can no longer report that. */
+  workerLost(): void {
+    for (const [key, memory] of this.#ofControls) this.#steps.get(key)?.onWorkerLost?.(memory);
+  }
+}
+
+/** In a worker, attaches the routes and controls of a revision to the memory that they count in. */
+export function joinBuffers(parts: readonly ConfigurationDelta[], buffers: CounterBuffers): void {
+  const byKey = new Map(buffers);
+  for (const route of parts.flatMap(({ routes }) => routes?.upserts ?? [])) {
+    const memory = byKey.get(route.key);
+    if (memory) joinCounts(route, memory);
+    for (const budget of budgetsOf(route)) {
+      const ofService = byKey.get(budget.service);
+      if (ofService) joinBudget(budget, ofService);
+    }
+  }
+  for (const control of parts.flatMap(({ accessControls }) => accessControls?.upserts ?? [])) {
+    const memory = byKey.get(control.key);
+    if (memory) joinControlMemory(control, memory);
+  }
+}
+
+interface Keyed {
+  readonly key: string;
+}
+
+function create<T extends Keyed>(
+  section: SectionDelta<T> | undefined,
+  memoryOf: (element: T) => SharedArrayBuffer | undefined,
+): CounterBuffers {
+  return (section?.upserts ?? []).flatMap((element) => {
+    const memory = memoryOf(element);
+    return memory ? [[element.key, memory] as const] : [];
+  });
+}
+
+function replace(
+  kept: Map<string, SharedArrayBuffer>,
+  section: SectionDelta<Keyed> | undefined,
+  created: ReadonlyMap<string, SharedArrayBuffer>,
+): void {
+  for (const key of section?.removals ?? []) kept.delete(key);
+  for (const { key } of section?.upserts ?? []) {
+    const memory = created.get(key);
+    if (memory) kept.set(key, memory);
+    else kept.delete(key);
+  }
+}

@@ -1,0 +1,126 @@
+/** The entry point of a worker thread: a data plane that the main thread controls. */
+import { setImmediate } from 'node:timers/promises';
+import { parentPort, workerData } from 'node:worker_threads';
+
+import { createLog } from '../../../shared/telemetry/logger.js';
+import { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
+import { collectWhenIdle, compactHeap } from '../../../shared/util/process/heap.js';
+import { flushAccessLog } from '../../observability/access-log/access-log-writer.js';
+import { DataPlane } from '../data-plane/data-plane.js';
+import { joinQueues } from '../../pipeline/exchange/queue/queue-memory.js';
+import { EndpointTable, joinRows } from '../../backends/upstream/endpoint-table.js';
+import { BusNode } from '../threads/message-bus.js';
+import { ThreadChannel } from '../threads/thread-channel.js';
+import { DescriptorSet } from '../../transport/epoll/descriptor-set.js';
+import { shareTransport, transportFactories } from '../../transport/select-transport.js';
+import { joinBuffers } from './shared-buffers.js';
+import {
+  ADJUST,
+  COMMIT,
+  CONNECT_TIER,
+  DISCARD,
+  DRAIN,
+  INSPECT,
+  MISSES,
+  PREPARE,
+  PURGE,
+  STAGE,
+  START,
+  SURVEY,
+  type WorkerData,
+} from './protocol.js';
+import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
+import { TerminationLock } from '../threads/termination-lock.js';
+import { memoryBudget } from '../../../shared/util/memory-budget.js';
+import { Heartbeat } from '../threads/heartbeat.js';
+
+if (!parentPort) throw new Error('this file is the entry of a worker thread');
+
+// Only `WorkerHandle` starts this file.
+const data = workerData as WorkerData;
+const { counters, peers, options, share, transportChoice, endpoints, sessions, descriptors, lock } = data;
+memoryBudget.join(data.budget);
+const log = createLog(options.logLevel);
+const logger = log.logger.child({ component: 'engine' });
+
+const factories = transportFactories(new DescriptorSet(descriptors));
+const transport = await shareTransport(transportChoice, options.transport, logger, {
+  ...factories,
+  epoll: (report) => new TerminationLock(lock).hold(() => factories.epoll(report)),
+});
+const bus = new BusNode();
+const dataPlane = new DataPlane({
+  transport,
+  options,
+  counters: new TrafficCounters(counters),
+  peers: peers.map((memory) => new TrafficCounters(memory)),
+  logger,
+  bus,
+  share,
+  endpoints: new EndpointTable(endpoints, share.thread),
+  sessions,
+  descriptorLimit: data.descriptorLimit,
+});
+
+// Invariant 10: no input ends the process. A fault that got here is a bug: it is logged, and the thread keeps serving.
+process.on('uncaughtException', (error) => {
+  logger.error({ err: error }, 'unexpected error in a worker');
+});
+
+new Heartbeat(data.heartbeat).start();
+const channel = new ThreadChannel(parentPort);
+bus.join(channel);
+channel.respond(START, () => transport.name);
+const staged: ConfigurationDelta[] = [];
+channel.respond(STAGE, async (part) => {
+  staged.push(part);
+  // Otherwise Node would read the next message, if it has already arrived, before any socket.
+  await setImmediate();
+});
+channel.respond(PREPARE, async ({ revision, delta, rows, counts, queues, endpoints: endpointRows }) => {
+  try {
+    const parts = [...staged.splice(0), delta];
+    joinBuffers(parts, counts);
+    const rowsOf = new Map(endpointRows);
+    const changed = parts.flatMap(({ upstreams }) => upstreams?.upserts ?? []);
+    joinQueues(changed, queues);
+    for (const upstream of changed) joinRows(upstream, rowsOf.get(upstream.key));
+    await dataPlane.prepare(revision, parts, rows);
+  } catch (error) {
+    logger.error({ err: error }, 'revision cannot be served');
+    throw error;
+  }
+});
+let hasServed = false;
+channel.respond(COMMIT, (revision) => {
+  // The worker's sockets are not open yet.
+  if (!hasServed) {
+    compactHeap();
+    collectWhenIdle();
+  }
+  hasServed = true;
+  return dataPlane.commit(revision);
+});
+channel.respond(DISCARD, () => {
+  staged.length = 0;
+  dataPlane.discard();
+});
+channel.respond(ADJUST, (live) => {
+  log.setLevel(live.logLevel);
+  dataPlane.adjust(live);
+});
+const { administration } = dataPlane;
+channel.respond(PURGE, (request) => administration.purge(request));
+channel.respond(SURVEY, (request) => administration.survey(request));
+channel.respond(MISSES, () => administration.misses());
+channel.respond(INSPECT, (url) => administration.inspect(url));
+channel.respond(CONNECT_TIER, ({ cache, ...connection }) => {
+  dataPlane.connectTier(cache, connection);
+  return undefined;
+});
+channel.respond(DRAIN, async ({ timeoutMs }) => {
+  await dataPlane.drain(timeoutMs);
+  // Aborted exchanges end, and are logged, in the next event loop iteration.
+  await setImmediate();
+  flushAccessLog();
+});

@@ -1,0 +1,82 @@
+import { expect } from 'chai';
+
+import type { IpAcl } from '../../../../../src/controls/ip-acl/config.js';
+import { AccessControls } from '../../../../../src/engine/pipeline/access/access-controls.js';
+import type { PlainControl } from '../../../../../src/engine/pipeline/access/compiled-control.js';
+import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { controlServices, ipAclOf } from '../../../../support/engine/access-fixture.js';
+import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+
+const tableOf = (...controls: PlainControl[]): ReadonlyMap<string, PlainControl> =>
+  new Map(controls.map((control) => [control.key, control]));
+
+describe('AccessControls', () => {
+  const KEY = 'ip_acls/office';
+  const closed: IpAcl = ipAclOf({ key: KEY, default: 'deny' });
+  const open: IpAcl = ipAclOf({ key: KEY, default: 'allow' });
+
+  function statusOf(controls: AccessControls, keys: readonly string[]): () => number {
+    const { requestSteps } = controls.steps({ accessControls: keys }, tableOf());
+    return () => {
+      const exchange = new FakeExchange();
+      for (const step of requestSteps) if (step.run(exchange) !== CONTINUE) break;
+      return exchange.refusedWith?.status ?? 200;
+    };
+  }
+
+  it('replaces a control under the rules that name it', () => {
+    const controls = new AccessControls(controlServices());
+    controls.apply(tableOf(open));
+    const status = statusOf(controls, [KEY]);
+    expect(status()).to.equal(200);
+    controls.apply(tableOf(closed));
+    expect(status()).to.equal(403);
+  });
+
+  it('invariant 6: a control that is not there denies every client, until it is', () => {
+    const controls = new AccessControls(controlServices());
+    const status = statusOf(controls, [KEY]);
+    expect(status()).to.equal(500);
+    controls.apply(tableOf(open));
+    expect(status()).to.equal(200);
+    controls.apply(tableOf());
+    expect(status()).to.equal(500);
+    controls.apply(tableOf(open));
+    expect(status()).to.equal(200);
+  });
+
+  it('runs all of them, in order', () => {
+    const controls = new AccessControls(controlServices());
+    controls.apply(tableOf(open, ipAclOf({ key: 'b', default: 'deny', status: 404 }), ipAclOf({ key: 'c' })));
+    expect(statusOf(controls, [KEY, 'b', 'c'])()).to.equal(404);
+  });
+
+  it('takes credentials out when everybody who needs them has seen them, and nothing that comes later', () => {
+    const basicAuth = (key: string): PlainControl => ({
+      key,
+      type: 'authentication',
+      satisfy: 'all',
+      ways: [
+        {
+          type: 'basic-auth',
+          realm: '',
+          users: JSON.stringify({ alice: 'geheim' }),
+          prompt: true,
+          forwardCredentials: false,
+        },
+      ],
+    });
+    const table = tableOf(basicAuth('first'), basicAuth('second'), open);
+    const controls = new AccessControls(controlServices());
+    controls.apply(table);
+    const authorization = `Basic ${btoa('alice:geheim')}`;
+    const exchange = new FakeExchange({ headers: { authorization } });
+    const steps = controls.steps({ accessControls: ['first', 'second', KEY] }, table);
+    steps.claimCredentials?.(exchange);
+    const seen = steps.requestSteps.map((step) => {
+      expect(step.run(exchange)).to.equal(CONTINUE);
+      return exchange.request.fields.has('authorization');
+    });
+    expect(seen).to.deep.equal([true, true, false, false, false, false]);
+  });
+});

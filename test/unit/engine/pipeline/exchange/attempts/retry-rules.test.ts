@@ -1,0 +1,67 @@
+import { expect } from 'chai';
+import {
+  decideRetry,
+  isRetriedStatus,
+  statusOf,
+  type AttemptOutcome,
+} from '../../../../../../src/engine/pipeline/exchange/attempts/retry-rules.js';
+import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+
+const outcome = (kind: UpstreamFailure['kind'], extra: Partial<AttemptOutcome> = {}): AttemptOutcome => ({
+  failure: { kind, detail: '' },
+  method: 'GET',
+  reused: false,
+  attempts: 1,
+  replaced: false,
+  ...extra,
+});
+const policy = { attempts: 1, codes: [500] };
+
+describe('retry rules', () => {
+  const cases: readonly (readonly [string, typeof policy | undefined, AttemptOutcome, string])[] = [
+    ['a dead kept connection, idempotent', undefined, outcome('early', { reused: true }), 'replace'],
+    ['the same for POST', undefined, outcome('early', { reused: true, method: 'POST' }), 'give-up'],
+    ['only once', undefined, outcome('early', { reused: true, replaced: true }), 'failover'],
+    ['a fresh connection that dies', undefined, outcome('early'), 'failover'],
+    ['the same too often', undefined, outcome('early', { attempts: 3 }), 'give-up'],
+    ['a fresh connection that dies under a POST', undefined, outcome('early', { method: 'POST' }), 'give-up'],
+    ['the same with a policy', policy, outcome('early'), 'retry'],
+    ['the same with a policy for POST', policy, outcome('early', { method: 'POST' }), 'give-up'],
+    ['a timeout with a policy for POST', policy, outcome('timeout', { method: 'POST' }), 'give-up'],
+    ['connect with a policy for POST', policy, outcome('connect', { method: 'POST' }), 'retry'],
+    ['connect without a policy', undefined, outcome('connect', { method: 'POST' }), 'failover'],
+    ['connect without a policy, too often', undefined, outcome('connect', { attempts: 3 }), 'give-up'],
+    ['connect with a policy', policy, outcome('connect'), 'retry'],
+    ['connect with a policy that is used up', policy, outcome('connect', { attempts: 2 }), 'give-up'],
+    ['attempts 0', { ...policy, attempts: 0 }, outcome('connect'), 'give-up'],
+    ['timeout with a policy', policy, outcome('timeout'), 'retry'],
+    ['timeout without', undefined, outcome('timeout'), 'give-up'],
+    ['bad framing is not retried', policy, outcome('protocol'), 'give-up'],
+    ['a bad certificate is not retried', policy, outcome('tls'), 'give-up'],
+  ];
+  for (const [name, given, what, want] of cases) {
+    it(`${name} → ${want}`, () => {
+      expect(decideRetry(given, what)).to.equal(want);
+    });
+  }
+
+  it('retries the codes of the policy only, and as often as it allows', () => {
+    const post = { status: 500, method: 'POST', attempts: 1 };
+    expect(isRetriedStatus(undefined, post)).to.equal(false);
+    expect(isRetriedStatus(policy, post)).to.equal(true);
+    expect(isRetriedStatus(policy, { ...post, attempts: 2 })).to.equal(false);
+    expect(isRetriedStatus(policy, { ...post, status: 503 })).to.equal(false);
+  });
+
+  it('retries a code of a policy for idempotent requests for them alone', () => {
+    const careful = { ...policy, onlyIdempotent: true };
+    expect(isRetriedStatus(careful, { status: 500, method: 'POST', attempts: 1 })).to.equal(false);
+    expect(isRetriedStatus(careful, { status: 500, method: 'GET', attempts: 1 })).to.equal(true);
+  });
+
+  it('responds with 503, 504 or 502', () => {
+    const kinds = ['connect', 'tls', 'early', 'timeout', 'protocol', 'truncated'] as const;
+    const statuses = kinds.map((kind) => statusOf({ kind, detail: '' }));
+    expect(statuses).to.deep.equal([503, 503, 503, 504, 502, 502]);
+  });
+});

@@ -1,0 +1,145 @@
+import { expect } from 'chai';
+import type { ExternalAuth } from '../../../../../../src/shared/ir/http-filter.js';
+import {
+  RESPONDED,
+  type StepOutcome,
+  SUSPENDED,
+} from '../../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { TimerWheel } from '../../../../../../src/engine/runtime/time/timer-wheel.js';
+import { compileExternalAuth } from '../../../../../../src/engine/pipeline/filters/external-auth/external-auth.js';
+import { PlayedService } from '../../../../../support/engine/played-service.js';
+import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';
+
+const FILTER: ExternalAuth = {
+  type: 'external-auth',
+  protocol: 'http',
+  upstream: 'u',
+  path: '/check/',
+  allowedRequestHeaders: ['X-Token'],
+  allowedResponseHeaders: ['X-User'],
+  forwardBodyBytes: 0,
+};
+
+describe('external authorization over HTTP', () => {
+  let service: PlayedService;
+  let nowMs = 0;
+  let wheel: TimerWheel;
+
+  beforeEach(() => {
+    service = new PlayedService();
+    nowMs = 0;
+    wheel = new TimerWheel(20, () => nowMs);
+  });
+
+  function run(exchange: FakeExchange, filter: Partial<ExternalAuth> = {}): StepOutcome {
+    return compileExternalAuth({ ...FILTER, ...filter }, service, wheel).requestStep.run(exchange);
+  }
+
+  it('queries with host, method, path and the allowed headers', () => {
+    const headers = { authorization: 'Bearer x', 'x-token': 't', cookie: 'secret' };
+    const exchange = new FakeExchange({ method: 'PUT', target: '/a?b=1', authority: 'a.test:80', headers });
+    expect(run(exchange)).to.equal(SUSPENDED);
+    expect(service.requests).to.include({
+      method: 'PUT',
+      authority: 'a.test:80',
+      path: '/check/a?b=1',
+      contentLength: 0,
+    });
+    expect(fieldsOf(service.requests!.fields)).to.deep.equal({
+      authorization: 'Bearer x',
+      'x-token': 't',
+      'cdn-loop': 'trickster-gateway',
+    });
+  });
+
+  it('lets a request pass at 200, with what the service reports and nothing that the client made up', () => {
+    const exchange = new FakeExchange({ headers: { 'x-user': 'admin', 'x-other': '1' } });
+    run(exchange);
+    expect(exchange.proceeded).to.equal(0);
+    service.sendResponse(200, ['x-user', 'alice', 'x-internal', '1']);
+    expect(exchange.proceeded).to.equal(1);
+    expect(fieldsOf(exchange.request.fields)).to.deep.equal({ 'x-other': '1', 'x-user': 'alice' });
+    const spoofed = new FakeExchange({ headers: { 'x-user': 'admin' } });
+    run(spoofed);
+    service.sendResponse(200);
+    expect(fieldsOf(spoofed.request.fields)).to.deep.equal({});
+  });
+
+  it('copies no header of the response when the list is empty', () => {
+    const exchange = new FakeExchange({ headers: { 'content-type': 'text/plain' } });
+    run(exchange, { allowedResponseHeaders: [] });
+    service.sendResponse(200, ['x-user', 'alice', 'content-type', 'text/html', 'host', 'other']);
+    expect(fieldsOf(exchange.request.fields)).to.deep.equal({ 'content-type': 'text/plain' });
+  });
+
+  it('gives any other response to the client', () => {
+    const exchange = new FakeExchange();
+    run(exchange);
+    service.sendResponse(401, ['www-authenticate', 'Basic'], 'who?');
+    expect(exchange.proceeded).to.equal(0);
+    expect([exchange.status, exchange.body]).to.deep.equal([401, 'who?']);
+    expect(exchange.sent).to.deep.equal({ 'www-authenticate': 'Basic', 'content-length': '4' });
+    for (const status of [201, 204, 304]) {
+      const odd = new FakeExchange();
+      run(odd);
+      service.sendResponse(status);
+      expect(odd.status).to.equal(403);
+    }
+  });
+
+  it('denies when the service fails, does not respond, or is not there', () => {
+    const failed = new FakeExchange();
+    run(failed);
+    service.handler?.onUpstreamFailure({ kind: 'connect', detail: 'ECONNREFUSED' });
+    expect(failed.refusedWith?.status).to.equal(503);
+    const late = new FakeExchange();
+    run(late);
+    nowMs = 10_100;
+    wheel.advance();
+    expect(late.refusedWith?.status).to.equal(504);
+    expect(service.aborted).to.equal(true);
+    service.sendResponse(200);
+    expect(late.proceeded, 'too late').to.equal(0);
+    service.unavailable = true;
+    const alone = new FakeExchange();
+    expect(run(alone)).to.equal(RESPONDED);
+    expect(alone.refusedWith?.status).to.equal(503);
+  });
+
+  it('cuts a denial that is too long and does nothing for a client that left', () => {
+    const exchange = new FakeExchange();
+    run(exchange);
+    service.sendResponse(403, [], 'x'.repeat(70_000));
+    expect([exchange.status, exchange.body]).to.deep.equal([403, '']);
+    const gone = new FakeExchange();
+    run(gone);
+    gone.closed = true;
+    service.sendResponse(200);
+    expect(gone.proceeded).to.equal(0);
+  });
+
+  /** A request with `hello world`, whose length is known or not. */
+  const greeting = (contentLength: number): FakeExchange => {
+    const exchange = new FakeExchange({ method: 'POST' });
+    exchange.request.contentLength = contentLength;
+    exchange.collectBody = (most, done) => {
+      const bytes = Buffer.from('hello world');
+      Object.assign(exchange, { requestBytes: bytes.length });
+      done(bytes.length > most ? undefined : bytes);
+    };
+    return exchange;
+  };
+
+  for (const contentLength of [11, -1]) {
+    it(`sends the whole body or refuses it: length ${contentLength}`, () => {
+      expect(run(greeting(contentLength), { forwardBodyBytes: 11 })).to.equal(SUSPENDED);
+      expect(service.body).to.equal('hello world');
+      expect(service.requests?.fields.get('content-length')).to.equal('11');
+      service.requests = undefined;
+      const large = greeting(contentLength);
+      run(large, { forwardBodyBytes: 10 });
+      expect(large.refusedWith?.status).to.equal(413);
+      expect(service.requests).to.equal(undefined);
+    });
+  }
+});

@@ -1,0 +1,191 @@
+import { createHmac, hash } from 'node:crypto';
+
+import { expect } from 'chai';
+
+import { FilterCompiler } from '../../../../../src/engine/pipeline/sandbox/filter-compiler.js';
+import { SandboxPool } from '../../../../../src/engine/pipeline/sandbox/sandbox-pool.js';
+import { Sandbox } from '../../../../../src/engine/pipeline/sandbox/sandbox.js';
+import type { FilterFailure } from '../../../../../src/shared/ir/filter-program.js';
+
+const programOf = (code: string) => ({ code, parameters: { name: 'Zoë' }, secrets: { key: 'top secret' } });
+const NO_MESSAGE = { call: () => undefined };
+
+/** The body starts in line 2. */
+function sandboxOf(body: string, lines: string[] = []): Sandbox {
+  return new Sandbox(programOf(`export function onRequest() {\n${body}\n}`), (_level, text) =>
+    lines.push(text),
+  );
+}
+
+const run = (sandbox: Sandbox): FilterFailure | undefined =>
+  sandbox.run('onRequest', NO_MESSAGE, { cpuMs: 0 });
+
+/** Stops the CPU clock, so that only the memory limit can end a call. */
+function withoutTimeLimit<T>(work: () => T): T {
+  const usage = process.threadCpuUsage.bind(process);
+  process.threadCpuUsage = () => ({ user: 0, system: 0 });
+  try {
+    return work();
+  } finally {
+    process.threadCpuUsage = usage;
+  }
+}
+
+function valueOf(expression: string): unknown {
+  const lines: string[] = [];
+  expect(withoutTimeLimit(() => run(sandboxOf(`console.log([${expression}]);`, lines)))).to.equal(undefined);
+  return (JSON.parse(lines[0] ?? '') as unknown[])[0];
+}
+
+describe('Sandbox', function () {
+  this.timeout(60_000);
+
+  for (const [name, body] of Object.entries({
+    'a loop': 'for (;;);',
+    'a loop that catches every error': 'for (;;) try { for (;;); } catch {}',
+    'a loop inside a promise': 'for (;;) new Promise(() => { for (;;); });',
+    'a backtracking pattern': '/(a+)+b/.test("a".repeat(60));',
+    'one endless call of a built-in function': 'Array.prototype.indexOf.call({ length: 2 ** 53 }, 1);',
+    'a loop that copies memory': 'const a = new Uint8Array(2e6); for (;;) a.copyWithin(0, 1);',
+    'a loop of host calls': 'const a = "a".repeat(1e5); for (;;) crypto.sha256(a);',
+    'a thrown value that never finishes printing':
+      'throw { toJSON() { for (;;); }, toString() { for (;;); } };',
+  }))
+    it(`stops ${name}`, () => {
+      expect(run(sandboxOf(body))?.reason).to.equal('TimeLimit');
+    });
+
+  it('names the function with an endless loop, and serves the next call', () => {
+    const sandbox = sandboxOf(
+      'if (globalThis.ran) return;\nglobalThis.ran = true;\nspin();\nfunction spin() { for (;;) Math.abs(1); }',
+    );
+    expect(run(sandbox)?.message).to.match(/^line 5, column \d+: onRequest exceeded the CPU time limit/);
+    expect(run(sandbox)).to.equal(undefined);
+  });
+
+  for (const [name, body] of Object.entries({
+    'many small objects': 'const all = []; for (;;) all.push({});',
+    'many arrays': 'const all = []; for (;;) all.push(new Array(1000).fill(1));',
+    'one large string': '"a".repeat(1e8);',
+  }))
+    it(`stops at the memory limit with ${name}, and frees the memory`, () => {
+      const sandbox = sandboxOf(body);
+      expect(withoutTimeLimit(() => run(sandbox))?.message).to.match(/^line 2, .* memory limit of 8 MiB$/);
+      expect(sandbox.heapBytes).to.equal(0);
+    });
+
+  it('charges the time of the top level to the request that loads the filter', () => {
+    const code = 'for (let i = 0; i < 300_000; i++);\nexport function onRequest() {}';
+    const sandbox = new Sandbox(programOf(code), () => undefined);
+    const [first, second] = [{ cpuMs: 0 }, { cpuMs: 0 }];
+    withoutTimeLimit(() => [first, second].map((payer) => sandbox.run('onRequest', NO_MESSAGE, payer)));
+    expect(first.cpuMs).to.be.above(second.cpuMs + 2);
+  });
+
+  it('fails a call that catches the exhaustion of its memory', () => {
+    expect(run(sandboxOf('try { "a".repeat(1e8); } catch {}'))?.reason).to.equal('MemoryLimit');
+  });
+
+  it('reports an exception with its position and without secrets', () => {
+    const failure = withoutTimeLimit(() => run(sandboxOf('\n  throw new Error(`a\n${secrets.key}`);')));
+    expect(failure).to.deep.equal({ reason: 'Exception', message: 'line 3, column 18: Error: a redacted' });
+    expect(withoutTimeLimit(() => run(sandboxOf('(function f() { f(); })();')))?.message).to.contain(
+      'stack overflow',
+    );
+  });
+
+  it('shares nothing between filters, and offers no way out', () => {
+    run(sandboxOf('Object.prototype.leak = globalThis.leak = 1;'));
+    const names = ['leak', '({}).leak', 'process', 'require', 'fetch', 'setTimeout', 'host', 'std', 'os'];
+    expect(valueOf(`[${names.map((name) => `typeof ${name}`).join()}]`)).to.deep.equal(
+      names.map(() => 'undefined'),
+    );
+  });
+
+  it('hashes and encodes text as UTF-8, including NUL', () => {
+    const text = 'Zoë\0😀';
+    const literal = JSON.stringify(text);
+    expect(valueOf(`crypto.sha256(${literal})`)).to.equal(hash('sha256', text));
+    expect(
+      valueOf(`crypto.hmacSha256(parameters.name, ${literal}.repeat(200) + "x".repeat(900), "base64url")`),
+    ).to.equal(
+      createHmac('sha256', 'Zoë')
+        .update(text.repeat(200) + 'x'.repeat(900))
+        .digest('base64url'),
+    );
+    expect(valueOf(`base64.encode(${literal})`)).to.equal(Buffer.from(text).toString('base64'));
+    expect(valueOf(`base64.decode(base64.encodeUrl(${literal}))`)).to.equal(text);
+    expect(
+      valueOf('[["a", "a"], ["a\\0b", "a\\0c"], ["", null]].map(([a, b]) => crypto.timingSafeEqual(a, b))'),
+    ).to.deep.equal([true, false, false]);
+    expect(run(sandboxOf('crypto.hmacSha256(secrets.missing, "a");'))?.message).to.contain('key is missing');
+  });
+
+  it('resolves URLs as the web does', () => {
+    const base = 'https://Shop.test:8443/a/b/c?x=1';
+    for (const href of ['../d/./e?q=a b#f', '/é', '//other.test', '?y=2', '', 'd/..', 'http://[::1]:81/x']) {
+      const { protocol, hostname, port, pathname, search, hash: fragment } = new URL(href, base);
+      const parts = '[u.protocol, u.hostname, u.port, u.pathname, u.search, u.hash]';
+      expect(valueOf(`((u) => ${parts})(new URL("${href}", "${base}"))`), href).to.deep.equal([
+        protocol,
+        hostname,
+        port,
+        pathname,
+        search,
+        fragment,
+      ]);
+    }
+  });
+
+  it('unloads the filters of the namespace that exceeds its share, and no others', () => {
+    const pool = new SandboxPool();
+    const load = (namespace: string): Sandbox => {
+      const sandbox = sandboxOf('globalThis.kept = new Uint8Array(6e6);');
+      withoutTimeLimit(() => run(sandbox));
+      pool.update(sandbox, namespace);
+      return sandbox;
+    };
+    const all = ['other', ...Array<string>(6).fill('large')].map(load);
+    expect(all.map(({ heapBytes }) => heapBytes > 0)).to.deep.equal([
+      true,
+      false,
+      true,
+      true,
+      true,
+      true,
+      true,
+    ]);
+  });
+});
+
+describe('FilterCompiler', function () {
+  this.timeout(120_000);
+  const compiler = new FilterCompiler();
+  const compile = (code: string, namespace = 'shop') => compiler.compile(programOf(code), namespace);
+
+  for (const [code, problem] of Object.entries({
+    '\uFEFF// é\r\nconst a: number = ;\r\n': 'line 2, column 19: Expression expected',
+    '\t\tconst a = ;': 'line 1, column 13: Expression expected',
+    '\nenum A {}': 'line 2, column 1: TypeScript enum is not supported',
+    'let a;\nlet a;': 'line 2, column 6: SyntaxError',
+    'JSON.parse(parameters.name);': 'line 1, column 11: SyntaxError',
+    'import fs from "node:fs"; fs.x();': "could not load module 'node:fs'",
+    'export async function onRequest() {}': 'not async',
+    'export function onReqest() {}': 'the export onReqest is not one of',
+    'function onRequest() {}': 'exports none of',
+    'for (;;);': 'the top level exceeded the CPU time limit',
+  }))
+    it(`rejects ${JSON.stringify(code)}`, () => {
+      expect(compile(code)).to.have.property('problem').that.contains(problem);
+    });
+
+  it('survives sources that overflow or stall the parser, and limits the time of a namespace', () => {
+    const valid = 'export const onResponse = (a: number): void => {};';
+    expect(compile('('.repeat(60_000), 'slow')).to.have.property('problem');
+    expect(compile(`${'<T>('.repeat(60)}1${')'.repeat(60)}`, 'slow'))
+      .to.have.property('problem')
+      .that.contains('to compile');
+    expect(compile(valid, 'slow')).to.have.property('problem').that.contains('the other filters');
+    expect(compile(valid)).to.have.deep.property('hooks', ['onResponse']);
+  });
+});

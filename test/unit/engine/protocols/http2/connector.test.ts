@@ -1,0 +1,69 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect } from 'chai';
+import { PlainRequestHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
+import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import { ANY, type UpstreamFailure } from '../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
+import { Http2Connector } from '../../../../../src/engine/protocols/http2/connector.js';
+import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';
+import { WRITTEN } from '../../../../../src/engine/transport/transport.js';
+import { FakeConnection } from '../../../../support/engine/fake-connection.js';
+import { ONLY_CONNECTING } from '../../../../support/engine/connecting-transport.js';
+
+const SETTINGS = '\0\0\0\x04\0\0\0\0\0';
+const PING = '\0\0\x08\x06\0\0\0\0\0';
+const PONG = '\0\0\x08\x06\x01\0\0\0\0presence';
+
+describe('Http2Connector', () => {
+  it('pings an idle backend as rarely as gRPC servers require', async () => {
+    let now = 0;
+    const wheel = new TimerWheel(20, () => now);
+    const pass = async (seconds: number): Promise<void> => {
+      for (const end = now + seconds * 1000; now < end;) {
+        now += 1000;
+        wheel.advance();
+        // Frames leave when the turn ends.
+        await nextTurn();
+      }
+    };
+    const transport = new FakeConnection();
+    const connector = new Http2Connector({
+      transport: {
+        ...ONLY_CONNECTING,
+        connect: () => transport,
+      },
+      endpoint: { address: '127.0.0.1', port: 1 },
+      connectTimeoutMs: 1000,
+      wheel,
+      counters: new Float64Array(16),
+    });
+    const failures: UpstreamFailure[] = [];
+    const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
+    connector.open(
+      { head, chunk: new BodyChunk().clear(true), reuse: ANY, namespace: undefined },
+      {
+        onUpstreamInformational: () => undefined,
+        onUpstreamHead: () => WRITTEN,
+        onUpstreamData: () => WRITTEN,
+        onUpstreamTrailers: () => undefined,
+        onUpstreamDrain: () => undefined,
+        onUpstreamFailure: (failure) => failures.push(failure),
+      },
+    );
+    transport.handler.onConnect();
+    transport.receive(SETTINGS);
+    const pings = (): number => transport.text.split(PING).length - 1;
+    await pass(300);
+    expect(pings(), 'within five minutes').to.equal(0);
+    await pass(40);
+    expect(pings()).to.equal(1);
+    transport.receive(PONG);
+    await pass(300);
+    expect(pings(), 'within five minutes of the first').to.equal(1);
+    await pass(40);
+    expect(pings()).to.equal(2);
+    expect(transport.calls).to.not.include('destroy');
+    // Nobody responds any more.
+    await pass(60);
+    expect(transport.calls).to.include('destroy');
+  });
+});

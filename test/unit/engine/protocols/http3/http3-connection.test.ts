@@ -1,0 +1,333 @@
+import { expect } from 'chai';
+import fc from 'fast-check';
+import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
+import { ConnectionContext } from '../../../../../src/engine/pipeline/exchange/contracts/connection-context.js';
+import type { DownstreamStream } from '../../../../../src/engine/pipeline/exchange/contracts/downstream.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
+import {
+  PlainResponseHead,
+  type RequestHead,
+} from '../../../../../src/engine/pipeline/exchange/message/heads.js';
+import {
+  CANCEL_PUSH,
+  ERROR,
+  frame,
+  GOAWAY,
+  HEADERS,
+  SETTINGS,
+  varints,
+} from '../../../../../src/engine/protocols/http3/frames.js';
+import {
+  Http3Connection,
+  MAX_WASTED_REQUESTS,
+} from '../../../../../src/engine/protocols/http3/http3-connection.js';
+import { PENDING, WRITTEN, type WriteOutcome } from '../../../../../src/engine/transport/transport.js';
+import { DEFAULT_LISTENER_SETTINGS } from '../../../../../src/shared/ir/listener.js';
+import { memoryBudget } from '../../../../../src/shared/util/memory-budget.js';
+import { FakeQuicConnection, FakeQuicStream } from '../../../../support/engine/fake-quic.js';
+import {
+  CONTROL_PREFACE,
+  dataFrame,
+  headersFrame,
+  Http3Response,
+  requestFrame,
+} from '../../../../support/engine/http3-client.js';
+
+const CONTEXT = new ConnectionContext({
+  listener: 'l',
+  settings: DEFAULT_LISTENER_SETTINGS,
+  secure: true,
+  sniServer: '',
+  remoteAddress: '127.0.0.1',
+  remotePort: 1,
+  localAddress: '127.0.0.1',
+  publicPort: 443,
+  trusted: false,
+  forwarded: 'x',
+});
+const POST = { ':method': 'POST' };
+const NOTHING = Buffer.alloc(0);
+
+/** What the codec tells an exchange. */
+interface Seen {
+  readonly stream: DownstreamStream;
+  readonly head: RequestHead;
+  readonly chunks: Buffer[];
+  readonly events: string[];
+  outcome: WriteOutcome;
+}
+
+class Fixture {
+  readonly quic = new FakeQuicConnection();
+  readonly seen: Seen[] = [];
+  readonly rejected: number[] = [];
+  readonly connection = new Http3Connection(this.quic, CONTEXT, {
+    reject: (_, status) => this.rejected.push(status),
+    begin: (stream, head, first) => {
+      const seen: Seen = {
+        stream,
+        head,
+        chunks: [first.copy()],
+        events: first.last ? ['end'] : [],
+        outcome: WRITTEN,
+      };
+      this.seen.push(seen);
+      return {
+        onRequestData: (chunk) => {
+          seen.chunks.push(seen.outcome === PENDING ? chunk.view() : chunk.copy());
+          if (chunk.last) seen.events.push('end');
+          return seen.outcome;
+        },
+        onRequestTrailers: () => seen.events.push('trailers'),
+        onRequestAbort: () => seen.events.push('abort'),
+        onResponseDrain: () => seen.events.push('drain'),
+      };
+    },
+  });
+  #streams = 0;
+
+  get first(): Seen {
+    return this.seen[0] ?? expect.fail('no exchange began');
+  }
+
+  open(parts: readonly Buffer[], ends = true, isUnidirectional = false): FakeQuicStream {
+    const stream = new FakeQuicStream(this.#streams++ * 4 + (isUnidirectional ? 2 : 0));
+    this.quic.waiting.push(stream);
+    return this.feed(stream, parts, ends);
+  }
+
+  /** Each part arrives by itself, and the end with the last. */
+  feed(stream: FakeQuicStream, parts: readonly Buffer[], ends: boolean): FakeQuicStream {
+    for (const [index, part] of parts.entries()) {
+      stream.incoming.push(part);
+      stream.isFinished = ends && index === parts.length - 1;
+      this.connection.onActivity();
+    }
+    return stream;
+  }
+}
+
+const bodyOf = (text: string): BodyChunk => new BodyChunk().set(Buffer.from(text), 0, text.length, true);
+const control = (...frames: Buffer[]): Buffer => Buffer.concat([CONTROL_PREFACE, ...frames]);
+
+function cut(bytes: Buffer, positions: readonly number[]): Buffer[] {
+  const ends = [...positions.map((location) => location % (bytes.length + 1)), bytes.length].sort(
+    (a, b) => a - b,
+  );
+  return ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
+}
+
+describe('Http3Connection', () => {
+  let fixture: Fixture;
+
+  beforeEach(() => {
+    fixture = new Fixture();
+  });
+
+  afterEach(() => {
+    fixture.connection.onClose();
+    expect(memoryBudget.usedBytes('http3')).to.equal(0);
+  });
+
+  for (const [title, parts, code] of [
+    ['DATA before HEADERS', [dataFrame('x')], ERROR.frameUnexpected],
+    ['SETTINGS', [frame(SETTINGS, NOTHING)], ERROR.frameUnexpected],
+    [
+      'DATA after trailers',
+      [requestFrame('/', POST), headersFrame({ a: 'b' }), dataFrame('x')],
+      ERROR.frameUnexpected,
+    ],
+    ['a truncated frame', [requestFrame('/').subarray(0, 5)], ERROR.frame],
+    ['a reference to the dynamic table', [frame(HEADERS, Buffer.of(0, 0, 0x80))], ERROR.decompression],
+  ] as const) {
+    it(`closes the connection for ${title} on a request stream`, () => {
+      fixture.open(parts);
+      expect(fixture.quic.closeCode).to.equal(code);
+    });
+  }
+
+  for (const [title, streams, code] of [
+    ['a control stream without SETTINGS', [varints(0, GOAWAY, 1, 0)], ERROR.missingSettings],
+    ['a second SETTINGS', [control(frame(SETTINGS, NOTHING))], ERROR.frameUnexpected],
+    ['DATA on the control stream', [control(dataFrame('x'))], ERROR.frameUnexpected],
+    ['a setting of HTTP/2', [varints(0, SETTINGS, 2, 2, 0)], ERROR.settings],
+    ['a setting without a value', [varints(0, SETTINGS, 1, 6)], ERROR.frame],
+    ['a huge control frame', [varints(0, SETTINGS, 2 ** 40)], ERROR.excessiveLoad],
+    ['a cancelled push', [control(frame(CANCEL_PUSH, varints(0)))], ERROR.id],
+    ['a second control stream', [control(), control()], ERROR.streamCreation],
+    ['a push stream', [varints(1)], ERROR.streamCreation],
+    ['an insertion into the dynamic table', [Buffer.of(2, 0xc0, 0)], ERROR.encoderStream],
+    [
+      'endless streams of unknown types',
+      Array.from({ length: 17 }, () => varints(0x21)),
+      ERROR.excessiveLoad,
+    ],
+  ] as const) {
+    it(`closes the connection for ${title}`, () => {
+      for (const bytes of streams) fixture.open([bytes], false, true);
+      expect(fixture.quic.closeCode).to.equal(code);
+    });
+  }
+
+  it('ignores reserved frames, settings and streams, but not the end of the control stream', () => {
+    const stream = fixture.open(
+      [varints(0, SETTINGS, 2, 0x21, 7), frame(0x21, Buffer.of(1)), frame(GOAWAY, varints(0))],
+      false,
+      true,
+    );
+    expect(fixture.open([varints(0x21 + 0x1f * 1000, 5)], true, true).isReleased).to.equal(true);
+    expect(fixture.quic.closeCode).to.equal(undefined);
+    fixture.feed(stream, [NOTHING], true);
+    expect(fixture.quic.closeCode).to.equal(ERROR.closedCriticalStream);
+  });
+
+  for (const [title, parts] of [
+    ['an upper-case name', [requestFrame('/', { Upper: 'x' })]],
+    ['a line break in a value', [requestFrame('/', { a: 'x\r\nb: y' })]],
+    ['transfer-encoding', [requestFrame('/', { 'transfer-encoding': 'chunked' })]],
+    [
+      'a body shorter than its length',
+      [requestFrame('/', { ...POST, 'content-length': '2' }), dataFrame('x')],
+    ],
+    [
+      'a body longer than its length',
+      [Buffer.concat([requestFrame('/', { ...POST, 'content-length': '1' }), dataFrame('xy')])],
+    ],
+    ['a pseudo-header in trailers', [requestFrame('/', POST), headersFrame({ ':path': '/' })]],
+  ] as const) {
+    it(`resets only the stream for ${title}`, () => {
+      expect([fixture.open(parts).resetCode, fixture.quic.closeCode]).to.eql([ERROR.message, undefined]);
+      expect(fixture.seen.flatMap(({ events }) => events)).not.to.include('end');
+    });
+  }
+
+  it('responds with 431 to a section that is too large, before or after decoding', () => {
+    const expanding = frame(HEADERS, Buffer.concat([Buffer.of(0, 0), Buffer.alloc(3000, 0xc0 | 58)]));
+    for (const bytes of [varints(HEADERS, 2 ** 30), expanding])
+      expect(new Http3Response().take(fixture.open([bytes], false).written).status).to.equal(431);
+    expect(fixture.rejected).to.eql([431, 431]);
+  });
+
+  it('rejects a large section while the memory budget is used up', () => {
+    const { limitBytes } = memoryBudget;
+    memoryBudget.setLimit(0);
+    const stream = fixture.open([requestFrame('/', { cookie: 'x'.repeat(5000) })]);
+    memoryBudget.setLimit(limitBytes);
+    expect(stream.resetCode).to.equal(ERROR.requestRejected);
+  });
+
+  it('takes a GET whose end arrives after its head for a request without a body', () => {
+    fixture.open([requestFrame('/'), NOTHING]);
+    expect([fixture.first.head.contentLength, fixture.first.events]).to.eql([0, ['end']]);
+  });
+
+  it('reads nothing while the exchange holds a chunk, and leaves that chunk intact', () => {
+    const stream = fixture.open([requestFrame('/', POST)], false);
+    fixture.first.outcome = PENDING;
+    fixture.feed(stream, [dataFrame('one'), dataFrame('two')], true);
+    fixture.open([requestFrame('/other')]);
+    expect(String(Buffer.concat(fixture.first.chunks))).to.equal('one');
+    fixture.first.stream.resumeBody();
+    fixture.connection.onActivity();
+    expect([String(Buffer.concat(fixture.first.chunks)), fixture.first.events]).to.eql(['onetwo', ['end']]);
+  });
+
+  it('holds a response that the stream does not take, and keeps the stream until it is acknowledged', () => {
+    const stream = Object.assign(fixture.open([requestFrame('/')]), { room: 3, unacknowledged: 1 });
+    const fields = new FieldList(['x-long', 'v'.repeat(20_000)]);
+    expect(
+      fixture.first.stream.sendHead(new PlainResponseHead(200, fields), bodyOf('b'.repeat(40_000))),
+    ).to.equal(PENDING);
+    stream.room = Infinity;
+    fixture.connection.onActivity();
+    const { headers, body } = new Http3Response().take(stream.written);
+    expect([headers['x-long']?.length, body.length, stream.isEnded, fixture.first.events]).to.eql([
+      20_000,
+      40_000,
+      true,
+      ['end', 'drain'],
+    ]);
+    fixture.connection.onActivity();
+    expect(stream.isReleased).to.equal(false);
+    stream.unacknowledged = 0;
+    fixture.connection.onActivity();
+    expect(stream.isReleased).to.equal(true);
+  });
+
+  it('times out a slow head and an unread response, but not a request that waits for its backend', () => {
+    const streams = [
+      fixture.open([requestFrame('/')]),
+      fixture.open([requestFrame('/')]),
+      fixture.open([Buffer.of(HEADERS)], false),
+    ];
+    fixture.first.stream.sendHead(new PlainResponseHead(200), bodyOf('x'));
+    Object.assign(streams[0] ?? {}, { unacknowledged: 1 });
+    for (const now of [0, 61_000]) fixture.connection.onClock(now);
+    expect(streams.map(({ resetCode }) => resetCode)).to.eql([
+      ERROR.requestCancelled,
+      undefined,
+      ERROR.requestIncomplete,
+    ]);
+  });
+
+  it('sends GOAWAY after the keep-alive timeout, then closes', () => {
+    for (const now of [0, 75_000, 75_500]) fixture.connection.onClock(now);
+    expect([fixture.quic.control.written.subarray(-3), fixture.quic.closeCode]).to.eql([
+      frame(GOAWAY, varints(0)),
+      undefined,
+    ]);
+    fixture.connection.onClock(76_000);
+    expect(fixture.quic.closeCode).to.equal(ERROR.none);
+  });
+
+  it('has at most 100 requests open', () => {
+    for (let count = 0; count < 110; count++) fixture.open([requestFrame('/')]);
+    expect(fixture.seen).to.have.length(100);
+  });
+
+  it('closes a connection that only cancels its requests', () => {
+    for (let count = 0; count <= MAX_WASTED_REQUESTS + 1; count++)
+      fixture.open([requestFrame('/')]).isStopped = true;
+    expect(fixture.quic.closeCode).to.equal(ERROR.excessiveLoad);
+  });
+
+  it('delivers the same body however frames and bytes are cut', () => {
+    const parts = fc.array(fc.tuple(fc.boolean(), fc.uint8Array({ maxLength: 200, size: 'max' })));
+    fc.assert(
+      fc.property(parts, fc.array(fc.nat()), (payloads, positions) => {
+        const own = new Fixture();
+        const frames = payloads.map(([isData, bytes]) =>
+          frame(isData ? 0 : 0x21 + 0x1f * 2 ** 32, Buffer.from(bytes)),
+        );
+        own.open(cut(Buffer.concat([requestFrame('/', POST), ...frames]), positions));
+        expect(Buffer.concat(own.first.chunks)).to.eql(
+          Buffer.concat(payloads.flatMap(([isData, bytes]) => (isData ? [bytes] : []))),
+        );
+        expect(own.first.events).to.eql(['end']);
+      }),
+    );
+  });
+
+  it('survives damaged streams, and ends each exchange at most once', () => {
+    const request = Buffer.concat([
+      requestFrame('/a', { ...POST, 'x-a': 'b' }),
+      dataFrame('body'),
+      headersFrame({ a: 'b' }),
+    ]);
+    const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 });
+    fc.assert(
+      fc.property(fc.boolean(), damage, fc.array(fc.nat()), (isControl, changes, positions) => {
+        const own = new Fixture();
+        const bytes = Buffer.from(
+          isControl ? control(frame(GOAWAY, varints(8)), frame(0x21, request)) : request,
+        );
+        for (const [location, byte] of changes) bytes[location % bytes.length] = byte;
+        own.open(cut(bytes, positions), true, isControl);
+        own.connection.onClose();
+        for (const { events } of own.seen)
+          expect(events.join()).to.be.oneOf(['abort', 'end,abort', 'trailers,abort']);
+      }),
+      { numRuns: 2000 },
+    );
+  });
+});

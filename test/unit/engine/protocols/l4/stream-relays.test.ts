@@ -1,0 +1,114 @@
+import { expect } from 'chai';
+
+import { StreamDestination } from '../../../../../src/engine/protocols/l4/stream-destination.js';
+import { StreamRelays } from '../../../../../src/engine/protocols/l4/stream-relays.js';
+import { DEFAULT_LISTENER_SETTINGS, type ListenerSettings } from '../../../../../src/shared/ir/listener.js';
+import type { Acceptor } from '../../../../../src/engine/transport/transport.js';
+import { streamUpstream } from '../../../../support/engine/stream-fixture.js';
+import { echo, StreamOrigin, StreamPeer } from '../../../../support/engine/stream-peer.js';
+import { StreamServices } from '../../../../support/engine/stream-services.js';
+import { until } from '../../../../support/until.js';
+
+const KEY = 'Service/ns/a/80/relay';
+
+describe('StreamRelays', () => {
+  let settings: ListenerSettings;
+  let services: StreamServices;
+  let relays: StreamRelays;
+  let acceptor: Acceptor;
+  let origin: StreamOrigin;
+  let client: StreamPeer;
+
+  beforeEach(async () => {
+    settings = DEFAULT_LISTENER_SETTINGS;
+    services = new StreamServices();
+    relays = new StreamRelays(services);
+    origin = await StreamOrigin.start(echo('hi'));
+    services.upstreams.apply([streamUpstream(KEY, [origin.port])], new Map());
+    const destination = new StreamDestination({
+      type: 'stream',
+      backends: [{ weight: 1, upstream: KEY, filters: [] }],
+    });
+    acceptor = await services.transport.listen({
+      address: '127.0.0.1',
+      port: 0,
+      backlog: 16,
+      reusePort: false,
+      accept: (connection) => {
+        relays.relay(connection, { key: 'tcp/x:1', settings }, destination, {
+          ends: {
+            source: { address: '127.0.0.1', port: 1 },
+            destination: { address: '127.0.0.1', port: 2 },
+          },
+          received: Buffer.alloc(0),
+        });
+      },
+    });
+    client = StreamPeer.connect(acceptor.port);
+    await client.receives('hi');
+  });
+
+  afterEach(async () => {
+    relays.close();
+    client.socket.destroy();
+    await acceptor.close();
+    await origin.stop();
+    expect(services.faults).to.deep.equal([]);
+  });
+
+  async function responses(peer = client): Promise<void> {
+    const { text } = peer;
+    peer.socket.write('?');
+    await peer.receives(`${text}?`);
+  }
+
+  it('ends a relay that carries nothing for too long, and no other', async () => {
+    settings = { ...DEFAULT_LISTENER_SETTINGS, streamIdleTimeoutMs: 200_000 };
+    const limited = StreamPeer.connect(acceptor.port);
+    await limited.receives('hi');
+    for (let i = 0; i < 4; i++) {
+      services.pass(190_000);
+      await responses(limited);
+    }
+    services.pass(260_000);
+    await until(() => limited.closed);
+    expect(relays.size).to.equal(1);
+  });
+
+  it('ends a relay a minute after its endpoint was removed', async () => {
+    services.upstreams.apply([streamUpstream(KEY, [])], new Map());
+    services.pass(59_000);
+    await responses();
+    services.pass(2_000);
+    await until(() => client.closed);
+    expect(client.error?.code).to.equal('ECONNRESET');
+    await until(() => relays.size === 0);
+    expect(services.closed).to.equal(1);
+  });
+
+  it('an endpoint that comes back keeps its relays', async () => {
+    services.upstreams.apply([streamUpstream(KEY, [])], new Map());
+    services.pass(30_000);
+    services.upstreams.apply([streamUpstream(KEY, [origin.port])], new Map());
+    services.pass(120_000);
+    await responses();
+  });
+
+  it('has no idle timeout', async () => {
+    services.pass(24 * 3_600_000);
+    await responses();
+  });
+
+  it('an upstream that is gone lets its relays go on for a minute', async () => {
+    services.upstreams.apply([], new Map());
+    await responses();
+    services.pass(61_000);
+    await until(() => client.closed);
+  });
+
+  it('ends everything at once when it is closed', async () => {
+    expect(relays.size).to.equal(1);
+    relays.close();
+    await until(() => client.closed && relays.size === 0);
+  });
+});

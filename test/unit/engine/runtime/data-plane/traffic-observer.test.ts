@@ -1,0 +1,37 @@
+import { expect } from 'chai';
+
+import { BackendWatch } from '../../../../../src/engine/runtime/data-plane/backend-watch.js';
+import { RequestTail } from '../../../../../src/engine/runtime/data-plane/request-tail.js';
+import { TrafficObserver } from '../../../../../src/engine/runtime/data-plane/traffic-observer.js';
+import type { ExchangeRecord } from '../../../../../src/engine/pipeline/exchange/exchange-record.js';
+import { BusNode } from '../../../../../src/engine/runtime/threads/message-bus.js';
+import { TrafficCounters } from '../../../../../src/shared/telemetry/traffic-counters.js';
+
+describe('TrafficObserver', () => {
+  it('forgets the row of a route that has gone, which may be given to another, and keeps that of a listener', () => {
+    const counters = new TrafficCounters();
+    const observer = new TrafficObserver(
+      counters,
+      new BackendWatch(new BusNode()),
+      { add: () => undefined },
+      new RequestTail(new BusNode()),
+    );
+    const record = {
+      status: 200,
+      request: { bytes: 0 },
+      context: { listener: 'edge' },
+      rule: { route: 'shop' },
+      cacheResult: '',
+    } as ExchangeRecord;
+    const rows = [
+      ['edge', 1],
+      ['shop', 2],
+    ] as const;
+    observer.follow([], rows);
+    observer.onExchangeEnd(record);
+    const gone = (key: string) => ({ upserts: [], removals: [key] });
+    observer.follow([{ listeners: gone('edge'), routes: gone('shop') }], []);
+    observer.onExchangeEnd(record);
+    expect(rows.map(([, row]) => counters.readListener(row).responses[1])).to.deep.equal([2, 1]);
+  });
+});
