@@ -1,6 +1,6 @@
 import { messageOf } from '../../shared/util/errors.js';
 import { joinCallers } from '../../engine/pipeline/exchange/client/caller.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -12,7 +12,7 @@ import {
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { CompiledControl } from '../../engine/pipeline/access/compiled-control.js';
 import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
-import type { IdentityFields } from './identity-fields.js';
+import type { IdentityFields } from '../../engine/pipeline/exchange/message/identity-fields.js';
 import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
 import { addSessionCookies } from '../../engine/pipeline/exchange/responses/response-steps.js';
 import { CpuLimitExceeded } from '../../shared/util/cpu-meter.js';
@@ -24,7 +24,7 @@ export class AuthenticationGuard implements CompiledControl {
   readonly credentials: CredentialSource | undefined;
   readonly #authenticator: Authenticator;
   readonly #isObserver: boolean;
-  readonly #responseFields = new WeakMap<Exchange, FieldList>();
+  readonly #responseFields = new WeakMap<StepExchange, FieldList>();
 
   /** An observer identifies the caller but denies no request. */
   constructor(authenticator: Authenticator, isObserver = false) {
@@ -34,7 +34,7 @@ export class AuthenticationGuard implements CompiledControl {
     this.#isObserver = isObserver;
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     const verdict = this.#authenticator.authenticate(exchange);
     if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : RESPONDED;
     verdict
@@ -50,7 +50,7 @@ export class AuthenticationGuard implements CompiledControl {
     return SUSPENDED;
   }
 
-  respond(exchange: Exchange, head: ResponseHead): void {
+  respond(exchange: StepExchange, head: ResponseHead): void {
     this.#responseFields.get(exchange)?.forEach((name, value) => {
       if (name !== 'set-cookie') head.fields.add(name, value);
     });
@@ -61,7 +61,7 @@ export class AuthenticationGuard implements CompiledControl {
   }
 
   /** Returns whether the request may continue. */
-  #settle(exchange: Exchange, verdict: Verdict): boolean {
+  #settle(exchange: StepExchange, verdict: Verdict): boolean {
     if (!verdict.allowed && !this.#isObserver) {
       refuse(exchange, verdict);
       return false;
@@ -72,7 +72,7 @@ export class AuthenticationGuard implements CompiledControl {
     return true;
   }
 
-  #introduce(exchange: Exchange, admission: Admission): void {
+  #introduce(exchange: StepExchange, admission: Admission): void {
     const { identity, response = NOTHING } = admission;
     addAll(exchange.request.fields, identity);
     if (admission.authorization !== undefined)
@@ -91,7 +91,7 @@ function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
   for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
 }
 
-function refuse(exchange: Exchange, { status, detail, challenges, response: reply }: Denial): void {
+function refuse(exchange: StepExchange, { status, detail, challenges, response: reply }: Denial): void {
   // A gRPC client can neither sign in nor read a non-gRPC response.
   if (reply && !isGrpc(exchange.request)) {
     deny(exchange, status, reply.fields, reply.body);

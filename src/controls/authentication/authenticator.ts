@@ -1,11 +1,11 @@
 import type { ControlServices } from '../../engine/pipeline/access/compiled-control.js';
 import type { Caller } from '../../engine/pipeline/exchange/client/caller.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import type { Revealed } from '../../shared/util/revealed.js';
 import type { IpAcl } from '../ip-acl/config.js';
 import type { Identification } from './config.js';
-import type { IdentityFields } from './identity-fields.js';
+import type { IdentityFields } from '../../engine/pipeline/exchange/message/identity-fields.js';
 import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
 
 /** An authentication method. It keeps no per-request state. */
@@ -18,7 +18,7 @@ export interface Authenticator extends CredentialSource {
   /**
    * Does not modify the request. Returns a promise only if the verdict is not known at once. The promise never rejects.
    */
-  authenticate(exchange: Exchange): Verdict | Promise<Verdict>;
+  authenticate(exchange: StepExchange): Verdict | Promise<Verdict>;
   /** Called when the authenticator is no longer used. */
   close?(): void;
 }

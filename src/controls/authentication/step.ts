@@ -1,6 +1,6 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { AddressGuard } from '../ip-acl/step.js';
 import { authRequestStep } from './auth-request/step.js';
 import { AuthenticationGuard } from './authentication-guard.js';
@@ -10,7 +10,7 @@ import { clientCertificateStep } from './client-certificate/step.js';
 import { Combined } from './combined.js';
 import type { Authentication, IdentityRemoval } from './config.js';
 import { digestStep } from './digest/step.js';
-import { IdentityFields } from './identity-fields.js';
+import { IdentityFields } from '../../engine/pipeline/exchange/message/identity-fields.js';
 import { jwtStep } from './jwt/step.js';
 import { stripSessionCookies } from './oidc/session-cookies.js';
 import { oidcStep } from './oidc/step.js';
@@ -34,7 +34,7 @@ class IdentityRemover implements CompiledControl {
   }
 
   /** Runs after the rule's other authenticators, which may read these headers as credentials or set them. */
-  release({ request, caller }: Exchange): void {
+  release({ request, caller }: StepExchange): void {
     const { fields } = request;
     this.identityFields.removeFrom(fields);
     const identity = caller?.identity ?? [];

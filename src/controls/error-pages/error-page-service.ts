@@ -1,5 +1,5 @@
 import type { UpstreamTarget } from '../../engine/pipeline/exchange/contracts/upstream.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { writeCdnLoop } from '../../engine/pipeline/exchange/message/cdn-loop.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -36,7 +36,7 @@ export class ErrorPageService implements PageService {
     this.#services = services;
   }
 
-  async fetchPage(exchange: Exchange, cause: PageCause): Promise<GatewayResponse | undefined> {
+  async fetchPage(exchange: StepExchange, cause: PageCause): Promise<GatewayResponse | undefined> {
     const { upstream, wheel } = this.#services;
     const response = await callService(upstream(this.#source.upstream), this.#query(exchange, cause), {
       wheel,
@@ -56,7 +56,7 @@ export class ErrorPageService implements PageService {
     return { head: new PlainResponseHead(status, fields, body.length), body };
   }
 
-  #query(exchange: Exchange, cause: PageCause): PlainRequestHead {
+  #query(exchange: StepExchange, cause: PageCause): PlainRequestHead {
     const { path, queryStart } = exchange.request;
     const fields = this.#fields(exchange, cause);
     writeCdnLoop(fields, exchange.cdnLoop);
@@ -70,7 +70,7 @@ export class ErrorPageService implements PageService {
     });
   }
 
-  #fields(exchange: Exchange, { status, isUnavailable }: PageCause): FieldList {
+  #fields(exchange: StepExchange, { status, isUnavailable }: PageCause): FieldList {
     const { request, originalPath, rule } = exchange;
     const fields = new FieldList();
     request.fields.forEach((name, value) => {
@@ -97,7 +97,7 @@ export class ErrorPageService implements PageService {
 }
 
 /** The name and port of the Service that the request was routed to: `Service/namespace/name/port…`. */
-function backendOf({ backend, rule }: Exchange): readonly string[] {
+function backendOf({ backend, rule }: StepExchange): readonly string[] {
   const { upstream } = backend ?? rule?.backends.entries[0] ?? {};
   return /^Service\/[^/]+\/([^/]+)\/([0-9]+)/.exec(upstream?.key ?? '')?.slice(1) ?? [];
 }

@@ -13,7 +13,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
 import { isDenied } from '../../engine/pipeline/filters/external-auth/authorization-outcome.js';
@@ -65,7 +65,7 @@ class Filter implements CompiledControl {
    * The exchanges that get an error from this filter, which does not pass through it again. A failure on a backend's
    * response is not among them, because the cache may serve a stale response instead.
    */
-  readonly #failed = new WeakSet<Exchange>();
+  readonly #failed = new WeakSet<StepExchange>();
   #heapBytes = 0;
   #loadedBytes = 0;
   #reportedAt = -Infinity;
@@ -84,7 +84,7 @@ class Filter implements CompiledControl {
     compiledModule();
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     const { hooks } = this.#control;
     if (hooks[0] === 'onResponse') return CONTINUE;
     addToCacheKey(exchange, this.#version);
@@ -103,7 +103,7 @@ class Filter implements CompiledControl {
     return RESPONDED;
   }
 
-  respond(exchange: Exchange, head: FilterResponse): void {
+  respond(exchange: StepExchange, head: FilterResponse): void {
     const { hooks } = this.#control;
     // The lifetime that `setTtl` gives such a response is for this cache, which knows the caller, and not for a CDN.
     if (
@@ -123,7 +123,7 @@ class Filter implements CompiledControl {
     this.#services.pool.remove(this.#sandbox);
   }
 
-  readonly #onBackendResponse = (exchange: Exchange, head: FilterResponse): StepFailure | undefined => {
+  readonly #onBackendResponse = (exchange: StepExchange, head: FilterResponse): StepFailure | undefined => {
     const tagField = exchange.backend?.policy?.tagHeaders?.[0] ?? this.#services.tagField;
     return this.#run(
       'onBackendResponse',
@@ -132,7 +132,7 @@ class Filter implements CompiledControl {
     );
   };
 
-  #run(hook: FilterHook, call: FilterCall, exchange: Exchange): StepFailure | undefined {
+  #run(hook: FilterHook, call: FilterCall, exchange: StepExchange): StepFailure | undefined {
     if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
     const failure = this.#sandbox.run(hook, call, exchange);
     call.finish();
@@ -150,14 +150,14 @@ class Filter implements CompiledControl {
   }
 
   /** The request stays with its rule, so a new URL must not be one that has other guards. */
-  #checkGuards(exchange: Exchange): StepFailure | undefined {
+  #checkGuards(exchange: StepExchange): StepFailure | undefined {
     const guard = this.#skippedGuard(exchange);
     if (guard === undefined) return undefined;
     const message = `onRequest changed the URL to one that ${guard} guards`;
     return this.#fail({ reason: 'Exception', message });
   }
 
-  #skippedGuard(exchange: Exchange): string | undefined {
+  #skippedGuard(exchange: StepExchange): string | undefined {
     const passed = exchange.rule?.guards?.names ?? [];
     const other = exchange.matchingRule();
     if (other?.guards?.names.some((name) => !passed.includes(name)) === true)
@@ -177,7 +177,7 @@ class Filter implements CompiledControl {
     return new StepFailure(failure.reason === 'Exception' ? 500 : 503, detail);
   }
 
-  #send(exchange: Exchange, { status, fields }: FilterResponse, text: string): void {
+  #send(exchange: StepExchange, { status, fields }: FilterResponse, text: string): void {
     if (status >= 400 && isGrpc(exchange.request)) {
       exchange.refuse(status, 'a filter denies the request');
       return;

@@ -4,7 +4,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { compilePatternSet, type PatternSet } from '../../engine/pipeline/routing/pattern.js';
 import type { HeaderAcl } from './config.js';
 
@@ -18,7 +18,7 @@ export class HeaderGuard implements CompiledControl {
     this.#denied = deny.map(({ name, patterns }) => [name.toLowerCase(), compilePatternSet(patterns)]);
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     const { request } = exchange;
     for (const [name, patterns] of this.#denied) {
       const values = name === 'host' ? [request.hostname] : request.fields.getAll(name);

@@ -4,7 +4,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { addressFilterOf, type IpAcl } from './config.js';
 
 /** Allows or denies requests by IP address. */
@@ -19,12 +19,12 @@ export class AddressGuard implements CompiledControl {
     this.#detail = `the client IP is denied by ${acl.key}`;
   }
 
-  isAllowed(exchange: Exchange): boolean {
+  isAllowed(exchange: StepExchange): boolean {
     const isPeer = this.#acl.source === 'peer';
     return this.#allows(isPeer ? exchange.context.remoteAddress : exchange.client.address);
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     if (this.isAllowed(exchange)) return CONTINUE;
     const { action, status } = this.#acl;
     if (action === 'drop') exchange.drop(this.#detail);

@@ -4,7 +4,7 @@ import type {
   ControlStep,
 } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { mirrorChecked } from '../../engine/pipeline/filters/mirror.js';
 import type { RequestMirrors } from './config.js';
 
@@ -21,7 +21,7 @@ export class RequestMirrorStep implements CompiledControl {
     this.#base = control.service.path.replace(/\/$/, '');
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     const { service, host: authority, hasBody } = this.#control;
     const upstream = this.#services.upstream(service.upstream);
     const path = this.#base + exchange.originalPath;

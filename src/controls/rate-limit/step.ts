@@ -4,7 +4,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { cookieOf } from '../../engine/pipeline/exchange/message/cookies.js';
 import { FieldBlock } from '../../engine/pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -58,11 +58,11 @@ export class RateGuard implements CompiledControl {
     return this.#isByCaller || this.#keyHeaders.some(isIdentityHeader);
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     return exchange.isFirstPass(this.#limit.key) ? this.#count(exchange) : CONTINUE;
   }
 
-  #count(exchange: Exchange): StepOutcome {
+  #count(exchange: StepExchange): StepOutcome {
     if (this.#excepted && this.#excepted.find(exchange.client.address) > 0) return CONTINUE;
     const { requests, windowMs, connections } = this.#limit;
     const position = this.#now() / windowMs;
@@ -81,7 +81,7 @@ export class RateGuard implements CompiledControl {
     return connections > 0 ? this.#enter(exchange, at) : CONTINUE;
   }
 
-  respond(exchange: Exchange, head: ResponseHead): void {
+  respond(exchange: StepExchange, head: ResponseHead): void {
     if (exchange.rateLimit === '') return;
     head.fields.addBlock(this.#policyField);
     if (exchange.rateLimit === PUBLISHED) return;
@@ -89,7 +89,7 @@ export class RateGuard implements CompiledControl {
     exchange.rateLimit = PUBLISHED;
   }
 
-  #find(exchange: Exchange, window: number): number {
+  #find(exchange: StepExchange, window: number): number {
     const table = this.#table;
     table.startKey();
     for (const keyOf of this.#keys) table.addToKey(keyOf(exchange));
@@ -97,7 +97,7 @@ export class RateGuard implements CompiledControl {
   }
 
   /** With several limits, each adds an element to the list. */
-  #record(exchange: Exchange, left: number, seconds: number): void {
+  #record(exchange: StepExchange, left: number, seconds: number): void {
     if (seconds !== this.#endSeconds) {
       this.#endSeconds = seconds;
       this.#end = `;t=${String(seconds)}`;
@@ -115,7 +115,7 @@ export class RateGuard implements CompiledControl {
     return current > most ? 2 - share - most / current : 1 - share - (most - current) / previous;
   }
 
-  #enter(exchange: Exchange, at: number): StepOutcome {
+  #enter(exchange: StepExchange, at: number): StepOutcome {
     const table = this.#table;
     const { epoch } = table;
     if (table.enter(at) > this.#limit.connections) {
@@ -128,7 +128,7 @@ export class RateGuard implements CompiledControl {
     return CONTINUE;
   }
 
-  #refuse(exchange: Exchange, seconds: number): StepOutcome {
+  #refuse(exchange: StepExchange, seconds: number): StepOutcome {
     const wait = String(Math.max(1, seconds));
     const fields = ['retry-after', wait];
     // The 429 describes this limit only, not the earlier ones that passed.
@@ -158,7 +158,7 @@ export const rateLimitStep: ControlStep<RateLimit> = {
 };
 
 /** Extracts the rate limit key of a request, or `''` if the request lacks it. */
-type RequestKey = (exchange: Exchange) => string;
+type RequestKey = (exchange: StepExchange) => string;
 
 /** Compiles one of `REQUEST_KEYS`. */
 function compileRequestKey(text: string): RequestKey {
@@ -188,7 +188,7 @@ function compileRequestKey(text: string): RequestKey {
 }
 
 /** Callers without the value are counted by address: one counter for all of them would let any of them block the rest. */
-function orAddress(valueOf: (exchange: Exchange) => string | undefined): RequestKey {
+function orAddress(valueOf: (exchange: StepExchange) => string | undefined): RequestKey {
   return (exchange) => {
     const value = valueOf(exchange) ?? '';
     return value === '' ? clientNetwork(exchange) : `=${value}`;
@@ -201,7 +201,7 @@ function headerKey(name: string): RequestKey {
 }
 
 /** A subscriber controls 64 bits of an IPv6 address (RFC 6177), and must not be able to pose as unlimited clients. */
-function clientNetwork(exchange: Exchange): string {
+function clientNetwork(exchange: StepExchange): string {
   const address = exchange.client.address;
   return address.includes(':') ? firstGroups(address) : address;
 }

@@ -1,7 +1,7 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { removeEverySpelling } from '../../engine/pipeline/exchange/message/field-spellings.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { toFieldValue, toPathLiteral, toQueryLiteral } from '../../engine/pipeline/filters/literal.js';
@@ -75,7 +75,7 @@ function decode(text: string): string {
   }
 }
 
-type Edit = (request: RequestHead, exchange: Exchange, captures?: Captures) => void;
+type Edit = (request: RequestHead, exchange: StepExchange, captures?: Captures) => void;
 
 /** Changes requests by the instructions of a rewriter, one after the other. */
 export class RequestRewriter implements CompiledControl {
@@ -90,7 +90,7 @@ export class RequestRewriter implements CompiledControl {
       /param|\?/.test(ofTarget) && !/\$\{(client_ip|request_id|host)\}/.test(ofTarget);
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     const before = this.#derivesQueryFromUrl ? exchange.request.path : undefined;
     const isHostDerived = hasUrlDerivedAuthority(exchange);
     this.rewrite(exchange);
@@ -101,7 +101,7 @@ export class RequestRewriter implements CompiledControl {
   }
 
   /** Templates use `captures`, or else the groups captured by the rule's path. */
-  rewrite(exchange: Exchange, captures?: Captures): void {
+  rewrite(exchange: StepExchange, captures?: Captures): void {
     for (const edit of this.#edits) edit(exchange.request, exchange, captures);
   }
 }

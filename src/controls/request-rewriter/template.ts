@@ -1,9 +1,9 @@
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { Captures } from '../../engine/pipeline/exchange/contracts/path-captures.js';
 import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
 
 /** The request variables that a template may use. A capture group of the same name takes precedence. */
-const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
+const VARIABLES: Readonly<Record<string, (exchange: StepExchange) => string>> = {
   client_ip: ({ client }) => client.address,
   host: ({ request }) => request.authority,
   method: ({ request }) => request.method,
@@ -13,7 +13,7 @@ const VARIABLES: Readonly<Record<string, (exchange: Exchange) => string>> = {
   scheme: ({ client }) => client.scheme,
 };
 
-type Part = (exchange: Exchange, captures: Captures | undefined) => string;
+type Part = (exchange: StepExchange, captures: Captures | undefined) => string;
 
 /** A text with parts of requests in it: `$1`, `${1}`, `${name}`. */
 export class Template {
@@ -38,7 +38,7 @@ export class Template {
    * Undefined if the template uses capture groups and the rule has no regular expression. `captures` take
    * precedence over those of the rule.
    */
-  expand(exchange: Exchange, captures?: Captures): string | undefined {
+  expand(exchange: StepExchange, captures?: Captures): string | undefined {
     const { request, route } = exchange;
     if (captures || !this.#needsCaptures) return this.#join(exchange, captures);
     return (
@@ -46,7 +46,7 @@ export class Template {
     );
   }
 
-  #join(exchange: Exchange, captures: Captures | undefined): string {
+  #join(exchange: StepExchange, captures: Captures | undefined): string {
     let text = '';
     for (const part of this.#parts) text += part(exchange, captures);
     return text;

@@ -7,7 +7,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { compilePattern, PathPattern } from '../../engine/pipeline/routing/pattern.js';
@@ -73,7 +73,7 @@ function numberOf(text: string): number {
 }
 
 /** Reads the input of a rule. Returns undefined if the request lacks it. */
-type InputReader = (exchange: Pick<Exchange, 'request' | 'caller'>) => string | undefined;
+type InputReader = (exchange: Pick<StepExchange, 'request' | 'caller'>) => string | undefined;
 
 function compileInput({ source, name, isBase64, part }: RuleInput): InputReader {
   const read = source === 'user' ? userOf : fromHead(readerOf(source, name));
@@ -150,7 +150,7 @@ export class RuleEvaluator implements CompiledControl {
     this.#otherwise = compileOutcome(otherwise);
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     this.#before.admit(exchange);
     const input = this.#read(exchange);
     if (input !== undefined)
@@ -171,7 +171,7 @@ function compileOutcome({ instructions, redirectUrl }: RuleOutcome): CompiledOut
 
 /** @param captures the groups captured from the input */
 function settle(
-  exchange: Exchange,
+  exchange: StepExchange,
   { rewriter, redirectUrl }: CompiledOutcome,
   captures?: Captures,
 ): StepOutcome {

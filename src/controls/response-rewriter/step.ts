@@ -1,6 +1,6 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import type { ResponseChange, ResponseRewriter } from './config.js';
@@ -22,7 +22,7 @@ export class LocationRewriter implements CompiledControl {
     return CONTINUE;
   }
 
-  respond(_exchange: Exchange, { fields }: ResponseHead): void {
+  respond(_exchange: StepExchange, { fields }: ResponseHead): void {
     if (this.#locations.length > 0) this.#changeLocations(fields);
     if (this.#domains.length + this.#paths.length > 0) this.#changeCookies(fields);
   }

@@ -11,6 +11,7 @@ import { RESPONDED } from '../../../src/engine/pipeline/exchange/contracts/step-
 import { fixtureSuite } from '../../support/engine/fixture-suite.js';
 import { ok } from '../../support/engine/raw-origin.js';
 import { until } from '../../support/until.js';
+import type { Exchange } from '../../../src/engine/pipeline/exchange/exchange.js';
 
 /** Text in which every position is different enough to notice a shift. */
 function pattern(length: number): string {
@@ -53,7 +54,7 @@ fixtureSuite('HTTP/1.1 streams', ({ startFixture, responding, start }) => {
     fixture.rule('/', {
       requestSteps: [
         {
-          run: (exchange) => {
+          run: (exchange: Exchange) => {
             const head = new PlainResponseHead(200, new FieldList(), body.length);
             exchange.respondHead(head, new BodyChunk().set(body, 0, body.length, true), source);
             return RESPONDED;

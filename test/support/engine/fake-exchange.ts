@@ -105,6 +105,10 @@ export class FakeExchange implements Exchange {
     if (rest.matchedPrefix !== undefined) this.route = routeEntryOf(rest.matchedPrefix);
   }
 
+  redactUrl(redact: (url: string) => string): void {
+    this.originalPath = redact(this.originalPath);
+  }
+
   proceed(): void {
     this.proceeded++;
     this.onSettled();

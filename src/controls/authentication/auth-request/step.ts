@@ -5,7 +5,7 @@ import type {
   ServiceResponse,
 } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
-import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { writeCdnLoop } from '../../../engine/pipeline/exchange/message/cdn-loop.js';
 import { cookieOf, removeCookies } from '../../../engine/pipeline/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
@@ -24,7 +24,7 @@ import { anyNameTest } from '../../../shared/util/text/name-test.js';
 import { ANONYMOUS, type Authenticator, denial, type MethodStep, type Verdict } from '../authenticator.js';
 import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
-import { IdentityFields } from '../identity-fields.js';
+import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { AuthRequest, ServiceCredentials } from './config.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
 
@@ -97,7 +97,7 @@ export class ServiceAuthenticator implements Authenticator {
     this.strip = options.credentials && stripperOf(options.credentials, this.identityFields);
   }
 
-  async authenticate(exchange: Exchange): Promise<Verdict> {
+  async authenticate(exchange: StepExchange): Promise<Verdict> {
     const { snippet, key } = this.#options;
     const run = snippet && new AuthSnippetRun(snippet, key, exchange);
     const outcome =
@@ -106,7 +106,7 @@ export class ServiceAuthenticator implements Authenticator {
     return this.#evaluate(outcome, exchange);
   }
 
-  #responseFor(exchange: Exchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
+  #responseFor(exchange: StepExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
     const { memory, now } = this.#options;
     if (!memory) return this.#callService(exchange, run);
     const key = requestKey(memory.key, exchange);
@@ -136,7 +136,7 @@ export class ServiceAuthenticator implements Authenticator {
     return learnt;
   }
 
-  #callService(exchange: Exchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
+  #callService(exchange: StepExchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
     const { upstream, wheel, timeoutMs } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
     const request = this.#queryAbout(exchange);
@@ -150,7 +150,7 @@ export class ServiceAuthenticator implements Authenticator {
     });
   }
 
-  #queryAbout(exchange: Exchange): PlainRequestHead {
+  #queryAbout(exchange: StepExchange): PlainRequestHead {
     const { request } = exchange;
     const { authority, method, path, scheme } = this.#options;
     const fields = this.#fieldsAbout(exchange);
@@ -164,7 +164,7 @@ export class ServiceAuthenticator implements Authenticator {
     });
   }
 
-  #fieldsAbout(exchange: Exchange): FieldList {
+  #fieldsAbout(exchange: StepExchange): FieldList {
     const { setHeaders } = this.#options;
     const allowed = this.#requestHeaders;
     const { request, client } = exchange;
@@ -196,7 +196,7 @@ export class ServiceAuthenticator implements Authenticator {
     return name !== 'authorization' && name !== 'cookie' && this.identityFields.has(name);
   }
 
-  #evaluate(outcome: Outcome, exchange: Exchange): Verdict {
+  #evaluate(outcome: Outcome, exchange: StepExchange): Verdict {
     const { failOpen, signIn } = this.#options;
     const { status } = outcome;
     if (!('fields' in outcome) || status >= 500 || status < 200) {
@@ -293,11 +293,11 @@ interface RequestPart {
 }
 
 /** Returns the same key for all requests that have these parts in common. The key reveals nothing about them. */
-function requestKey(parts: readonly RequestPart[], exchange: Exchange): string {
+function requestKey(parts: readonly RequestPart[], exchange: StepExchange): string {
   return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
 }
 
-function valueOf({ type, name }: RequestPart, { request, client, originalPath }: Exchange): unknown {
+function valueOf({ type, name }: RequestPart, { request, client, originalPath }: StepExchange): unknown {
   switch (type) {
     case 'address':
       return client.address;

@@ -1,6 +1,6 @@
 import { hash, randomBytes } from 'node:crypto';
 
-import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { passwordFormatOf } from '../../../shared/formats/credentials/htpasswd.js';
 import {
@@ -13,7 +13,7 @@ import {
   type Verdict,
 } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
-import { fieldValueOf, IdentityFields } from '../identity-fields.js';
+import { fieldValueOf, IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import { onlyValue } from '../only-value.js';
 import type { BasicAuth } from './config.js';
 import type { PasswordVerifier } from './passwords/password-verifier.js';
@@ -42,7 +42,7 @@ export interface BasicOptions {
 
 interface PendingVerdict {
   readonly verdict: Promise<Verdict>;
-  readonly exchanges: Exchange[];
+  readonly exchanges: StepExchange[];
 }
 
 /** User and password (RFC 7617). An unknown user takes as long as a known one with a wrong password. */
@@ -77,7 +77,7 @@ export class BasicAuthenticator implements Authenticator {
     this.#denial = denial(401, 'invalid username or password', ...(prompt ? [challenge] : []));
   }
 
-  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
     const given = onlyValue(exchange.request.fields, 'authorization');
     if (given === undefined) return this.#denial;
     // Neither the credentials nor a hash that could be brute-forced on another machine stays in memory.
@@ -90,7 +90,7 @@ export class BasicAuthenticator implements Authenticator {
     return pending?.verdict ?? this.#find(given, key, exchange);
   }
 
-  #find(given: string, key: string, exchange: Exchange): Verdict | Promise<Verdict> {
+  #find(given: string, key: string, exchange: StepExchange): Verdict | Promise<Verdict> {
     const credentials = credentialsOf(given);
     if (!credentials) return this.#denial;
     const { user, password } = credentials;

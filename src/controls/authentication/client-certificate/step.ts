@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 
 import type { DownstreamContext } from '../../../engine/pipeline/exchange/contracts/downstream.js';
-import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { compilePattern, type Pattern } from '../../../engine/pipeline/routing/pattern.js';
 import { alternativeNamesOf } from '../../../engine/transport/tls/identity.js';
@@ -15,7 +15,7 @@ import {
   type MethodStep,
   type Verdict,
 } from '../authenticator.js';
-import { fieldValueOf, IdentityFields } from '../identity-fields.js';
+import { fieldValueOf, IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { ClientCertificateAuth } from './config.js';
 import { chainProblem, type Trust } from './verify-chain.js';
 
@@ -62,7 +62,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
     this.identityFields = new IdentityFields(options.headers.map(({ header }) => header));
   }
 
-  authenticate({ context }: Exchange): Verdict {
+  authenticate({ context }: StepExchange): Verdict {
     let verdict = this.#verdicts.get(context);
     if (!verdict) {
       verdict = this.#evaluate(context);

@@ -1,6 +1,6 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 
-import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { Signer } from '../../../engine/pipeline/filters/signer.js';
 import { normalisePath } from '../../../engine/protocols/http/normalise-path.js';
@@ -15,7 +15,7 @@ import {
   usersOf,
   type Verdict,
 } from '../authenticator.js';
-import { IdentityFields } from '../identity-fields.js';
+import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import { onlyValue } from '../only-value.js';
 import type { DigestAuth } from './config.js';
 
@@ -83,7 +83,7 @@ export class DigestAuthenticator implements Authenticator {
     if (given('realm') === this.#options.realm) this.strip(request);
   };
 
-  authenticate({ request, originalMethod, originalPath }: Exchange): Verdict {
+  authenticate({ request, originalMethod, originalPath }: StepExchange): Verdict {
     const { users, nonces } = this.#options;
     const given = parametersOf(onlyValue(request.fields, 'authorization') ?? '');
     const user = Buffer.from(given('username'), 'latin1').toString();

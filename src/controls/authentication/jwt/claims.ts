@@ -1,6 +1,6 @@
 import type { JWTPayload } from 'jose';
 import { isRecord } from '../../../shared/util/is-record.js';
-import { fieldValueOf } from '../identity-fields.js';
+import { fieldValueOf } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 
 /** A claim, or a member of one: `email`, `realm_access.roles`. */
 export type ClaimName = string;

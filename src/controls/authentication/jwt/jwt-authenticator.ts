@@ -1,13 +1,13 @@
 import { hash } from 'node:crypto';
 import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
 
-import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { cookieOf, withoutCookie } from '../../../engine/pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
-import { IdentityFields } from '../identity-fields.js';
+import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import { onlyValue } from '../only-value.js';
 import {
   claimText,
@@ -81,7 +81,7 @@ export class JwtAuthenticator implements Authenticator {
     this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];
   }
 
-  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
     const { request } = exchange;
     const { now, places } = this.#options;
     this.#refreshKeys();
@@ -89,8 +89,7 @@ export class JwtAuthenticator implements Authenticator {
       const token = tokenAt(location, request);
       if (token === undefined) continue;
       // The access log records the original path, which must not reveal the token.
-      if (location.type === 'query')
-        exchange.originalPath = withoutParameter(exchange.originalPath, location.name);
+      if (location.type === 'query') exchange.redactUrl((url) => withoutParameter(url, location.name));
       const key = keyOf(token);
       return this.#known.get(key, now()) ?? this.#verify(token, key, location);
     }

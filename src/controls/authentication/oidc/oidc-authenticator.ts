@@ -1,8 +1,8 @@
-import type { Exchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { isNavigation } from '../auth-request/sign-in.js';
 import { type Authenticator, denial, type Denial, type Verdict } from '../authenticator.js';
-import { IdentityFields } from '../identity-fields.js';
+import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { OidcPolicies, OidcPolicy } from './oidc-policy.js';
 import type { Login } from './logins.js';
 import { backChannelLogout, logOut } from './logout.js';
@@ -23,7 +23,7 @@ export class OidcAuthenticator implements Authenticator {
     this.identityFields = new IdentityFields(policy.claimHeaders.map(({ header }) => header));
   }
 
-  authenticate(exchange: Exchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
     const { callbackPath, logoutPath, backChannelLogoutPath, cookies, sessions } = this.#policy;
     const path = exchange.request.path.slice(0, exchange.request.queryStart);
     if (path === callbackPath) return this.#callback(exchange).then(final);
@@ -48,7 +48,7 @@ export class OidcAuthenticator implements Authenticator {
   /** This policy, then the others that use the same path and have cookies in the request. */
   #sharing(
     path: 'callbackPath' | 'logoutPath',
-    { request }: Exchange,
+    { request }: StepExchange,
   ): readonly [OidcPolicy, ...OidcPolicy[]] {
     const own = this.#policy;
     const others = [...policyIdsOf(request)].flatMap((id) => this.#policies.get(id) ?? []);
@@ -85,10 +85,10 @@ export class OidcAuthenticator implements Authenticator {
     );
   }
 
-  #callback(exchange: Exchange): Promise<Denial> {
+  #callback(exchange: StepExchange): Promise<Denial> {
     const { path, queryStart } = exchange.request;
     // The access log must not contain the authorization code.
-    exchange.originalPath = path.slice(0, queryStart);
+    exchange.redactUrl(() => path.slice(0, queryStart));
     const state = queryParam(path, 'state', queryStart + 1) ?? '';
     for (const policy of this.#sharing('callbackPath', exchange)) {
       const login = policy.logins.open(state);
@@ -139,7 +139,7 @@ function unknownLogin(): Denial {
 }
 
 /** Scripts, WebSockets and API clients cannot follow a login, and a redirect would lose the body of a POST. */
-function canSignIn(exchange: Exchange): boolean {
+function canSignIn(exchange: StepExchange): boolean {
   const { method, fields, upgrade } = exchange.request;
   if ((method !== 'GET' && method !== 'HEAD') || upgrade !== '' || !isNavigation(exchange)) return false;
   // Browsers send Sec-Fetch-Mode only to secure origins.

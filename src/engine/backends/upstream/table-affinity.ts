@@ -1,6 +1,6 @@
 import type { TablePersistence } from '../../../shared/ir/http.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
-import type { Exchange, Affinity, BackendEntry } from '../../pipeline/exchange/exchange.js';
+import type { StepExchange, Affinity, BackendEntry } from '../../pipeline/exchange/exchange.js';
 import { hashText } from '../../../shared/util/hash.js';
 import { requestKeyOf } from './request-key.js';
 import type { SessionTable, TableEntry } from './session-table.js';
@@ -23,13 +23,13 @@ export class TableAffinity implements Affinity {
     this.#options = options;
   }
 
-  find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
+  find(exchange: StepExchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
     const session = this.#sessionOf(this.#clientOf(exchange));
     const backend = session && this.#options.entries.find((entry) => idOf(entry) === session.backend);
     return backend && { backend, endpoint: session.endpoint };
   }
 
-  remember(exchange: Exchange): void {
+  remember(exchange: StepExchange): void {
     const { endpoint, backend } = exchange;
     if (!endpoint || !backend?.upstream) return;
     const client = this.#clientOf(exchange);
@@ -43,7 +43,7 @@ export class TableAffinity implements Affinity {
     });
   }
 
-  #clientOf(exchange: Exchange): string {
+  #clientOf(exchange: StepExchange): string {
     const { persistence, rule } = this.#options;
     return `${rule}|${requestKeyOf(exchange, persistence.key)}`;
   }

@@ -1,7 +1,7 @@
 import { createHash, hash as digestOf } from 'node:crypto';
 
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Exchange, StepExchange } from '../../pipeline/exchange/exchange.js';
 import { cookieNameOf, cookiesOf } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
@@ -24,10 +24,10 @@ const LONGEST_KEPT_PATH = 256;
 
 const recentKeys = new RecentKeys(256);
 
-const urlDerivedTargets = new WeakMap<Exchange, string>();
+const urlDerivedTargets = new WeakMap<StepExchange, string>();
 
 /** Records that a step has rewritten the target `before` in a way that depends on nothing but that target. */
-export function noteUrlDerivedRewrite(exchange: Exchange, before: string): void {
+export function noteUrlDerivedRewrite(exchange: StepExchange, before: string): void {
   if (before === (urlDerivedTargets.get(exchange) ?? exchange.originalPath))
     urlDerivedTargets.set(exchange, exchange.request.path);
 }

@@ -1,9 +1,9 @@
-import type { IdentityFields } from '../../../controls/authentication/identity-fields.js';
+import type { IdentityFields } from '../exchange/message/identity-fields.js';
 import type { AccessControl } from '../../../shared/ir/access-control.js';
 import type { Revealed } from '../../../shared/util/revealed.js';
 import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { StepExchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { Signer } from '../filters/signer.js';
@@ -22,16 +22,16 @@ export interface CompiledControl {
   /** Whether it reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
   /** Whether it has allowed the request for a path that it treats differently from the current one. */
-  guardsNewPath?(exchange: Exchange): boolean;
+  guardsNewPath?(exchange: StepExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
-  admit(exchange: Exchange): StepOutcome;
+  admit(exchange: StepExchange): StepOutcome;
   /**
    * Called once all controls have allowed the request. Removes data that the control needed and the backend must not
    * see.
    */
-  release?(exchange: Exchange): void;
+  release?(exchange: StepExchange): void;
   /** Changes the response to an allowed request. */
-  respond?(exchange: Exchange, head: ResponseHead): void;
+  respond?(exchange: StepExchange, head: ResponseHead): void;
   /** Called when the control is no longer used. */
   close?(): void;
 }

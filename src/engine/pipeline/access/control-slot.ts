@@ -1,4 +1,4 @@
-import type { RequestStep, ResponseStep, Exchange } from '../exchange/exchange.js';
+import type { RequestStep, ResponseStep, StepExchange } from '../exchange/exchange.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { CompiledControl } from './compiled-control.js';
@@ -6,12 +6,12 @@ import type { CompiledControl } from './compiled-control.js';
 /** Rules reference this slot instead of a control, so that the control can be replaced. An empty slot fails closed. */
 export class ControlSlot implements RequestStep {
   readonly responseStep: ResponseStep = {
-    run: (exchange: Exchange, head: ResponseHead) => {
+    run: (exchange: StepExchange, head: ResponseHead) => {
       this.#control?.respond?.(exchange, head);
     },
   };
   readonly releaseStep: RequestStep = {
-    run: (exchange: Exchange) => {
+    run: (exchange: StepExchange) => {
       this.#control?.release?.(exchange);
       return CONTINUE;
     },
@@ -32,7 +32,7 @@ export class ControlSlot implements RequestStep {
     this.#control = control;
   }
 
-  run(exchange: Exchange): StepOutcome {
+  run(exchange: StepExchange): StepOutcome {
     if (this.#control) return this.#control.admit(exchange);
     exchange.refuse(500, `access control ${this.key} is invalid`);
     return RESPONDED;

@@ -3,7 +3,7 @@ import { DOMAIN_CREDENTIALS } from '../../../controls/authentication/step.js';
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
 import { Credentials, type CredentialSource } from '../exchange/client/credentials.js';
 import { CONTINUE } from '../exchange/contracts/step-outcome.js';
-import type { Exchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
+import type { StepExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
 import type { ControlSlot } from './control-slot.js';
 
 interface RuleTrust {
@@ -25,7 +25,7 @@ export function trustSteps(
   const levelOf = (key: string): TrustLevel => trustLevels[key] ?? 'route';
   const levels = keys.slice(0, steps.length).map(levelOf);
   const lowest = TRUST_LEVELS.find((level) => levels.includes(level)) ?? 'route';
-  const claim = (exchange: Exchange, key: string, source: CredentialSource | undefined): void => {
+  const claim = (exchange: StepExchange, key: string, source: CredentialSource | undefined): void => {
     if (source) (exchange.credentials ??= new Credentials(exchange)).claim(source, levelOf(key));
   };
   return {

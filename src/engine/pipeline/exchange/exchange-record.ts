@@ -9,18 +9,28 @@ import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
 import type { TraceContext } from './message/trace-context.js';
 
 /**
+ * The request as the client sent it, which no step can change. The exchange itself has these members, so they cost no
+ * allocation. For the headers that steps have removed or replaced, see `Fields.recordRemovals`.
+ */
+export interface ReceivedRequest {
+  readonly context: DownstreamContext;
+  readonly client: Client;
+  readonly startedAt: number;
+  readonly originalMethod: string;
+  readonly originalAuthority: string;
+  /** The path and query, without the credentials that authenticators have redacted. */
+  readonly originalPath: string;
+  /** The payload bytes of the body so far, or the relayed bytes of a tunnel. */
+  readonly requestBytes: number;
+}
+
+/**
  * The facts about a finished exchange. The exchange itself is the record, so nothing is allocated for a
  * request that is not logged. It is valid only during {@link ExchangeObserver.onExchangeEnd}. Times come from
  * `performance.now()`, in ms, and 0 means that the event did not happen.
  */
-export interface ExchangeRecord {
-  readonly context: DownstreamContext;
-  readonly client: Client;
+export interface ExchangeRecord extends ReceivedRequest {
   readonly request: RequestHead;
-  /** Method and path as the client sent them, before any filter. */
-  readonly originalMethod: string;
-  readonly originalAuthority: string;
-  readonly originalPath: string;
   /** Undefined if no authentication ran. */
   readonly caller: Caller | undefined;
   /** Undefined when nothing matched. */
@@ -31,10 +41,8 @@ export interface ExchangeRecord {
   readonly attempts: number;
   /** The status sent to the client. 0 if the client disconnected first, and 101 for a tunnel. */
   readonly status: number;
-  /** The payload bytes of the bodies, or the relayed bytes of a tunnel. */
-  readonly requestBytes: number;
+  /** The payload bytes of the body, or the relayed bytes of a tunnel. */
   readonly responseBytes: number;
-  readonly startedAt: number;
   readonly upstreamStartedAt: number;
   readonly upstreamHeadAt: number;
   readonly responseHeadAt: number;

@@ -18,61 +18,60 @@ import type { ResponsePace } from './body/byte-allowance.js';
 import type { Caller } from './client/caller.js';
 import type { Credentials } from './client/credentials.js';
 import type { CacheDirectives } from './contracts/cache-directives.js';
-import type { DownstreamContext, DownstreamStream } from './contracts/downstream.js';
+import type { DownstreamStream } from './contracts/downstream.js';
 import type { FilterEffects, RuleGuards } from './contracts/filter-effects.js';
 import type { PathCaptures } from './contracts/path-captures.js';
 import type { NO_ROUTE } from './contracts/route-status.js';
 import type { BackendInfo, RuleInfo } from './contracts/rule-info.js';
 import type { StepOutcome, TapVerdict } from './contracts/step-outcome.js';
 import type { BalancingSubject } from './contracts/upstream.js';
-import type { ExchangeRecord } from './exchange-record.js';
+import type { ExchangeRecord, ReceivedRequest } from './exchange-record.js';
 import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
 import type { TraceContext } from './message/trace-context.js';
 import type { ErrorPages } from './responses/error-pages.js';
 
-/** The operations that steps, the cache and other layers may perform on an exchange. */
-export interface Exchange extends ExchangeRecord, CpuAccount {
-  readonly context: DownstreamContext;
-  /** Changed only to remove a secret from it. */
-  originalPath: string;
-  /** Set by the step that authenticates the request. */
-  caller: Caller | undefined;
-  /** Undefined unless an authenticator of the rule has credentials to withhold. */
-  credentials: Credentials | undefined;
-  /** `Set-Cookie` values by the step that issued them. See `addSessionCookies`. */
-  sessionCookies: Map<object, readonly string[]> | undefined;
-  /** The head as it will be forwarded: steps change it. */
+/**
+ * What a step may use of an exchange: the two requests, decisions for the later stages, and the ways to continue or to
+ * respond. A step cannot reach a backend, a streamed response or the client's connection.
+ */
+export interface StepExchange extends ReceivedRequest, CpuAccount {
+  /** The request that is being sent. Steps change it in place, and keep no copy to send later. */
   readonly request: RequestHead;
   readonly route: RouteEntry | undefined;
   readonly rule: RuleEntry | undefined;
   readonly backend: BackendEntry | undefined;
   /** The client has disconnected or the exchange is over, so nothing more can be sent. */
   readonly closed: boolean;
-  /** The client has not accepted the last write yet. */
-  readonly isHeldUp: boolean;
   /** `CDN-Loop` as it was received; `''` if there was none. See `writeCdnLoop`. */
   readonly cdnLoop: string;
+  /** Those of the listener's filters, once the request has passed them. */
+  readonly listenerGuards?: RuleGuards | undefined;
+  readonly endpoint: ExchangeRecord['endpoint'];
+  readonly cacheResult: string;
+
+  /** Set by the step that authenticates the request. */
+  caller: Caller | undefined;
+  /** Undefined unless an authenticator of the rule has credentials to withhold. */
+  credentials: Credentials | undefined;
+  /** `Set-Cookie` values by the step that issued them. See `addSessionCookies`. */
+  sessionCookies: Map<object, readonly string[]> | undefined;
   /** Set by filters, and by snippets that have cache directives. */
   cacheDirectives?: CacheDirectives | undefined;
   /** The `Host` that steps have derived from nothing but the configuration and the URL. Any other is part of cache keys. */
   urlDerivedAuthority?: string | undefined;
   /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
   otherBackend?: BackendEntry | undefined;
-  /** Those of the listener's filters, once the request has passed them. */
-  readonly listenerGuards?: RuleGuards | undefined;
   /** Set by TricksterFilters. */
-  filterEffects: FilterEffects<Exchange, BackendEntry> | undefined;
-  /** Set by the cache. */
-  cacheResult: string;
+  filterEffects: FilterEffects<StepExchange, BackendEntry> | undefined;
   trace: TraceContext | undefined;
   /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
   rateLimit: string;
-  /** Sees the backend's response before the client does. The cache sets it before the attempt. */
-  tap: ResponseTap | undefined;
-
   /** Pages for errors that the client gets; set before anything can refuse the request. */
   errorPages: ErrorPages | undefined;
+
+  /** Removes a secret from the URL that logs, cache keys and services get. It is the only change to the received request. */
+  redactUrl(redact: (url: string) => string): void;
   /**
    * Lowers the body limit, and never raises it. Returns false if the body is too large and the request was
    * rejected. The body may still exceed the limit later. The error names `setting`.
@@ -103,11 +102,19 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   awaitChecks(resume: () => void): boolean;
   /** Calls back once, when the exchange is over, however it ends. */
   atEnd(callback: () => void): void;
+  /**
+   * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
+   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
+   * budget is used up; `requestBytes` is within the limit then. Only while suspended.
+   */
+  collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
+  /**
+   * Passes every chunk of the request body to the tap, from the first byte. Call it before the first attempt.
+   */
+  tapBody(tap: RequestBodyTap): void;
+
   /** Continues after a step returned `SUSPENDED`. */
   proceed(): void;
-  /** Sends the request to the backend although the cache returned `TAKEN`. */
-  forward(): void;
-
   /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
   sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
   /**
@@ -115,11 +122,24 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
    * `fields` (name, value, …) are added to the response.
    */
   refuse(status: number, detail: string, fields?: readonly string[]): void;
-  /** Set if the backend's queue turned the request away: the `fields` for every client that waited for its response. */
-  readonly shedFields?: readonly string[] | undefined;
-
   /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
   drop(detail: string): void;
+}
+
+/** What the caches may use in addition: the fetch from the backend, and streamed responses. */
+export interface Exchange extends StepExchange, Omit<ExchangeRecord, keyof StepExchange> {
+  /** The client has not accepted the last write yet. */
+  readonly isHeldUp: boolean;
+  /** Set by the cache. */
+  cacheResult: string;
+  /** Sees the backend's response before the client does. The cache sets it before the attempt. */
+  tap: ResponseTap | undefined;
+
+  /** Sends the request to the backend although the cache returned `TAKEN`. */
+  forward(): void;
+
+  /** Set if the backend's queue turned the request away: the `fields` for every client that waited for its response. */
+  readonly shedFields?: readonly string[] | undefined;
 
   /** Streams a response that another layer produces (the cache); response steps are applied to the head. */
   respondHead(head: ResponseHead, chunk: BodyChunk, source: ResponseSource): WriteOutcome;
@@ -146,17 +166,6 @@ export interface Exchange extends ExchangeRecord, CpuAccount {
   respondTrailers(fields: Fields): void;
   /** The response cannot be completed: the client must notice. */
   respondAbort(detail: string): void;
-
-  /**
-   * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
-   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
-   * budget is used up; `requestBytes` is within the limit then. Only while suspended.
-   */
-  collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
-  /**
-   * Passes every chunk of the request body to the tap, from the first byte. Call it before the first attempt.
-   */
-  tapBody(tap: RequestBodyTap): void;
 }
 
 /** The producer of a streamed response. */
@@ -225,7 +234,7 @@ export interface RuleEntry extends RuleInfo {
   /** If set, this response is sent regardless of the other fields. */
   readonly refusal: Refusal | undefined;
   /** Runs first of all, and tells `exchange.credentials` what the rule's authenticators read. */
-  readonly claimCredentials?: ((exchange: Exchange) => void) | undefined;
+  readonly claimCredentials?: ((exchange: StepExchange) => void) | undefined;
   /** Undefined if nothing protects the rule. */
   readonly guards?: RuleGuards | undefined;
   /** In order; empty for a plain rule. */
@@ -274,22 +283,22 @@ export interface BackendChoice {
  * Changes `exchange.request`, responds, or suspends. Created once per rule, so it keeps no per-request state.
  */
 export interface RequestStep {
-  run(exchange: Exchange): StepOutcome;
+  run(exchange: StepExchange): StepOutcome;
 }
 
 /** Changes the head of a response from a backend, the cache or the gateway itself, 101 included. */
 export interface ResponseStep {
   /** The step is skipped for responses that the gateway generates. */
   readonly isForBackends?: boolean;
-  run(exchange: Exchange, head: ResponseHead): void;
+  run(exchange: StepExchange, head: ResponseHead): void;
 }
 
 /** Session persistence (GEP-1619). */
 export interface Affinity {
   /** Before the choice by weight. The entry must be one of the rule's; `endpoint` is `address:port`. */
-  find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined;
+  find(exchange: StepExchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined;
   /** Called with the response head. `exchange.endpoint` is the endpoint that responded. */
-  remember(exchange: Exchange, head: ResponseHead): void;
+  remember(exchange: StepExchange, head: ResponseHead): void;
 }
 
 /** Observes a backend's response. Exactly one of `onEnd` and `onAbort` is called last. */

@@ -91,6 +91,10 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     return this.body.bytes;
   }
 
+  redactUrl(redact: (url: string) => string): void {
+    this.originalPath = redact(this.originalPath);
+  }
+
   abstract readonly carried: number;
   abstract onIdle(): void;
   /** Called when the timeout of the whole request expires. */

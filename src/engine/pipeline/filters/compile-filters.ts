@@ -22,7 +22,7 @@ import { rankOf } from '../../../shared/ir/request-order.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
+import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';
 import { setUrlDerivedAuthority } from '../exchange/sent-authority.js';
@@ -193,27 +193,27 @@ export class Redirect implements RequestStep {
     this.#fragment = filter.path ? fragmentOf(filter.path) : '';
   }
 
-  run(exchange: Exchange): StepOutcome {
+  run(exchange: StepExchange): StepOutcome {
     const fields = new FieldList(['location', this.#location(exchange), 'content-length', '0']);
     const head = new PlainResponseHead(this.#filter.status, fields, 0);
     exchange.sendResponse(head);
     return RESPONDED;
   }
 
-  #location(exchange: Exchange): string {
+  #location(exchange: StepExchange): string {
     const path = this.#path(exchange);
     // Browsers treat the text after two slashes as a host.
     const isRelative = this.#filter.isRelative === true && !/^\/[/\\]/.test(path);
     return `${isRelative ? '' : this.#origin(exchange)}${path}${this.#fragment}`;
   }
 
-  #path({ request, route }: Exchange): string {
+  #path({ request, route }: StepExchange): string {
     const whole = this.#rewrite?.(request.path, request.queryStart, route?.matchedPrefix) ?? request.path;
     const path = this.#filter.dropsTrailingSlash && !whole.includes('?') ? whole.replace(/\/$/, '') : whole;
     return path.startsWith('/') ? path : '/';
   }
 
-  #origin({ request, client, originalAuthority }: Exchange): string {
+  #origin({ request, client, originalAuthority }: StepExchange): string {
     const filter = this.#filter;
     const scheme = filter.scheme ?? request.scheme;
     const isRewritten = request.authority !== originalAuthority;
@@ -280,7 +280,7 @@ class NginxCors {
     },
   };
 
-  #allowedOrigin({ request }: Exchange): string | undefined {
+  #allowedOrigin({ request }: StepExchange): string | undefined {
     if (!this.#permits) return '*';
     const origin = request.fields.get('origin');
     return origin !== undefined && this.#permits(origin) ? origin : undefined;

@@ -1,5 +1,5 @@
 import type { Cors } from '../../../shared/ir/http-filter.js';
-import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
+import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { PlainResponseHead, type RequestHead } from '../exchange/message/heads.js';
 import { RESPONDED, CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
@@ -53,7 +53,7 @@ export class CorsPolicy {
     },
   };
 
-  #respondToPreflight(exchange: Exchange): StepOutcome {
+  #respondToPreflight(exchange: StepExchange): StepOutcome {
     const { fields } = exchange.request;
     const response = new FieldList();
     const origin = fields.get('origin');

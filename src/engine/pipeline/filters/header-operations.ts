@@ -1,6 +1,6 @@
 import type { HeaderOperation } from '../../../shared/ir/cache-policy.js';
 import type { HeaderModifier } from '../../../shared/ir/http-filter.js';
-import type { Exchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
+import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { removeEverySpelling } from '../exchange/message/field-spellings.js';
 import { FieldBlock, type Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
@@ -55,7 +55,7 @@ export class HeaderOperations implements ResponseStep {
   }
 
   /** Applies the operations as a response step. */
-  run(_exchange: Exchange, head: ResponseHead): void {
+  run(_exchange: StepExchange, head: ResponseHead): void {
     this.apply(head.fields);
   }
 }

@@ -1,5 +1,5 @@
 import type { RequestMirror } from '../../../shared/ir/http-filter.js';
-import type { Exchange, RequestStep } from '../exchange/exchange.js';
+import type { StepExchange, RequestStep } from '../exchange/exchange.js';
 import { CONTINUE, SUSPENDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { countsOf } from '../exchange/shared-counts.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
@@ -7,7 +7,7 @@ import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 /** Sends mirrored requests and discards their responses. Must neither throw nor delay the exchange. */
 export interface MirrorSender {
   /** Mirrors the exchange's current head. The body is received through `exchange.tapBody`. */
-  send(exchange: Exchange, upstream: UpstreamTarget, change?: MirrorChange): void;
+  send(exchange: StepExchange, upstream: UpstreamTarget, change?: MirrorChange): void;
 }
 
 /** The changes that apply to a mirrored request. */
@@ -19,7 +19,7 @@ export interface MirrorChange {
 
 /** The step that mirrors a request. A mirror is a backend too, so it waits for the checks of the exchange. */
 export function mirrorChecked(
-  exchange: Exchange,
+  exchange: StepExchange,
   sender: MirrorSender,
   upstream: UpstreamTarget,
   change?: MirrorChange,
@@ -53,7 +53,7 @@ export class Mirror implements RequestStep {
     this.#sender = sender;
   }
 
-  run(exchange: Exchange): StepOutcome {
+  run(exchange: StepExchange): StepOutcome {
     return this.#isChosen() ? mirrorChecked(exchange, this.#sender, this.#upstream) : CONTINUE;
   }
 

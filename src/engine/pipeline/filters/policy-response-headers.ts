@@ -1,5 +1,5 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { Exchange, ResponseStep } from '../exchange/exchange.js';
+import type { StepExchange, ResponseStep } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import { HeaderOperations } from './header-operations.js';
@@ -38,7 +38,7 @@ class CorsReplacement implements ResponseChanges {
     this.#then?.apply(fields);
   }
 
-  run(_exchange: Exchange, head: ResponseHead): void {
+  run(_exchange: StepExchange, head: ResponseHead): void {
     this.apply(head.fields);
   }
 }

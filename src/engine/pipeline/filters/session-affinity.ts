@@ -1,7 +1,7 @@
 import type { SessionCookie, SessionIdentity, TokenPersistence } from '../../../shared/ir/http.js';
 import { backendNameOf } from '../../../shared/ir/upstream.js';
 import { cookieOf } from '../exchange/message/cookies.js';
-import type { Exchange, Affinity, BackendEntry } from '../exchange/exchange.js';
+import type { StepExchange, Affinity, BackendEntry } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { OpenedSession, Session, SessionTokens } from './session-token.js';
 
@@ -28,7 +28,7 @@ export class SessionAffinity implements Affinity {
   }
 
   /** An existing session takes precedence over weights, so a backend with weight 0 keeps its sessions. */
-  find(exchange: Exchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
+  find(exchange: StepExchange): { readonly backend: BackendEntry; readonly endpoint: string } | undefined {
     const session = this.#sessionOf(exchange);
     if (!session) return undefined;
     const backend = this.#options.entries.find(
@@ -37,7 +37,7 @@ export class SessionAffinity implements Affinity {
     return backend && { backend, endpoint: session.endpoint };
   }
 
-  remember(exchange: Exchange, head: ResponseHead): void {
+  remember(exchange: StepExchange, head: ResponseHead): void {
     const { endpoint, backend } = exchange;
     if (!endpoint || !backend?.upstream) return;
     const nowMs = this.#options.now();
@@ -54,7 +54,7 @@ export class SessionAffinity implements Affinity {
     this.#give(exchange, head, session);
   }
 
-  #give(exchange: Exchange, head: ResponseHead, session: Session): void {
+  #give(exchange: StepExchange, head: ResponseHead, session: Session): void {
     const { persistence, identity, tokens } = this.#options;
     const token = tokens.seal(session);
     if (persistence.type === 'cookie') {
@@ -66,7 +66,7 @@ export class SessionAffinity implements Affinity {
     if (identity?.formerName !== undefined) head.fields.set(identity.formerName.toLowerCase(), token);
   }
 
-  #cookie(exchange: Exchange, token: string, session: Session): string {
+  #cookie(exchange: StepExchange, token: string, session: Session): string {
     const { name, cookie = {} } = this.#options.persistence;
     const { domain, secure = exchange.client.scheme === 'https' } = cookie;
     const path = cookie.path ?? exchange.route?.matchedPrefix;
@@ -88,7 +88,7 @@ export class SessionAffinity implements Affinity {
     return [`Max-Age=${Math.max(0, Math.floor(leftMs / 1000))}`];
   }
 
-  #sessionOf({ request: { fields } }: Exchange): OpenedSession | undefined {
+  #sessionOf({ request: { fields } }: StepExchange): OpenedSession | undefined {
     const { persistence, rule, identity, tokens, now } = this.#options;
     const read = (name: string | undefined): string | undefined => {
       if (name === undefined) return undefined;
@@ -117,7 +117,7 @@ const MISREADS_NONE = /Chrome\/[4-6]\d\.|CPU (iPhone )?OS 12_|Mac OS X 10_14.{0,
 
 function sameSiteOf(
   { sameSite = 'Strict', conditionalSameSite }: SessionCookie,
-  { request }: Exchange,
+  { request }: StepExchange,
 ): readonly string[] {
   const isMisread =
     sameSite === 'None' &&

@@ -1,6 +1,6 @@
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { HttpRule } from '../../../shared/ir/http.js';
-import type { RequestStep, RouteEntry, RuleEntry, Exchange } from '../exchange/exchange.js';
+import type { RequestStep, RouteEntry, RuleEntry, StepExchange } from '../exchange/exchange.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, mayGuard } from './candidate.js';
@@ -48,7 +48,7 @@ function withoutRewrites(rule: RuleEntry, { backends }: HttpRule): RuleEntry {
   return { ...rule, requestSteps: [...rule.requestSteps, REJECT_REWRITTEN] };
 }
 
-function reject(exchange: Exchange): StepOutcome {
+function reject(exchange: StepExchange): StepOutcome {
   exchange.refuse(400, 'a path with an escaped dot segment cannot be rewritten');
   return RESPONDED;
 }

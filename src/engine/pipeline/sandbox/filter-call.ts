@@ -7,7 +7,7 @@ import { backendNameOf } from '../../../shared/ir/upstream.js';
 import { hasOwnKey } from '../../cache/sharing/requester.js';
 import { directivesOf } from '../exchange/contracts/cache-directives.js';
 import { isIdentified } from '../exchange/exchange-record.js';
-import type { BackendEntry, Exchange } from '../exchange/exchange.js';
+import type { BackendEntry, StepExchange } from '../exchange/exchange.js';
 import { cookieOf } from '../exchange/message/cookies.js';
 import { removeEverySpelling, withHyphens } from '../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
@@ -44,13 +44,13 @@ const FORWARDING = /^(x-forwarded-|x-original-|ssl-client-|(forwarded|x-real-ip|
 
 /** The parts of an exchange that a filter works on. */
 export type FilterSubject = Pick<
-  Exchange,
+  StepExchange,
   'request' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
 > & {
-  readonly context?: Pick<Exchange['context'], 'settings'>;
-  readonly client: Pick<Exchange['client'], 'address' | 'scheme' | 'authority'>;
+  readonly context?: Pick<StepExchange['context'], 'settings'>;
+  readonly client: Pick<StepExchange['client'], 'address' | 'scheme' | 'authority'>;
   readonly rule:
-    | (Pick<NonNullable<Exchange['rule']>, 'guards'> & {
+    | (Pick<NonNullable<StepExchange['rule']>, 'guards'> & {
         readonly backends: { readonly entries: readonly BackendEntry[] };
       })
     | undefined;
@@ -62,7 +62,7 @@ export interface FilterResponse {
   readonly fields: Fields;
 }
 
-export function effectsOf(subject: FilterSubject): NonNullable<Exchange['filterEffects']> {
+export function effectsOf(subject: FilterSubject): NonNullable<StepExchange['filterEffects']> {
   return (subject.filterEffects ??= {
     backend: undefined,
     cache: directivesOf(subject),

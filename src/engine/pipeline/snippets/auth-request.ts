@@ -9,7 +9,7 @@ import type { ControlServices } from '../access/compiled-control.js';
 import type { ServiceFault, ServiceResponse } from '../exchange/attempts/service-call.js';
 import { joinCallers } from '../exchange/client/caller.js';
 import { CONTINUE, type StepOutcome, SUSPENDED } from '../exchange/contracts/step-outcome.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { StepExchange } from '../exchange/exchange.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
@@ -37,7 +37,7 @@ export class AuthRequestControl {
     this.#services = services;
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     const selection = SnippetRun.of(exchange).selected.get(this.#control.snippets);
     const path = selection?.settings.authRequest ?? '';
     if (!selection || path === '') return CONTINUE;
@@ -177,7 +177,7 @@ function locate(location: string, { state, server }: Selection): Block | undefin
 }
 
 /** `/public%2F..%2Fadmin` looks exempt, but a decoding backend serves `/admin`. The service decides about such a path. */
-function decides({ status }: Reply, { proxyPass }: BlockSettings, { originalPath }: Exchange): boolean {
+function decides({ status }: Reply, { proxyPass }: BlockSettings, { originalPath }: StepExchange): boolean {
   return status >= 300 || !proxyPass || !hidesParentSegment(originalPath.split('?', 1)[0] ?? '');
 }
 

@@ -1,6 +1,6 @@
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { Block, BlockSettings } from '../../../shared/ir/snippet.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { StepExchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { editHeaders, setProxyHeaders } from './header-edits.js';
@@ -17,7 +17,7 @@ export class AuthSnippetRun {
   readonly #state: SnippetState;
 
   /** @param key the key of the authentication control */
-  constructor(block: Block, key: string, exchange: Exchange) {
+  constructor(block: Block, key: string, exchange: StepExchange) {
     const state = SnippetRun.of(exchange).stateOf(key);
     const { uri, args } = state;
     const { reply, settings } = cpuMeter.run(exchange, () => new StatementRunner(block, state).run());

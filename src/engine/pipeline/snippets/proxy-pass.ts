@@ -4,7 +4,7 @@ import type { ProxyPass } from '../../../shared/ir/snippet.js';
 import type { ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { StepExchange } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { setAuthority, setProxyHeaders } from './header-edits.js';
 import { failingClosed } from './snippet-control.js';
@@ -20,7 +20,7 @@ export class ProxyPassControl {
     this.#services = services;
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     const selection = SnippetRun.of(exchange).selected.get(this.#control.snippets);
     const pass = selection?.settings.proxyPass;
     // The Gateway's policy runs first, and the owner of a route must not take over its locations.

@@ -17,7 +17,7 @@ import {
 import { messageOf } from '../../../shared/util/errors.js';
 import type { CompiledControl, ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
-import type { Exchange } from '../exchange/exchange.js';
+import type { StepExchange } from '../exchange/exchange.js';
 import { hostnameOf, type ResponseHead } from '../exchange/message/heads.js';
 import { allowsAddress } from './address-rules.js';
 import { editResponse } from './edit-response.js';
@@ -61,7 +61,7 @@ export class SnippetControl {
     this.#controlOf = controlOf;
   }
 
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     return failingClosed(exchange, () => {
       const state = SnippetRun.of(exchange).stateOf(this.#control.key);
       const server = this.#serverOf(state);
@@ -70,7 +70,7 @@ export class SnippetControl {
     });
   }
 
-  guardsNewPath(exchange: Exchange): boolean {
+  guardsNewPath(exchange: StepExchange): boolean {
     const selected = SnippetRun.of(exchange).selected.get(this.#control.key);
     if (!selected) return false;
     const { server, state, target } = selected;
@@ -82,7 +82,7 @@ export class SnippetControl {
     return findLocation(server, probe) !== allowed;
   }
 
-  respond(exchange: Exchange, head: ResponseHead): void {
+  respond(exchange: StepExchange, head: ResponseHead): void {
     const run = SnippetRun.of(exchange);
     const { key, program } = this.#control;
     // Nothing is selected if an earlier control has refused the request.
@@ -194,7 +194,7 @@ export class SnippetControl {
 
 /** Applies `proxy_set_header` of the locations that {@link SnippetControl} has selected. */
 export class ProxyHeaderControl {
-  admit(exchange: Exchange): StepOutcome {
+  admit(exchange: StepExchange): StepOutcome {
     return failingClosed(exchange, () => {
       const { states, selected } = SnippetRun.of(exchange);
       const { request } = exchange;
@@ -222,7 +222,7 @@ function isRewrittenFor({ run: { rewriter }, namespace }: SnippetState): boolean
   return rewriter === ANY_NAMESPACE || rewriter === namespace;
 }
 
-function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client }: Exchange): boolean {
+function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client }: StepExchange): boolean {
   const rules =
     methodLimit && !methodLimit.methods.includes(request.method) ? methodLimit.addresses : addresses;
   return !rules || allowsAddress(rules, client.address);
@@ -233,7 +233,7 @@ function refuse({ exchange }: SnippetState, status: number, detail: string): Ste
   return RESPONDED;
 }
 
-export function failingClosed(exchange: Exchange, run: () => StepOutcome): StepOutcome {
+export function failingClosed(exchange: StepExchange, run: () => StepOutcome): StepOutcome {
   try {
     return run();
   } catch (error) {

@@ -6,7 +6,7 @@ import {
   denial,
   type Verdict,
 } from '../../../../src/controls/authentication/authenticator.js';
-import { IdentityFields } from '../../../../src/controls/authentication/identity-fields.js';
+import { IdentityFields } from '../../../../src/engine/pipeline/exchange/message/identity-fields.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 
 function always(verdict: Verdict, isSlow = false): Authenticator {

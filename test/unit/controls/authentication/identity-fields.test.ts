@@ -1,5 +1,8 @@
 import { expect } from 'chai';
-import { fieldValueOf, IdentityFields } from '../../../../src/controls/authentication/identity-fields.js';
+import {
+  fieldValueOf,
+  IdentityFields,
+} from '../../../../src/engine/pipeline/exchange/message/identity-fields.js';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 
 describe('fields that only the gateway may fill in', () => {

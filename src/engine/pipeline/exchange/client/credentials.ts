@@ -25,7 +25,7 @@ export interface CredentialSource {
 interface CredentialHolder {
   readonly request: RequestHead;
   readonly closed: boolean;
-  originalPath: string;
+  redactUrl(redact: (url: string) => string): void;
 }
 
 /** The parts of a request that are moved out of it. */
@@ -116,15 +116,14 @@ export class Credentials {
   /** Removes every token from the URL as the client sent it, also those that the backend receives. */
   hideInUrl(): void {
     const exchange = this.#exchange;
-    for (const { hideInUrl } of this.#sources.keys())
-      if (hideInUrl) exchange.originalPath = hideInUrl(exchange.originalPath);
+    for (const { hideInUrl } of this.#sources.keys()) if (hideInUrl) exchange.redactUrl(hideInUrl);
   }
 
   #strip({ strip, hideInUrl }: CredentialSource): void {
     if (!strip) return;
     const exchange = this.#exchange;
     strip(exchange.request);
-    if (hideInUrl) exchange.originalPath = hideInUrl(exchange.originalPath);
+    if (hideInUrl) exchange.redactUrl(hideInUrl);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ErrorPage } from '../../../../controls/error-pages/config.js';
-import type { ExchangeRecord } from '../exchange-record.js';
+import type { ReceivedRequest } from '../exchange-record.js';
 import { FieldBlock, FieldList } from '../message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
@@ -14,7 +14,7 @@ export interface PageCause {
 /** A service that provides error pages. */
 export interface PageService {
   /** Resolves with undefined if the service provides no page. Never rejects, and never completes synchronously. */
-  fetchPage(exchange: ExchangeRecord, cause: PageCause): Promise<GatewayResponse | undefined>;
+  fetchPage(exchange: ReceivedRequest, cause: PageCause): Promise<GatewayResponse | undefined>;
 }
 
 /** An error page. If it names a service to fetch the page from, this response is the fallback. */

@@ -1,4 +1,4 @@
-import type { Exchange } from '../../exchange/exchange.js';
+import type { StepExchange } from '../../exchange/exchange.js';
 import { RESPONDED, SUSPENDED, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
 
 const TOO_LARGE = 'external authorization: the body is larger than forwardBody.maxSize';
@@ -9,7 +9,7 @@ const TOO_LARGE = 'external authorization: the body is larger than forwardBody.m
  * of what the backend gets.
  */
 export function checkWithBody(
-  exchange: Exchange,
+  exchange: StepExchange,
   limit: number,
   callService: (body: Buffer | undefined) => StepOutcome,
 ): StepOutcome {

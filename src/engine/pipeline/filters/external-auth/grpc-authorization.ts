@@ -1,7 +1,7 @@
 import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { authorityOf } from '../../exchange/attempts/endpoint-names.js';
-import type { Exchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
+import type { StepExchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
@@ -50,7 +50,7 @@ export class GrpcAuthorization implements RequestStep {
   readonly #wheel: TimerWheel;
   /** If empty, all headers are sent. */
   readonly #requestHeaders: ReadonlySet<string>;
-  readonly #responseHeaders = new WeakMap<Exchange, readonly AuthorizedHeader[]>();
+  readonly #responseHeaders = new WeakMap<StepExchange, readonly AuthorizedHeader[]>();
 
   constructor(filter: ExternalAuth, upstream: UpstreamTarget, wheel: TimerWheel) {
     this.#filter = filter;
@@ -59,13 +59,13 @@ export class GrpcAuthorization implements RequestStep {
     this.#requestHeaders = new Set(filter.allowedRequestHeaders.map((name) => name.toLowerCase()));
   }
 
-  run(exchange: Exchange): StepOutcome {
+  run(exchange: StepExchange): StepOutcome {
     return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
       this.#callService(exchange, body),
     );
   }
 
-  #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {
+  #callService(exchange: StepExchange, body: Buffer | undefined): StepOutcome {
     const message = framed(encodeCheckRequest(exchange, this.#allowedHeaders(exchange.request.fields), body));
     const call = new GrpcCall(exchange, this.#wheel, (allowance) => {
       apply(exchange, allowance);
@@ -118,12 +118,12 @@ function checkHead(endpoint: UpstreamEndpoint, cdnLoop: string): PlainRequestHea
 }
 
 class GrpcCall extends ServiceCall {
-  readonly #exchange: Exchange;
+  readonly #exchange: StepExchange;
   readonly #allowed: (allowance: AuthorizedChanges) => void;
   readonly #parts: Buffer[] = [];
   #length = 0;
 
-  constructor(exchange: Exchange, wheel: TimerWheel, allowed: (allowance: AuthorizedChanges) => void) {
+  constructor(exchange: StepExchange, wheel: TimerWheel, allowed: (allowance: AuthorizedChanges) => void) {
     super({ wheel, timeoutMs: AUTHORIZATION_TIMEOUT_MS, namespace: exchange.rule?.namespace });
     this.#exchange = exchange;
     this.#allowed = allowed;
@@ -185,7 +185,7 @@ class GrpcCall extends ServiceCall {
   }
 }
 
-function apply(exchange: Exchange, { requestHeaders, requestHeadersToRemove }: AuthorizedChanges): void {
+function apply(exchange: StepExchange, { requestHeaders, requestHeadersToRemove }: AuthorizedChanges): void {
   const { fields } = exchange.request;
   const overwritten = requestHeaders.filter(({ action }) => action === 'overwrite').map(({ name }) => name);
   for (const name of forwardableNames([...requestHeadersToRemove, ...overwritten]))

@@ -1,5 +1,5 @@
 import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
-import type { Exchange, RequestStep } from '../../exchange/exchange.js';
+import type { StepExchange, RequestStep } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
@@ -41,13 +41,13 @@ export class HttpAuthorization implements RequestStep {
     this.#responseHeaders = forwardableNames(filter.allowedResponseHeaders);
   }
 
-  run(exchange: Exchange): StepOutcome {
+  run(exchange: StepExchange): StepOutcome {
     return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
       this.#callService(exchange, body),
     );
   }
 
-  #callService(exchange: Exchange, body: Buffer | undefined): StepOutcome {
+  #callService(exchange: StepExchange, body: Buffer | undefined): StepOutcome {
     const { request } = exchange;
     const head = new PlainRequestHead({
       method: request.method,
@@ -82,7 +82,11 @@ export class HttpAuthorization implements RequestStep {
   }
 }
 
-function settle(exchange: Exchange, outcome: ServiceResponse | ServiceFault, names: readonly string[]): void {
+function settle(
+  exchange: StepExchange,
+  outcome: ServiceResponse | ServiceFault,
+  names: readonly string[],
+): void {
   if ('detail' in outcome) {
     refuse(exchange, outcome.status, outcome.detail);
     return;

@@ -1,5 +1,5 @@
-import { removeEverySpelling, withHyphens } from '../../engine/pipeline/exchange/message/field-spellings.js';
-import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
+import { removeEverySpelling, withHyphens } from './field-spellings.js';
+import type { Fields } from './fields.js';
 
 /**
  * Request headers that only the gateway may set. Backends that read headers as CGI variables cannot
