@@ -1,11 +1,14 @@
 /**
- * `make bench-guard`: a short bench beside nginx. Exit status 1 when a row is clearly more than a tenth under its target.
- * Ends with `N passed, N failed`.
+ * `make bench-guard`: a short benchmark beside nginx. The ratio to nginx depends on the processor, so a scenario under its limit
+ * is measured again beside the previous release. It fails if it is behind both. Ends with `N passed, N failed`.
  */
-import { type Effort, measureScenario } from './measure-scenario.js';
+import { execFileSync } from 'node:child_process';
+import path from 'node:path';
+import { type Effort, measureScenario, type Result } from './measure-scenario.js';
+import { ROOT } from './paths.js';
 import { stopAll } from './pinned-process.js';
 import { ensurePrograms } from './prerequisites.js';
-import type { Scenario } from './scenario.js';
+import { type Scenario, withBaseline } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
 import { spreadOf } from './spread.js';
 import { ratiosOfCapacity, resultOf } from './verdicts.js';
@@ -36,25 +39,53 @@ const SITE_LIMITS: Readonly<Record<string, number>> = {
 };
 const SITE_EFFORT = { ...EFFORT, rounds: 6, warmSeconds: 4 };
 const ALLOWANCE = 0.9;
+const MIN_ROUNDS = 3;
+/** Long enough for V8 to finish optimizing on a slow processor. */
+const FULL_WARM_SECONDS = 15;
 
-/** Whether the row is good enough, which it says. */
+/** The least ratio of capacity to each peer. */
+type Limits = Readonly<Record<string, number>>;
+
 async function guard(scenario: Scenario, effort: Effort): Promise<boolean> {
-  console.log(`${scenario.name}: ${scenario.title}`);
-  const lanes = scenario.lanes.filter(({ name }) => name === 'trickster' || name === 'nginx');
-  const { results } = await measureScenario({ ...scenario, lanes }, effort);
-  const ratios = ratiosOfCapacity(resultOf(results, 'trickster'), resultOf(results, 'nginx'));
-  const must = scenario.targets.find(({ against }) => against === 'nginx')?.must ?? 1;
-  const least = SITE_LIMITS[scenario.name] ?? must * ALLOWANCE;
-  const below = ratios.filter((ratio) => ratio < least).length;
-  const { median, min, max } = spreadOf(ratios);
-  // Every round has to be under the limit, because the rounds of one run share the load of the machine.
-  const isEnough = below < ratios.length;
-  const verdict = !isEnough ? 'FAIL  ' : median >= must ? 'ok    ' : 'behind';
-  console.log(
-    `${verdict} ${scenario.name} ${median} × nginx (${min} to ${max}), target ${must}; ` +
-      `${below} of ${ratios.length} rounds under ${least.toFixed(2)}, ${ratios.length} fail`,
-  );
-  return isEnough;
+  const { name, title, targets } = scenario;
+  const must = targets.find(({ against }) => against === 'nginx')?.must ?? 1;
+  console.log(`${name}: ${title}; target ${must} × nginx`);
+  const nginx = SITE_LIMITS[name] ?? must * ALLOWANCE;
+  const lanes = scenario.lanes.filter((lane) => lane.name === 'trickster' || lane.name === 'nginx');
+  if (await reachesLimit({ ...scenario, lanes }, effort, { nginx })) return true;
+  process.env['BASELINE'] ??= buildPreviousRelease();
+  const longer = { ...EFFORT, warmSeconds: FULL_WARM_SECONDS };
+  if (await reachesLimit(withBaseline({ ...scenario, lanes }), longer, { nginx, baseline: ALLOWANCE }))
+    return true;
+  console.log(`FAIL   ${name} is behind nginx and the previous release`);
+  return false;
+}
+
+/** One round at a limit is enough, because the rounds of one run share the load of the machine. */
+async function reachesLimit(scenario: Scenario, effort: Effort, limits: Limits): Promise<boolean> {
+  const isReached = (results: readonly Result[]): boolean =>
+    Object.entries(limits).some(([peer, least]) => ratiosTo(peer, results).some((ratio) => ratio >= least));
+  const { results } = await measureScenario(scenario, {
+    ...effort,
+    isDecided: (soFar) => resultOf(soFar, 'trickster').rounds >= MIN_ROUNDS && isReached(soFar),
+  });
+  for (const [peer, least] of Object.entries(limits)) {
+    const { median, min, max } = spreadOf(ratiosTo(peer, results));
+    const verdict = median >= least ? 'ok    ' : 'behind';
+    console.log(
+      `${verdict} ${scenario.name} ${median} × ${peer} (${min} to ${max}), limit ${least.toFixed(2)}`,
+    );
+  }
+  return isReached(results);
+}
+
+function ratiosTo(peer: string, results: readonly Result[]): readonly number[] {
+  return ratiosOfCapacity(resultOf(results, 'trickster'), resultOf(results, peer));
+}
+
+function buildPreviousRelease(): string {
+  execFileSync(path.join(ROOT, 'test/e2e/upgrade/prepare.sh'), { stdio: 'inherit' });
+  return path.join(ROOT, 'build/previous-release/dist');
 }
 
 async function main(): Promise<void> {

@@ -15,7 +15,7 @@ import { BUILD } from './paths.js';
 import { stopAll } from './pinned-process.js';
 import { ensurePrograms } from './prerequisites.js';
 import { renderReport, type Failure } from './report.js';
-import type { Lane, Scenario } from './scenario.js';
+import { type Scenario, withBaseline } from './scenario.js';
 import { SCENARIOS } from './scenarios/scenarios.js';
 import { evaluate, passes } from './verdicts.js';
 
@@ -35,18 +35,6 @@ function chosen(names: readonly string[]): readonly Scenario[] {
   const contenders = process.env['CONTENDERS']?.split(/[\s,]+/);
   const restricted = contenders ? scenarios.map((scenario) => restrict(scenario, contenders)) : scenarios;
   return process.env['BASELINE'] === undefined ? restricted : restricted.map(withBaseline);
-}
-
-/** Every lane of the product a second time, with the other build. */
-function withBaseline(scenario: Scenario): Scenario {
-  const others = scenario.lanes
-    .filter(({ contender }) => contender === 'trickster')
-    .map((lane): Lane => ({
-      ...lane,
-      name: lane.name.replace('trickster', 'baseline'),
-      contender: 'baseline',
-    }));
-  return { ...scenario, lanes: [...scenario.lanes, ...others] };
 }
 
 function restrict(scenario: Scenario, contenders: readonly string[]): Scenario {

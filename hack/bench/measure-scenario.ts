@@ -45,6 +45,8 @@ export interface Effort {
   readonly warmSeconds: number;
   /** Contenders take turns within a round: ratios of CPU time get steadier, and latencies lose their meaning. */
   readonly isInterleaved?: boolean;
+  /** Ends the rounds early, given the results so far. */
+  readonly isDecided?: (results: readonly Result[]) => boolean;
 }
 
 interface Sample extends LoadResult {
@@ -109,8 +111,7 @@ async function measureIn(directory: string, scenario: Scenario, effort: Effort):
     contenders.set(name, await CONTENDERS[name](setup));
   }
   await scenario.prepare?.(contenders);
-  const samples = await alternate(scenario, contenders, effortFor(scenario, effort));
-  const results = scenario.lanes.map((lane) => summarise(scenario, lane, contenders, samples));
+  const results = await alternate(scenario, contenders, effortFor(scenario, effort));
   const facts = (await scenario.inspect?.(contenders)) ?? [];
   for (const { process } of [...contenders.values(), ...origins]) await process.stop();
   return { scenario, results, facts };
@@ -133,11 +134,14 @@ async function startOrigin({ traffic }: Scenario, directory: string): Promise<Or
 async function alternate(
   scenario: Scenario,
   contenders: ReadonlyMap<ContenderName, Contender>,
-  { rounds, seconds, warmSeconds, isInterleaved }: Effort,
-): Promise<ReadonlyMap<string, readonly Sample[]>> {
+  { rounds, seconds, warmSeconds, isInterleaved, isDecided }: Effort,
+): Promise<readonly Result[]> {
   const { lanes } = scenario;
   const samples = new Map<string, Sample[]>(lanes.map(({ name }) => [name, []]));
-  for (const lane of lanes) await load(lane, contenderOf(lane, contenders), warmSeconds);
+  const results = (): readonly Result[] =>
+    lanes.map((lane) => summarise(scenario, lane, contenders, samples));
+  for (const lane of lanes)
+    await load(lane, contenderOf(lane, contenders), warmSecondsOf(scenario, lane, warmSeconds));
   for (let round = 0; round < rounds; round++) {
     const together = isInterleaved ? await takeInterleaved(scenario, contenders, seconds) : [];
     for (const lane of round % 2 === 0 ? lanes : [...lanes].reverse()) {
@@ -148,8 +152,14 @@ async function alternate(
       const tail = sample.p99 === undefined ? '' : `, p99 ${sample.p99} µs`;
       console.log(`  ${lane.name}: ${Math.round(sample.perSecond)}/s, ${micros} µs CPU each${tail}`);
     }
+    if (isDecided?.(results()) === true) break;
   }
-  return samples;
+  return results();
+}
+
+/** nginx compiles nothing at run time, so it needs a long warm-up only to fill its cache. */
+function warmSecondsOf({ traffic, hasScripts }: Scenario, { contender }: Lane, seconds: number): number {
+  return contender === 'nginx' && traffic !== 'site' && hasScripts !== true ? Math.min(seconds, 2) : seconds;
 }
 
 async function takeInterleaved(

@@ -61,3 +61,15 @@ export interface Scenario {
 export function lanes(contenders: readonly ContenderName[], load: Lane['load']): readonly Lane[] {
   return contenders.map((name) => ({ name, contender: name, load }));
 }
+
+/** Every lane of the product a second time, with the other build. */
+export function withBaseline(scenario: Scenario): Scenario {
+  const others = scenario.lanes
+    .filter(({ contender }) => contender === 'trickster')
+    .map((lane): Lane => ({
+      ...lane,
+      name: lane.name.replace('trickster', 'baseline'),
+      contender: 'baseline',
+    }));
+  return { ...scenario, lanes: [...scenario.lanes, ...others] };
+}
