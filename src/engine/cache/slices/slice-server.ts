@@ -101,7 +101,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
       last: isOpen ? Infinity : sliceAt(last, sliceBytes).last,
     };
     sent.set('range', rangeFieldOf(asked));
-    if (stale) addValidators(sent, stale.response, request);
+    if (stale && !needsPartAtOnce(fetch, stale, range)) addValidators(sent, stale.response, request);
     return new RangeTap(fetch, this.#services, this, { asked, known: stale });
   }
 
@@ -302,6 +302,16 @@ export class SliceServer implements RangeFetcher, SliceHost {
       ]
     );
   }
+}
+
+/** After a 304, a missing slice takes a second request, which a backend refuses if the user's cookie is valid only once. */
+function needsPartAtOnce(
+  { request, isBackground }: Fetch,
+  stale: StoredObject,
+  range: ByteRange | undefined,
+): boolean {
+  if (!range || isBackground || !request.requester.isPersonal) return false;
+  return new StoredSlices(request, wholeOf(stale.response)).missingOf(range) !== undefined;
 }
 
 /** The range of a request that has exactly one, with a start. A suffix range cannot be located while the length is unknown. */

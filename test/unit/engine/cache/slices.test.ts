@@ -28,10 +28,10 @@ class Cinema {
     this.harness = new CacheHarness({ stores: new Map([['default', store]]) });
   }
 
-  async watch(range: string | undefined): Promise<FakeExchange> {
+  async watch(range: string | undefined, headers = {}): Promise<FakeExchange> {
     const exchange = this.harness.send({
       target: this.target,
-      headers: range === undefined ? {} : { range: `bytes=${range}` },
+      headers: range === undefined ? headers : { ...headers, range: `bytes=${range}` },
     });
     do {
       while (this.harness.pending.length > 0) this.#reply();
@@ -84,6 +84,18 @@ describe('slices', () => {
       ),
       { numRuns: 300 },
     );
+  });
+
+  it('take one backend request for a user who needs a missing slice of a stale file', async () => {
+    const cinema = new Cinema(1);
+    await cinema.watch('0-9', { cookie: 'once=1' });
+    cinema.harness.pass(61_000);
+    checkResponse(await cinema.watch('5-40', { cookie: 'once=2' }), '5-40');
+    expect(cinema.harness.fetches).to.equal(2);
+    cinema.harness.pass(61_000);
+    const { bytes } = cinema;
+    checkResponse(await cinema.watch('5-40', { cookie: 'once=3' }), '5-40');
+    expect([cinema.harness.fetches, cinema.bytes]).to.deep.equal([3, bytes]);
   });
 
   function checkResponse({ status, sent, body, aborted }: FakeExchange, wanted: string): void {
