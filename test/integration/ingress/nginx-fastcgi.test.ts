@@ -11,16 +11,17 @@ import { describeOverProtocols } from '../../support/client-protocols.js';
 describeOverProtocols('FastCGI applications behind Ingresses', function (protocol) {
   this.timeout(60_000);
   const fixture = new IngressFixture(protocol);
-  const served = (name: string, params: string) =>
+  const served = (name: string, params: string, service = 'php') =>
     fixture.ingress(
       name,
       `{backend-protocol: FCGI, fastcgi-index: index.php, fastcgi-params-configmap: ${params}}`,
       {
-        service: new FixtureService('php'),
+        service: new FixtureService(service),
       },
     );
   const blog = served('blog', 'params');
   const lost = served('lost', 'missing');
+  const halfDead = served('half-dead', 'params', 'two-pods');
   let application: Awaited<ReturnType<typeof startApplication>>;
   let latest: CgiCall['variables'] = {};
 
@@ -43,6 +44,18 @@ apiVersion: v1
 kind: Service
 metadata: {name: php, namespace: shop, annotations: {trickstercache.org/endpoint: '127.0.0.1:${application.port}'}}
 spec: {ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: two-pods, namespace: shop}
+spec: {ports: [{port: 80}]}
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata: {name: two-pods, namespace: shop, labels: {kubernetes.io/service-name: two-pods}}
+addressType: IPv4
+ports: [{port: ${application.port}}]
+endpoints: [{addresses: [127.0.0.1]}, {addresses: [127.0.0.2]}]
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -84,6 +97,14 @@ data: {SCRIPT_FILENAME: /www$fastcgi_script_name}`);
       expect(Buffer.from(echoed.body, 'latin1').equals(body)).to.equal(true);
       expect(latest['CONTENT_LENGTH']).to.equal('6000000');
     });
+
+  it('get a large body without a length although another pod refuses connections', async () => {
+    const [headers, body] = [{ 'transfer-encoding': 'chunked' }, randomBytes(500_000)];
+    for (let i = 0; i < 4; i++) {
+      const echoed = await halfDead.sendRequest('/', { method: 'POST', headers, body });
+      expect([echoed.status, Buffer.from(echoed.body, 'latin1').equals(body)]).to.deep.equal([201, true]);
+    }
+  });
 
   it('are 502 when they speak something else', async () => {
     expect((await blog.sendRequest('/http')).status).to.equal(502);

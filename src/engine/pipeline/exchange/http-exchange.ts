@@ -166,6 +166,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     const reused = this.#upstream?.reused ?? false;
     this.#upstream = undefined;
     if (this.closed) return;
+    if (failure.unsentBody) this.body.restore(failure.unsentBody);
     if (this.isCommitted) this.fetchFailed(failure.detail);
     else this.#attemptFailed(failure, reused);
   }

@@ -93,9 +93,14 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     if (!this.#handler || this.#request.refusal !== undefined) return WRITTEN;
     const bytes = this.#request.encode(chunk);
     if (bytes.length === 0) {
-      this.#refuseWhenTooLong();
+      if (this.#request.isCollected) this.#connection ??= this.#connect();
+      else this.#refuseWhenTooLong();
       return WRITTEN;
     }
+    return this.#write(bytes);
+  }
+
+  #write(bytes: Buffer): WriteOutcome {
     const outcome = (this.#connection ??= this.#connect()).write(bytes);
     this.isSending = outcome === PENDING || !this.#isConnected;
     return outcome;
@@ -147,6 +152,8 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     this.#count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
     this.#connection?.readInto(READ_BUFFER);
     this.resume();
+    if (this.#handler && this.#request.isCollected && this.#write(this.#request.encodeHeld(true)) === WRITTEN)
+      this.onDrain();
   }
 
   onSecure(): void {
@@ -186,7 +193,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     reachability?.endConnecting();
     if (!this.#handler) return;
     this.#count(counter.UPSTREAM_CONNECT_FAILURES, 1);
-    this.fail({ kind, detail });
+    this.fail({ kind, detail, unsentBody: this.#request.collectedBody() });
   }
 
   #refuseWhenTooLong(): void {
@@ -218,7 +225,7 @@ const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
 /**
  * Encodes a request as records. CGI needs the body length up front, so a body of unknown length is buffered until it
- * ends.
+ * ends and a connection is open.
  */
 class CgiRequest {
   readonly #head: PlainRequestHead;
@@ -229,6 +236,8 @@ class CgiRequest {
   /** Counts a held body from when it is encoded until the connection has sent it. */
   readonly #unsent: MemoryLease;
   #isOverBudget = false;
+  /** A body of unknown length has ended. */
+  isCollected = false;
 
   constructor({ head, sender }: OutboundRequest, settings: FastCgi) {
     this.#head = PlainRequestHead.of(head);
@@ -255,9 +264,22 @@ class CgiRequest {
     const [head, held] = [this.#head, this.#held];
     if (!held) return encodeBody(chunk.view(), chunk.last);
     const isGranted = held.add(chunk);
-    if (head.contentLength < 0) {
-      this.#isOverBudget = !isGranted && !chunk.last;
-      if (!chunk.last) return Buffer.alloc(0);
+    if (head.contentLength >= 0) return this.encodeHeld(chunk.last);
+    this.#isOverBudget = !isGranted && !chunk.last;
+    this.isCollected = chunk.last;
+    return Buffer.alloc(0);
+  }
+
+  /** A collected body that has not been encoded. */
+  collectedBody(): Buffer | undefined {
+    return this.isCollected ? this.#held?.join() : undefined;
+  }
+
+  /** Returns the records of the head and of the body so far. */
+  encodeHeld(isLast: boolean): Buffer {
+    const [head, held] = [this.#head, this.#held];
+    if (!held) throw new Error('the FastCGI request has already begun');
+    if (this.isCollected) {
       this.#unsent.force(held.bytes);
       head.contentLength = held.bytes;
     }
@@ -265,6 +287,6 @@ class CgiRequest {
     const variables = cgiVariables(head, this.#sender, this.#settings);
     const body = held.join();
     held.release();
-    return Buffer.concat([encodeBeginning(variables), encodeBody(body, chunk.last)]);
+    return Buffer.concat([encodeBeginning(variables), encodeBody(body, isLast)]);
   }
 }

@@ -65,6 +65,13 @@ export class InboundBody {
     this.#first = undefined;
   }
 
+  /** Takes the whole body back from a backend stream that had buffered it and could not send it. */
+  restore(whole: Buffer): void {
+    if (this.isComplete) return;
+    this.#dropStore();
+    this.#keep(new BodyChunk().set(whole, 0, whole.length, true));
+  }
+
   /** Points `chunk` at everything received so far. */
   fill(chunk: BodyChunk): void {
     const last = this.done && !this.trailers;
