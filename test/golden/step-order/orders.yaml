@@ -1,0 +1,117 @@
+every stage of one policy:
+  - cors
+  - underscore-headers
+  - error-pages/shop/route-0
+  - snippets/shop/route-0
+  - ip-acl/shop/route-0
+  - header-acl/shop/route-0
+  - rate-limit/shop/route-0/0 anonymous
+  - body-limit/shop/route-0
+  - authentication/shop/route-0
+  - seal
+  - rate-limit/shop/route-0/0 identified
+  - waf/shop/route-0
+  - filter/shop/one
+  - request-copies/shop/route-0
+  - fixed-answer/shop/route-0
+  - rewriter/shop/route-0
+  - snippet-proxy-headers
+  - request-headers
+every stage, with ExternalAuth:
+  - underscore-headers
+  - error-pages/shop/route-0
+  - snippets/shop/route-0
+  - ip-acl/shop/route-0
+  - header-acl/shop/route-0
+  - rate-limit/shop/route-0/0 anonymous
+  - body-limit/shop/route-0
+  - authentication/shop/route-0
+  - seal
+  - waf/shop/route-0
+  - external-auth
+  - rate-limit/shop/route-0/0 identified
+  - filter/shop/one
+  - filter/shop/two
+  - request-copies/shop/route-0
+  - rewriter/shop/route-0
+  - snippet-proxy-headers
+  - fixed-answer/shop/route-0
+  - request-headers
+a rewriter and a direct response, with ExternalAuth:
+  - rewriter/shop/route-0
+  - external-auth
+  - fixed-answer/shop/route-1
+  - request-headers
+a snippet and a password in two policies:
+  - authentication/shop/route-1
+  - snippets/shop/route-0
+  - seal
+  - snippet-proxy-headers
+a limit of the Gateway and a password of the route:
+  - rate-limit/shop/gateway-0/0 anonymous
+  - authentication/shop/route-0
+  - seal
+  - rate-limit/shop/gateway-0/0 identified
+a filter that is attached twice:
+  - filter/shop/one
+  - filter/shop/two
+  - filter/shop/one
+a redirect before other filters:
+  - cors
+  - seal
+  - ip-acl/shop/gateway-1
+  - external-auth
+  - request-headers
+  - redirect
+a mirror before other filters:
+  - external-auth
+  - request-headers
+  - mirror
+a header modifier before ExternalAuth:
+  - external-auth
+  - request-headers
+a rewrite before ExternalAuth:
+  - rate-limit/shop/route-0/0 anonymous
+  - external-auth
+  - rate-limit/shop/route-0/0 identified
+  - rewrite
+TricksterFilters among other filters:
+  - external-auth
+  - filter/shop/one
+  - filter/shop/two
+  - request-headers
+a filter of the Gateway and built-in checks of the route:
+  - authentication/shop/route-1
+  - seal
+  - ip-acl/shop/route-0
+  - filter/shop/one
+a filter of the Gateway and a snippet of the route:
+  - snippets/shop/route-0
+  - filter/shop/one
+  - snippet-proxy-headers
+a filter of the Gateway and a service of the route:
+  - authentication/shop/route-1
+  - seal
+  - ip-acl/shop/route-0
+  - filter/shop/one
+a filter of the Gateway and ExternalAuth:
+  - external-auth
+  - filter/shop/one
+a snippet of the Gateway and a password of the route:
+  - authentication/shop/route-0
+  - snippets/shop/gateway-0
+  - seal
+  - snippet-proxy-headers
+a snippet of the Gateway and a service of the route:
+  - authentication/shop/route-0
+  - snippets/shop/gateway-0
+  - authentication/shop/gateway-0
+  - seal
+  - snippet-proxy-headers
+a limit of the Gateway and a snippet of the route:
+  - authentication/shop/gateway-1
+  - rate-limit/shop/gateway-0/0 anonymous
+  - snippets/shop/route-0
+  - seal
+  - rate-limit/shop/gateway-0/0 identified
+  - snippet-proxy-headers
