@@ -29,6 +29,7 @@ import { keyOfPort, simpleConfiguration } from '../../test/support/engine/simple
 import { authenticationOf } from '../../test/support/translation/authentication.js';
 import { OIDC_CONTROL, sendSessionKey, sessionCookie } from './oidc-session.js';
 import { spreadOf } from './spread.js';
+import { ruleControls } from '../../test/support/engine/rule-controls.js';
 
 const PORT = 8080;
 const CLIENTS = 64;
@@ -148,7 +149,7 @@ function configuration(): ProxyConfiguration {
       ...rule,
       index: 2 + position,
       matches: [{ ...prefix(`/${control.key}`), headers: [] }],
-      accessControls: [control.key],
+      ...ruleControls(rule, [control]),
     })),
     { ...rule, index: 2 + CONTROLS.length },
   ];

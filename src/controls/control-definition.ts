@@ -9,7 +9,7 @@ import type { Described } from '../control-plane/apis/schema.js';
 import type { FieldProblem } from '../control-plane/apis/validation/field-problem.js';
 import { named } from '../shared/formats/options/fields.js';
 import type { AccessControl, AccessControlTypes, ServiceAddress } from '../shared/ir/access-control.js';
-import type { Stage } from '../shared/ir/request-order.js';
+import type { ControlRole, Stage } from '../shared/ir/request-order.js';
 import type { Upstream } from '../shared/ir/upstream.js';
 import { isRecord } from '../shared/util/is-record.js';
 import type { FilterControl } from './filter/config.js';
@@ -24,10 +24,13 @@ export interface ControlDefinition {
   derive?(context: PolicyContext): readonly AccessControl[];
 }
 
-/** What `diff`, `explain` and the dashboard know about a control. */
+/** What translation, `diff`, `explain` and the dashboard know about a control. */
 export interface ControlDescription<C = AccessControl> {
   /** The name that users know it by, such as "IP ACL". */
   readonly title: string;
+  readonly role: ControlRole;
+  /** See `RuleControl.isSelfContained`. By default, the guards of more trusted owners run before the control. */
+  isSelfContained?(control: C): boolean;
   /** Replaces `title` for a control that is an object of its own. */
   nameOf?(control: C): string;
   /** Whether removing it lets requests through that it denies now. */

@@ -23,6 +23,7 @@ import { requestRule } from './request-rule/definition.js';
 import { responseRate } from './response-rate/definition.js';
 import { responseRewriter } from './response-rewriter/definition.js';
 import { waf } from './waf/definition.js';
+import type { RuleControl, TrustLevel } from '../shared/ir/request-order.js';
 
 /** Every control. Those of one stage run in this order. */
 export const CONTROLS = [
@@ -65,6 +66,32 @@ const DESCRIPTIONS: Readonly<Record<AccessControl['type'], ControlDescription>> 
 
 export function descriptionOf({ type }: Pick<AccessControl, 'type'>): ControlDescription {
   return DESCRIPTIONS[type];
+}
+
+const STAGE_OF_TYPE = new Map(
+  CONTROLS.flatMap(({ stage, types }) => Object.keys(types).map((type) => [type, stage] as const)),
+);
+
+/** A control as a step of a rule. */
+export function toRuleControl(control: AccessControl, owner: TrustLevel): RuleControl {
+  const description = descriptionOf(control);
+  return {
+    type: 'control',
+    key: control.key,
+    owner,
+    stage: STAGE_OF_TYPE.get(control.type) ?? 'access',
+    role: description.role,
+    ...(description.isSelfContained?.(control) === true && { isSelfContained: true }),
+  };
+}
+
+/** A class's control as a step. Its content may change without its rules, so only its key, `section/name`, is known. */
+export function toClassControl(key: string): RuleControl {
+  const definitions: readonly ControlDefinition[] = CONTROLS;
+  const definition = definitions.find(({ config }) => config && key.startsWith(`${config.section}/`));
+  const [description] = Object.values(definition?.types ?? {});
+  const stage = definition?.stage ?? 'access';
+  return { type: 'control', key, owner: 'operator', stage, role: description?.role ?? 'guard' };
 }
 
 /** The controls that a policy's `spec` sets, each with the value of its field. */

@@ -133,5 +133,7 @@ function shorten(value: object): object {
 }
 
 function leaveOut(key: string, value: unknown): unknown {
+  // The steps have a golden file of their own.
+  if (key === 'steps') return undefined;
   return key === 'settings' || key === 'connectTimeoutMs' || key === 'loadBalancing' ? undefined : value;
 }

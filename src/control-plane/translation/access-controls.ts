@@ -1,14 +1,29 @@
 import { withoutAuthentication, withoutCredentials } from '../../controls/authentication/definition.js';
 import type { ControlDefinition, PolicyContext, ServiceSettings } from '../../controls/control-definition.js';
-import { controlFieldsOf, CONTROLS, descriptionOf } from '../../controls/definitions.js';
+import {
+  controlFieldsOf,
+  CONTROLS,
+  descriptionOf,
+  toClassControl,
+  toRuleControl,
+} from '../../controls/definitions.js';
 import { isBelowPath } from '../../shared/formats/http/paths.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
 import type { HttpFilter } from '../../shared/ir/http-filter.js';
 import type { Compression, HttpRule } from '../../shared/ir/http.js';
-import { type Stage, STAGES, type TrustLevel } from '../../shared/ir/request-order.js';
+import {
+  authenticates,
+  controlsOf,
+  orderSteps,
+  type RuleControl,
+  type RuleStep,
+  type Stage,
+  STAGES,
+  stepsOf,
+  type TrustLevel,
+} from '../../shared/ir/request-order.js';
 import { parseSize } from '../../shared/util/text/size.js';
 import { GATEWAY_NAMESPACE, shownName } from '../apis/ingress/implied-names.js';
-import { CLASS_CONTROLS } from '../graph/nodes/class-controls.js';
 import type { TrafficSettings } from '../graph/policies/trickster-traffic/traffic-settings.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import type { RuleTraffic } from '../graph/policies/trickster-traffic/trickster-traffic-resolver.js';
@@ -17,6 +32,7 @@ import { toServiceAddress } from './service-address.js';
 import { UpstreamNames, type UpstreamRequest } from './upstream-request.js';
 import { FILTERS_DISABLED } from '../graph/conditions/trickster-filter.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
+import { filterTypesOf } from './filters.js';
 
 export interface GuardedRules {
   readonly rules: readonly HttpRule[];
@@ -39,12 +55,7 @@ interface Guards {
   readonly isChallengeSolver?: boolean;
 }
 
-const AUTHENTICATORS = 'authenticators/';
-
-/**
- * Adds to each rule the keys of all controls that run before it: class, Gateway, route, rule. No level
- * overrides another.
- */
+/** Gives each rule its steps, with the controls of its class, Gateway and route. No level overrides another. */
 export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedRules {
   const { ofClass = [], ofPolicies, optionalTelemetry = false, isChallengeSolver = false } = guards;
   if (
@@ -55,6 +66,7 @@ export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedR
   const controls: AccessControl[] = [];
   // A control is shared by all Gateways, so no Gateway setting affects the upstreams that it calls.
   const upstreams = new UpstreamNames({ routingMode: 'endpoint' });
+  const classControls = ofClass.map(toClassControl);
   const policiesOf = new Map(ofPolicies.map((traffic) => [traffic.index, traffic]));
   const guarded = rules.map((rule): HttpRule => {
     if (rule.refusal) return rule;
@@ -64,50 +76,107 @@ export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedR
     const extensions = extensionsOf(rule, guards);
     const refusal = refusalOf({ ...traffic, policies }) ?? filterRefusalOf(extensions, policies, guards);
     if (refusal !== undefined) return closeRule(rule, refusal);
-    // A redirect requires no authentication, least of all one to https: the password would be sent in clear
-    // text first.
-    const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
     // A certificate authority has no credentials. A policy of the route's own could rewrite the path, so it ends the exemption.
     const isChallenge = isChallengeSolver && policies.every(targetsOnlyListeners);
-    const keepsPath = comesBack(rule);
-    const withExemptions = (all: readonly AccessControl[], policy: TricksterTrafficNode) => {
-      if (isChallenge) return all.filter(({ type }) => type !== 'filter').flatMap(withoutAuthentication);
-      return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
-    };
-    const owned: OwnedControl[] = [];
-    const controlsOf = (policy: TricksterTrafficNode, stage: Stage): readonly AccessControl[] => {
-      const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
-      const level = levels[attached.indexOf(policy)] ?? 'route';
-      const isOpen = isRedirect || isChallenge || isExempt(rule, policy);
-      const skipped = isOpen ? all.filter(({ type }) => type === 'authentication') : [];
-      const running = isRedirect ? all.filter((one) => !skipped.includes(one)) : withExemptions(all, policy);
-      if (level !== 'route')
-        owned.push(...[...running, ...skipped].filter(isStep).map((one) => [one, level] as const));
-      return running;
-    };
-    const classKeys =
-      isRedirect || isChallenge ? ofClass.filter((key) => !key.startsWith(AUTHENTICATORS)) : ofClass;
-    const accessControls = stagesOf(isRedirect, keepsPath).flatMap((stage) => {
-      const ordered = stage === 'access' ? withSnippetsLast(policies) : policies;
-      const ofRule = stage === 'filter' ? extensions.filter((one) => 'key' in one) : [];
-      const own = [...new Set([...ordered.flatMap((policy) => controlsOf(policy, stage)), ...ofRule])];
-      controls.push(...own);
-      return [...keysInStage(classKeys, stage), ...own.flatMap((one) => (isStep(one) ? [one.key] : []))];
-    });
-    const set = withRuleSettings(rule, policies, optionalTelemetry);
-    const trustLevels = toTrustLevels(
-      ofClass,
-      classKeys.filter((key) => accessControls.includes(key)),
-      owned,
-    );
-    if (trustLevels) controls.push(...owned.map(([control]) => control));
-    return {
-      ...set,
-      ...(accessControls.length > 0 && { accessControls }),
-      ...(trustLevels && { trustLevels }),
-    };
+    const ownerOf = (policy: TricksterTrafficNode): TrustLevel => levels[attached.indexOf(policy)] ?? 'route';
+    const selected = selectControls(rule, { classControls, policies, ownerOf, isChallenge, upstreams });
+    controls.push(...selected.controls, ...extensions.filter((one) => 'key' in one));
+    const nodes = guards.ofRules?.[rule.index]?.filters ?? [];
+    return withSteps(withRuleSettings(rule, policies, optionalTelemetry), nodes, selected);
   });
   return { rules: guarded, controls, requests: upstreams.requests };
+}
+
+interface RuleSources {
+  readonly classControls: readonly RuleControl[];
+  readonly policies: readonly TricksterTrafficNode[];
+  readonly ownerOf: (policy: TricksterTrafficNode) => TrustLevel;
+  readonly isChallenge: boolean;
+  readonly upstreams: UpstreamNames;
+}
+
+interface SelectedControls {
+  readonly running: readonly RuleControl[];
+  /** The authenticators of more trusted owners that the rule is exempt from. */
+  readonly skipped: readonly RuleControl[];
+  /** What the policies contribute to the configuration. */
+  readonly controls: readonly AccessControl[];
+}
+
+function selectControls(rule: HttpRule, sources: RuleSources): SelectedControls {
+  const { classControls, policies, ownerOf, isChallenge, upstreams } = sources;
+  // A redirect requires no authentication, least of all one to https: the password would be sent in clear
+  // text first.
+  const isRedirect = rule.filters.some(({ type }) => type === 'redirect');
+  const keepsPath = comesBack(rule);
+  const stages = stagesOf(isRedirect, keepsPath);
+  const withExemptions = (all: readonly AccessControl[], policy: TricksterTrafficNode) => {
+    if (isRedirect) return all.filter(({ type }) => type !== 'authentication');
+    if (isChallenge) return all.filter(({ type }) => type !== 'filter').flatMap(withoutAuthentication);
+    return isExempt(rule, policy) ? all.flatMap(withoutCredentials) : all;
+  };
+  const skipped = isRedirect || isChallenge ? classControls.filter(authenticates) : [];
+  const running = classControls.filter((one) => stages.includes(one.stage) && !skipped.includes(one));
+  const controls: AccessControl[] = [];
+  for (const stage of stages)
+    for (const policy of stage === 'access' ? withSnippetsLast(policies) : policies) {
+      const all = toPolicyControls(policy, { stage, upstreams, keepsPath });
+      const [own, owner] = [withExemptions(all, policy), ownerOf(policy)];
+      const exempt = all.filter(
+        (one) => owner !== 'route' && one.type === 'authentication' && !own.includes(one),
+      );
+      controls.push(...own, ...exempt);
+      running.push(...own.filter(isStep).map((one) => toRuleControl(one, owner)));
+      skipped.push(...exempt.map((one) => toRuleControl(one, owner)));
+    }
+  // A control that is attached twice runs once, for its most trusted owner.
+  const isFirst = ({ key }: RuleControl, index: number) =>
+    running.findIndex((one) => one.key === key) === index;
+  return { running: running.filter(isFirst), skipped, controls };
+}
+
+function withSteps(
+  rule: HttpRule,
+  nodes: readonly FilterNode[],
+  { running, skipped }: SelectedControls,
+): HttpRule {
+  const listed = listedSteps(rule, nodes, running);
+  const steps = orderSteps({ controls: running, listed, skipsAuthenticator: skipped.length > 0 });
+  const accessControls = controlsOf(steps).map(({ key }) => key);
+  const trusted = [...running, ...skipped].filter(({ owner }) => owner !== 'route');
+  return {
+    ...rule,
+    ...(steps.length > rule.filters.length && { steps }),
+    ...(accessControls.length > 0 && { accessControls }),
+    // Without an authenticator above the route, there is nothing to withhold.
+    ...(trusted.some(authenticates) && {
+      trustLevels: Object.fromEntries(trusted.map(({ key, owner }) => [key, owner])),
+    }),
+  };
+}
+
+/** The filters of a rule with its ExtensionRefs, as their author has listed them. */
+function listedSteps(
+  rule: HttpRule,
+  nodes: readonly FilterNode[],
+  running: readonly RuleControl[],
+): readonly RuleStep[] {
+  if (!nodes.some(({ extension }) => extension)) return stepsOf(rule);
+  const unlisted = [...stepsOf(rule)];
+  const keys = new Set(running.map(({ key }) => key));
+  const take = (type: HttpFilter['type']) =>
+    unlisted.splice(
+      unlisted.findIndex((step) => step.type === type),
+      1,
+    );
+  const listed = nodes.flatMap((node): readonly RuleStep[] => {
+    const { extension } = node;
+    if (!extension) return filterTypesOf(node).flatMap(take);
+    if (!('key' in extension) || keys.has(extension.key)) return [];
+    keys.add(extension.key);
+    return [{ ...toRuleControl(extension, 'route'), isListed: true }];
+  });
+  return [...unlisted, ...listed];
 }
 
 /** The body limit of an ingress-nginx class is only a default, which any other `requestBody` replaces. */
@@ -124,25 +193,6 @@ function withoutOverriddenBodyLimit(
 function isStep(control: AccessControl): boolean {
   return descriptionOf(control).isData !== true;
 }
-
-type OwnedControl = readonly [control: AccessControl, level: TrustLevel];
-
-/** Undefined if no authenticator belongs to anyone but the route's owner, because then there is nothing to withhold. */
-function toTrustLevels(
-  ofClass: readonly string[],
-  running: readonly string[],
-  owned: readonly OwnedControl[],
-): HttpRule['trustLevels'] {
-  const authenticators = ofClass.filter((key) => key.startsWith(AUTHENTICATORS));
-  const authenticates = owned.some(([{ type }]) => type === 'authentication' || type === 'identity-removal');
-  if (authenticators.length === 0 && !authenticates) return undefined;
-  return Object.fromEntries([
-    ...[...running, ...authenticators].map((key) => [key, 'operator'] as const),
-    ...owned.map(([{ key }, level]) => [key, level] as const),
-  ]);
-}
-
-const STAGE_OF_SECTION = new Map(CLASS_CONTROLS.map(({ section, stage }) => [section, stage]));
 
 function targetsOnlyListeners({ targets }: TricksterTrafficNode): boolean {
   return targets.every(({ kind }) => kind === 'Gateway' || kind === 'ListenerSet');
@@ -174,11 +224,6 @@ function stagesOf(isRedirect: boolean, keepsPath: boolean): readonly Stage[] {
     if (stage === 'request') return !keepsPath;
     return !isRedirect || (stage !== 'dispatch' && stage !== 'response');
   });
-}
-
-/** Selects from the keys of a class's controls, which are `section/name`. */
-function keysInStage(keys: readonly string[], stage: Stage): readonly string[] {
-  return keys.filter((key) => stage === (STAGE_OF_SECTION.get(key.slice(0, key.indexOf('/'))) ?? 'access'));
 }
 
 /** A snippet can respond by itself, so the access controls of the other policies come before it. */

@@ -1,17 +1,22 @@
 import type * as ir from '../../shared/ir/http-filter.js';
-import { rankOf } from '../../shared/ir/request-order.js';
+import { orderFilters } from '../../shared/ir/request-order.js';
 import type { ExternalAuth, HttpRouteFilter, PathModifier } from '../apis/gateway/http-filter.js';
 import type { HeaderModifier } from '../apis/gateway/route-filter.js';
 import { isUnsupported } from '../apis/unsupported-value.js';
 import type { FilterNode } from '../graph/nodes/http-rule.js';
-import type { UpstreamNames } from './upstream-request.js';
+import { UpstreamNames } from './upstream-request.js';
 
 /** Shared by all rules and backends without filters, which are the majority. */
 const NO_FILTERS: readonly ir.HttpFilter[] = [];
 
 export function toFilters(nodes: readonly FilterNode[], upstreams: UpstreamNames): readonly ir.HttpFilter[] {
   if (nodes.length === 0) return NO_FILTERS;
-  return nodes.flatMap((node) => toFilter(node, upstreams)).sort((a, b) => rankOf(a.type) - rankOf(b.type));
+  return orderFilters(nodes.flatMap((node) => toFilter(node, upstreams)));
+}
+
+/** The types of the filters that one entry of a rule's list becomes. */
+export function filterTypesOf({ filter }: FilterNode): readonly ir.HttpFilter['type'][] {
+  return toFilter({ filter }, new UpstreamNames({ routingMode: 'endpoint' })).map(({ type }) => type);
 }
 
 function toFilter(node: FilterNode, upstreams: UpstreamNames): readonly ir.HttpFilter[] {

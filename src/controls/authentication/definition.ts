@@ -110,12 +110,19 @@ export const authentication = defineControl({
   types: {
     authentication: {
       title: 'authentication',
+      role: 'authenticator',
+      isSelfContained: ({ ways }) => ways.every(({ type }) => type !== 'auth-request'),
       protects: ({ observeOnly }) => observeOnly !== true,
       weakens: admitsMore,
       services: ({ ways }) =>
         ways.flatMap((way) => (way.type === 'ip-acl' ? [] : (methodOf(way)?.services?.(way) ?? []))),
     },
-    'identity-removal': { title: 'removal of identity headers', protects: () => false },
+    'identity-removal': {
+      title: 'removal of identity headers',
+      role: 'authenticator',
+      isSelfContained: () => true,
+      protects: () => false,
+    },
   },
   policy: resolvedField({
     field: 'authentication',

@@ -61,9 +61,7 @@ const METHODS: { readonly [M in Method as M['type']]: MethodStep<M> } = {
 const stepOf = ({ type }: Pick<Method, 'type'>): MethodStep<Method> => METHODS[type];
 
 export const authenticationStep: ControlStep<Authentication> = {
-  restricts: true,
   responds: 'always',
-  releases: true,
   compile: ({ key, satisfy, ways, observeOnly }, services, memory) => {
     const all = ways.map((method) => {
       const step = stepOf(method);
@@ -81,8 +79,6 @@ export const authenticationStep: ControlStep<Authentication> = {
 };
 
 export const identityRemovalStep: ControlStep<IdentityRemoval> = {
-  restricts: true,
-  releases: true,
   compile: (control) => new IdentityRemover(control),
 };
 

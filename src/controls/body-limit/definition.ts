@@ -15,7 +15,9 @@ const policySchema = Type.Optional(
 /** Limits the size of request bodies. */
 export const bodyLimit = defineControl({
   stage: 'access',
-  types: { 'body-limit': { title: 'body limit', protects: () => false } },
+  types: {
+    'body-limit': { title: 'body limit', role: 'check', isSelfContained: () => true, protects: () => false },
+  },
   policy: policyField({
     field: 'requestBody',
     schema: policySchema,

@@ -23,6 +23,5 @@ export class BodyGuard implements CompiledControl {
 }
 
 export const bodyLimitStep: ControlStep<BodyLimit> = {
-  restricts: true,
   compile: (control) => new BodyGuard(control),
 };

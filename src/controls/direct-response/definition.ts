@@ -21,7 +21,7 @@ const policySchema = Type.Optional(
 /** Sends a fixed response to allowed requests instead of a backend's. */
 export const directResponse = defineControl({
   stage: 'dispatch',
-  types: { 'fixed-answer': { title: 'direct response', protects: () => false } },
+  types: { 'fixed-answer': { title: 'direct response', role: 'responder', protects: () => false } },
   policy: policyField({
     field: 'answer',
     schema: policySchema,

@@ -31,7 +31,5 @@ export class DirectResponseStep implements CompiledControl {
 }
 
 export const directResponseStep: ControlStep<DirectResponse> = {
-  restricts: true,
-  replacesBackend: true,
   compile: (control) => new DirectResponseStep(control),
 };

@@ -135,7 +135,7 @@ const pagesByStatus = named(errorPageSection, {
 /** Replaces error responses. */
 export const errorPages = defineControl({
   stage: 'errors',
-  types: { 'error-pages': { title: 'error pages', protects: () => false } },
+  types: { 'error-pages': { title: 'error pages', role: 'edit', protects: () => false } },
   policy: resolvedField({
     field: 'errorPages',
     schema: policySchema,

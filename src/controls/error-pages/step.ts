@@ -35,7 +35,5 @@ export class ErrorPageStep implements CompiledControl {
 }
 
 export const errorPagesStep: ControlStep<ErrorPageSet> = {
-  restricts: false,
-  prepares: true,
   compile: (control, services) => new ErrorPageStep(control, services),
 };

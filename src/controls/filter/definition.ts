@@ -19,6 +19,7 @@ export const filter = defineControl({
   types: {
     filter: {
       title: 'filter',
+      role: 'guard',
       nameOf: ({ key }) => key.replace('filter/', 'TricksterFilter '),
       protects: ({ hooks }) => hooks.includes('onRequest'),
     },

@@ -197,8 +197,6 @@ class Filter implements CompiledControl {
 }
 
 export const filterStep: ControlStep<FilterControl> = {
-  restricts: true,
   responds: 'always',
-  followsAuthentication: true,
   compile: (control, services) => new Filter(control, services),
 };

@@ -23,6 +23,7 @@ export const headerAcl = defineControl({
   types: {
     'header-acl': {
       title: 'header ACL',
+      role: 'check',
       protects: () => true,
       weakens: (before, after) =>
         before.deny.some(({ name, patterns }) =>

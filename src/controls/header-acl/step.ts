@@ -31,6 +31,5 @@ export class HeaderGuard implements CompiledControl {
 }
 
 export const headerAclStep: ControlStep<HeaderAcl> = {
-  restricts: true,
   compile: (control) => new HeaderGuard(control),
 };

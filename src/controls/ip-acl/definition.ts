@@ -148,7 +148,15 @@ const ipAclSection = section(
 /** Allows or denies clients by IP address. */
 export const ipAcl = defineControl({
   stage: 'access',
-  types: { 'ip-acl': { title: 'IP ACL', protects: () => true, weakens: allowsMore } },
+  types: {
+    'ip-acl': {
+      title: 'IP ACL',
+      role: 'check',
+      isSelfContained: () => true,
+      protects: () => true,
+      weakens: allowsMore,
+    },
+  },
   policy: resolvedField({
     field: 'ipACL',
     schema: policySchema,

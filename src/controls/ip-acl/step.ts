@@ -34,6 +34,5 @@ export class AddressGuard implements CompiledControl {
 }
 
 export const ipAclStep: ControlStep<IpAcl> = {
-  restricts: true,
   compile: (control) => new AddressGuard(control),
 };

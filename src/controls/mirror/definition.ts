@@ -35,7 +35,12 @@ const policySchema = Type.Optional(
 export const mirror = defineControl({
   stage: 'dispatch',
   types: {
-    'request-copies': { title: 'mirror', protects: () => false, services: ({ service }) => [service] },
+    'request-copies': {
+      title: 'mirror',
+      role: 'edit',
+      protects: () => false,
+      services: ({ service }) => [service],
+    },
   },
   policy: resolvedField({
     field: 'mirror',

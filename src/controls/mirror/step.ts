@@ -31,6 +31,5 @@ export class RequestMirrorStep implements CompiledControl {
 }
 
 export const mirrorStep: ControlStep<RequestMirrors> = {
-  restricts: false,
   compile: (control, services) => new RequestMirrorStep(control, services),
 };

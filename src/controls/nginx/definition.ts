@@ -77,8 +77,8 @@ const policySchema = Type.Optional(
 export const nginxSnippets = defineControl({
   stage: 'access',
   types: {
-    snippets: { title: 'nginx snippet', protects: () => true },
-    'server-snippet': { title: 'nginx server snippet', protects: () => true, isData: true },
+    snippets: { title: 'nginx snippet', role: 'router', protects: () => true },
+    'server-snippet': { title: 'nginx server snippet', role: 'router', protects: () => true, isData: true },
   },
   policy: resolvedField({
     field: 'nginx',
@@ -133,7 +133,12 @@ const servicesOf = ({ backends }: NginxCalls<string>) => backends.map(({ service
 export const snippetAuth = defineControl({
   stage: 'access',
   types: {
-    'snippet-auth': { title: 'auth_request of a snippet', protects: () => true, services: servicesOf },
+    'snippet-auth': {
+      title: 'auth_request of a snippet',
+      role: 'authenticator',
+      protects: () => true,
+      services: servicesOf,
+    },
   },
   derive: (context) =>
     settingsOf(context, nginxSnippets.policy)?.hasAuthRequest === true && !context.keepsPath
@@ -145,7 +150,12 @@ export const snippetAuth = defineControl({
 export const snippetBackend = defineControl({
   stage: 'forward',
   types: {
-    'snippet-backend': { title: 'proxy_pass of a snippet', protects: () => false, services: servicesOf },
+    'snippet-backend': {
+      title: 'proxy_pass of a snippet',
+      role: 'edit',
+      protects: () => false,
+      services: servicesOf,
+    },
   },
   derive: (context) =>
     (settingsOf(context, nginxSnippets.policy)?.origins.length ?? 0) > 0 && !context.keepsPath
@@ -156,7 +166,13 @@ export const snippetBackend = defineControl({
 /** Removes request headers with an underscore in their name. One control serves every policy. */
 export const underscoreHeaders = defineControl({
   stage: 'normalize',
-  types: { 'underscore-headers': { title: 'removal of headers with underscores', protects: () => false } },
+  types: {
+    'underscore-headers': {
+      title: 'removal of headers with underscores',
+      role: 'guard',
+      protects: () => false,
+    },
+  },
   derive: (context) =>
     settingsOf(context, nginxSnippets.policy)?.dropUnderscoreHeaders === true ? [UNDERSCORE_HEADERS] : [],
 });
@@ -164,7 +180,9 @@ export const underscoreHeaders = defineControl({
 /** Applies `proxy_set_header` of the snippets that ran. One control serves every policy. */
 export const snippetProxyHeaders = defineControl({
   stage: 'forward',
-  types: { 'snippet-proxy-headers': { title: 'proxy_set_header of snippets', protects: () => false } },
+  types: {
+    'snippet-proxy-headers': { title: 'proxy_set_header of snippets', role: 'edit', protects: () => false },
+  },
   derive: (context) => (settingsOf(context, nginxSnippets.policy)?.program ? [PROXY_HEADERS] : []),
 });
 

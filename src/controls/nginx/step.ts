@@ -17,33 +17,26 @@ const UNDERSCORE_FILTER: CompiledControl = {
 };
 
 export const snippetsStep: ControlStep<NginxSnippets> = {
-  restricts: true,
   responds: 'always',
-  reroutes: true,
   compile: (control, services) => new SnippetControl(control, services.control),
 };
 
 export const serverSnippetStep: ControlStep<NginxServerSnippet> = {
-  restricts: true,
   compile: ({ snippet }) => new SharedServer(snippet),
 };
 
 export const snippetAuthStep: ControlStep<NginxCalls<'snippet-auth'>> = {
-  restricts: true,
   compile: (control, services) => new AuthRequestControl(control, services),
 };
 
 export const snippetBackendStep: ControlStep<NginxCalls<'snippet-backend'>> = {
-  restricts: false,
   compile: (control, services) => new ProxyPassControl(control, services),
 };
 
 export const snippetProxyHeadersStep: ControlStep<NginxStep> = {
-  restricts: false,
   compile: () => new ProxyHeaderControl(),
 };
 
 export const underscoreHeadersStep: ControlStep<NginxStep> = {
-  restricts: true,
   compile: () => UNDERSCORE_FILTER,
 };

@@ -157,6 +157,8 @@ export const rateLimit = defineControl({
   types: {
     'rate-limit': {
       title: 'rate limit',
+      role: 'limit',
+      isSelfContained: () => true,
       protects: () => true,
       // Another rate changes how much a client may send, not who may send.
       weakens: (before, after) =>

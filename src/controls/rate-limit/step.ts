@@ -149,9 +149,7 @@ function secondsOf(ms: number): number {
 }
 
 export const rateLimitStep: ControlStep<RateLimit> = {
-  restricts: true,
   responds: 'always',
-  mayDefer: true,
   compile: (control, _services, memory) => new RateGuard(control, memory),
   createMemory: ({ keys }) => createCountMemory(keys.length > 0),
   onWorkerLost: resetActive,

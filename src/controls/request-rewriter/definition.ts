@@ -51,7 +51,7 @@ const SECTION = { section: 'request_rewriters', entry: rewriterSection } as cons
 /** Rewrites requests that passed access control. */
 export const requestRewriter = defineControl({
   stage: 'request',
-  types: { rewriter: { title: 'request rewriter', protects: () => false } },
+  types: { rewriter: { title: 'request rewriter', role: 'edit', protects: () => false } },
   policy: policyField({
     field: 'requestRewriter',
     schema: policySchema,

@@ -243,6 +243,5 @@ function joined(name: string, port: string): string {
 }
 
 export const requestRewriterStep: ControlStep<Rewriter> = {
-  restricts: false,
   compile: (control) => new RequestRewriter(control),
 };

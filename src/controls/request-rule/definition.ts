@@ -111,7 +111,7 @@ const ruleSection = section(
 /** Conditionally rewrites or redirects requests that passed access control. */
 export const requestRule = defineControl({
   stage: 'request',
-  types: { 'request-rule': { title: 'request rule', protects: () => true } },
+  types: { 'request-rule': { title: 'request rule', role: 'guard', protects: () => true } },
   config: configSection({
     section: 'rules',
     entry: ruleSection,

@@ -186,6 +186,5 @@ function settle(
 }
 
 export const requestRuleStep: ControlStep<RequestRule> = {
-  restricts: true,
   compile: (control) => new RuleEvaluator(control),
 };

@@ -45,7 +45,14 @@ const responseRateSection = section(
 /** Limits the bandwidth of each response. */
 export const responseRate = defineControl({
   stage: 'access',
-  types: { 'response-rate': { title: 'bandwidth limit', protects: () => false } },
+  types: {
+    'response-rate': {
+      title: 'bandwidth limit',
+      role: 'edit',
+      isSelfContained: () => true,
+      protects: () => false,
+    },
+  },
   policy: policyField({
     field: 'responseRate',
     schema: policySchema,

@@ -18,7 +18,5 @@ export class ResponsePacer implements CompiledControl {
 }
 
 export const responseRateStep: ControlStep<ResponseRate> = {
-  restricts: false,
-  prepares: true,
   compile: (control) => new ResponsePacer(control),
 };

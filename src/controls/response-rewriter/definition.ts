@@ -37,7 +37,7 @@ const policySchema = Type.Optional(
 /** Rewrites the locations in backend responses to the names that clients use. */
 export const responseRewriter = defineControl({
   stage: 'response',
-  types: { 'response-rewriter': { title: 'response rewriter', protects: () => false } },
+  types: { 'response-rewriter': { title: 'response rewriter', role: 'edit', protects: () => false } },
   policy: policyField({
     field: 'responseRewriter',
     schema: policySchema,

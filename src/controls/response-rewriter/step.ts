@@ -70,7 +70,6 @@ function domainOf(text: string): string {
 }
 
 export const responseRewriterStep: ControlStep<ResponseRewriter> = {
-  restricts: false,
   responds: 'from-backends',
   compile: (control) => new LocationRewriter(control),
 };

@@ -307,7 +307,15 @@ const wafSection = section(
 /** Inspects requests with ModSecurity. */
 export const waf = defineControl({
   stage: 'access',
-  types: { waf: { title: 'web application firewall', protects, weakens: blocksLess } },
+  types: {
+    waf: {
+      title: 'web application firewall',
+      role: 'check',
+      isSelfContained: () => true,
+      protects,
+      weakens: blocksLess,
+    },
+  },
   policy: resolvedField({
     field: 'waf',
     schema: policySchema,

@@ -235,6 +235,5 @@ function printable(url: string): string {
 }
 
 export const wafStep: ControlStep<Waf> = {
-  restricts: true,
   compile: (control, services) => new Firewall(control, services),
 };

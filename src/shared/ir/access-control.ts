@@ -5,7 +5,7 @@ import type { Upstream } from './upstream.js';
 export interface AccessControlTypes {}
 
 /**
- * A check between a client and a rule. The controls of a rule run in order, before its filters and the cache.
+ * A check between a client and a rule. The controls of a rule run in the order of its `steps`, before the cache.
  * A control is sent to the workers once, however many rules refer to it, and its content can change
  * independently of those rules.
  */

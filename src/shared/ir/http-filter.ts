@@ -2,6 +2,18 @@
 export type HttpFilter =
   HeaderModifier | RequestRedirect | UrlRewrite | RequestMirror | Cors | ExternalAuth | RequestTrace;
 
+/** What users call each filter. */
+export const FILTER_TITLES: Readonly<Record<HttpFilter['type'], string>> = {
+  trace: 'tracing',
+  cors: 'CORS',
+  'external-auth': 'ExternalAuth',
+  'request-headers': 'RequestHeaderModifier',
+  rewrite: 'URLRewrite',
+  mirror: 'RequestMirror',
+  redirect: 'RequestRedirect',
+  'response-headers': 'ResponseHeaderModifier',
+};
+
 /** Traces the request. Its spans go to a tracer from the configuration file. */
 export interface RequestTrace {
   readonly type: 'trace';

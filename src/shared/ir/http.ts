@@ -1,6 +1,6 @@
 import type { HttpFilter } from './http-filter.js';
 import type { Refusal, RequestKey } from './upstream.js';
-import type { TrustLevel } from './request-order.js';
+import type { RuleStep, TrustLevel } from './request-order.js';
 
 /** A hostname of a server with the routes that serve it. */
 export interface VirtualHost {
@@ -43,7 +43,9 @@ export interface HttpRule {
   readonly name?: string;
   /** Never empty: a rule without matches has one that matches the prefix `/`. */
   readonly matches: readonly HttpMatch[];
-  /** Keys into `ProxyConfiguration.accessControls`. All of them run, in this order, before anything else. */
+  /** Its controls and filters, in the order in which they run. Absent if it has only filters: see `stepsOf`. */
+  readonly steps?: readonly RuleStep[];
+  /** The keys of the controls among `steps`. */
   readonly accessControls?: readonly string[];
   /**
    * The owners of the controls that do not belong to the route, by key. Absent if none of those authenticates. It also

@@ -1,25 +1,8 @@
-/** The order of everything that a rule does to a request before the cache. */
+/**
+ * The order of everything that a rule does to a request before the cache. Translation stores the result of
+ * {@link orderSteps} in each rule, and the engine runs that list.
+ */
 import type { HttpFilter } from './http-filter.js';
-
-const RANKS: Readonly<Record<HttpFilter['type'] | 'controls', number>> = {
-  trace: 0,
-  // A preflight request carries no credentials.
-  cors: 1,
-  controls: 2,
-  'external-auth': 3,
-  'request-headers': 4,
-  // A mirror sees the result of the header filters.
-  mirror: 5,
-  // A redirect keeps the Host that a rewrite has set.
-  rewrite: 6,
-  redirect: 7,
-  'response-headers': 8,
-};
-
-/** Lower ranks run first. `controls` stands for all access controls, which run in the order of {@link STAGES}. */
-export function rankOf(step: keyof typeof RANKS): number {
-  return RANKS[step];
-}
 
 /**
  * When an access control runs. Within a stage, the class's controls come first, then those of each policy from the
@@ -27,7 +10,7 @@ export function rankOf(step: keyof typeof RANKS): number {
  * - `normalize`: first, so that no other control sees what it removes
  * - `errors`: before access is decided, because denied clients see error pages too
  * - `access`: denies or limits requests; a policy with such a control fails closed if it cannot be applied
- * - `filter`: TricksterFilters, which may deny requests too; those of a rule's ExtensionRefs come last
+ * - `filter`: TricksterFilters, which may deny requests too
  * - `dispatch`: mirrors or responds to allowed requests, except on rules that redirect
  * - `request`: rewrites allowed requests, unless the rule redirects them to the same host and path
  * - `response`: rewrites responses, except on rules that redirect
@@ -51,3 +34,214 @@ export type Stage = (typeof STAGES)[number];
  */
 export const TRUST_LEVELS = ['route', 'listener-set', 'gateway', 'operator'] as const;
 export type TrustLevel = (typeof TRUST_LEVELS)[number];
+
+/**
+ * What a control does, as far as its position depends on it.
+ * - `check`: may deny a request, and changes nothing
+ * - `limit`: a check that may count by identity, and then follows authentication
+ * - `authenticator`: reads credentials, or decides about identity headers
+ * - `router`: may send the request to another rule, which needs its credentials again
+ * - `guard`: may deny and change a request
+ * - `responder`: responds in place of the backend
+ * - `edit`: denies nothing
+ */
+export type ControlRole = 'check' | 'limit' | 'authenticator' | 'router' | 'guard' | 'responder' | 'edit';
+
+export type RuleStep = RuleControl | RuleFilter | Seal;
+
+export interface RuleControl {
+  readonly type: 'control';
+  /** Key into `ProxyConfiguration.accessControls`. */
+  readonly key: string;
+  readonly owner: TrustLevel;
+  readonly stage: Stage;
+  readonly role: ControlRole;
+  /** It shows its owner nothing of the request, and sends no content of its owner. */
+  readonly isSelfContained?: boolean;
+  /** An ExtensionRef names it among the rule's filters. */
+  readonly isListed?: boolean;
+  /** It runs earlier than its stage says, to precede a step of a less trusted owner. */
+  readonly isAdvanced?: boolean;
+  /**
+   * A limit by address precedes authentication, to slow down guessing. A limit by identity follows it, because a client
+   * can send any identity header. A limit's keys change without its rules, so it has a step for each case.
+   */
+  readonly counts?: 'anonymous' | 'identified';
+}
+
+export interface RuleFilter {
+  readonly type: HttpFilter['type'];
+  /** Position in the rule's `filters`. */
+  readonly index: number;
+}
+
+/** Removes the credentials that the backend must not get. No later step sees them. */
+interface Seal {
+  readonly type: 'seal';
+}
+
+const LISTED = 2;
+
+/** The exceptions to the order in which filters are listed. Lower ranks run first. */
+const RANKS: Readonly<Partial<Record<RuleStep['type'], number>>> = {
+  trace: 0,
+  // A preflight request carries no credentials.
+  cors: 1,
+  // A mirror gets the request that the other filters have allowed and changed.
+  mirror: 3,
+  // A redirect ends the request, which must not switch off the filters that are listed after it.
+  redirect: 4,
+  'response-headers': 5,
+};
+
+const rankOf = ({ type }: Pick<RuleStep, 'type'>): number => RANKS[type] ?? LISTED;
+
+/** Puts the filters of a rule or a backendRef, as listed, in the order in which they run. */
+export function orderFilters<F extends Pick<RuleStep, 'type'>>(listed: readonly F[]): readonly F[] {
+  return listed.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+interface RuleParts {
+  /** Those of the class and the policies. Within a stage, they keep this order. */
+  readonly controls: readonly RuleControl[];
+  /** The rule's filters and ExtensionRefs, as listed. */
+  readonly listed: readonly RuleStep[];
+  /** The rule skips an authenticator of its host, whose credentials browsers send anyway. */
+  readonly skipsAuthenticator?: boolean;
+  /** The ExternalAuth filters and TricksterFilters of other rules. They precede the rule's own. */
+  readonly borrowed?: readonly RuleStep[];
+}
+
+/** The steps of a rule, in the order in which they run. */
+export function orderSteps({
+  controls,
+  listed,
+  skipsAuthenticator,
+  borrowed = [],
+}: RuleParts): readonly RuleStep[] {
+  const staged = STAGES.flatMap((stage) => controls.filter((control) => control.stage === stage));
+  const access = staged.filter((control) => isBefore(control, 'filter'));
+  const filters = orderFilters(listed);
+  const own = filters.filter((step) => rankOf(step) >= LISTED);
+  const steps: RuleStep[] = [
+    ...access,
+    ...withLateControls(
+      [...borrowed, ...insertAfter(own, isExternalAuth, staged.filter(isTricksterFilter))],
+      staged.filter((control) => !isBefore(control, 'dispatch')),
+    ),
+  ];
+  const hasCredentials = skipsAuthenticator === true || access.some(authenticates);
+  const sealed = hasCredentials ? insertAfter(steps, needsCredentials, [{ type: 'seal' }]) : steps;
+  return [...filters.filter((step) => rankOf(step) < LISTED), ...withTrustedFirst(withLimitsSplit(sealed))];
+}
+
+/** The rewrites of policies precede the rule's filters, unless a TricksterFilter still has to check the request. */
+function withLateControls(filters: readonly RuleStep[], late: readonly RuleControl[]): readonly RuleStep[] {
+  const responders = filters.some(isExternalAuth) ? late.filter(({ role }) => role === 'responder') : [];
+  const others = late.filter((control) => !responders.includes(control));
+  return filters.some(isTricksterFilter)
+    ? insertAfter(filters, restricts, [...others, ...responders])
+    : [...others, ...insertAfter(filters, restricts, responders)];
+}
+
+function withLimitsSplit(steps: readonly RuleStep[]): readonly RuleStep[] {
+  if (!steps.some(authenticates)) return steps;
+  const limits = steps.filter(isControl).filter(({ role }) => role === 'limit');
+  return insertAfter(
+    steps.map((step) => (isControl(step) && limits.includes(step) ? { ...step, counts: 'anonymous' } : step)),
+    (step) => step.type === 'seal' || isExternalAuth(step),
+    limits.map((limit) => ({ ...limit, counts: 'identified' })),
+  );
+}
+
+/**
+ * Moves each guard in front of the first step through which a less trusted owner could read the request or respond.
+ * It moves no further, so that a Gateway's filter still knows the user of a route's password or token.
+ */
+function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
+  const ordered: RuleStep[] = [];
+  for (const step of steps) {
+    if (!isControl(step) || !isBefore(step, 'dispatch')) {
+      ordered.push(step);
+      continue;
+    }
+    const earliest = step.counts === 'identified' ? ordered.findLastIndex(authenticates) + 1 : 0;
+    const position = ordered.findIndex((other, index) => index >= earliest && mustFollow(other, step.owner));
+    if (position < 0) ordered.push(step);
+    else ordered.splice(position, 0, { ...step, isAdvanced: true });
+  }
+  return ordered;
+}
+
+function mustFollow(step: RuleStep, trusted: TrustLevel): boolean {
+  if (!isControl(step)) return step.type !== 'seal' && trusted !== 'route';
+  const isLessTrusted = TRUST_LEVELS.indexOf(step.owner) < TRUST_LEVELS.indexOf(trusted);
+  return isLessTrusted && !isBefore(step, 'access') && step.isSelfContained !== true;
+}
+
+/** Inserts at the start if no step matches. */
+function insertAfter(
+  steps: readonly RuleStep[],
+  matches: (step: RuleStep) => boolean,
+  added: readonly RuleStep[],
+): readonly RuleStep[] {
+  return steps.toSpliced(steps.findLastIndex(matches) + 1, 0, ...added);
+}
+
+/** The order for the response. TricksterFilters come early, so that they cannot read the tokens that authenticators add. */
+export function orderResponseSteps(steps: readonly RuleStep[]): readonly RuleStep[] {
+  const controls = controlsOf(steps);
+  return [
+    ...steps.filter((step) => rankOf(step) < LISTED),
+    ...controls.filter(isTricksterFilter),
+    ...controls.filter((control) => !isTricksterFilter(control)),
+    ...steps.filter((step) => !isControl(step) && rankOf(step) >= LISTED),
+  ];
+}
+
+/** The steps of any rule. One without controls stores no list, because its filters are the list. */
+export function stepsOf(rule: {
+  readonly steps?: readonly RuleStep[];
+  readonly filters: readonly HttpFilter[];
+}): readonly RuleStep[] {
+  return rule.steps ?? rule.filters.map(({ type }, index) => ({ type, index }));
+}
+
+/** Each control once. */
+export function controlsOf(steps: readonly RuleStep[]): readonly RuleControl[] {
+  return steps.filter(isControl).filter(({ counts }) => counts !== 'identified');
+}
+
+export function isControl(step: RuleStep): step is RuleControl {
+  return step.type === 'control';
+}
+
+export function isTricksterFilter(step: RuleStep): boolean {
+  return isControl(step) && step.stage === 'filter';
+}
+
+/** Whether a step may keep a request from the backend. */
+export function restricts(step: RuleStep): boolean {
+  return isControl(step) ? step.role !== 'edit' : isExternalAuth(step);
+}
+
+export function authenticates(step: RuleStep): boolean {
+  return isControl(step) ? step.role === 'authenticator' : isExternalAuth(step);
+}
+
+export function needsCredentials(step: RuleStep): boolean {
+  return isControl(step) && (step.role === 'authenticator' || step.role === 'router');
+}
+
+/** Whether a filter of the Gateway API changes the request. */
+export function isRequestModifier({ type }: Pick<RuleStep, 'type'>): boolean {
+  return type === 'request-headers' || type === 'rewrite';
+}
+
+function isExternalAuth({ type }: RuleStep): boolean {
+  return type === 'external-auth';
+}
+
+function isBefore(control: RuleControl, stage: Stage): boolean {
+  return STAGES.indexOf(control.stage) < STAGES.indexOf(stage);
+}

@@ -305,6 +305,7 @@ const EXPLAINED_OF_RULE: readonly (keyof HttpRule)[] = [
   'policy',
   'refusal',
   'sessionIdentity',
+  'steps',
 ];
 const EXPLAINED_OF_BACKEND: readonly (keyof WeightedBackend)[] = [
   'weight',

@@ -68,7 +68,11 @@ export const ORDER_CASES: Readonly<Record<string, OrderCase>> = {
   'a limit of the Gateway and a snippet of the route': { gateway: [limit, password], route: [snippet] },
 };
 
-export function translateOrderCase({ gateway = [], route = [], filters = [] }: OrderCase): ProxyConfiguration {
+export function translateOrderCase({
+  gateway = [],
+  route = [],
+  filters = [],
+}: OrderCase): ProxyConfiguration {
   const object = (kind: string, name: string, spec: object) => ({
     kind,
     metadata: { name, ...(kind !== 'GatewayClass' && { namespace: 'shop' }) },

@@ -55,7 +55,6 @@ a limit of the Gateway and a password of the route:
 a filter that is attached twice:
   - filter/shop/one
   - filter/shop/two
-  - filter/shop/one
 a redirect before other filters:
   - cors
   - seal
@@ -68,50 +67,50 @@ a mirror before other filters:
   - request-headers
   - mirror
 a header modifier before ExternalAuth:
-  - external-auth
   - request-headers
+  - external-auth
 a rewrite before ExternalAuth:
   - rate-limit/shop/route-0/0 anonymous
+  - rewrite
   - external-auth
   - rate-limit/shop/route-0/0 identified
-  - rewrite
 TricksterFilters among other filters:
-  - external-auth
   - filter/shop/one
-  - filter/shop/two
+  - external-auth
   - request-headers
+  - filter/shop/two
 a filter of the Gateway and built-in checks of the route:
   - authentication/shop/route-1
   - seal
   - ip-acl/shop/route-0
   - filter/shop/one
 a filter of the Gateway and a snippet of the route:
-  - snippets/shop/route-0
   - filter/shop/one
+  - snippets/shop/route-0
   - snippet-proxy-headers
 a filter of the Gateway and a service of the route:
+  - filter/shop/one
   - authentication/shop/route-1
   - seal
   - ip-acl/shop/route-0
-  - filter/shop/one
 a filter of the Gateway and ExternalAuth:
-  - external-auth
   - filter/shop/one
+  - external-auth
 a snippet of the Gateway and a password of the route:
   - authentication/shop/route-0
   - snippets/shop/gateway-0
   - seal
   - snippet-proxy-headers
 a snippet of the Gateway and a service of the route:
-  - authentication/shop/route-0
   - snippets/shop/gateway-0
   - authentication/shop/gateway-0
+  - authentication/shop/route-0
   - seal
   - snippet-proxy-headers
 a limit of the Gateway and a snippet of the route:
   - authentication/shop/gateway-1
   - rate-limit/shop/gateway-0/0 anonymous
+  - rate-limit/shop/gateway-0/0 identified
   - snippets/shop/route-0
   - seal
-  - rate-limit/shop/gateway-0/0 identified
   - snippet-proxy-headers

@@ -146,6 +146,11 @@ configuration:
                   value: e
               remove:
                 - X-F
+            - type: rewrite
+              hostname: other.test
+              path:
+                type: prefix
+                value: /new
             - type: mirror
               upstream: Service/infra/mirror/80
               numerator: 100
@@ -161,11 +166,6 @@ configuration:
             - type: mirror
               numerator: 100
               denominator: 100
-            - type: rewrite
-              hostname: other.test
-              path:
-                type: prefix
-                value: /new
             - type: response-headers
               set:
                 - name: X-A

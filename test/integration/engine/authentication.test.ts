@@ -30,6 +30,7 @@ import {
   authenticationOf,
   type MethodSettings as Settings,
 } from '../../support/translation/authentication.js';
+import { ruleControls } from '../../support/engine/rule-controls.js';
 
 const OPTIONS: DataPlaneOptions = {
   transport: 'auto',
@@ -112,7 +113,7 @@ describe('authentication, through the whole engine', () => {
       ...simple,
       routes: simple.routes.map((route) => ({
         ...route,
-        rules: route.rules.map((rule) => ({ ...rule, accessControls: [KEY] })),
+        rules: route.rules.map((rule) => ({ ...rule, ...ruleControls(rule, [control]) })),
       })),
       upstreams: [...simple.upstreams, upstream],
       accessControls: [control],

@@ -19,6 +19,7 @@ import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { freePort } from '../free-port.js';
 import { CACHING_POLICY } from './cache-harness.js';
 import { simpleConfiguration } from './simple-configuration.js';
+import { ruleControls } from './rule-controls.js';
 
 export interface Response {
   readonly status: number;
@@ -118,7 +119,7 @@ export class CachingPool {
         rules: route.rules.map((rule) => ({
           ...rule,
           ...(compression && { compression }),
-          accessControls: accessControls.map(({ key }) => key),
+          ...ruleControls(rule, accessControls),
           backends: rule.backends.map((backend) => ({ ...backend, policy: policy.key })),
         })),
       })),

@@ -17,7 +17,7 @@ import type { CredentialSource } from '../exchange/client/credentials.js';
 export interface CompiledControl {
   /** The request headers in which it tells the backend who the caller is. */
   readonly identityFields?: IdentityFields;
-  /** The credentials that it reads. Less trusted steps and the backend do not get them. Needs `releases`. */
+  /** The credentials that it reads. Less trusted steps and the backend do not get them. Only for an `authenticator`. */
   readonly credentials?: CredentialSource | undefined;
   /** Whether it reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
@@ -54,27 +54,10 @@ export interface ControlServices {
   readonly onWarning: (control: string, problem: string) => void;
 }
 
-/**
- * How workers run one type of control. The flags apply to all controls of the type, so that rules need not be compiled
- * again when the content of one changes.
- */
+/** How workers run one type of control. Its position in a rule follows from its definition. */
 export interface ControlStep<C extends AccessControl = AccessControl> {
-  /** It may keep a request from the backend, so it applies to every spelling of the paths of its rule. */
-  readonly restricts: boolean;
   /** It changes the responses to allowed requests: all of them, or only those of backends. */
   readonly responds?: 'always' | 'from-backends';
-  /** It removes something from requests once all such controls have allowed them. */
-  readonly releases?: boolean;
-  /** It only prepares the response, so it may run before controls that restrict. */
-  readonly prepares?: boolean;
-  /** It may send the request to another rule. */
-  readonly reroutes?: boolean;
-  /** It responds in place of the backend, so it runs after the rule's ExternalAuth filters. */
-  readonly replacesBackend?: boolean;
-  /** It runs the code of users, so it follows every authenticator and ExternalAuth filter, and sees no credentials. */
-  readonly followsAuthentication?: boolean;
-  /** It runs after authentication if its `needsIdentity` says so. */
-  readonly mayDefer?: boolean;
   /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */
   compile(control: PlainControl<C>, services: ControlServices, memory: SharedArrayBuffer): CompiledControl;
   /** Runs on the main thread when a control is added or changed. It may keep the `previous` memory. */

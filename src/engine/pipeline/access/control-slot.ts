@@ -3,6 +3,13 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/ste
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { CompiledControl } from './compiled-control.js';
 
+/** Where the steps of a rule find its controls, by key. */
+export interface ControlSlots {
+  readonly slotOf: (key: string) => ControlSlot;
+  /** Empty if the type of the control leaves responses unchanged. */
+  readonly responseStepsOf: (key: string) => readonly ResponseStep[];
+}
+
 /** Rules reference this slot instead of a control, so that the control can be replaced. An empty slot fails closed. */
 export class ControlSlot implements RequestStep {
   readonly responseStep: ResponseStep = {

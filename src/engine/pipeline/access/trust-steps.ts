@@ -1,14 +1,12 @@
 /** Runs the controls of a rule at their trust levels, so that none has to check what it may see. */
 import { DOMAIN_CREDENTIALS } from '../../../controls/authentication/step.js';
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
-import { Credentials, type CredentialSource } from '../exchange/client/credentials.js';
-import { CONTINUE } from '../exchange/contracts/step-outcome.js';
+import { Credentials, type CredentialSource, type PendingIdentity } from '../exchange/client/credentials.js';
+import { CONTINUE, RESPONDED } from '../exchange/contracts/step-outcome.js';
 import type { StepExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
 import type { ControlSlot } from './control-slot.js';
 
 interface RuleTrust {
-  /** The key of the control behind each step. */
-  readonly keys: readonly string[];
   /** A control that is not listed belongs to the route. */
   readonly trustLevels: Readonly<Record<string, TrustLevel>>;
   readonly authenticators: readonly ControlSlot[];
@@ -16,31 +14,20 @@ interface RuleTrust {
   readonly skipped: readonly ControlSlot[];
 }
 
-/** @param steps the steps up to the last one that may need credentials. No step after them sees any. */
-export function trustSteps(
-  steps: readonly RequestStep[],
-  { keys, trustLevels, authenticators, skipped }: RuleTrust,
-): Pick<RuleEntry, 'claimCredentials'> & { readonly steps: readonly RequestStep[] } {
-  if (authenticators.length + skipped.length === 0) return { steps };
-  const levelOf = (key: string): TrustLevel => trustLevels[key] ?? 'route';
-  const levels = keys.slice(0, steps.length).map(levelOf);
-  const lowest = TRUST_LEVELS.find((level) => levels.includes(level)) ?? 'route';
+/** @param level the level at which the steps of the rule begin. */
+export function claimForRule(
+  level: TrustLevel,
+  { trustLevels, authenticators, skipped }: RuleTrust,
+): RuleEntry['claimCredentials'] {
+  if (authenticators.length + skipped.length === 0) return undefined;
   const claim = (exchange: StepExchange, key: string, source: CredentialSource | undefined): void => {
-    if (source) (exchange.credentials ??= new Credentials(exchange)).claim(source, levelOf(key));
+    if (source)
+      (exchange.credentials ??= new Credentials(exchange)).claim(source, trustLevels[key] ?? 'route');
   };
-  return {
-    claimCredentials: (exchange) => {
-      for (const { key, control } of authenticators) claim(exchange, key, control?.credentials);
-      for (const { key, control } of skipped) claim(exchange, key, inHeaders(control?.credentials));
-      exchange.credentials?.showTo(lowest);
-    },
-    steps: [
-      ...steps.flatMap((step, index) => {
-        const level = levels[index] ?? lowest;
-        return level === (levels[index - 1] ?? lowest) ? [step] : [showingTo(level), step];
-      }),
-      SEAL,
-    ],
+  return (exchange) => {
+    for (const { key, control } of authenticators) claim(exchange, key, control?.credentials);
+    for (const { key, control } of skipped) claim(exchange, key, inHeaders(control?.credentials));
+    exchange.credentials?.showTo(level);
   };
 }
 
@@ -65,7 +52,28 @@ export function claimForListener(
   };
 }
 
-function showingTo(level: TrustLevel): RequestStep {
+/** Runs a step that precedes an authenticator or a snippet, but must see neither credentials nor a forged identity. */
+export function concealing(step: RequestStep, pending: PendingIdentity): readonly RequestStep[] {
+  const conceal: RequestStep['run'] = (exchange) => {
+    (exchange.credentials ??= new Credentials(exchange)).conceal(pending);
+    return CONTINUE;
+  };
+  return [{ run: conceal }, step, REVEAL];
+}
+
+const REVEAL: RequestStep = {
+  run: (exchange) => {
+    // Its verdict or its cache key would be that of an anonymous request, for every user.
+    if (exchange.credentials?.isReadTooEarly === true) {
+      exchange.refuse(500, 'a TricksterFilter reads the identity of an authentication that runs after it');
+      return RESPONDED;
+    }
+    exchange.credentials?.reveal();
+    return CONTINUE;
+  },
+};
+
+export function showingTo(level: TrustLevel): RequestStep {
   return {
     run: ({ credentials }) => {
       credentials?.showTo(level);
@@ -74,7 +82,7 @@ function showingTo(level: TrustLevel): RequestStep {
   };
 }
 
-const SEAL: RequestStep = {
+export const SEAL: RequestStep = {
   run: ({ credentials }) => {
     credentials?.seal();
     return CONTINUE;

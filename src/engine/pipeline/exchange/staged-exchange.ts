@@ -148,6 +148,7 @@ export abstract class StagedExchange extends TappedExchange {
   #leaveRule(): void {
     this.#step = 0;
     this.errorPages = undefined;
+    this.filterEffects = undefined;
     this.credentials?.leaveRule();
     this.credentials?.showTo('route');
   }

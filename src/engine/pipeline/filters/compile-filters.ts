@@ -4,10 +4,6 @@
  * It takes the IR's filters and the engine services that they need, and returns steps that the exchange runs.
  * They are created once per rule, and a rule without filters has empty lists. Steps depend on heads, never on
  * a codec, and do I/O only through {@link FilterServices}.
- *
- * Request steps run in the order of the filters, except that tracing comes first and CORS second. A preflight
- * must get its response before a redirect or an authorisation check, which browsers would treat as a denial.
- * The `guards` of a rule come next.
  */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type {
@@ -18,7 +14,6 @@ import type {
   RequestTrace,
   UrlRewrite,
 } from '../../../shared/ir/http-filter.js';
-import { rankOf } from '../../../shared/ir/request-order.js';
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
@@ -37,8 +32,6 @@ import { responseChangesOf } from './policy-response-headers.js';
 export interface CompiledFilters {
   readonly requestSteps: readonly RequestStep[];
   readonly responseSteps: readonly ResponseStep[];
-  /** For guards, the steps that run after the last ExternalAuth filter. */
-  readonly authorizedSteps?: readonly RequestStep[];
 }
 
 /** What filters need from the engine. */
@@ -54,31 +47,13 @@ export interface FilterServices {
 
 export const NO_FILTERS: CompiledFilters = { requestSteps: [], responseSteps: [] };
 
-export function compileFilters(
-  filters: readonly HttpFilter[],
-  services: FilterServices,
-  guards = NO_FILTERS,
-): CompiledFilters {
-  if (filters.length === 0) return guards;
-  const sorted = filters.toSorted((a, b) => rankBeforeControls(a) - rankBeforeControls(b));
-  const compile = (filter: HttpFilter): CompiledFilters => compileFilter(filter, services);
-  const guarded = sorted.findIndex((filter) => rankOf(filter.type) > rankOf('controls'));
-  const before = guarded < 0 ? sorted.length : guarded;
-  const compiled = [...sorted.slice(0, before).map(compile), guards, ...sorted.slice(before).map(compile)];
-  if (guards.authorizedSteps) {
-    // The guards have shifted the filters by one.
-    const after = sorted.findLastIndex(({ type }) => type === 'external-auth') + 2;
-    compiled.splice(after, 0, { requestSteps: guards.authorizedSteps, responseSteps: [] });
-  }
+export function compileFilters(filters: readonly HttpFilter[], services: FilterServices): CompiledFilters {
+  if (filters.length === 0) return NO_FILTERS;
+  const compiled = filters.map((filter) => compileFilter(filter, services));
   return {
     requestSteps: toExactLength(compiled.flatMap(({ requestSteps }) => requestSteps)),
     responseSteps: toExactLength(compiled.flatMap(({ responseSteps }) => responseSteps)),
   };
-}
-
-/** The filters after the controls keep the order in which they are given. */
-function rankBeforeControls({ type }: HttpFilter): number {
-  return Math.min(rankOf(type), rankOf('controls'));
 }
 
 function compileFilter(filter: HttpFilter, services: FilterServices): CompiledFilters {

@@ -5,8 +5,8 @@ import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/ste
 import type { RequestHead } from '../exchange/message/heads.js';
 import { type Candidate, mayGuard } from './candidate.js';
 
-/** Returns the entry of `found` with the access controls of `others` added to its own. */
-export type GuardMerger = (found: Candidate<RuleEntry>, others: readonly HttpRule[]) => RuleEntry;
+/** Returns the entry of `found` with the access controls of `others` added to its own, or undefined if they cannot apply. */
+export type GuardMerger = (found: Candidate<RuleEntry>, others: readonly HttpRule[]) => RuleEntry | undefined;
 
 /**
  * A request goes to the rule that its path matches as sent, and is forwarded as sent. A backend may decode it to a path of
@@ -24,6 +24,7 @@ export function guardReadings(
   const closed = others.find(({ source }) => neverForwards(source.rule));
   if (closed) return closed;
   const merged = mergeGuards(found, [...new Set(others.map(({ source }) => source.rule))]);
+  if (!merged) return { ...found, rule: { ...found.rule, requestSteps: [REJECT_AMBIGUOUS] } };
   const rule = hidesParentSegment(head.path.slice(0, head.queryStart))
     ? withoutRewrites(merged, found.source.rule)
     : merged;
@@ -52,6 +53,16 @@ function reject(exchange: StepExchange): StepOutcome {
   exchange.refuse(400, 'a path with an escaped dot segment cannot be rewritten');
   return RESPONDED;
 }
+
+const REJECT_AMBIGUOUS: RequestStep = {
+  run: (exchange) => {
+    exchange.refuse(
+      400,
+      'the decoded path belongs to a rule that changes requests before it authorizes them',
+    );
+    return RESPONDED;
+  },
+};
 
 const REJECT_REWRITTEN: RequestStep = {
   run: (exchange) => {

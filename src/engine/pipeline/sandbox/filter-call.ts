@@ -48,6 +48,7 @@ export type FilterSubject = Pick<
   'request' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
 > & {
   readonly context?: Pick<StepExchange['context'], 'settings'>;
+  readonly credentials?: StepExchange['credentials'];
   readonly client: Pick<StepExchange['client'], 'address' | 'scheme' | 'authority'>;
   readonly rule:
     | (Pick<NonNullable<StepExchange['rule']>, 'guards'> & {
@@ -169,9 +170,10 @@ export class FilterCall implements MessageHost {
 
   #readUser(what: 'user' | 'claim', name: string): string | undefined {
     const { caller } = this.#subject;
-    if (caller?.principal === undefined) return undefined;
-    const text = what === 'user' ? caller.user : caller.claim?.(Buffer.from(name, 'latin1').toString());
-    return text === undefined ? undefined : toFieldValue(text);
+    const text = what === 'user' ? caller?.user : caller?.claim?.(Buffer.from(name, 'latin1').toString());
+    if (caller?.principal !== undefined && text !== undefined) return toFieldValue(text);
+    this.#subject.credentials?.noteAbsent();
+    return undefined;
   }
 
   #readLater(what: string): string | undefined {
@@ -191,7 +193,7 @@ export class FilterCall implements MessageHost {
   #requestHeaders(operation: number, name: string, value: string): string | undefined {
     const { request } = this.#subject;
     const { fields } = request;
-    if (operation === OPERATION.get) return name === 'host' ? request.authority : valueOf(fields, name);
+    if (operation === OPERATION.get) return name === 'host' ? request.authority : this.#readHeader(name);
     if (operation === OPERATION.list) return listOf(fields);
     const problem =
       this.#onlyIn('onRequest') ?? this.#fieldProblem(name, value) ?? this.#identityProblem(name);
@@ -205,6 +207,12 @@ export class FilterCall implements MessageHost {
     if (operation !== OPERATION.append) removeEverySpelling(fields, name);
     if (operation !== OPERATION.delete) fields.add(name, trimmed(value));
     return undefined;
+  }
+
+  #readHeader(name: string): string | undefined {
+    const value = valueOf(this.#subject.request.fields, name);
+    if (value === undefined) this.#subject.credentials?.noteAbsent(name);
+    return value;
   }
 
   #identityProblem(name: string): string | undefined {

@@ -11,7 +11,7 @@ import type { RuleEntry } from '../../pipeline/exchange/exchange.js';
 import { HttpExchangeRunner } from '../../pipeline/exchange/http-exchange-runner.js';
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { BackendQueues } from '../../pipeline/exchange/queue/backend-queues.js';
-import { compileFilters, type FilterServices } from '../../pipeline/filters/compile-filters.js';
+import type { FilterServices } from '../../pipeline/filters/compile-filters.js';
 import { compileExternalAuth } from '../../pipeline/filters/external-auth/external-auth.js';
 import { MirrorClient } from '../../pipeline/filters/mirror-client.js';
 import { SessionTokens } from '../../pipeline/filters/session-token.js';
@@ -35,13 +35,15 @@ import type { DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
 import { SESSION_KEYS } from './process-keys.js';
 import { ProtocolServer } from './protocol-server.js';
-import { authorizationsOf, guardsOf, RuleCompiler, type RuleServices } from './rule-compiler.js';
+import { guardsOf, RuleCompiler, type RuleServices } from './rule-compiler.js';
 import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
 import { WafReporter } from './waf-reporter.js';
 import { DEFAULT_TAG_FIELDS } from '../../cache/semantics/response-tags.js';
 import { FILTER_FAILED } from '../../pipeline/sandbox/failure-report.js';
 import { SandboxPool } from '../../pipeline/sandbox/sandbox-pool.js';
+import { compileSteps } from '../../pipeline/access/compile-steps.js';
+import { mergeGuards } from '../../../shared/ir/merge-guards.js';
 
 interface HttpPlaneServices {
   readonly wheel: TimerWheel;
@@ -180,10 +182,10 @@ export class HttpPlane {
         logger.warn({ tracer, problem }, 'cannot export spans');
       },
     };
-    return {
+    const services: RuleServices = {
       upstream: (key) => this.#upstreams.get(key),
       policy: (key) => this.#compiling.policies.get(key),
-      controls: (rule) => this.#controls.steps(rule, this.#compiling.accessControls),
+      steps: (rule) => compileSteps(rule, this.#controls.slotsFor(this.#compiling.accessControls), services),
       mirror: this.#mirror,
       trace: (filter) =>
         filter.policy
@@ -193,6 +195,7 @@ export class HttpPlane {
       sessions: tokens,
       sessionTable: new SessionTable(sessions),
     };
+    return services;
   }
 
   #createRunner({ counters, bus }: DataPlaneInit): HttpExchangeRunner {
@@ -231,23 +234,10 @@ function fromHex(text: string): Buffer {
  */
 function guardMerger(controls: AccessControls, services: FilterServices): GuardMerger {
   return ({ rule: entry, source: { rule } }, others) => {
-    const own = rule.accessControls ?? [];
-    const keys = controls.merge(
-      own,
-      others.flatMap(({ accessControls = [] }) => accessControls),
-    );
-    const authorizations = others.flatMap(authorizationsOf);
-    if (keys === own && authorizations.length === 0) return entry;
-    const filters = [...authorizations, ...rule.filters];
-    const trustLevels = Object.fromEntries(
-      [...others, rule].flatMap((one) => Object.entries(one.trustLevels ?? {})),
-    );
-    const steps = controls.steps({ accessControls: keys, trustLevels, filters });
-    return {
-      ...entry,
-      ...compileFilters(filters, services, steps),
-      claimCredentials: steps.claimCredentials,
-      guards: guardsOf({ ...rule, filters }, steps.guards),
-    };
+    const merged = mergeGuards(rule, others);
+    if (!merged) return undefined;
+    if (merged === rule) return entry;
+    const steps = compileSteps(merged, controls.slotsFor(), services);
+    return { ...entry, ...steps, guards: guardsOf(merged, steps.guards) };
   };
 }

@@ -5,7 +5,6 @@ import { RetryBudget } from '../../pipeline/exchange/attempts/retry-budget.js';
 import { countsOf } from '../../pipeline/exchange/shared-counts.js';
 import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
 import {
-  type CompiledFilters,
   compileFilters,
   compileOwnResponseHeaders,
   compilePolicyHeaders,
@@ -19,8 +18,10 @@ import type { SessionTable } from '../../backends/upstream/session-table.js';
 import { TableAffinity } from '../../backends/upstream/table-affinity.js';
 import { WeightedBackends } from '../../backends/upstream/weighted-backends.js';
 import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
-import { listsHeader } from '../../pipeline/access/access-controls.js';
+import { type CompiledSteps, listsHeader } from '../../pipeline/access/compile-steps.js';
 import { neverForwards } from '../../pipeline/routing/guard-readings.js';
+import { pathsOf } from '../../../shared/ir/merge-guards.js';
+import { isRequestModifier } from '../../../shared/ir/request-order.js';
 
 /** The default time in ms that a backend has to start its response. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;
@@ -29,8 +30,7 @@ export interface RuleServices extends FilterServices {
   readonly policy: (key: string) => CachePolicy | undefined;
   readonly sessions: SessionTokens;
   readonly sessionTable: SessionTable;
-  /** Returns the steps that run the access controls of a rule. */
-  readonly controls: (rule: HttpRule) => CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
+  readonly steps: (rule: HttpRule) => CompiledSteps;
 }
 
 /**
@@ -46,16 +46,14 @@ export class RuleCompiler {
   }
 
   compile(rule: HttpRule, route: HttpRoute): RuleEntry {
-    const { accessControls, trustLevels, filters } = rule;
-    const controls = (accessControls ?? trustLevels) && this.#services.controls(rule);
-    const { requestSteps, responseSteps } = compileFilters(filters, this.#services, controls);
+    const { requestSteps, responseSteps, claimCredentials, guards } = this.#services.steps(rule);
     const policy = rule.policy === undefined ? undefined : this.#services.policy(rule.policy);
     const backends = this.#backends(rule, policy);
     const { timeouts } = rule;
     // The fields that every request reads come first, so that they are adjacent in memory.
     return {
       refusal: rule.refusal,
-      claimCredentials: controls?.claimCredentials,
+      claimCredentials,
       requestMs: timeouts.requestMs ?? 0,
       requestSteps,
       affinity: affinityOf(rule, route, backends.entries, this.#services),
@@ -72,7 +70,7 @@ export class RuleCompiler {
       index: rule.index,
       name: rule.name,
       isUnlogged: rule.isUnlogged,
-      guards: guardsOf(rule, controls?.guards),
+      guards: guardsOf(rule, guards),
     };
   }
 
@@ -124,7 +122,7 @@ export class RuleCompiler {
 /** Adds to the access controls of a rule the other ways in which it keeps requests from a backend. */
 export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleEntry['guards'] {
   const authorizations = authorizationsOf(rule);
-  const others = authorizations.map((filter) => JSON.stringify(filter));
+  const others = authorizations.length === 0 ? [] : authorizationNamesOf(rule);
   if (neverForwards(rule)) others.push('closed');
   if (others.length === 0) return ofControls;
   return {
@@ -135,7 +133,18 @@ export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleE
   };
 }
 
-export function authorizationsOf({ filters, backends }: HttpRule): readonly ExternalAuth[] {
+/** One service is another guard behind other modifiers, such as one that sets the required role. */
+function authorizationNamesOf(rule: HttpRule): string[] {
+  return pathsOf(rule).flatMap((path) =>
+    path.flatMap((step, index) =>
+      step.type === 'external-auth'
+        ? JSON.stringify([...path.slice(0, index).filter(isRequestModifier), step])
+        : [],
+    ),
+  );
+}
+
+function authorizationsOf({ filters, backends }: HttpRule): readonly ExternalAuth[] {
   const all = [...filters, ...backends.flatMap((backend) => backend.filters)];
   return all.filter((filter) => filter.type === 'external-auth');
 }

@@ -35,6 +35,24 @@ interface Withheld {
   readonly parameters: readonly string[];
 }
 
+/** What the authenticators after a step have yet to decide. */
+export interface PendingIdentity {
+  /** Whether an identity header may still have the client's value. */
+  readonly isUnverified: (header: string) => boolean;
+  /** Whether a later authenticator sets this header, or without one, the user. */
+  readonly comesLater: (header?: string) => boolean;
+}
+
+interface Concealment {
+  readonly level: TrustLevel;
+  readonly before: Snapshot;
+  readonly parts: Withheld;
+  readonly pending: PendingIdentity;
+  isReadTooEarly: boolean;
+}
+
+type Snapshot = Pick<RequestHead, 'fields' | 'path'>;
+
 const rankOf = (level: TrustLevel): number => TRUST_LEVELS.indexOf(level);
 
 export class Credentials {
@@ -45,6 +63,11 @@ export class Credentials {
   #level: TrustLevel = 'route';
   #withheld: Withheld | undefined = undefined;
   #isSealed = false;
+  #concealed: Concealment | undefined = undefined;
+  /** What concealed steps have put in the place of credentials, such as `Authorization` for the backend. */
+  #replacements: Withheld | undefined = undefined;
+  /** The request before and after each concealed step of the current rule, latest first. */
+  #edits: (readonly [before: Snapshot, after: Snapshot])[] | undefined = undefined;
 
   constructor(exchange: CredentialHolder) {
     this.#exchange = exchange;
@@ -69,6 +92,12 @@ export class Credentials {
 
   /** Called when the request moves on to another rule. The authenticators of the route no longer concern it. */
   leaveRule(): void {
+    if (this.#edits) {
+      // The same filters guard the next rule, and need the key again that they have checked and removed.
+      this.showTo('operator');
+      for (const [before, after] of this.#edits) undo(this.#exchange.request, before, after);
+      this.#edits = this.#replacements = undefined;
+    }
     for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
     for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
   }
@@ -81,10 +110,10 @@ export class Credentials {
     const { request } = this.#exchange;
     if (this.#withheld) restore(request, this.#withheld);
     this.#withheld = undefined;
-    let before: { readonly fields: Fields; readonly path: string } | undefined;
+    let before: Snapshot | undefined;
     for (const [source, owner] of this.#sources) {
       if (!source.strip || rankOf(owner) <= rankOf(level)) continue;
-      before ??= { fields: request.fields.toList(), path: request.path };
+      before ??= snapshotOf(request);
       this.#strip(source);
     }
     if (before) this.#withheld = difference(before, request);
@@ -104,13 +133,65 @@ export class Credentials {
     return result;
   }
 
+  /** Until {@link reveal}, hides all credentials, and the identity headers that no authenticator has verified yet. */
+  conceal(pending: PendingIdentity): void {
+    const { request } = this.#exchange;
+    const level = this.#level;
+    this.showTo('operator');
+    const before = snapshotOf(request);
+    if (!this.#isSealed) this.#stripAll();
+    before.fields.forEach((name) => {
+      if (pending.isUnverified(name)) request.fields.remove(name);
+    });
+    this.#concealed = { level, before, parts: difference(before, request), pending, isReadTooEarly: false };
+    this.#applyReplacements();
+  }
+
+  /** Called when a step finds no such header, or without one, no user. */
+  noteAbsent(header?: string): void {
+    if (this.#concealed?.pending.comesLater(header) === true) this.#concealed.isReadTooEarly = true;
+  }
+
+  /** Whether the concealed step has taken a caller for anonymous who is not yet authenticated. */
+  get isReadTooEarly(): boolean {
+    return this.#concealed?.isReadTooEarly === true;
+  }
+
+  reveal(): void {
+    if (!this.#concealed) return;
+    const { request } = this.#exchange;
+    const { level, before, parts } = this.#concealed;
+    this.#concealed = undefined;
+    if (this.#isSealed) {
+      restore(request, parts);
+      return;
+    }
+    const edited = snapshotOf(request);
+    this.#stripAll();
+    for (const [name] of parts.headers) request.fields.remove(name);
+    this.#replacements = difference(edited, request);
+    restore(request, parts);
+    (this.#edits ??= []).unshift([before, snapshotOf(request)]);
+    this.showTo(level);
+  }
+
   /** Removes all credentials for good: no authenticator follows, because the request is allowed or refused. */
   seal(): void {
     if (this.#isSealed || this.#exchange.closed) return;
     this.#isSealed = true;
     this.#level = 'route';
     this.#withheld = undefined;
+    this.#stripAll();
+    this.#applyReplacements();
+  }
+
+  #stripAll(): void {
     for (const source of this.#sources.keys()) this.#strip(source);
+  }
+
+  #applyReplacements(): void {
+    if (this.#replacements) restore(this.#exchange.request, this.#replacements);
+    this.#replacements = undefined;
   }
 
   /** Removes every token from the URL as the client sent it, also those that the backend receives. */
@@ -127,7 +208,24 @@ export class Credentials {
   }
 }
 
-function difference(before: Pick<RequestHead, 'fields' | 'path'>, after: RequestHead): Withheld {
+function snapshotOf({ fields, path }: RequestHead): Snapshot {
+  return { fields: fields.toList(), path };
+}
+
+/** Reverts the headers that a step has changed, and puts back the query parameters that it has removed. */
+function undo(request: RequestHead, before: Snapshot, after: Snapshot): void {
+  const names = new Set<string>();
+  for (const { fields } of [before, after]) fields.forEach((name) => void names.add(name));
+  for (const name of names) {
+    const values = before.fields.getAll(name);
+    if (values.join('\n') === after.fields.getAll(name).join('\n')) continue;
+    request.fields.remove(name);
+    for (const value of values) request.fields.add(name, value);
+  }
+  restore(request, { ...difference(before, after), headers: [], cookies: [] });
+}
+
+function difference(before: Snapshot, after: Snapshot): Withheld {
   const headers: [string, string][] = [];
   before.fields.forEach((name, value) => {
     if (name !== 'cookie' && !after.fields.has(name)) headers.push([name, value]);

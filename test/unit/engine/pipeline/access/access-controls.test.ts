@@ -6,9 +6,18 @@ import type { PlainControl } from '../../../../../src/engine/pipeline/access/com
 import { CONTINUE } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { controlServices, ipAclOf } from '../../../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+import { toClassControl } from '../../../../../src/controls/definitions.js';
+import { orderSteps } from '../../../../../src/shared/ir/request-order.js';
+import { compileSteps } from '../../../../../src/engine/pipeline/access/compile-steps.js';
+import type { FilterServices } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
 
 const tableOf = (...controls: PlainControl[]): ReadonlyMap<string, PlainControl> =>
   new Map(controls.map((control) => [control.key, control]));
+
+function compile(controls: AccessControls, keys: readonly string[]) {
+  const steps = orderSteps({ controls: keys.map(toClassControl), listed: [] });
+  return compileSteps({ steps, filters: [] }, controls.slotsFor(), {} as FilterServices);
+}
 
 describe('AccessControls', () => {
   const KEY = 'ip_acls/office';
@@ -16,7 +25,7 @@ describe('AccessControls', () => {
   const open: IpAcl = ipAclOf({ key: KEY, default: 'allow' });
 
   function statusOf(controls: AccessControls, keys: readonly string[]): () => number {
-    const { requestSteps } = controls.steps({ accessControls: keys }, tableOf());
+    const { requestSteps } = compile(controls, keys);
     return () => {
       const exchange = new FakeExchange();
       for (const step of requestSteps) if (step.run(exchange) !== CONTINUE) break;
@@ -66,12 +75,12 @@ describe('AccessControls', () => {
         },
       ],
     });
-    const table = tableOf(basicAuth('first'), basicAuth('second'), open);
+    const table = tableOf(basicAuth('authenticators/a'), basicAuth('authenticators/b'), open);
     const controls = new AccessControls(controlServices());
     controls.apply(table);
     const authorization = `Basic ${btoa('alice:geheim')}`;
     const exchange = new FakeExchange({ headers: { authorization } });
-    const steps = controls.steps({ accessControls: ['first', 'second', KEY] }, table);
+    const steps = compile(controls, ['authenticators/a', 'authenticators/b', KEY]);
     steps.claimCredentials?.(exchange);
     const seen = steps.requestSteps.map((step) => {
       expect(step.run(exchange)).to.equal(CONTINUE);

@@ -17,6 +17,7 @@ import {
   NO_FILTERS,
 } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
 import { FakeExchange, fieldsOf } from '../../../../support/engine/fake-exchange.js';
+import { orderFilters } from '../../../../../src/shared/ir/request-order.js';
 
 const upstream: UpstreamTarget = { key: 'u', choose: () => ({ status: 503, reason: 'none' }) };
 
@@ -31,7 +32,7 @@ function servicesOf(services: Partial<FilterServices> = {}): FilterServices {
 }
 
 function runRequest(filters: readonly HttpFilter[] | CompiledFilters, exchange: FakeExchange): StepOutcome {
-  const compiled = 'requestSteps' in filters ? filters : compileFilters(filters, servicesOf());
+  const compiled = 'requestSteps' in filters ? filters : compileFilters(orderFilters(filters), servicesOf());
   for (const step of compiled.requestSteps) {
     const outcome = step.run(exchange);
     if (outcome !== CONTINUE) return outcome;

@@ -26,7 +26,7 @@ const services: RuleServices = {
   authorize: () => ({ requestStep: { run: () => CONTINUE } }),
   sessionTable: new SessionTable(),
   sessions: new SessionTokens(Buffer.alloc(32)),
-  controls: () => NO_FILTERS,
+  steps: () => NO_FILTERS,
 };
 
 const subject = { address: '192.0.2.1' };

@@ -1,0 +1,65 @@
+/**
+ * A request whose path a backend may decode to that of other rules has to pass their guards too. Translation cannot
+ * list every such combination, so the steps are ordered on demand, by the same function.
+ */
+import type { HttpFilter } from './http-filter.js';
+import type { HttpRule } from './http.js';
+import {
+  controlsOf,
+  isControl,
+  isRequestModifier,
+  isTricksterFilter,
+  orderSteps,
+  restricts,
+  type RuleControl,
+  type RuleStep,
+  stepsOf,
+} from './request-order.js';
+
+/**
+ * Returns `rule` with the guards of `others`, or `rule` itself if it has them all. Returns undefined if one of those guards
+ * checks the result of its own rule's modifiers, which must not apply to this request.
+ */
+export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRule | undefined {
+  const own = stepsOf(rule);
+  const keys = new Set(rule.accessControls);
+  const filters = [...rule.filters];
+  const added: RuleStep[] = [];
+  for (const path of others.flatMap(pathsOf)) {
+    const isMissing = (step: RuleControl | HttpFilter): boolean =>
+      step.type === 'control'
+        ? restricts(step) && step.counts !== 'identified' && !keys.has(step.key)
+        : step.type === 'external-auth' && !filters.includes(step, rule.filters.length);
+    if (path.slice(0, path.findLastIndex(isMissing) + 1).some(isRequestModifier)) return undefined;
+    for (const step of path.filter(isMissing)) {
+      if (step.type === 'control') keys.add(step.key);
+      added.push(step.type === 'control' ? step : { type: step.type, index: filters.push(step) - 1 });
+    }
+  }
+  if (added.length === 0) return rule;
+  const trustLevels = Object.fromEntries(
+    [...others, rule].flatMap((one) => Object.entries(one.trustLevels ?? {})),
+  );
+  const isBorrowed = (step: RuleStep): boolean => !isControl(step) || isTricksterFilter(step);
+  const isListed = (step: RuleStep): boolean =>
+    isControl(step) ? step.isListed === true : step.type !== 'seal';
+  const steps = orderSteps({
+    controls: controlsOf([
+      ...own.filter((step) => !isListed(step)),
+      ...added.filter((step) => !isBorrowed(step)),
+    ]),
+    listed: own.filter(isListed),
+    borrowed: added.filter(isBorrowed),
+    skipsAuthenticator: Object.keys(trustLevels).length > 0,
+  });
+  return { ...rule, steps, filters, trustLevels, accessControls: [...keys] };
+}
+
+/** For each backendRef of a rule, the controls and filters that a request passes on its way there. */
+export function pathsOf(rule: HttpRule): readonly (readonly (RuleControl | HttpFilter)[])[] {
+  const own = stepsOf(rule).flatMap((step): readonly (RuleControl | HttpFilter)[] => {
+    if (step.type === 'seal') return [];
+    return isControl(step) ? [step] : rule.filters.slice(step.index, step.index + 1);
+  });
+  return rule.backends.length === 0 ? [own] : rule.backends.map(({ filters }) => [...own, ...filters]);
+}
