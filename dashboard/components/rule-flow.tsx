@@ -49,7 +49,7 @@ export function RuleFlow({ listeners, hosts = [], rules, traffic }: FlowProps): 
 }
 
 function Rule({ rule, traffic }: { rule: RuleView; traffic: FlowProps['traffic'] }): VNode {
-  const { index, name, matches, controls = [], filters, settings, policies, refusal, backends } = rule;
+  const { index, name, matches, steps, settings, policies, refusal, backends } = rule;
   return (
     <div class="rule">
       <div class={`node next ${refusal ? 'error' : ''}`}>
@@ -58,7 +58,8 @@ function Rule({ rule, traffic }: { rule: RuleView; traffic: FlowProps['traffic']
             {match}
           </b>
         ))}
-        <small>{[`rule ${name ?? index}`, ...controls, ...filters].join(' · ')}</small>
+        <small>rule {name ?? index}</small>
+        {steps && <small>{steps.join(' → ')}</small>}
         <Settings settings={settings} />
         {refusal && <span class="problem">{refusal}</span>}
       </div>

@@ -44,6 +44,7 @@ function responseSummary({ summary, entrances, rule, backends = [] }: ExplainedR
       policies: policyNames(rule.policies),
       controls: unlessEmpty(rule.controls ?? []),
       filters: unlessEmpty(rule.filters),
+      steps: rule.steps,
       error: rule.refusal,
       backends: unlessEmpty(rule.backends.map((backend, i) => backendSummary(backend, backends[i]))),
     }),

@@ -34,6 +34,7 @@ import { likelyMistakes } from './likely-mistakes.js';
 import { addMissingParents } from './missing-resources.js';
 import { statusProblems } from './status-problems.js';
 import { unsafeCaching } from './unsafe-caching.js';
+import { reorderedRules } from './reordered-rules.js';
 
 export interface ValidateOptions {
   readonly config?: string;
@@ -77,6 +78,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...inertPolicies(state),
     ...likelyMistakes(state),
     ...unsafeCaching(state, configuration),
+    ...reorderedRules(state, configuration),
     ...missingParents(state),
     ...ingressClassProblems(state, ingressSettings(loaded)),
     ...ofStatuses,

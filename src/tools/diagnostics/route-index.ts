@@ -19,6 +19,8 @@ import type { EndpointStates } from './endpoint-states.js';
 import { backendId, listenerName, routeId } from './object-ids.js';
 import type { PolicyIndex } from './policy-index.js';
 import { ruleSettings } from './settings.js';
+import { stepsOf } from '../../shared/ir/request-order.js';
+import { stepTitles } from './step-titles.js';
 
 interface Location {
   readonly listener: Listener;
@@ -99,11 +101,13 @@ export class RouteIndex {
   rule(route: HttpRoute, rule: HttpRule, states: EndpointStates): RuleView {
     const { index, name, matches, filters, backends, policy } = rule;
     const [refusal, settings] = [this.#refusalOf(rule), ruleSettings(rule)];
+    const steps = stepTitles(stepsOf(rule), this.#controlTitles);
     return {
       index,
       ...(name !== undefined && { name }),
       matches: matches.map(matchText),
       filters: filters.map(({ type }) => type),
+      ...(steps.length > 0 && { steps }),
       ...(settings.length > 0 && { settings }),
       policies: this.#rulePolicies(route, rule),
       ...(rule.accessControls && {

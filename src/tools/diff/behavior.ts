@@ -7,11 +7,14 @@
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { descriptionOf, titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import type { HttpFilter } from '../../shared/ir/http-filter.js';
+import { FILTER_TITLES, type HttpFilter } from '../../shared/ir/http-filter.js';
 import type { HttpRule, WeightedBackend } from '../../shared/ir/http.js';
 import { withServerBlocks } from '../../shared/ir/printed-snippets.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import { digestOf, memoized, type Resolver, type Settings, settingsOf } from './settings.js';
+import { pathsOf } from '../../shared/ir/merge-guards.js';
+import { isRequestModifier } from '../../shared/ir/request-order.js';
+import type { OrderedStep } from './compare-order.js';
 
 export interface Target {
   /** For people: the backends with their shares, a redirect, or the gateway's own status. */
@@ -22,6 +25,8 @@ export interface Target {
 
 export interface Behavior extends Target {
   readonly guards: readonly Guard[];
+  /** The steps that check or change a request, in order. Backends with filters of their own have a list each. */
+  readonly orders: readonly (readonly OrderedStep[])[];
   readonly isCached: boolean;
   readonly caching: Settings;
   /** Where each backend's requests go, by the backend's name. */
@@ -48,6 +53,7 @@ export function guardOf(name: string, settings: Settings): Guard {
 export function digestOfBehavior({
   target,
   guards,
+  orders,
   caching,
   destinations,
   groups,
@@ -55,6 +61,8 @@ export function digestOfBehavior({
 }: Behavior): string {
   const named = [...destinations, ...Object.entries(groups)].filter(([, settings]) => settings.size > 0);
   const parts = [...guards.map(({ digest }) => digest), ...named.map(([name, one]) => name + digestOf(one))];
+  const guarded = orders.filter((steps) => steps.some(({ protects }) => protects));
+  parts.push(...new Set(guarded.map((steps) => steps.map(({ digest }) => digest).join())));
   return [target, digestOf(caching), digestOf(unexplained), ...parts.sort()].join();
 }
 
@@ -187,6 +195,7 @@ export class Behaviors {
         ...filters.filter(isAuthorization).map((filter) => this.#authorization(filter)),
         ...this.#backendGuards(backends),
       ],
+      orders: this.#orders({ ...rule, backends }),
       isCached: backends.some((backend) => policyOf(backend).handler === 'proxycache'),
       caching: this.#perBackend(own ? [{ weight: 1, upstream: '', filters: [] }] : backends, policyOf),
       destinations: new Map(
@@ -218,6 +227,29 @@ export class Behaviors {
         ...this.#perBackend(backends, (backend) => without(backend, EXPLAINED_OF_BACKEND)),
       ]),
     };
+  }
+
+  #orders(rule: HttpRule): Behavior['orders'] {
+    return pathsOf(rule).map((path) =>
+      path.flatMap((step): readonly OrderedStep[] => {
+        if (step.type === 'control') {
+          const { name, digest, protects } = this.#control(step.key);
+          const isReadOnly = step.role === 'check' || step.role === 'limit';
+          const isInert = step.counts === 'identified' || (step.role === 'edit' && step.stage === 'access');
+          return isInert ? [] : [{ name, digest, protects, isReadOnly }];
+        }
+        const protects = isAuthorization(step);
+        if (!protects && !isRequestModifier(step)) return [];
+        return [
+          {
+            name: FILTER_TITLES[step.type],
+            digest: digestOf(this.#settings(step)),
+            protects,
+            isReadOnly: false,
+          },
+        ];
+      }),
+    );
   }
 
   /** A filter on a backendRef protects all requests of the rule only if every backend has it. */

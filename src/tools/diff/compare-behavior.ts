@@ -2,6 +2,7 @@ import { descriptionOf } from '../../controls/definitions.js';
 import type { Behavior, Guard } from './behavior.js';
 import type { Change, Comparison, FindingKind } from './finding.js';
 import { changedValues, type Settings } from './settings.js';
+import { compareOrders } from './compare-order.js';
 
 const NOT_FOUND = 'no route';
 
@@ -13,7 +14,11 @@ export function compareBehavior(before: Behavior | undefined, after: Behavior | 
     doubts: [],
   });
   if (isServed(before) && isServed(after))
-    return joined([compareGuards(before, after), compareServed(before, after)]);
+    return joined([
+      compareGuards(before, after),
+      compareOrders(before.orders, after.orders),
+      compareServed(before, after),
+    ]);
   if (isServed(before)) return only('unreachable', `no longer served: ${from} → ${to}`);
   if (isServed(after)) return only('served', `now served by ${to}, ${describeGuards(after.guards)}`);
   return from === to ? joined([]) : only('settings', `fails differently: ${from} → ${to}`);

@@ -38,6 +38,8 @@ export interface RuleView {
   /** The titles of its access controls, in the order in which they run. */
   readonly controls?: readonly string[];
   readonly filters: readonly string[];
+  /** Its controls and filters together, in the order in which they run. */
+  readonly steps?: readonly string[];
   /** Its timeouts and retries, and the targets of its rewrites and redirects. */
   readonly settings?: readonly Setting[];
   /** Least specific first. */

@@ -75,6 +75,43 @@ describe('diff', () => {
     );
   });
 
+  it('reports TricksterFilters that change places', () => {
+    const inOrder = (...names: string[]): readonly object[] => [
+      WEB,
+      ...names.map((name) =>
+        object(OURS, 'TricksterFilter', `shop/${name}`, {
+          spec: { source: `export function onRequest() { '${name}'; }` },
+        }),
+      ),
+      policy('TricksterTrafficPolicy', 'both', 'web', { filters: names.map((name) => ({ name })) }),
+    ];
+    expect(summary(inOrder('strip', 'deny'), inOrder('deny', 'strip'))).to.deep.equal([
+      'access /,/*: now runs TricksterFilter shop/deny before TricksterFilter shop/strip',
+      'inconclusive',
+    ]);
+  });
+
+  it('reports a modifier that moves behind ExternalAuth, on a rule or a backendRef', () => {
+    const backendRef = { name: 'b', port: 80 };
+    const listed = [
+      { type: 'RequestHeaderModifier', requestHeaderModifier: { remove: ['X-Role'] } },
+      { type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef, http: {} } },
+    ];
+    const onRule = (filters: object[]) => [route('shop/web', [{ ...rule('/', 'a'), filters }])];
+    const onBackend = (filters: object[]) => [
+      route('shop/web', [{ backendRefs: [{ ...backendRef, filters }] }]),
+    ];
+    for (const routes of [onRule, onBackend])
+      expect(summary(routes(listed), routes(listed.toReversed()))).to.include(
+        'access /,/*: now runs ExternalAuth before RequestHeaderModifier',
+      );
+  });
+
+  it('ignores the order of checks that only read the request', () => {
+    const inOrder = (a: string, b: string) => [WEB, acl(a, 'web'), acl(b, 'web', '10.1.0.0/16')];
+    expect(summary(inOrder('x', 'y'), inOrder('y', 'x'))).to.deep.equal([]);
+  });
+
   it('finds nothing in a refactoring', () => {
     const both = route('shop/both', [
       rule('/', 'a'),

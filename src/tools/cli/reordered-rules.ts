@@ -1,0 +1,58 @@
+/** Names the rules whose steps ran in another order before 0.5.0. They are notes, because such a rule may well be right. */
+import { type FileProblem, problemNameOf } from '../../control-plane/files/file-problem.js';
+import type { FilesState } from '../../control-plane/files/files-state.js';
+import { lineOf } from '../../control-plane/files/tracked-object.js';
+import { titleOf } from '../../controls/definitions.js';
+import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
+import {
+  authenticates,
+  isControl,
+  isRequestModifier,
+  isTricksterFilter,
+  type RuleStep,
+  stepsOf,
+} from '../../shared/ir/request-order.js';
+import { routeId } from '../diagnostics/object-ids.js';
+import { stepTitles } from '../diagnostics/step-titles.js';
+
+export function reorderedRules(
+  { objects }: FilesState,
+  { routes, accessControls }: ProxyConfiguration,
+): readonly FileProblem[] {
+  const titles = new Map(accessControls.map((control) => [control.key, titleOf(control)] as const));
+  const notes = new Map<string, FileProblem>();
+  for (const { key, rules } of routes) {
+    const id = routeId(key);
+    const tracked = objects.get(id);
+    if (!tracked) continue;
+    const { found, object } = tracked;
+    const lists = rules.flatMap((rule) =>
+      [rule, ...rule.backends].map((part) => [rule.index, stepsOf(part)] as const),
+    );
+    for (const [index, steps] of lists.filter(([, list]) => isReordered(list))) {
+      const path = object.kind === 'Ingress' ? 'spec' : `spec.rules[${index}]`;
+      const message = `runs its steps in another order than before 0.5.0: ${stepTitles(steps, titles).join(' → ')}${adviceOn(steps)}`;
+      const location = { file: found.file, line: lineOf(found, path), object: problemNameOf(object), path };
+      notes.set([id, path, message].join(), { severity: 'note', ...location, message });
+    }
+  }
+  return [...notes.values()];
+}
+
+function isReordered(steps: readonly RuleStep[]): boolean {
+  if (steps.some((step) => isControl(step) && step.isAdvanced === true && step.role !== 'limit')) return true;
+  const ranks = steps.flatMap((step) => formerRankOf(step) ?? []);
+  return ranks.some((rank, index) => rank < (ranks[index - 1] ?? 0));
+}
+
+function formerRankOf(step: RuleStep): number | undefined {
+  if (step.type === 'external-auth') return 0;
+  if (isTricksterFilter(step)) return 1;
+  return isRequestModifier(step) ? 2 : undefined;
+}
+
+function adviceOn(steps: readonly RuleStep[]): string {
+  return steps.slice(0, steps.findLastIndex(authenticates) + 1).some(isTricksterFilter)
+    ? '. Requests get 500 if a TricksterFilter reads the identity of an authentication that follows it'
+    : '';
+}

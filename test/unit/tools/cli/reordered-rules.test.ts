@@ -1,0 +1,35 @@
+import { expect } from 'chai';
+
+import { validateCommand } from '../../../../src/tools/cli/validate-command.js';
+import { yamlOf } from '../../../support/diff.js';
+
+describe('validate', () => {
+  it('names the rules whose steps ran in another order before, in notes', () => {
+    const backendRef = { name: 'web', port: 80 };
+    const http = { allowedResponseHeaders: ['X-User'] };
+    const filters = [
+      { type: 'RequestHeaderModifier', requestHeaderModifier: { remove: ['X-Role'] } },
+      { type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', backendRef, http } },
+    ];
+    const rules = [
+      { filters: filters.toReversed(), backendRefs: [backendRef] },
+      { filters, backendRefs: [backendRef] },
+      { backendRefs: [{ ...backendRef, filters }] },
+    ].map((rule, index) => ({ ...rule, matches: [{ path: { value: `/${index}` } }] }));
+    const route = {
+      apiVersion: 'gateway.networking.k8s.io/v1',
+      kind: 'HTTPRoute',
+      metadata: { name: 'web', namespace: 'shop' },
+      spec: { parentRefs: [{ name: 'edge' }], rules },
+    };
+    const { text } = validateCommand(['-'], {
+      standardInput: Buffer.from(yamlOf([route])),
+    });
+    const notes = text.split('\n').filter((line) => line.endsWith('RequestHeaderModifier → ExternalAuth'));
+    expect(
+      notes.map((line) => /spec\.rules\[\d\]/.exec(line)?.[0]),
+      text,
+    ).to.deep.equal(['spec.rules[1]', 'spec.rules[2]']);
+    for (const line of notes) expect(line).to.contain(': note: ');
+  }).timeout(30_000);
+});
