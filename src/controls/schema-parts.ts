@@ -6,6 +6,7 @@ import { problemWhen } from '../control-plane/apis/rules/rule.js';
 import { atomicList, headerName, mapOf, objectName, type Validation } from '../control-plane/apis/schema.js';
 import { fieldPath, type FieldProblem, itemPath } from '../control-plane/apis/validation/field-problem.js';
 import { isNetwork } from '../shared/formats/network/network-list.js';
+import type { ServiceCredentials } from '../shared/ir/access-control.js';
 
 export const flag = (description: string) => Type.Optional(Type.Boolean({ description }));
 
@@ -147,4 +148,21 @@ export function* unknownParts(
     const message = `must be a part of a request such as header:X-Token or cookie:session, not "${part}"`;
     yield* problemWhen(!pattern.test(part), itemPath(path, index), message);
   }
+}
+
+/** How an authenticator that calls a service declares its credentials. */
+export const credentialFields = {
+  credentialCookies: texts(
+    'The cookies that hold the session, such as "_oauth2_proxy*". Backends and less trusted policies do not receive them.',
+  ),
+  credentialHeaders: headerNames(
+    'The request headers that hold credentials. Backends and less trusted policies do not receive them.',
+  ),
+};
+
+export function credentialsOf(
+  spec: Partial<Record<keyof typeof credentialFields, readonly string[] | undefined>>,
+): { readonly credentials?: ServiceCredentials } {
+  const { credentialCookies: cookies = [], credentialHeaders: headers = [] } = spec;
+  return cookies.length + headers.length > 0 ? { credentials: { cookies, headers } } : {};
 }

@@ -220,6 +220,37 @@ spec:
                       description: Directives for the request to authentication.service of this policy.
                       maxLength: 262144
                       type: string
+                    authRequest:
+                      description: The credentials and the user of auth_request in these snippets.
+                      type: object
+                      properties:
+                        credentialCookies:
+                          description: The cookies that hold the session, such as "_oauth2_proxy*". Backends and less trusted policies
+                            do not receive them.
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 253
+                            type: string
+                        credentialHeaders:
+                          description: The request headers that hold credentials. Backends and less trusted policies do not receive
+                            them.
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 256
+                            pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                            type: string
+                        userHeader:
+                          description: The header in the service's response that identifies the user.
+                          minLength: 1
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
                     cors:
                       description: "Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS
                         headers on every response. Defaults to false."

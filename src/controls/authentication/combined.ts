@@ -8,7 +8,7 @@ import {
   type Denial,
   denial,
   type Verdict,
-} from './authenticator.js';
+} from '../../engine/pipeline/exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../engine/pipeline/exchange/message/identity-fields.js';
 
 type Strip = (request: RequestHead) => void;

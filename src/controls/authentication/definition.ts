@@ -31,6 +31,7 @@ import { jwtKeys, jwtMethod, jwtSchema } from './jwt/definition.js';
 import type { MethodDefinition } from './method-definition.js';
 import { oidcKeys, oidcMethod, oidcSchema, type OidcSettings } from './oidc/definition.js';
 import { commonKeys, defined } from './options.js';
+import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
 
 /** The methods, in the order in which they are tried: the cheapest first. */
 const METHODS: readonly MethodDefinition[] = [
@@ -197,13 +198,15 @@ function toAuthentication(
   context: PolicyContext,
 ): Authentication {
   const key = `authentication/${context.id}`;
-  const snippet = settingsOf(context, nginxSnippets.policy)?.auth;
+  const { auth: snippet, program } = settingsOf(context, nginxSnippets.policy) ?? {};
+  const snippetHeaders = snippet && program ? identityHeadersOf(program, [snippet]) : [];
+  const ofMethods = { ...context, key, snippet, ...(snippetHeaders.length > 0 && { snippetHeaders }) };
   // With `any`, a listed address can replace credentials. An unlisted one cannot, or no client would need
   // credentials.
   const addresses = satisfy === 'any' ? settingsOf(context, ipAcl.policy) : undefined;
   const ways = [
     ...(addresses ? [toIpAcl(`ip-acl/${context.id}`, { default: 'deny', ...addresses })] : []),
-    ...methodsOf(methods).map(([method, settings]) => method.build(settings, { ...context, key, snippet })),
+    ...methodsOf(methods).map(([method, settings]) => method.build(settings, ofMethods)),
   ];
   return { key, type: 'authentication', satisfy, ways };
 }

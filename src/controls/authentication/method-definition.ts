@@ -32,6 +32,8 @@ export interface MethodContext extends Addresses {
   readonly key: string;
   /** nginx directives for the request to an authentication service. */
   readonly snippet?: Block | undefined;
+  /** The headers that the other snippets fill from its `auth_request_set`. */
+  readonly snippetHeaders?: readonly string[] | undefined;
 }
 
 export const DEFAULT_REALM = 'Restricted';

@@ -3,8 +3,13 @@ import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contr
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { AddressGuard } from '../ip-acl/step.js';
 import { authRequestStep } from './auth-request/step.js';
-import { AuthenticationGuard } from './authentication-guard.js';
-import { ANONYMOUS, type Authenticator, denial, type MethodStep } from './authenticator.js';
+import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
+import {
+  ANONYMOUS,
+  type Authenticator,
+  denial,
+} from '../../engine/pipeline/exchange/authentication/authenticator.js';
+import type { MethodStep } from './authenticator.js';
 import { basicStep } from './basic/step.js';
 import { clientCertificateStep } from './client-certificate/step.js';
 import { Combined } from './combined.js';

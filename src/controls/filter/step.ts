@@ -16,7 +16,7 @@ import {
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
-import { isDenied } from '../../engine/pipeline/filters/external-auth/authorization-outcome.js';
+import { isDenied } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
 import {
   addToCacheKey,
   audienceOf,

@@ -1,11 +1,11 @@
-import type { KeyedControl, ServiceAddress } from '../../shared/ir/access-control.js';
+import type { KeyedControl, ServiceAddress, SnippetIdentity } from '../../shared/ir/access-control.js';
 import type { ServerBlock, SnippetProgram } from '../../shared/ir/snippet.js';
 
 declare module '../../shared/ir/access-control.js' {
   interface AccessControlTypes {
     'server-snippet': NginxServerSnippet;
     snippets: NginxSnippets;
-    'snippet-auth': NginxCalls<'snippet-auth'>;
+    'snippet-auth': NginxAuth;
     'snippet-backend': NginxCalls<'snippet-backend'>;
     'snippet-proxy-headers': NginxStep;
     'underscore-headers': NginxStep;
@@ -34,6 +34,8 @@ export interface NginxCalls<T extends string> extends KeyedControl {
   /** The backends that the policy may use. `proxy_pass` to any other gets 503. */
   readonly backends: readonly { readonly origin: string; readonly service: ServiceAddress }[];
 }
+
+export interface NginxAuth extends NginxCalls<'snippet-auth'>, SnippetIdentity {}
 
 /** Removes request headers with an underscore in their name, or applies `proxy_set_header` of the snippets that ran. */
 export interface NginxStep extends KeyedControl {

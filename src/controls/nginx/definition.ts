@@ -15,7 +15,9 @@ import {
   settingsOf,
   Unresolved,
 } from '../control-definition.js';
-import type { NginxCalls } from './config.js';
+import type { NginxCalls, NginxAuth } from './config.js';
+import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
+import { credentialFields, credentialsOf, header } from '../schema-parts.js';
 
 const MAX_LENGTH = 262_144;
 /** Every Ingress of a host resolves the backends of all its server snippets. */
@@ -53,6 +55,15 @@ const policySchema = Type.Optional(
       ),
       locationSnippet: snippet('Directives of an nginx location block, applied to the paths of the target.'),
       authSnippet: snippet('Directives for the request to authentication.service of this policy.'),
+      authRequest: Type.Optional(
+        Type.Object(
+          {
+            ...credentialFields,
+            userHeader: header("The header in the service's response that identifies the user."),
+          },
+          { description: 'The credentials and the user of auth_request in these snippets.' },
+        ),
+      ),
       cors: Type.Optional(
         Type.Boolean({
           description:
@@ -140,10 +151,30 @@ export const snippetAuth = defineControl({
       services: servicesOf,
     },
   },
-  derive: (context) =>
-    settingsOf(context, nginxSnippets.policy)?.hasAuthRequest === true && !context.keepsPath
-      ? [callsOf('snippet-auth', context)]
-      : [],
+  derive: (context): readonly NginxAuth[] => {
+    const {
+      hasAuthRequest,
+      program,
+      servers = [],
+      authRequest = {},
+    } = settingsOf(context, nginxSnippets.policy) ?? {};
+    const declared = credentialsOf(authRequest);
+    // A redirect to https makes no subrequest, but the credentials are withheld from its steps all the same.
+    if (hasAuthRequest !== true || !program || (context.keepsPath && !declared.credentials)) return [];
+    const identityHeaders = identityHeadersOf(
+      program,
+      servers.map(({ block }) => block),
+    );
+    const { userHeader } = authRequest;
+    return [
+      {
+        ...callsOf('snippet-auth', context),
+        ...declared,
+        ...(identityHeaders.length > 0 && { identityHeaders }),
+        ...(userHeader !== undefined && { userHeader }),
+      },
+    ];
+  },
 });
 
 /** Selects the backend of `proxy_pass`, once every access control has allowed the request. */
@@ -194,7 +225,7 @@ type NginxSpec = Described<typeof policySchema>;
 /** `spec.nginx` with its snippets compiled. */
 export interface NginxSettings
   extends
-    Pick<NginxSpec, 'cors' | 'dropUnderscoreHeaders'>,
+    Pick<NginxSpec, 'authRequest' | 'cors' | 'dropUnderscoreHeaders'>,
     Pick<CompiledSnippets, 'servers' | 'patterns' | 'hasAuthRequest'> {
   /** Absent if there is no snippet for the requests themselves. */
   readonly program?: CompiledSnippets['program'];

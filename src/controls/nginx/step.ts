@@ -1,13 +1,14 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import { AuthRequestControl } from '../../engine/pipeline/snippets/auth-request.js';
+import { SnippetAuthenticator } from '../../engine/pipeline/snippets/auth-request.js';
 import { ProxyPassControl } from '../../engine/pipeline/snippets/proxy-pass.js';
 import {
   ProxyHeaderControl,
   SharedServer,
   SnippetControl,
 } from '../../engine/pipeline/snippets/snippet-control.js';
-import type { NginxCalls, NginxServerSnippet, NginxSnippets, NginxStep } from './config.js';
+import type { NginxCalls, NginxServerSnippet, NginxSnippets, NginxStep, NginxAuth } from './config.js';
+import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
 
 const UNDERSCORE_FILTER: CompiledControl = {
   admit: ({ request }) => {
@@ -25,8 +26,8 @@ export const serverSnippetStep: ControlStep<NginxServerSnippet> = {
   compile: ({ snippet }) => new SharedServer(snippet),
 };
 
-export const snippetAuthStep: ControlStep<NginxCalls<'snippet-auth'>> = {
-  compile: (control, services) => new AuthRequestControl(control, services),
+export const snippetAuthStep: ControlStep<NginxAuth> = {
+  compile: (control, services) => new AuthenticationGuard(new SnippetAuthenticator(control, services)),
 };
 
 export const snippetBackendStep: ControlStep<NginxCalls<'snippet-backend'>> = {

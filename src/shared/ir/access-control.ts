@@ -31,3 +31,18 @@ export interface ServiceAddress {
   /** Set for a host that is not a Service. The upstream is built from it. */
   readonly outside?: Pick<Upstream, 'endpoints' | 'tls'>;
 }
+
+/** The parts of a request that only an authentication service receives. A cookie name may end with `*`. */
+export interface ServiceCredentials {
+  readonly cookies: readonly string[];
+  readonly headers: readonly string[];
+}
+
+/** What `auth_request` of a snippet declares, like any other authenticator. */
+export interface SnippetIdentity {
+  /** The headers that `proxy_set_header` fills from `auth_request_set`, in lower case. */
+  readonly identityHeaders?: readonly string[];
+  readonly credentials?: ServiceCredentials;
+  /** The header of the service's response that names the user. */
+  readonly userHeader?: string;
+}

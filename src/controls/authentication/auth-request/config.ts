@@ -1,4 +1,4 @@
-import type { ServiceAddress } from '../../../shared/ir/access-control.js';
+import type { ServiceAddress, ServiceCredentials } from '../../../shared/ir/access-control.js';
 import type { Block } from '../../../shared/ir/snippet.js';
 import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
 
@@ -30,14 +30,11 @@ export interface AuthRequest {
   readonly signIn?: SignIn;
   /** nginx directives for the request to the service. */
   readonly snippet?: Block;
+  /** The headers that `proxy_set_header` fills from `auth_request_set` of `snippet`. */
+  readonly snippetHeaders?: readonly string[];
   readonly memory?: ResponseMemory;
   /** Whether requests are allowed while the service does not respond. */
   readonly failOpen: boolean;
-}
-
-export interface ServiceCredentials {
-  readonly cookies: readonly string[];
-  readonly headers: readonly string[];
 }
 
 export interface SignIn {

@@ -21,8 +21,9 @@ import {
   requestPartList,
   serviceAddress,
   text,
-  texts,
   unknownParts,
+  credentialFields,
+  credentialsOf,
 } from '../../schema-parts.js';
 import { type MethodContext, type MethodDefinition, toRequestPart } from '../method-definition.js';
 import {
@@ -74,12 +75,7 @@ export const serviceSchema = Type.Optional(
         description: 'The timeout of the authentication request. Defaults to 10s.',
       }),
       requestHeaders: headerNames('The request headers to send to the service. Defaults to all.'),
-      credentialCookies: texts(
-        'The cookies that hold the session, such as "_oauth2_proxy*". Backends and less trusted policies do not receive them.',
-      ),
-      credentialHeaders: headerNames(
-        'The request headers that hold credentials. Backends and less trusted policies do not receive them.',
-      ),
+      ...credentialFields,
       setHeaders: Type.Optional(
         mapOf(headerValue(), {
           maxProperties: 16,
@@ -225,8 +221,9 @@ export const serviceMethod: MethodDefinition<Spec, AuthServiceSettings, AuthRequ
   build: (settings, context) => ({
     ...toAuthRequest(settings, context),
     ...(context.snippet && { snippet: context.snippet }),
+    ...(context.snippetHeaders && { snippetHeaders: context.snippetHeaders }),
   }),
-  identityHeaders: ({ responseHeaders }) => responseHeaders,
+  identityHeaders: ({ responseHeaders, snippetHeaders = [] }) => [...responseHeaders, ...snippetHeaders],
   services: ({ service }) => [service],
   config: {
     provider: 'auth_request',
@@ -259,11 +256,6 @@ function resolveService(spec: Spec, references: References): AuthServiceSettings
       },
     }),
   };
-}
-
-function credentialsOf(settings: AuthServiceSettings): Pick<AuthRequest, 'credentials'> {
-  const { credentialCookies: cookies = [], credentialHeaders: headers = [] } = settings;
-  return cookies.length + headers.length > 0 ? { credentials: { cookies, headers } } : {};
 }
 
 function toAuthRequest(settings: AuthServiceSettings, context: MethodContext): AuthRequest {

@@ -1,13 +1,9 @@
 import { hash } from 'node:crypto';
 
-import type {
-  ServiceFault,
-  ServiceResponse,
-} from '../../../engine/pipeline/exchange/attempts/service-call.js';
+import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
 import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
-import { writeCdnLoop } from '../../../engine/pipeline/exchange/message/cdn-loop.js';
-import { cookieOf, removeCookies } from '../../../engine/pipeline/exchange/message/cookies.js';
+import { cookieOf } from '../../../engine/pipeline/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/pipeline/exchange/message/fields.js';
 import { PlainRequestHead, type RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
@@ -20,13 +16,26 @@ import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { AuthSnippetRun } from '../../../engine/pipeline/snippets/auth-snippet.js';
 import type { TimerWheel } from '../../../engine/runtime/time/timer-wheel.js';
 import type { Block } from '../../../shared/ir/snippet.js';
-import { anyNameTest } from '../../../shared/util/text/name-test.js';
-import { ANONYMOUS, type Authenticator, denial, type MethodStep, type Verdict } from '../authenticator.js';
-import { callService } from '../../../engine/pipeline/exchange/attempts/call-service.js';
+import {
+  ANONYMOUS,
+  type Authenticator,
+  denial,
+  type Verdict,
+  CLIENT_LEFT,
+} from '../../../engine/pipeline/exchange/authentication/authenticator.js';
+import type { MethodStep } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
-import type { AuthRequest, ServiceCredentials } from './config.js';
+import type { AuthRequest } from './config.js';
 import { isNavigation, type SignIn, signInLocation } from './sign-in.js';
+import type { ServiceCredentials } from '../../../shared/ir/access-control.js';
+import {
+  type AuthOutcome,
+  callAuthService,
+  selectHeaders,
+  serviceUserOf,
+  stripperOf,
+} from '../../../engine/pipeline/exchange/authentication/auth-service.js';
 
 export interface AuthRequestOptions {
   readonly upstream: () => UpstreamTarget | undefined;
@@ -54,6 +63,7 @@ export interface AuthRequestOptions {
   readonly userHeader?: string | undefined;
   readonly signIn?: SignIn | undefined;
   readonly snippet?: Block | undefined;
+  readonly snippetHeaders?: readonly string[] | undefined;
   readonly memory?: DecisionCache | undefined;
   /** Whether requests are allowed while the service does not respond. */
   readonly failOpen: boolean;
@@ -66,10 +76,6 @@ export interface DecisionCache {
   readonly durations: ReadonlyMap<number, number>;
 }
 
-type Outcome = ServiceResponse | ServiceFault;
-
-/** The maximum size of a denial's body that is sent to the client. */
-const MAX_DENIAL_BYTES = 64 * 1024;
 const MAX_REMEMBERED = 20_000;
 
 /**
@@ -80,9 +86,11 @@ export class ServiceAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;
   readonly strip: ((request: RequestHead) => void) | undefined;
   readonly #options: AuthRequestOptions;
-  readonly #known = new ExpiringMap<Outcome>(MAX_REMEMBERED);
-  readonly #pending = new Map<string, Promise<Outcome>>();
+  readonly #known = new ExpiringMap<AuthOutcome>(MAX_REMEMBERED);
+  readonly #pending = new Map<string, Promise<AuthOutcome>>();
   readonly #responseHeaders: readonly string[];
+  readonly #responseFields: IdentityFields;
+  readonly #snippetHeaders: readonly string[];
   readonly #clientHeaders: readonly string[];
   /** Undefined means all headers. */
   readonly #requestHeaders: ReadonlySet<string> | undefined;
@@ -93,7 +101,9 @@ export class ServiceAuthenticator implements Authenticator {
     this.#clientHeaders = forwardableNames(options.clientHeaders);
     const { requestHeaders } = options;
     this.#requestHeaders = requestHeaders && new Set(requestHeaders.map((name) => name.toLowerCase()));
-    this.identityFields = new IdentityFields(this.#responseHeaders);
+    this.#responseFields = new IdentityFields(this.#responseHeaders);
+    this.#snippetHeaders = (options.snippetHeaders ?? []).filter((name) => !this.#responseFields.has(name));
+    this.identityFields = new IdentityFields([...this.#responseHeaders, ...this.#snippetHeaders]);
     this.strip = options.credentials && stripperOf(options.credentials, this.identityFields);
   }
 
@@ -102,11 +112,12 @@ export class ServiceAuthenticator implements Authenticator {
     const run = snippet && new AuthSnippetRun(snippet, key, exchange);
     const outcome =
       run?.status === undefined ? await this.#responseFor(exchange, run) : decidedBySnippet(run.status);
-    if ('fields' in outcome) run?.exportVariables(outcome.status, outcome.fields);
-    return this.#evaluate(outcome, exchange);
+    if (exchange.closed) return CLIENT_LEFT;
+    if ('fields' in outcome) run?.exportVariables(outcome);
+    return this.#evaluate(outcome, exchange, run);
   }
 
-  #responseFor(exchange: StepExchange, run: AuthSnippetRun | undefined): Outcome | Promise<Outcome> {
+  #responseFor(exchange: StepExchange, run: AuthSnippetRun | undefined): AuthOutcome | Promise<AuthOutcome> {
     const { memory, now } = this.#options;
     if (!memory) return this.#callService(exchange, run);
     const key = requestKey(memory.key, exchange);
@@ -123,7 +134,11 @@ export class ServiceAuthenticator implements Authenticator {
   }
 
   /** Requests with the same key wait for the same response. */
-  #learn(key: string, response: Promise<Outcome>, durations: ReadonlyMap<number, number>): Promise<Outcome> {
+  #learn(
+    key: string,
+    response: Promise<AuthOutcome>,
+    durations: ReadonlyMap<number, number>,
+  ): Promise<AuthOutcome> {
     const learnt = response.then((outcome) => {
       this.#pending.delete(key);
       const durationMs = durations.get(outcome.status) ?? 0;
@@ -136,25 +151,18 @@ export class ServiceAuthenticator implements Authenticator {
     return learnt;
   }
 
-  #callService(exchange: StepExchange, run: AuthSnippetRun | undefined): Promise<Outcome> {
+  #callService(exchange: StepExchange, run: AuthSnippetRun | undefined): Promise<AuthOutcome> {
     const { upstream, wheel, timeoutMs } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
-    const request = this.#queryAbout(exchange);
-    run?.editRequest(request);
-    return callService(upstream(), request, {
-      wheel,
-      timeoutMs,
-      namespace: exchange.rule?.namespace,
-      maxBytes: MAX_DENIAL_BYTES,
-      needsBody,
-    });
+    const head = this.#queryAbout(exchange);
+    run?.editRequest(head);
+    return callAuthService(exchange, { upstream: upstream(), wheel, timeoutMs, head, needsBody });
   }
 
   #queryAbout(exchange: StepExchange): PlainRequestHead {
     const { request } = exchange;
     const { authority, method, path, scheme } = this.#options;
     const fields = this.#fieldsAbout(exchange);
-    writeCdnLoop(fields, exchange.cdnLoop);
     return new PlainRequestHead({
       method: method ?? request.method,
       scheme,
@@ -193,10 +201,10 @@ export class ServiceAuthenticator implements Authenticator {
    * credentials.
    */
   #isClaim(name: string): boolean {
-    return name !== 'authorization' && name !== 'cookie' && this.identityFields.has(name);
+    return name !== 'authorization' && name !== 'cookie' && this.#responseFields.has(name);
   }
 
-  #evaluate(outcome: Outcome, exchange: StepExchange): Verdict {
+  #evaluate(outcome: AuthOutcome, exchange: StepExchange, run: AuthSnippetRun | undefined): Verdict {
     const { failOpen, signIn } = this.#options;
     const { status } = outcome;
     if (!('fields' in outcome) || status >= 500 || status < 200) {
@@ -204,36 +212,23 @@ export class ServiceAuthenticator implements Authenticator {
       return failOpen ? ANONYMOUS : denial(503, `authentication service failed: ${detail}`);
     }
     const { fields } = outcome;
-    if (status < 300) return this.#admission(fields);
+    if (status < 300) return this.#admission(fields, run);
     return status === 401 && signIn && isNavigation(exchange)
       ? redirection(signInLocation(signIn, exchange), fields)
       : refusal(outcome);
   }
 
-  #admission(fields: Fields): Verdict {
-    const { userHeader } = this.#options;
-    const user = userHeader === undefined ? '' : (fields.get(userHeader.toLowerCase()) ?? '');
+  #admission(fields: Fields, run: AuthSnippetRun | undefined): Verdict {
     return {
       allowed: true,
-      user,
-      principal: user === '' ? '' : `service ${user}`,
-      identity: chosen(fields, this.#responseHeaders),
-      response: chosen(fields, this.#clientHeaders),
+      ...serviceUserOf(fields, this.#options.userHeader),
+      identity: [
+        ...selectHeaders(fields, this.#responseHeaders),
+        ...(run?.identity(this.#snippetHeaders) ?? []),
+      ],
+      response: selectHeaders(fields, this.#clientHeaders),
     };
   }
-}
-
-/** A header that the service's response replaces holds an identity afterwards, which the backend must get. */
-function stripperOf(
-  credentials: ServiceCredentials,
-  replaced: IdentityFields,
-): (request: RequestHead) => void {
-  const isSession = anyNameTest(credentials.cookies);
-  const headers = credentials.headers.map((name) => name.toLowerCase()).filter((name) => !replaced.has(name));
-  return ({ fields }) => {
-    for (const name of headers) fields.remove(name);
-    removeCookies(fields, isSession);
-  };
 }
 
 /** Relays the service's own response, except for a 304, which would make the client use its cache. */
@@ -245,7 +240,7 @@ function refusal({ status, fields, body }: ServiceResponse): Verdict {
   };
 }
 
-function decidedBySnippet(status: number): Outcome {
+function decidedBySnippet(status: number): AuthOutcome {
   return { status, fields: new FieldList(), body: Buffer.alloc(0), isCut: false };
 }
 
@@ -257,16 +252,12 @@ function redirection(location: string, response: Fields): Verdict {
   return { ...denial(302, 'the user must sign in'), response: { fields, body: Buffer.alloc(0) } };
 }
 
-function setsCookie(outcome: Outcome): boolean {
+function setsCookie(outcome: AuthOutcome): boolean {
   return 'fields' in outcome && outcome.fields.has('set-cookie');
 }
 
 function namesCredentials(key: readonly RequestPart[]): boolean {
   return key.some(({ type }) => type === 'cookie' || type === 'header' || type === 'query');
-}
-
-function chosen(fields: Fields, names: readonly string[]): readonly string[] {
-  return names.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
 }
 
 export const authRequestStep: MethodStep<AuthRequest> = {

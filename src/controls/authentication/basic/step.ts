@@ -7,11 +7,9 @@ import {
   type Authenticator,
   type Denial,
   denial,
-  type MethodStep,
-  quoted,
-  usersOf,
   type Verdict,
-} from '../authenticator.js';
+} from '../../../engine/pipeline/exchange/authentication/authenticator.js';
+import { type MethodStep, quoted, usersOf } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { fieldValueOf, IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import { onlyValue } from '../only-value.js';

@@ -12,9 +12,9 @@ import {
   type Authenticator,
   type Denial,
   denial,
-  type MethodStep,
   type Verdict,
-} from '../authenticator.js';
+} from '../../../engine/pipeline/exchange/authentication/authenticator.js';
+import type { MethodStep } from '../authenticator.js';
 import { fieldValueOf, IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { ClientCertificateAuth } from './config.js';
 import { chainProblem, type Trust } from './verify-chain.js';

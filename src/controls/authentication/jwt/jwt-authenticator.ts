@@ -5,7 +5,13 @@ import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js
 import { cookieOf, withoutCookie } from '../../../engine/pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
-import { type Authenticator, type Denial, denial, quoted, type Verdict } from '../authenticator.js';
+import {
+  type Authenticator,
+  type Denial,
+  denial,
+  type Verdict,
+} from '../../../engine/pipeline/exchange/authentication/authenticator.js';
+import { quoted } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import { onlyValue } from '../only-value.js';

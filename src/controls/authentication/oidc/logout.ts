@@ -1,6 +1,6 @@
 /** Logout by the user (OpenID Connect RP-Initiated Logout) and by the provider (Back-Channel Logout). */
 import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
-import type { Denial } from '../authenticator.js';
+import type { Denial } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 import { claimOf, exactClaimsOf } from '../jwt/claims.js';
 import type { OidcPolicies, OidcPolicy } from './oidc-policy.js';
 import { formPost, page, redirect } from './responses.js';

@@ -1,7 +1,12 @@
 import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { isNavigation } from '../auth-request/sign-in.js';
-import { type Authenticator, denial, type Denial, type Verdict } from '../authenticator.js';
+import {
+  type Authenticator,
+  denial,
+  type Denial,
+  type Verdict,
+} from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
 import type { OidcPolicies, OidcPolicy } from './oidc-policy.js';
 import type { Login } from './logins.js';

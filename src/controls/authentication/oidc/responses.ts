@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { STATUS_CODES } from '../../../shared/util/process/node-http.js';
 
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
-import { denial, type Denial } from '../authenticator.js';
+import { denial, type Denial } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 
 export function redirect(location: string, cookies: readonly string[]): Denial {
   const fields = fieldsWith(cookies, ['location', location]);

@@ -3,7 +3,7 @@ import type { JWTPayload } from 'jose';
 import { messageOf } from '../../../shared/util/errors.js';
 import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { hostnameOf } from '../../../engine/pipeline/exchange/message/heads.js';
-import type { Admission } from '../authenticator.js';
+import type { Admission } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { type ClaimRules, claimText, identityOf, parseClaims, unmetRequirement } from '../jwt/claims.js';
 import type { PolicyMemory } from './policy-memory.js';

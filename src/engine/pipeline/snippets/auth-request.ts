@@ -1,19 +1,13 @@
 /** `auth_request`: a subrequest to a location of the server snippet decides whether a request is allowed. */
-import { callService } from '../exchange/attempts/call-service.js';
 import type { NginxCalls } from '../../../controls/nginx/config.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { Block, BlockSettings, DenialPage } from '../../../shared/ir/snippet.js';
-import { CpuLimitExceeded, cpuMeter } from '../../../shared/util/cpu-meter.js';
-import { messageOf } from '../../../shared/util/errors.js';
+import { cpuMeter } from '../../../shared/util/cpu-meter.js';
 import type { ControlServices } from '../access/compiled-control.js';
-import type { ServiceFault, ServiceResponse } from '../exchange/attempts/service-call.js';
-import { joinCallers } from '../exchange/client/caller.js';
-import { CONTINUE, type StepOutcome, SUSPENDED } from '../exchange/contracts/step-outcome.js';
+import type { ServiceResponse } from '../exchange/attempts/service-call.js';
 import type { StepExchange } from '../exchange/exchange.js';
-import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
-import { AUTHORIZATION_TIMEOUT_MS, deny } from '../filters/external-auth/authorization-outcome.js';
 import { isAboutContent, isForwardable } from '../filters/external-auth/forwardable-fields.js';
 import { findLocation } from './find-location.js';
 import { editHeaders, setAuthority, setProxyHeaders } from './header-edits.js';
@@ -22,75 +16,93 @@ import { isRedirect, toResponse } from './send-reply.js';
 import { type Selection, SnippetRun } from './snippet-state.js';
 import { type Reply, StatementRunner } from './statement-runner.js';
 import { encodePath, toHeaderText, toTargetText } from './uri-text.js';
+import {
+  ANONYMOUS,
+  type Authenticator,
+  CLIENT_LEFT,
+  denial,
+  type Denial,
+  type Verdict,
+} from '../exchange/authentication/authenticator.js';
+import { IdentityFields } from '../exchange/message/identity-fields.js';
+import {
+  type AuthOutcome,
+  callAuthService,
+  replacing,
+  serviceUserOf,
+  stripperOf,
+} from '../exchange/authentication/auth-service.js';
+import { expandIdentity, exportVariables } from './auth-snippet.js';
+import type { SnippetIdentity } from '../../../shared/ir/access-control.js';
 
-/** The maximum size of an `error_page` that comes from a backend. */
-const MAX_PAGE_BYTES = 64 * 1024;
-
-type Outcome = ServiceResponse | ServiceFault;
-
-export class AuthRequestControl {
-  readonly #control: NginxCalls<string>;
+export class SnippetAuthenticator implements Authenticator {
+  readonly identityFields: IdentityFields;
+  readonly strip: Authenticator['strip'];
+  readonly #control: NginxCalls<string> & SnippetIdentity;
   readonly #services: ControlServices;
 
-  constructor(control: NginxCalls<string>, services: ControlServices) {
+  constructor(control: NginxCalls<string> & SnippetIdentity, services: ControlServices) {
     this.#control = control;
     this.#services = services;
+    this.identityFields = new IdentityFields(control.identityHeaders ?? []);
+    this.strip = control.credentials && stripperOf(control.credentials, this.identityFields);
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
     const selection = SnippetRun.of(exchange).selected.get(this.#control.snippets);
-    const path = selection?.settings.authRequest ?? '';
-    if (!selection || path === '') return CONTINUE;
-    this.#authorize(path, selection).catch((fault: unknown) => {
-      if (!exchange.closed)
-        exchange.refuse(
-          fault instanceof CpuLimitExceeded ? 503 : 500,
-          `auth_request failed: ${messageOf(fault)}`,
-        );
-    });
-    return SUSPENDED;
+    if (!selection) return ANONYMOUS;
+    const path = selection.settings.authRequest ?? '';
+    if (path !== '') return this.#authorize(path, selection);
+    return { ...ANONYMOUS, editRequest: replacing(this.#identityHeadersOf(selection), new FieldList()) };
   }
 
-  async #authorize(path: string, selection: Selection): Promise<void> {
-    const { exchange } = selection.state;
+  /** As in nginx, a location that does not set one of the headers passes on the client's. */
+  #identityHeadersOf({ settings: { proxyHeaders = [] } }: Selection): readonly string[] {
+    return (this.#control.identityHeaders ?? []).filter((one) =>
+      proxyHeaders.some(({ name }) => name === one),
+    );
+  }
+
+  async #authorize(path: string, selection: Selection): Promise<Verdict> {
+    const { state, settings } = selection;
+    const { exchange } = state;
     const outcome = await this.#subrequest(path, selection, false);
-    if (exchange.closed) return;
+    if (exchange.closed) return CLIENT_LEFT;
     const { status } = outcome;
-    if (!('fields' in outcome) || status >= 500) {
-      exchange.refuse(
-        503,
-        `auth_request failed: ${'detail' in outcome ? outcome.detail : `status ${status}`}`,
-      );
-      return;
-    }
-    exportVariables(outcome, selection);
+    if (!('fields' in outcome) || status >= 500)
+      return denial(503, `auth_request failed: ${'detail' in outcome ? outcome.detail : `status ${status}`}`);
+    exportVariables(outcome, settings, state);
     // `add_header` may pass on a cookie of the service, so the response leaves as private.
     if (outcome.fields.has('set-cookie')) exchange.sessionCookies ??= new Map();
-    if (status === 401 || status === 403) await this.#deny(outcome, selection);
-    else if (status >= 300) exchange.refuse(500, `auth_request got the unexpected status ${status}`);
-    else {
-      exchange.caller = joinCallers(exchange.caller, { user: '', identity: [], principal: '' });
-      exchange.proceed();
-    }
+    if (status === 401 || status === 403) return this.#denial(outcome, selection);
+    if (status >= 300) return denial(500, `auth_request got the unexpected status ${status}`);
+    const names = this.#identityHeadersOf(selection);
+    const identity = expandIdentity(names, selection);
+    return {
+      allowed: true,
+      ...serviceUserOf(outcome.fields, this.#control.userHeader),
+      identity,
+      editRequest: replacing(names, new FieldList([...identity])),
+    };
   }
 
-  async #deny({ status, fields }: ServiceResponse, selection: Selection): Promise<void> {
-    const { exchange } = selection.state;
+  async #denial({ status, fields }: ServiceResponse, selection: Selection): Promise<Denial> {
     const challenges = status === 401 ? fields.getAll('www-authenticate') : [];
+    const plain = denial(status, 'auth_request denies the request', ...challenges);
     const page = selection.settings.denialPages?.find(({ statuses }) => statuses.includes(status));
     const response = page && (await this.#pageOf(page, status, selection));
-    if (exchange.closed) return;
-    if (!response) {
-      const headers = challenges.flatMap((challenge) => ['www-authenticate', challenge]);
-      exchange.refuse(status, 'auth_request denies the request', headers);
-      return;
-    }
+    if (!response) return plain;
     const sent = new FieldList();
     response.fields.forEach((name, value) => {
       if (isForwardable(name) || isAboutContent(name)) sent.add(name, value);
     });
     for (const challenge of challenges) sent.add('www-authenticate', challenge);
-    deny(exchange, response.status, sent, response.body);
+    return {
+      ...plain,
+      status: response.status,
+      response: { fields: sent, body: response.body },
+      suitsGrpc: true,
+    };
   }
 
   /** Undefined if the page cannot be loaded. The client then gets the plain denial. */
@@ -117,7 +129,7 @@ export class AuthRequestControl {
   }
 
   /** Runs the location of a path or name. Its variables are those of the request, as in nginx. */
-  #subrequest(location: string, selection: Selection, isPage: boolean): Promise<Outcome> {
+  #subrequest(location: string, selection: Selection, isPage: boolean): Promise<AuthOutcome> {
     const { state } = selection;
     const { uri, args } = state;
     try {
@@ -129,7 +141,7 @@ export class AuthRequestControl {
     }
   }
 
-  #runLocation(location: string, selection: Selection, isPage: boolean): Outcome | Promise<Outcome> {
+  #runLocation(location: string, selection: Selection, isPage: boolean): AuthOutcome | Promise<AuthOutcome> {
     const { state, server } = selection;
     const block = locate(location, selection);
     if (!block) return { status: 503, detail: 'the named location does not exist' };
@@ -146,7 +158,7 @@ export class AuthRequestControl {
     return this.#call({ ...selection, settings, target }, isPage);
   }
 
-  #call(selection: Selection, isPage: boolean): Outcome | Promise<Outcome> {
+  #call(selection: Selection, isPage: boolean): AuthOutcome | Promise<AuthOutcome> {
     const {
       settings: { proxyPass: pass },
       state,
@@ -156,15 +168,10 @@ export class AuthRequestControl {
     const path = pass && passedTarget(pass, target, state);
     if (!upstream || path === undefined)
       return { status: 503, detail: 'its location has no usable proxy_pass' };
-    const request = toSubrequest(path, selection);
-    setAuthority(request, passedAuthority(pass, selection) ?? '');
-    return callService(upstream, request, {
-      wheel: this.#services.wheel,
-      timeoutMs: AUTHORIZATION_TIMEOUT_MS,
-      namespace: state.exchange.rule?.namespace,
-      maxBytes: MAX_PAGE_BYTES,
-      needsBody: () => isPage,
-    });
+    const head = toSubrequest(path, selection);
+    setAuthority(head, passedAuthority(pass, selection) ?? '');
+    const { wheel } = this.#services;
+    return callAuthService(state.exchange, { upstream, wheel, head, needsBody: () => isPage });
   }
 }
 
@@ -183,7 +190,7 @@ function decides({ status }: Reply, { proxyPass }: BlockSettings, { originalPath
 
 /** A GET with the headers of the client's request, and without its body. */
 function toSubrequest(path: string, { settings, state }: Selection): PlainRequestHead {
-  const { request, cdnLoop } = state.exchange;
+  const { request } = state.exchange;
   const fields = new FieldList();
   request.fields.forEach((name, value) => {
     if (isForwardable(name) && !isAboutContent(name)) fields.add(name, value);
@@ -192,7 +199,6 @@ function toSubrequest(path: string, { settings, state }: Selection): PlainReques
   const head = new PlainRequestHead({ method: 'GET', scheme, authority: request.authority, path, fields });
   editHeaders(fields, settings.inputHeaders ?? [], state);
   setProxyHeaders(head, settings.proxyHeaders ?? [], state);
-  writeCdnLoop(fields, cdnLoop);
   return head;
 }
 
@@ -202,13 +208,4 @@ function replied(reply: Reply, settings: BlockSettings, { state }: Selection): S
   for (const { name, value } of settings.addedHeaders ?? [])
     if (name === 'set-cookie') fields.add(name, toHeaderText(state.expand(value)));
   return { status: reply.status, fields, body, isCut: false };
-}
-
-/** Applies `auth_request_set`. */
-function exportVariables({ status, fields }: ServiceResponse, { settings, state }: Selection): void {
-  state.response = { status, received: fields, sent: fields };
-  cpuMeter.run(state.exchange, () => {
-    for (const { variable, value } of settings.exports ?? []) state.set(variable, state.expand(value));
-  });
-  state.response = undefined;
 }

@@ -1,13 +1,13 @@
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { Block, BlockSettings } from '../../../shared/ir/snippet.js';
 import type { StepExchange } from '../exchange/exchange.js';
-import type { Fields } from '../exchange/message/fields.js';
 import type { RequestHead } from '../exchange/message/heads.js';
-import { editHeaders, setProxyHeaders } from './header-edits.js';
-import { SnippetRun, type SnippetState } from './snippet-state.js';
+import { editHeaders, setProxyHeaders, isEditable } from './header-edits.js';
+import { SnippetRun, type SnippetState, type Selection } from './snippet-state.js';
 import { StatementRunner } from './statement-runner.js';
-import { toTargetText } from './uri-text.js';
+import { toTargetText, toHeaderText } from './uri-text.js';
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';
+import type { ServiceResponse } from '../exchange/attempts/service-call.js';
 
 /** One run of the snippet of an external authentication request. It continues between steps, so it starts the CPU meter itself. */
 export class AuthSnippetRun {
@@ -15,6 +15,7 @@ export class AuthSnippetRun {
   readonly status: number | undefined;
   readonly #settings: BlockSettings;
   readonly #state: SnippetState;
+  readonly #selection: Selection | undefined;
 
   /** @param key the key of the authentication control */
   constructor(block: Block, key: string, exchange: StepExchange) {
@@ -29,6 +30,7 @@ export class AuthSnippetRun {
     this.status = status ?? (settings.isClosed === true ? 503 : undefined);
     this.#settings = settings;
     this.#state = state;
+    this.#selection = state.run.selected.get(`snippets${key.slice(key.indexOf('/'))}`);
   }
 
   editRequest(request: RequestHead): void {
@@ -40,14 +42,41 @@ export class AuthSnippetRun {
     });
   }
 
-  /** Applies `auth_request_set` to the response of the service. */
-  exportVariables(status: number, fields: Fields): void {
-    const state = this.#state;
-    state.response = { status, received: fields, sent: fields };
-    cpuMeter.run(state.exchange, () => {
-      for (const { variable, value } of this.#settings.exports ?? [])
-        state.set(variable, state.expand(value));
-    });
-    state.response = undefined;
+  exportVariables(response: ServiceResponse): void {
+    exportVariables(response, this.#settings, this.#state);
   }
+
+  /** The values that the location of the same policy gives these headers. */
+  identity(names: readonly string[]): readonly string[] {
+    return this.#selection && names.length > 0 ? expandIdentity(names, this.#selection) : [];
+  }
+}
+
+/** Applies `auth_request_set` to the response of a service. */
+export function exportVariables(
+  { status, fields }: ServiceResponse,
+  settings: BlockSettings,
+  state: SnippetState,
+): void {
+  state.response = { status, received: fields, sent: fields };
+  cpuMeter.run(state.exchange, () => {
+    for (const { variable, value } of settings.exports ?? []) state.set(variable, state.expand(value));
+  });
+  state.response = undefined;
+}
+
+/** Evaluates `proxy_set_header` for identity headers, which later steps need. Returns alternating names and values. */
+export function expandIdentity(names: readonly string[], { settings, state }: Selection): readonly string[] {
+  const edits = (settings.proxyHeaders ?? []).filter(({ name }) => names.includes(name) && isEditable(name));
+  const { isAdmitted } = state;
+  // `$remote_user` must not be a name that the client only claims.
+  state.isAdmitted = true;
+  const identity = cpuMeter.run(state.exchange, () =>
+    edits.flatMap(({ name, value }) => {
+      const text = toHeaderText(state.expand(value));
+      return text === '' ? [] : [name, text];
+    }),
+  );
+  state.isAdmitted = isAdmitted;
+  return identity;
 }

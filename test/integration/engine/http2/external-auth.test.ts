@@ -2,7 +2,7 @@ import * as grpc from '@grpc/grpc-js';
 import { expect } from 'chai';
 import { FieldList } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../../../src/engine/pipeline/exchange/message/heads.js';
-import { RESPONDED, SUSPENDED } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
+import { SUSPENDED } from '../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../../src/engine/runtime/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 import {
@@ -13,6 +13,7 @@ import type { ExternalAuth } from '../../../../src/shared/ir/http-filter.js';
 import { decodeCheck, encodeVerdict, headerOf, type SeenCheck } from '../../../support/engine/ext-authz.js';
 import { FakeExchange, fieldsOf } from '../../../support/engine/fake-exchange.js';
 import { Http2Bench } from '../../../support/engine/http2-bench.js';
+import { until } from '../../../support/until.js';
 
 const FILTER: ExternalAuth = {
   type: 'external-auth',
@@ -220,10 +221,12 @@ describe('external authorization over gRPC', () => {
     compileExternalAuth(FILTER, target, wheel).requestStep.run(late);
     nowMs = 10_100;
     wheel.advance();
+    await until(() => late.ended);
     expect(late.refusedWith?.status).to.equal(504);
     const none: UpstreamTarget = { key: 'u', choose: () => ({ status: 503, reason: 'no endpoint' }) };
     const alone = new FakeExchange();
-    expect(compileExternalAuth(FILTER, none, bench.wheel).requestStep.run(alone)).to.equal(RESPONDED);
+    compileExternalAuth(FILTER, none, bench.wheel).requestStep.run(alone);
+    await until(() => alone.ended);
     expect(alone.refusedWith?.status).to.equal(503);
     const dead = bench.connector(1);
     target = { key: 'u', choose: () => dead };

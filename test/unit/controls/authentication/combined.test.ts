@@ -5,7 +5,7 @@ import {
   type Authenticator,
   denial,
   type Verdict,
-} from '../../../../src/controls/authentication/authenticator.js';
+} from '../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 import { IdentityFields } from '../../../../src/engine/pipeline/exchange/message/identity-fields.js';
 import { FakeExchange } from '../../../support/engine/fake-exchange.js';
 

@@ -4,6 +4,7 @@ import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { GrpcAuthorization } from './grpc-authorization.js';
 import { HttpAuthorization } from './http-authorization.js';
+import { AuthenticationGuard } from '../../exchange/authentication/authentication-guard.js';
 
 export interface CompiledAuthorization {
   readonly requestStep: RequestStep;
@@ -17,7 +18,10 @@ export function compileExternalAuth(
   upstream: UpstreamTarget,
   wheel: TimerWheel,
 ): CompiledAuthorization {
-  if (filter.protocol === 'http') return { requestStep: new HttpAuthorization(filter, upstream, wheel) };
-  const requestStep = new GrpcAuthorization(filter, upstream, wheel);
-  return { requestStep, responseStep: requestStep.responseStep };
+  const isHttp = filter.protocol === 'http';
+  const guard = new AuthenticationGuard(
+    isHttp ? new HttpAuthorization(filter, upstream, wheel) : new GrpcAuthorization(filter, upstream, wheel),
+  );
+  const requestStep = { run: guard.admit.bind(guard) };
+  return isHttp ? { requestStep } : { requestStep, responseStep: { run: guard.respond.bind(guard) } };
 }

@@ -1,7 +1,9 @@
 import type { StepExchange } from '../../exchange/exchange.js';
-import { RESPONDED, SUSPENDED, type StepOutcome } from '../../exchange/contracts/step-outcome.js';
+import { CLIENT_LEFT, type Verdict } from '../../exchange/authentication/authenticator.js';
+import { failed } from './authorization-outcome.js';
 
-const TOO_LARGE = 'external authorization: the body is larger than forwardBody.maxSize';
+const TOO_LARGE = failed({ status: 413, detail: 'the body is larger than forwardBody.maxSize' });
+const NO_MEMORY = failed({ status: 503, detail: 'the memory budget is used up' });
 
 /**
  * Runs the check with the whole request body, or with undefined for none. A body that is too large to check
@@ -11,19 +13,16 @@ const TOO_LARGE = 'external authorization: the body is larger than forwardBody.m
 export function checkWithBody(
   exchange: StepExchange,
   limit: number,
-  callService: (body: Buffer | undefined) => StepOutcome,
-): StepOutcome {
+  callService: (body: Buffer | undefined) => Promise<Verdict>,
+): Verdict | Promise<Verdict> {
   const { contentLength } = exchange.request;
   if (limit === 0 || contentLength === 0) return callService(undefined);
-  if (contentLength > limit) {
-    exchange.refuse(413, TOO_LARGE);
-    return RESPONDED;
-  }
-  exchange.collectBody(limit, (body) => {
-    if (exchange.closed) return;
-    if (body) callService(body);
-    else if (exchange.requestBytes > limit) exchange.refuse(413, TOO_LARGE);
-    else exchange.refuse(503, 'external authorization: the memory budget is used up');
+  if (contentLength > limit) return TOO_LARGE;
+  return new Promise((resolve) => {
+    exchange.collectBody(limit, (body) => {
+      if (exchange.closed) resolve(CLIENT_LEFT);
+      else if (body) resolve(callService(body));
+      else resolve(exchange.requestBytes > limit ? TOO_LARGE : NO_MEMORY);
+    });
   });
-  return SUSPENDED;
 }

@@ -1,23 +1,16 @@
 import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { authorityOf } from '../../exchange/attempts/endpoint-names.js';
-import type { StepExchange, RequestStep, ResponseStep } from '../../exchange/exchange.js';
+import type { StepExchange } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
 import type { BodyChunk } from '../../exchange/body/body-chunk.js';
-import type { StepOutcome } from '../../exchange/contracts/step-outcome.js';
 import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
 import type { UpstreamTarget } from '../../exchange/contracts/upstream.js';
 import { FAILED, WRITTEN, type WriteOutcome } from '../../../transport/transport.js';
-import { ServiceCall } from '../../exchange/attempts/service-call.js';
-import {
-  AUTHORIZATION_TIMEOUT_MS,
-  deny,
-  recordAuthorized,
-  refuse,
-  suspendFor,
-} from './authorization-outcome.js';
+import { ServiceCall, type ServiceCallOptions } from '../../exchange/attempts/service-call.js';
+import { authorized, denied, failed } from './authorization-outcome.js';
 import {
   decodeCheckResponse,
   encodeCheckRequest,
@@ -27,7 +20,15 @@ import {
 import { checkWithBody } from './forwarded-body.js';
 import { isForwardable, forwardableNames } from './forwardable-fields.js';
 import { writeCdnLoop } from '../../exchange/message/cdn-loop.js';
-import { addSessionCookies } from '../../exchange/responses/response-steps.js';
+import { AUTH_TIMEOUT_MS } from '../../exchange/authentication/auth-service.js';
+import {
+  type Admission,
+  type Authenticator,
+  CLIENT_LEFT,
+  type Denial,
+  type Verdict,
+} from '../../exchange/authentication/authenticator.js';
+import { IdentityFields } from '../../exchange/message/identity-fields.js';
 
 const CHECK = '/envoy.service.auth.v3.Authorization/Check';
 /** The length of the flag and size prefix before each gRPC message. */
@@ -38,19 +39,14 @@ const MAX_RESPONSE_BYTES = 256 * 1024;
  * Calls a service that implements Envoy's `ext_authz` protocol, version 3 (GEP-1494). Only a plain "OK"
  * allows the request. Everything else denies it, including malformed responses.
  */
-export class GrpcAuthorization implements RequestStep {
-  /** Adds the service's headers to the response. */
-  readonly responseStep: ResponseStep = {
-    run: (exchange, head) => {
-      change(head.fields, this.#responseHeaders.get(exchange) ?? []);
-    },
-  };
+export class GrpcAuthorization implements Authenticator {
+  /** The service names its headers for each request. */
+  readonly identityFields = new IdentityFields([]);
   readonly #filter: ExternalAuth;
   readonly #upstream: UpstreamTarget;
   readonly #wheel: TimerWheel;
   /** If empty, all headers are sent. */
   readonly #requestHeaders: ReadonlySet<string>;
-  readonly #responseHeaders = new WeakMap<StepExchange, readonly AuthorizedHeader[]>();
 
   constructor(filter: ExternalAuth, upstream: UpstreamTarget, wheel: TimerWheel) {
     this.#filter = filter;
@@ -59,31 +55,26 @@ export class GrpcAuthorization implements RequestStep {
     this.#requestHeaders = new Set(filter.allowedRequestHeaders.map((name) => name.toLowerCase()));
   }
 
-  run(exchange: StepExchange): StepOutcome {
+  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
     return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
       this.#callService(exchange, body),
     );
   }
 
-  #callService(exchange: StepExchange, body: Buffer | undefined): StepOutcome {
+  async #callService(exchange: StepExchange, body: Buffer | undefined): Promise<Verdict> {
     const message = framed(encodeCheckRequest(exchange, this.#allowedHeaders(exchange.request.fields), body));
-    const call = new GrpcCall(exchange, this.#wheel, (allowance) => {
-      apply(exchange, allowance);
-      const { responseHeaders } = allowance;
-      if (responseHeaders.length === 0) return;
-      const cookies = responseHeaders.filter(({ name }) => name === 'set-cookie');
-      addSessionCookies(
-        exchange,
-        this,
-        cookies.map(({ value }) => value),
+    const { cdnLoop, rule } = exchange;
+    const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, cdnLoop);
+    const result = await new Promise<AuthorizedChanges | Denial>((done) => {
+      const call = new GrpcCall(
+        { wheel: this.#wheel, timeoutMs: AUTH_TIMEOUT_MS, namespace: rule?.namespace },
+        done,
       );
-      this.#responseHeaders.set(
-        exchange,
-        responseHeaders.filter((header) => !cookies.includes(header)),
-      );
+      const unavailable = call.begin({ upstream: this.#upstream, headFor, body: message });
+      if (unavailable) done(failed({ status: unavailable.status, detail: unavailable.reason }));
     });
-    const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, exchange.cdnLoop);
-    return suspendFor(exchange, call.begin({ upstream: this.#upstream, headFor, body: message }));
+    if (exchange.closed) return CLIENT_LEFT;
+    return 'detail' in result ? result : toAdmission(exchange.request.fields, result);
   }
 
   #allowedHeaders(fields: Fields): ReadonlyMap<string, string> {
@@ -103,7 +94,7 @@ function checkHead(endpoint: UpstreamEndpoint, cdnLoop: string): PlainRequestHea
     'content-type',
     'application/grpc',
     'grpc-timeout',
-    `${String(AUTHORIZATION_TIMEOUT_MS)}m`,
+    `${String(AUTH_TIMEOUT_MS)}m`,
   ]);
   writeCdnLoop(fields, cdnLoop);
   return new PlainRequestHead({
@@ -118,15 +109,13 @@ function checkHead(endpoint: UpstreamEndpoint, cdnLoop: string): PlainRequestHea
 }
 
 class GrpcCall extends ServiceCall {
-  readonly #exchange: StepExchange;
-  readonly #allowed: (allowance: AuthorizedChanges) => void;
+  readonly #done: (result: AuthorizedChanges | Denial) => void;
   readonly #parts: Buffer[] = [];
   #length = 0;
 
-  constructor(exchange: StepExchange, wheel: TimerWheel, allowed: (allowance: AuthorizedChanges) => void) {
-    super({ wheel, timeoutMs: AUTHORIZATION_TIMEOUT_MS, namespace: exchange.rule?.namespace });
-    this.#exchange = exchange;
-    this.#allowed = allowed;
+  constructor(options: ServiceCallOptions, done: (result: AuthorizedChanges | Denial) => void) {
+    super(options);
+    this.#done = done;
   }
 
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
@@ -157,7 +146,7 @@ class GrpcCall extends ServiceCall {
   }
 
   protected failed(status: number, detail: string): void {
-    if (!this.#exchange.closed) refuse(this.#exchange, status, detail);
+    this.#done(failed({ status, detail }));
   }
 
   #give(detail: string): typeof FAILED {
@@ -171,27 +160,38 @@ class GrpcCall extends ServiceCall {
     const isWhole =
       bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readUInt32BE(1) === bytes.length - PREFIX_BYTES;
     const response = isWhole ? decodeCheckResponse(bytes.subarray(PREFIX_BYTES)) : undefined;
-    if (this.#exchange.closed) return;
     if (!response) {
       this.failed(503, 'the response is not a valid CheckResponse or uses an unsupported feature');
     } else if (response.allowed) {
-      this.#allowed(response);
-      this.#exchange.proceed();
+      this.#done(response);
     } else {
       const fields = new FieldList();
       change(fields, response.headers);
-      deny(this.#exchange, response.status, fields, response.body);
+      this.#done(denied({ status: response.status, fields, body: response.body }));
     }
   }
 }
 
-function apply(exchange: StepExchange, { requestHeaders, requestHeadersToRemove }: AuthorizedChanges): void {
-  const { fields } = exchange.request;
+function toAdmission(request: Fields, changes: AuthorizedChanges): Admission {
+  const { requestHeaders, requestHeadersToRemove, responseHeaders } = changes;
   const overwritten = requestHeaders.filter(({ action }) => action === 'overwrite').map(({ name }) => name);
-  for (const name of forwardableNames([...requestHeadersToRemove, ...overwritten]))
-    removeEverySpelling(fields, name);
-  change(fields, requestHeaders);
-  recordAuthorized(exchange, forwardableNames(requestHeaders.map(({ name }) => name)));
+  const editRequest = (fields: Fields): void => {
+    for (const name of forwardableNames([...requestHeadersToRemove, ...overwritten]))
+      removeEverySpelling(fields, name);
+    change(fields, requestHeaders);
+  };
+  // The service may append to a header, so the identity is known only from the result.
+  const edited = request.toList();
+  editRequest(edited);
+  const others = responseHeaders.filter(({ name }) => name !== 'set-cookie');
+  return {
+    ...authorized(edited, forwardableNames(requestHeaders.map(({ name }) => name))),
+    editRequest,
+    response: responseHeaders.flatMap(({ name, value }) => (name === 'set-cookie' ? [name, value] : [])),
+    editResponse: (fields) => {
+      change(fields, others);
+    },
+  };
 }
 
 function change(fields: Fields, changes: readonly AuthorizedHeader[]): void {

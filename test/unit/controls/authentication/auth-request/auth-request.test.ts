@@ -3,7 +3,7 @@ import {
   ServiceAuthenticator,
   type AuthRequestOptions,
 } from '../../../../../src/controls/authentication/auth-request/step.js';
-import { AuthenticationGuard } from '../../../../../src/controls/authentication/authentication-guard.js';
+import { AuthenticationGuard } from '../../../../../src/engine/pipeline/exchange/authentication/authentication-guard.js';
 import { PlainResponseHead } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { SUSPENDED } from '../../../../../src/engine/pipeline/exchange/contracts/step-outcome.js';
 import { TimerWheel } from '../../../../../src/engine/runtime/time/timer-wheel.js';

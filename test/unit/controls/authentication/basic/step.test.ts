@@ -1,6 +1,6 @@
 import { hashSync } from 'bcryptjs';
 import { expect } from 'chai';
-import type { Verdict } from '../../../../../src/controls/authentication/authenticator.js';
+import type { Verdict } from '../../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 import {
   BasicAuthenticator,
   type BasicOptions,

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 
-import type { Verdict } from '../../../../../src/controls/authentication/authenticator.js';
+import type { Verdict } from '../../../../../src/engine/pipeline/exchange/authentication/authenticator.js';
 import {
   BEARER,
   JwtAuthenticator,

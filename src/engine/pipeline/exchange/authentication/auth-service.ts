@@ -1,0 +1,72 @@
+/** What the authenticators that call an HTTP service share: a policy's service, ExternalAuth and `auth_request`. */
+import type { ServiceCredentials } from '../../../../shared/ir/access-control.js';
+import { anyNameTest } from '../../../../shared/util/text/name-test.js';
+import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
+import { callService } from '../attempts/call-service.js';
+import type { ServiceFault, ServiceResponse } from '../attempts/service-call.js';
+import type { Caller } from '../client/caller.js';
+import type { UpstreamTarget } from '../contracts/upstream.js';
+import type { StepExchange } from '../exchange.js';
+import { writeCdnLoop } from '../message/cdn-loop.js';
+import { removeCookies } from '../message/cookies.js';
+import type { Fields } from '../message/fields.js';
+import type { RequestHead } from '../message/heads.js';
+import type { IdentityFields } from '../message/identity-fields.js';
+import { removeEverySpelling } from '../message/field-spellings.js';
+
+/** How long a service may take by default. */
+export const AUTH_TIMEOUT_MS = 10_000;
+/** The maximum size of a denial's body that is sent to the client. */
+const MAX_DENIAL_BYTES = 64 * 1024;
+
+export type AuthOutcome = ServiceResponse | ServiceFault;
+
+interface AuthCall {
+  readonly upstream: UpstreamTarget | undefined;
+  readonly wheel: TimerWheel;
+  readonly timeoutMs?: number;
+  readonly head: RequestHead;
+  readonly body?: Buffer | undefined;
+  /** Whether the client gets the body of a response with this status. */
+  readonly needsBody: (status: number) => boolean;
+}
+
+/** Never rejects. */
+export function callAuthService({ cdnLoop, rule }: StepExchange, call: AuthCall): Promise<AuthOutcome> {
+  const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody } = call;
+  writeCdnLoop(head.fields, cdnLoop);
+  const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };
+  return callService(upstream, head, options, body);
+}
+
+/** The user of a request that a service has allowed. Without a name, the caller still counts as authenticated. */
+export function serviceUserOf(response: Fields, userHeader?: string): Pick<Caller, 'user' | 'principal'> {
+  const user = userHeader === undefined ? '' : (response.get(userHeader.toLowerCase()) ?? '');
+  return { user, principal: user === '' ? '' : `service ${user}` };
+}
+
+/** The headers with these names, as alternating names and values. */
+export function selectHeaders(fields: Fields, names: readonly string[]): readonly string[] {
+  return names.flatMap((name) => fields.getAll(name).flatMap((value) => [name, value]));
+}
+
+/** Returns the edit that gives a request these headers only as they are in `given`. */
+export function replacing(names: readonly string[], given: Fields): (fields: Fields) => void {
+  return (fields) => {
+    for (const name of names) removeEverySpelling(fields, name);
+    for (const name of names) for (const value of given.getAll(name)) fields.add(name, value);
+  };
+}
+
+/** A header that the service's response replaces holds an identity afterwards, which the backend must get. */
+export function stripperOf(
+  credentials: ServiceCredentials,
+  replaced: IdentityFields,
+): (request: RequestHead) => void {
+  const isSession = anyNameTest(credentials.cookies);
+  const headers = credentials.headers.map((name) => name.toLowerCase()).filter((name) => !replaced.has(name));
+  return ({ fields }) => {
+    for (const name of headers) fields.remove(name);
+    removeCookies(fields, isSession);
+  };
+}

@@ -1,0 +1,126 @@
+import { messageOf } from '../../../../shared/util/errors.js';
+import { joinCallers } from '../client/caller.js';
+import type { StepExchange } from '../exchange.js';
+import { FieldList, type Fields } from '../message/fields.js';
+import { isGrpc } from '../responses/grpc-response.js';
+import { type ResponseHead, PlainResponseHead } from '../message/heads.js';
+import { RESPONDED, CONTINUE, type StepOutcome, SUSPENDED } from '../contracts/step-outcome.js';
+import type { Admission, Authenticator, Denial, Verdict } from './authenticator.js';
+import type { IdentityFields } from '../message/identity-fields.js';
+import type { CredentialSource } from '../client/credentials.js';
+import { addSessionCookies } from '../responses/response-steps.js';
+import { CpuLimitExceeded } from '../../../../shared/util/cpu-meter.js';
+
+/** Allows a request if its authenticator does, and passes the caller's identity to the backend. */
+export class AuthenticationGuard {
+  readonly identityFields: IdentityFields;
+  readonly credentials: CredentialSource | undefined;
+  readonly #authenticator: Authenticator;
+  readonly #isObserver: boolean;
+  readonly #responseEdits = new WeakMap<StepExchange, (fields: Fields) => void>();
+
+  /** An observer identifies the caller but denies no request. */
+  constructor(authenticator: Authenticator, isObserver = false) {
+    this.identityFields = authenticator.identityFields;
+    this.credentials = (authenticator.strip ?? authenticator.hideInUrl) && authenticator;
+    this.#authenticator = authenticator;
+    this.#isObserver = isObserver;
+  }
+
+  admit(exchange: StepExchange): StepOutcome {
+    const verdict = this.#authenticator.authenticate(exchange);
+    if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : RESPONDED;
+    verdict
+      .then((later) => {
+        if (!exchange.closed && this.#settle(exchange, later)) exchange.proceed();
+      })
+      .catch((fault: unknown) => {
+        if (exchange.closed) return;
+        exchange.refuse(
+          fault instanceof CpuLimitExceeded ? 503 : 500,
+          `authentication failed: ${messageOf(fault)}`,
+        );
+      });
+    return SUSPENDED;
+  }
+
+  respond(exchange: StepExchange, head: ResponseHead): void {
+    this.#responseEdits.get(exchange)?.(head.fields);
+  }
+
+  close(): void {
+    this.#authenticator.close?.();
+  }
+
+  /** Returns whether the request may continue. */
+  #settle(exchange: StepExchange, verdict: Verdict): boolean {
+    if (!verdict.allowed && !this.#isObserver) {
+      refuse(exchange, verdict);
+      return false;
+    }
+    if (verdict.allowed) this.#introduce(exchange, verdict);
+    else this.identityFields.removeFrom(exchange.request.fields);
+    return true;
+  }
+
+  #introduce(exchange: StepExchange, admission: Admission): void {
+    const { identity, response = NOTHING, editRequest, editResponse } = admission;
+    const { fields } = exchange.request;
+    if (editRequest) editRequest(fields);
+    else {
+      // Not earlier, because the identity headers may replace the credentials themselves.
+      this.identityFields.removeFrom(fields);
+      addAll(fields, identity);
+    }
+    if (admission.authorization !== undefined) fields.set('authorization', admission.authorization);
+    exchange.caller = joinCallers(exchange.caller, admission);
+    if (response.length === 0 && !editResponse) return;
+    const added = new FieldList([...response]);
+    addSessionCookies(exchange, this, added.getAll('set-cookie'));
+    this.#responseEdits.set(exchange, (sent) => {
+      added.forEach((name, value) => {
+        if (name !== 'set-cookie') sent.add(name, value);
+      });
+      editResponse?.(sent);
+    });
+  }
+}
+
+const NOTHING: readonly string[] = [];
+
+function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
+  for (let i = 0; i + 1 < flat.length; i += 2) fields.add(flat[i] ?? '', flat[i + 1] ?? '');
+}
+
+function refuse(
+  exchange: StepExchange,
+  { status, detail, challenges, response: reply, suitsGrpc = false }: Denial,
+): void {
+  // A gRPC client can neither sign in nor read a non-gRPC response.
+  if (reply && (suitsGrpc || !isGrpc(exchange.request))) {
+    deny(exchange, status, reply.fields, reply.body);
+    return;
+  }
+  exchange.refuse(
+    status < 400 ? 401 : status,
+    detail,
+    challenges.flatMap((challenge) => ['www-authenticate', challenge]),
+  );
+}
+
+const denied = new WeakSet<StepExchange>();
+
+/** Whether an authenticator or a service has written the response. It may carry a token, as a logout redirect does. */
+export function isDenied(exchange: StepExchange): boolean {
+  return denied.has(exchange);
+}
+
+/** Sends the service's response to a request that it denied. */
+function deny(exchange: StepExchange, status: number, given: FieldList, body: Buffer): void {
+  const fields = given.toList();
+  denied.add(exchange);
+  addSessionCookies(exchange, given, fields.getAll('set-cookie'));
+  fields.remove('set-cookie');
+  fields.set('content-length', String(body.length));
+  exchange.sendResponse(new PlainResponseHead(status, fields, body.length), body, true);
+}

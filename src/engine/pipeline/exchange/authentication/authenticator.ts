@@ -1,0 +1,60 @@
+/** The contract of every authenticator: the methods of a policy, ExternalAuth filters and `auth_request` of snippets. */
+import type { Caller } from '../client/caller.js';
+import type { CredentialSource } from '../client/credentials.js';
+import type { StepExchange } from '../exchange.js';
+import type { FieldList, Fields } from '../message/fields.js';
+import type { IdentityFields } from '../message/identity-fields.js';
+
+/** An authentication method. It keeps no per-request state. */
+export interface Authenticator extends CredentialSource {
+  /**
+   * The request headers that carry the caller's identity. Values that the client sends under these names are
+   * removed first.
+   */
+  readonly identityFields: IdentityFields;
+  /**
+   * Does not modify the request. Returns a promise only if the verdict is not known at once. A rejection fails closed.
+   */
+  authenticate(exchange: StepExchange): Verdict | Promise<Verdict>;
+  /** Called when the authenticator is no longer used. */
+  close?(): void;
+}
+
+export type Verdict = Admission | Denial;
+
+export interface Admission extends Caller {
+  readonly allowed: true;
+  /** Headers to add to the client's response, as alternating names and values. */
+  readonly response?: readonly string[];
+  /** Replaces the request's `Authorization` header. */
+  readonly authorization?: string | undefined;
+  /** Replaces the removal of `identityFields` and the addition of `identity`, if the names differ between requests. */
+  readonly editRequest?: (fields: Fields) => void;
+  /** For changes to the client's response other than additions. */
+  readonly editResponse?: (fields: Fields) => void;
+}
+
+export interface Denial {
+  readonly allowed: false;
+  readonly status: number;
+  /** Used for the log and `grpc-message`. It must not help an attacker to guess credentials. */
+  readonly detail: string;
+  /** `WWW-Authenticate`, with 401. */
+  readonly challenges: readonly string[];
+  /** With several methods, this response wins over the other denials. */
+  readonly isFinal?: boolean;
+  /** The complete response, if an external service produced it. */
+  readonly response?: { readonly fields: FieldList; readonly body: Buffer };
+  /** gRPC clients get `response` too, because the service may have written it for them. */
+  readonly suitsGrpc?: boolean;
+}
+
+/** Allowed without an identity. */
+export const ANONYMOUS: Admission = { allowed: true, user: '', identity: [] };
+
+export function denial(status: number, detail: string, ...challenges: readonly string[]): Denial {
+  return { allowed: false, status, detail, challenges };
+}
+
+/** The request of a closed exchange must not be read, because its head may belong to the next one. */
+export const CLIENT_LEFT = denial(503, 'the client has left');
