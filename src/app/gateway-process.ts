@@ -10,6 +10,8 @@ import { Readiness } from '../tools/management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../shared/telemetry/logger.js';
 import { TOKENS } from '../control-plane/tokens.js';
+import type { Problem } from '../tools/management/api/overview.js';
+import { controlWarnings } from '../options/access-controls/configured-controls.js';
 import { readUsableControls } from '../options/access-controls/read-usable-controls.js';
 import { ClassSessionKeys } from '../control-plane/secrets/class-session-keys.js';
 import { connectFiles } from './environment/connect-files.js';
@@ -60,7 +62,7 @@ async function connect(
   const logger = container.get(TOKENS.Logger);
   if (input.type === 'files') {
     const { debounceMs } = options.kubernetes;
-    return connectFiles({ directory: input.directory, debounceMs, clock, logger });
+    return connectFiles({ ...input, debounceMs, clock, logger });
   }
   const { connectCluster } = await loadClientOf(() => import('./environment/connect-cluster.js'));
   return connectCluster({
@@ -164,7 +166,7 @@ export class GatewayProcess {
     });
   }
 
-  /** Resolves when the management ports are open. Rejects with ERR_ENVIRONMENT if they cannot be opened. */
+  /** Resolves when the management ports are open. Rejects with ERR_ENVIRONMENT or ERR_CONFIG_INVALID. */
   async start(): Promise<void> {
     await this.#openEndpoints();
     await this.#startOrigin();
@@ -191,6 +193,7 @@ export class GatewayProcess {
     this.#subscriptions.add(
       this.#environment.sources.gaps$.subscribe({ next: (gaps) => (this.#gaps = gaps), error }),
     );
+    await this.#environment.checkInput?.();
     this.#subscriptions.add(this.#watchLeadership(error));
     this.#subscriptions.add(this.#publishKeys(error));
     this.#subscriptions.add(
@@ -247,7 +250,7 @@ export class GatewayProcess {
       readiness: this.#readiness,
       outcome: () => this.#outcome,
       statuses: () => [...statuses.list(), ...this.#purges.statuses()],
-      configurationProblems: () => this.#reloadReport.problems,
+      configurationProblems: () => [...this.#reloadReport.problems, ...controlProblems(this.#options$.value)],
       sourceProblems: () => [...this.#problems, ...describeGaps(this.#gaps.filter(isReported))],
       tokens: this.#environment.tokens,
       replicas: this.#environment.replicas,
@@ -347,6 +350,11 @@ export class GatewayProcess {
     const events = outcome.events.concat(failingBackendEvents(impaired, outcome.cluster));
     this.#environment.writers.publish({ ...outcome, statuses, events });
   }
+}
+
+function controlProblems(options: Options): readonly Problem[] {
+  const fix = 'Correct or remove the entry. A key without a value is ignored.';
+  return controlWarnings(options).map((cause) => ({ severity: 'warning', subject: 'Configuration file', cause, fix }));
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

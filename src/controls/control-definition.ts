@@ -64,6 +64,8 @@ export interface PolicyField<Spec = unknown, Settings = unknown> extends SpecChe
   readonly schema: TSchema;
   /** Replaces references to other objects with their content. Without it, the settings are the field as written. */
   resolve?(spec: Spec, references: References): Settings;
+  /** Why a valid field has no effect. The message begins with the field's path. */
+  warning?(spec: Spec): string | undefined;
   /** The other fields of the policy that this control applies itself, so that they build nothing. */
   absorbs?(settings: NoInfer<Settings>): readonly string[];
   build(settings: NoInfer<Settings>, context: PolicyContext): readonly AccessControl[];
@@ -191,6 +193,8 @@ export interface ConfigSection {
   readonly parameter: { readonly name: string; readonly field: string; readonly meaning: string };
   /** The files that an entry names. The control is built again when one changes. */
   files?(entry: unknown): readonly (string | undefined)[];
+  /** Why a valid entry has no effect, as the rest of a sentence that its name begins. */
+  warning?(entry: unknown): string | undefined;
   /** Throws if the entry cannot be used. */
   build(entry: unknown, context: ConfigContext): AccessControl;
 }
@@ -212,6 +216,7 @@ interface TypedConfigSection<N extends string, P, S extends TSchema> {
   readonly entry: S;
   readonly parameter: P;
   readonly files?: (entry: StaticDecode<S>) => readonly (string | undefined)[];
+  readonly warning?: (entry: StaticDecode<S>) => string | undefined;
   readonly build: (entry: StaticDecode<S>, context: ConfigContext) => AccessControl;
 }
 

@@ -8,7 +8,7 @@ import type { Options } from './options.js';
 
 /** Where objects come from. */
 export type Input =
-  | { readonly type: 'files'; readonly directory: string }
+  | { readonly type: 'files'; readonly directory: string; readonly allowInvalidFiles?: boolean }
   | { readonly type: 'cluster'; readonly kubeconfig?: string; readonly inCluster?: boolean };
 
 /** Everything a process is started with. */

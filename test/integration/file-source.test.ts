@@ -18,12 +18,10 @@ describe('FileSource', () => {
   let directory: TemporaryDirectory;
   let subscription: Subscription;
   let states: FilesState[];
-  let now = 0;
 
   beforeEach(() => {
     directory = new TemporaryDirectory();
     states = [];
-    now = Date.UTC(2026, 0, 1);
   });
 
   afterEach(() => {
@@ -32,7 +30,7 @@ describe('FileSource', () => {
   });
 
   const start = (root = directory.path): FileSource => {
-    const source = new FileSource(root, { timing: TIMING, now: () => now });
+    const source = new FileSource(root, { timing: TIMING });
     subscription = source.state$.subscribe(collect((state) => states.push(state)));
     return source;
   };
@@ -219,16 +217,15 @@ describe('FileSource', () => {
     await until(() => names().length === 2);
   });
 
-  it('numbers objects by their first appearance', async () => {
+  it('gives the same objects as a restart, in whatever order the files were added', async () => {
     directory.write('z.yaml', route('z'));
     start();
     directory.write('a.yaml', route('a'));
     await until(() => names().length === 2);
-    const [z, a] = ['z', 'a'].map(
-      (name) => last()?.cluster.HTTPRoute.get(`default/${name}`)?.metadata.creationTimestamp ?? '',
-    );
-    expect(z).to.equal('2026-01-01T00:00:00Z');
-    expect(a).to.equal('2026-01-01T00:00:01Z');
+    const running = new Map(last()?.cluster.HTTPRoute);
+ subscription.unsubscribe();
+ start();
+ expect(new Map(last()?.cluster.HTTPRoute)).to.deep.equal(running);
   });
 
   it('leaves nothing behind', async () => {

@@ -1,9 +1,10 @@
-import { EMPTY, combineLatest, map, of, distinctUntilChanged } from 'rxjs';
+import { EMPTY, combineLatest, firstValueFrom, map, of, distinctUntilChanged } from 'rxjs';
 
 import { existsIn, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapshot.js';
 import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { FileSource } from '../../control-plane/files/file-source.js';
+import { lostRestrictions } from '../../control-plane/files/lost-restrictions.js';
 import { watchMissingParents } from '../../control-plane/files/missing-parents.js';
 import { DEFAULT_TIMING, type WatchTiming } from '../../control-plane/files/watch-files.js';
 import { neverLeading } from '../../control-plane/kube/election/leadership.js';
@@ -11,10 +12,12 @@ import { NO_REPORTS } from '../../control-plane/purges/purge-report.js';
 import { EventLog } from '../../control-plane/status/event-log.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
 import type { Clock } from '../../shared/util/async/clock.js';
+import { OperatorError } from '../../shared/util/errors.js';
 import type { Environment } from './environment.js';
 
 export interface FilesOptions {
   readonly directory: string;
+  readonly allowInvalidFiles?: boolean;
   /** Changes that arrive within this many ms become one pass. */
   readonly debounceMs: number;
   readonly clock: Clock;
@@ -22,7 +25,7 @@ export interface FilesOptions {
 }
 
 /** The standalone mode: objects from files, Events in the log, statuses at the management port only. */
-export function connectFiles({ directory, debounceMs, clock, logger }: FilesOptions): Environment {
+export function connectFiles({ directory, allowInvalidFiles, debounceMs, clock, logger }: FilesOptions): Environment {
   const source = new FileSource(directory, { timing: timingOf(debounceMs) });
   const events = new EventLog(clock, logger);
   return {
@@ -51,8 +54,17 @@ export function connectFiles({ directory, debounceMs, clock, logger }: FilesOpti
     },
     sharedKeys$: EMPTY, // a file of keys is what replicas have in common here
     findMissing: () => [], // nobody else's status is known
+    ...(allowInvalidFiles !== true && { checkInput: () => checkFiles(source) }),
     close: () => Promise.resolve(),
   };
+}
+
+async function checkFiles(source: FileSource): Promise<void> {
+  const problems = lostRestrictions(await firstValueFrom(source.state$));
+  if (problems.length === 0) return;
+  const advice =
+    'The gateway does not start, because these files may restrict access. Correct or remove them, or serve the rest with --allow-invalid-files.';
+  throw new OperatorError('ERR_CONFIG_INVALID', [...problems.map(formatProblem), advice].join('\n'));
 }
 
 /** One delay serves two purposes: files are written completely, and related changes become one pass. */

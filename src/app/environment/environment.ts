@@ -30,6 +30,8 @@ export interface Environment {
   readonly replicas?: () => Promise<readonly Replica[] | undefined>;
   /** Describes what an outcome shows as not served although it should be. Another replica may serve it. */
   findMissing(outcome: Pick<PassOutcome, 'cluster' | 'statuses'>, isLeading: boolean): readonly string[];
+  /** Rejects with ERR_CONFIG_INVALID if the input is unsafe to start with. Absent in a cluster. */
+  readonly checkInput?: () => Promise<void>;
   /** After the writers have stopped. */
   close(): Promise<void>;
 }

@@ -74,6 +74,7 @@ export function translationSettings(options: Options, input: Input['type'] = 'fi
     // Files have one author, the operator.
     ...(input === 'cluster' && { allowedLocalNetworks: kubernetes.allowedLocalNetworks }),
     ...(input === 'cluster' && !kubernetes.isReadOnly && { recordsAddresses: true }),
+    ...(input === 'files' && { reassignsAddresses: true }),
     replica: replicaOf(kubernetes),
     sharedServices: kubernetes.sharedServices,
     allowsExternalNames: kubernetes.allowsExternalNames,

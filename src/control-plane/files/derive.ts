@@ -24,12 +24,12 @@ export const NOTHING_DERIVED: Derived = {
 };
 
 /** Derives EndpointSlices from the annotations of Services, and the namespaces that no file declares. */
-export function derive(before: Derived, objects: ReadonlyMap<string, TrackedObject>, now: string): Derived {
+export function derive(before: Derived, objects: ReadonlyMap<string, TrackedObject>, undatedAt: string): Derived {
   const derived = new Map<string, TrackedObject>();
   const problems: FileProblem[] = [];
   const endpoints = new Map<AnyObject, ServiceEndpoints>();
   const add = (read: ReadObject): void => {
-    if (!objects.has(read.key)) derived.set(read.key, watchDerived(before.objects.get(read.key), read, now));
+    if (!objects.has(read.key)) derived.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
   };
   for (const tracked of objects.values()) {
     const made = before.endpoints.get(tracked.object) ?? endpointsOf(tracked);
@@ -62,7 +62,7 @@ export function updateDerived(
   before: Derived,
   objects: ReadonlyMap<string, TrackedObject>,
   changes: readonly ObjectChange[],
-  now: string,
+  undatedAt: string,
 ): Derived | undefined {
   if (!changes.every((change) => isLocal(change, before))) return undefined;
   const services = changes.filter(({ before: was, after: is }) => isService(is) && is.object !== was?.object);
@@ -79,7 +79,7 @@ export function updateDerived(
   for (const [service, { slices }] of made) {
     endpoints.set(service, { slices, problems: [] });
     const derived = slices.filter(({ key }) => !objects.has(key));
-    for (const read of derived) updated.set(read.key, watchDerived(before.objects.get(read.key), read, now));
+    for (const read of derived) updated.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
   }
   return { ...before, objects: updated, endpoints };
 }
@@ -107,8 +107,8 @@ function isKnownLocation({ namespace }: TrackedObject, namespaces: Derived['name
   return namespace === '' || namespaces.has(namespace);
 }
 
-function watchDerived(last: TrackedObject | undefined, read: ReadObject, now: string): TrackedObject {
-  return follow(last, last?.found.read === read ? last.found : { file: '', firstLine: 1, read }, now);
+function watchDerived(last: TrackedObject | undefined, read: ReadObject, undatedAt: string): TrackedObject {
+  return follow(last, last?.found.read === read ? last.found : { file: '', firstLine: 1, read }, undatedAt);
 }
 
 /**

@@ -14,6 +14,8 @@ export interface FileProblem {
   readonly path: string;
   /** The rest of a sentence that the path begins: `must start with "/"`. */
   readonly message: string;
+  /** What could not be read may restrict access, and nothing fails closed in its place. */
+  readonly mayRestrict?: true;
 }
 
 /** `shop/route.yaml:12: HTTPRoute shop/cart: spec.rules[0].name must be …` */

@@ -160,8 +160,17 @@ export class FileReader {
       if (known) next.set(file, known);
       else next.delete(file);
     }
+    this.#keepUnlisted(next, walk);
     this.#keepLeaving(next);
     return this.#remember(next, walk);
+  }
+
+  /** A directory that cannot be listed is not empty, so its files keep their previous state. */
+  #keepUnlisted(next: Map<string, KnownFile>, { unlisted }: Walk): void {
+    for (const [directory, error] of unlisted) {
+      for (const [file, known] of this.#known) if (file.startsWith(directory)) next.set(file, known);
+      next.set(directory, this.#unreadable(directory, error));
+    }
   }
 
   /** Handles the files that were no longer found. */
@@ -204,6 +213,7 @@ export class FileReader {
       directories: new Set(),
       seen: new Set(),
       absent: [],
+      unlisted: new Map(),
       missing: false,
       hasLinks: false,
     };
@@ -231,7 +241,7 @@ export class FileReader {
     walk.hasLinks ||= real !== resolve(directory);
     walk.directories.add(directory);
     this.#options.onDirectory(directory);
-    for (const entry of entriesOf(directory)) {
+    for (const entry of entriesOf(directory, walk)) {
       const { name } = entry;
       if (isHidden(name)) continue;
       const path = join(directory, name);
@@ -256,9 +266,13 @@ export class FileReader {
       return yield* this.#interpret(file, stamp, known);
     } catch (error) {
       if (isNotFound(error)) return undefined;
-      const reading = unreadableFile(file, `cannot be read: ${messageOf(error)}`);
-      return { ...NOTHING_KNOWN, reading: shareStructure(known?.reading, reading) };
+      return this.#unreadable(file, error);
     }
+  }
+
+  #unreadable(path: string, error: unknown): KnownFile {
+    const reading = unreadableFile(path, `cannot be read: ${messageOf(error)}`, { mayRestrict: true });
+    return { ...NOTHING_KNOWN, reading: shareStructure(this.#known.get(path)?.reading, reading) };
   }
 
   *#interpret(file: string, stamp: string, known: KnownFile | undefined): Steps<KnownFile> {
@@ -301,6 +315,8 @@ interface Walk {
   /** Real paths of directories. */
   readonly seen: Set<string>;
   readonly absent: string[];
+  /** The error of each directory that cannot be listed, by its path with a trailing separator. */
+  readonly unlisted: Map<string, unknown>;
   missing: boolean;
   hasLinks: boolean;
 }
@@ -317,7 +333,7 @@ function changedReadings(
 }
 
 function isHidden(name: string): boolean {
-  return name.startsWith('.') || name === 'node_modules';
+  return name.startsWith('.') || name === 'node_modules' || name === 'lost+found';
 }
 
 function isOurs(name: string): boolean {
@@ -371,10 +387,12 @@ function realPathOf(directory: string): string | undefined {
 }
 
 /** Returns an empty list for a missing or unreadable directory. */
-function entriesOf(directory: string): readonly Dirent[] {
+function entriesOf(directory: string, { unlisted }: Walk): readonly Dirent[] {
   try {
-    return readdirSync(directory, { withFileTypes: true });
-  } catch {
+    // The trailing dot also requires the permission to reach the directory's files.
+    return readdirSync(`${directory}${sep}.`, { withFileTypes: true });
+  } catch (error) {
+    if (!isNotFound(error)) unlisted.set(join(directory, sep), error);
     return [];
   }
 }

@@ -23,8 +23,8 @@ export interface LocatedDocument {
   readonly reading: DocumentReading;
 }
 
-export function unreadableFile(file: string, message: string): FileReading {
-  const problem: FileProblem = { severity: 'error', file, path: '', message };
+export function unreadableFile(file: string, message: string, known: Pick<FileProblem, 'mayRestrict'> = {}): FileReading {
+  const problem: FileProblem = { severity: 'error', file, path: '', message, ...known };
   return { objects: [], faulty: [], unclear: true, foreign: [], problems: [problem], leaving: false };
 }
 
@@ -58,6 +58,7 @@ export function joinDocuments(
 
 /** A template is reported once, however many YAML errors it causes. */
 function withoutRepeatedTemplate(problems: readonly FileProblem[]): readonly FileProblem[] {
-  const first = problems.find(({ message }) => message === TEMPLATE);
+  const templates = problems.filter(({ message }) => message === TEMPLATE);
+ const first = templates.find(({ mayRestrict }) => mayRestrict) ?? templates[0];
   return first ? problems.filter((problem) => problem === first || problem.message !== TEMPLATE) : problems;
 }

@@ -7,6 +7,7 @@ import type { ResourceSource } from '../kube/watch/resource-source.js';
 import type { FileProblem } from './file-problem.js';
 import { foldFiles, NO_FILES } from './fold-files.js';
 import type { FilesState } from './files-state.js';
+import { NEWEST } from './tracked-object.js';
 import { DEFAULT_TIMING, watchFiles, type WatchTiming } from './watch-files.js';
 
 /*
@@ -18,8 +19,6 @@ import { DEFAULT_TIMING, watchFiles, type WatchTiming } from './watch-files.js';
 
 export interface FileSourceOptions {
   readonly timing?: WatchTiming;
-  /** Returns the time in ms since the Unix epoch. */
-  readonly now?: () => number;
 }
 
 /** The objects in a directory or one file, watched while there is a subscriber. */
@@ -28,10 +27,9 @@ export class FileSource {
   /** The current problems of all files. Empty if there are none. */
   readonly problems$: Observable<readonly FileProblem[]>;
 
-  constructor(root: string, { timing = DEFAULT_TIMING, now = Date.now }: FileSourceOptions = {}) {
-    const appearance = createAppearanceClock(now);
+  constructor(root: string, { timing = DEFAULT_TIMING }: FileSourceOptions = {}) {
     this.state$ = watchFiles(root, timing).pipe(
-      scan((state, files) => foldFiles(state, files, appearance()), NO_FILES),
+      scan((state, files) => foldFiles(state, files, NEWEST), NO_FILES),
       shareReplay({ bufferSize: 1, refCount: true }),
     );
     this.problems$ = this.state$.pipe(
@@ -54,13 +52,4 @@ export class FileSource {
   sources(): readonly ResourceSource[] {
     return KINDS.map(({ kind }) => this.sourceOf(kind));
   }
-}
-
-/** Whole seconds as in the API, and strictly increasing, so an object that appeared first is older. */
-function createAppearanceClock(now: () => number): () => string {
-  let last = 0;
-  return () => {
-    last = Math.max(Math.floor(now() / 1000), last + 1);
-    return new Date(last * 1000).toISOString().replace('.000Z', 'Z');
-  };
 }

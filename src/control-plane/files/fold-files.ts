@@ -27,21 +27,21 @@ export const NO_FILES: FilesState = {
  * became invalid keeps its previous version, as do the objects of a file with an unidentifiable document. In the usual
  * case of a few valid changed files, only their objects are checked.
  *
- * @param now the time of first appearance for objects without a creationTimestamp, in RFC 3339 format
+ * @param undatedAt the creation time of objects without a creationTimestamp, in RFC 3339 format
  */
 export function foldFiles(
   before: FilesState,
   files: ReadonlyMap<string, FileReading>,
-  now: string,
+  undatedAt: string,
 ): FilesState {
-  return updateFiles(before, files, now) ?? foldAllFiles(before, files, now);
+  return updateFiles(before, files, undatedAt) ?? foldAllFiles(before, files, undatedAt);
 }
 
 /** The full pass, which checks the contents of all files. */
 export function foldAllFiles(
   before: FilesState,
   files: ReadonlyMap<string, FileReading>,
-  now: string,
+  undatedAt: string,
 ): FilesState {
   const problems: FileProblem[] = [];
   const objects = new Map<string, TrackedObject>();
@@ -58,7 +58,7 @@ export function foldAllFiles(
         continue;
       }
       const earlier = objects.get(key);
-      if (!earlier) objects.set(key, follow(before.objects.get(key), found, now));
+      if (!earlier) objects.set(key, follow(before.objects.get(key), found, undatedAt));
       else repeated.add(key);
       if (earlier && !reading.leaving && !isRepetition(found, earlier))
         problems.push(duplicate(found, earlier));
@@ -69,8 +69,8 @@ export function foldAllFiles(
     objects,
     (object) => faulty.has(object.key) || (files.get(object.found.file)?.unclear ?? false),
   );
-  for (const found of standIns) standIn(found, before, objects, now);
-  const derived = derive(before.derived, objects, now);
+  for (const found of standIns) standIn(found, before, objects, undatedAt);
+  const derived = derive(before.derived, objects, undatedAt);
   problems.push(...derived.problems);
   return {
     files,
@@ -85,10 +85,10 @@ export function foldAllFiles(
 }
 
 /** Creates a substitute for an invalid object that never had a valid version. */
-function standIn(found: Found, before: FilesState, objects: Map<string, TrackedObject>, now: string): void {
+function standIn(found: Found, before: FilesState, objects: Map<string, TrackedObject>, undatedAt: string): void {
   const { key } = found.read;
   const held = objects.get(key);
-  if (!held || held.found.read.standsIn) objects.set(key, follow(before.objects.get(key), found, now));
+  if (!held || held.found.read.standsIn) objects.set(key, follow(before.objects.get(key), found, undatedAt));
 }
 
 function kindOf({ object }: TrackedObject): Kind {
@@ -149,13 +149,20 @@ function snapshotOf<K extends Kind>(
   return toAmendable(now);
 }
 
-/** While a file cannot be read, no policy is dropped: it may be in that file, and dropping it would open its targets. */
+/** While a file cannot be read, the policies that it had are kept, because dropping one would open its targets. */
 function foreignPoliciesOf(
   before: FilesState,
   files: ReadonlyMap<string, FileReading>,
 ): readonly ForeignPolicy[] {
   const readings = inOrder(files);
-  const kept = readings.some(({ unclear }) => unclear) ? before.foreignPolicies : [];
+  const readAgain = new Set(
+    [...before.files]
+      .filter(([file]) => files.get(file)?.unclear !== true)
+      .flatMap(([, { foreign }]) => foreign.flatMap(({ policy }) => (policy ? describeForeignPolicy(policy) : []))),
+  );
+  const kept = readings.some(({ unclear }) => unclear)
+    ? before.foreignPolicies.filter((policy) => !readAgain.has(describeForeignPolicy(policy)))
+    : [];
   const policies = [
     ...kept,
     ...readings.flatMap(({ foreign }) => foreign.flatMap(({ policy }) => policy ?? [])),

@@ -4,13 +4,13 @@ import { type ForeignPolicy, isConvertedGroup, readForeignPolicy } from '../apis
 import type { KindDescription } from '../apis/kinds.js';
 import type { KubernetesObject } from '../apis/meta.js';
 import type { AnyObject } from '../apis/objects.js';
-import { ACCESS_CONTROL_FIELDS, ROUTE_FIELDS } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { parseObject } from '../apis/validate.js';
 import { type FieldProblem, itemPath } from '../apis/validation/field-problem.js';
 import type { FileProblem } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { type ParsedDocument, parseDocuments } from './parse-document.js';
+import { emptyRestrictions, objectRestricts, textMayRestrict } from './restrictions.js';
 import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
@@ -52,9 +52,10 @@ export function readDocument(text: string): DocumentReading {
   const builder = new ReadingBuilder();
   for (const document of parseDocuments(text)) {
     if (document.errors.length === 0) readDocumentValue(text, document, builder);
-    else if (/apiVersion|kind/.test(text)) builder.unreadable(text, document.errors);
+    else if (/apiVersion|kind/.test(text) || textMayRestrict(text)) builder.unreadable(text, document.errors);
     else builder.unknown(text, document.errors);
   }
+  if (builder.unclear && textMayRestrict(text)) builder.markRestricting((problem) => !problem.object);
   return builder.finished();
 }
 
@@ -79,6 +80,11 @@ class ReadingBuilder {
       foreign: foreign.length > 0 ? foreign : NONE_FOREIGN,
       problems: problems.length > 0 ? problems : NO_PROBLEMS,
     };
+  }
+
+  markRestricting(isMeant: (problem: Omit<FileProblem, 'file'>) => boolean): void {
+    for (const [index, problem] of this.problems.entries())
+      if (isMeant(problem)) this.problems[index] = { ...problem, mayRestrict: true };
   }
 
   /** A document that does not parse and names no kind. It may belong to another program, so it is only a warning. */
@@ -165,6 +171,9 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     const severity = isTemplate(message) ? 'warning' : 'error';
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
+  const markLost = (): void => {
+ if (objectRestricts(raw)) builder.markRestricting(({ object }) => object === names);
+};
   if ('foreign' in identity) {
     builder.foreign.push({
       ...names,
@@ -178,6 +187,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   if ('problem' in identity) {
     for (const description of identity.meant) addFaulty(names, description, builder);
     report(identity.problem);
+    markLost();
     return;
   }
   const { description } = identity;
@@ -188,8 +198,11 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     addFaulty(names, description, builder);
     const object = closingPolicy(whole);
     if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
+    else markLost();
     return;
   }
+  for (const problem of emptyRestrictions(raw))
+ builder.problems.push({ severity: 'warning', line: lineOf(problem.path), object: names, ...problem });
   builder.objects.push({ key: keyOf(parsed.object), object: parsed.object, lineOf });
 }
 
@@ -271,7 +284,7 @@ const CAUSES: readonly (readonly [line: RegExp, message: string])[] = [
  */
 function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObject | undefined {
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
-  if (!Object.keys(spec).some(mayRestrict)) return undefined;
+  if (!objectRestricts({ kind, spec })) return undefined;
   const { name, namespace } = metadata;
   const targetRefs = usableTargets(spec['targetRefs'] ?? spec['targetRef']);
   // An invalid selector closes all objects of its kind.
@@ -293,14 +306,6 @@ function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObje
   // Not strict: the graph closes a target that is still invalid.
   const parsed = parseObject(kind, { apiVersion, kind, metadata: { name, namespace }, spec: closing });
   return 'problems' in parsed ? undefined : parsed.object;
-}
-
-/** An unknown field may be a misspelled access control, such as `ipAcl`. */
-function mayRestrict(field: string): boolean {
-  return (
-    ACCESS_CONTROL_FIELDS.includes(field) ||
-    ![...ROUTE_FIELDS, 'targetRefs', 'targetSelectors', 'backends'].includes(field)
-  );
 }
 
 /** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */

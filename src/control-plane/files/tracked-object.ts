@@ -5,6 +5,12 @@ import { isOfKind, type AnyObject } from '../apis/objects.js';
 import type { ReadObject } from './read-document.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 
+/**
+ * The creation time of served objects that state none. It is the same for all, so that conflicts are decided by name
+ * and not by the order in which a process has seen the files.
+ */
+export const NEWEST = '9999-01-01T00:00:00Z';
+
 /** An object as a file currently describes it. */
 export interface Found {
   readonly file: string;
@@ -37,20 +43,20 @@ export function lineOf({ firstLine, read }: Found, path = ''): number {
  * Returns the next version of an object. It keeps its identity if nothing changed, and gets the next generation if its
  * spec changed.
  */
-export function follow(before: TrackedObject | undefined, found: Found, now: string): TrackedObject {
+export function follow(before: TrackedObject | undefined, found: Found, undatedAt: string): TrackedObject {
   if (before?.found === found) return before;
   const { key, object } = found.read;
+  const { namespace = '', creationTimestamp = undatedAt } = metadataOf(object);
   if (!before) {
-    const { namespace = '', creationTimestamp = now } = metadataOf(object);
     const added = { uid: uidOf(key, creationTimestamp), creationTimestamp, generation: 1 };
     return { key, id: keyOf(object), namespace, read: object, object: complete(object, added), found };
   }
   const read = shareStructure(before.read, object);
   if (read === before.read) return { ...before, found };
-  const { uid = '', creationTimestamp = now, generation = 1 } = metadataOf(before.object);
+  const { generation = 1 } = metadataOf(before.object);
   const added = {
-    uid,
-    creationTimestamp: metadataOf(read).creationTimestamp ?? creationTimestamp,
+    uid: uidOf(key, creationTimestamp),
+    creationTimestamp,
     generation: isSameSpec(before.read, read) ? generation : generation + 1,
   };
   return { ...before, read, object: shareStructure(before.object, complete(read, added)), found };
@@ -82,7 +88,6 @@ function isSameSpec(a: KubernetesObject, b: KubernetesObject): boolean {
   return shareStructure<unknown>(before, { ...b, metadata: undefined }) === before;
 }
 
-/** As with an API server, an object that is deleted and recreated gets a new UID. */
 function uidOf(key: string, createdAt: string): string {
   const hex = createHash('sha256').update(`${key} ${createdAt}`).digest('hex');
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20, 32)].join(

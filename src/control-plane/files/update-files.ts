@@ -16,14 +16,14 @@ import { follow, type Found, type TrackedObject } from './tracked-object.js';
 export function updateFiles(
   before: FilesState,
   files: ReadonlyMap<string, FileReading>,
-  now: string,
+  undatedAt: string,
 ): FilesState | undefined {
   const edit = readEdit(before, files);
   if (!edit) return undefined;
   const changes: ObjectChange[] = [];
   for (const [key, found] of edit.described) {
     const known = before.objects.get(key);
-    const after = follow(known, found, now);
+    const after = follow(known, found, undatedAt);
     if (after === known) continue;
     changes.push({ key, before: known, after });
   }
@@ -33,7 +33,7 @@ export function updateFiles(
     changes.map(({ key, after }) => [key, after]),
   );
   const derived =
-    updateDerived(before.derived, objects, changes, now) ?? derive(before.derived, objects, now);
+    updateDerived(before.derived, objects, changes, undatedAt) ?? derive(before.derived, objects, undatedAt);
   // Problems of Services carry line numbers.
   if (derived.problems.length > 0 || before.derived.problems.length > 0) return undefined;
   const touched = [...changes.map(({ key }) => key), ...changedKeys(before.derived.objects, derived.objects)];

@@ -8,6 +8,8 @@ export interface GraphSettings {
   readonly assumesOwnServices?: boolean;
   /** Whether a leader writes the pool addresses to the status of Gateways, where all replicas read them. */
   readonly recordsAddresses?: boolean;
+  /** Every pass assigns pool addresses anew. Files have no status, so a restart would undo what the process remembers. */
+  readonly reassignsAddresses?: boolean;
   /** `spec.controllerName` of the GatewayClasses that are ours. */
   readonly controllerName: string;
   /** Ports the operator itself listens on: no listener gets them. */

@@ -21,7 +21,7 @@ import { type BackendTlsResolution, winnerOfTarget } from '../graph/policies/res
 import type { TelemetryNode } from '../graph/policies/telemetry-policy.js';
 import type { TricksterTrafficNode } from '../graph/policies/trickster-traffic/trickster-traffic-node.js';
 import { EventSet } from './event-set.js';
-import type { PlannedEvent } from './events.js';
+import { type PlannedEvent, warning } from './events.js';
 import { gatewayAncestor } from './gateway-ancestor.js';
 import {
   cachePolicyAncestors,
@@ -141,13 +141,14 @@ export class PolicyStatusPlanner {
 }
 
 function planPolicy(
-  node: WithIgnoredFields & { readonly ref: ObjectRef; readonly generation: number },
+  node: WithIgnoredFields & { readonly ref: ObjectRef; readonly generation: number; readonly ineffective?: readonly string[] },
   ancestors: readonly AncestorStatus[],
 ): PlannedPolicy {
   const status = { shape: 'policy', ancestors: ancestors.slice(0, MAX_ANCESTORS) } as const;
   return {
     status: { object: node.ref, generation: node.generation, status },
-    events: policyEvents(node, ancestors),
+    // A policy without targets has no status entry that could hold a condition.
+ events: [...policyEvents(node, ancestors), ...(node.ineffective ?? []).map((message) => warning(node.ref, 'NoEffect', message))],
   };
 }
 

@@ -40,6 +40,14 @@ export function toIpAcl(key: string, input: IpAclInput): IpAcl {
   return { key, type: 'ip-acl', allow: allow ?? [], deny, match, default: otherwise, source, action, status };
 }
 
+const DENIES_NOBODY = 'allows every client: list networks in deny, or list them in allow without default: allow';
+
+/** A deny list in a file or ConfigMap counts even while it is empty. */
+function deniesNobody(input: IpAclInput, allowSource: unknown, denySource: unknown): boolean {
+  const acl = toIpAcl('', { ...input, ...(allowSource !== undefined && { allow: [] }) });
+  return acl.default === 'allow' && acl.deny.length === 0 && denySource === undefined;
+}
+
 const networksFrom = (description: string) =>
   Type.Optional(
     Type.Object(
@@ -164,6 +172,7 @@ export const ipAcl = defineControl({
       yield* badNetworks('spec.ipACL.allow', allow);
       yield* badNetworks('spec.ipACL.deny', deny);
     },
+    warning: (spec) => (deniesNobody(spec, spec.allowFrom, spec.denyFrom) ? `spec.ipACL ${DENIES_NOBODY}` : undefined),
     resolve: resolveIpAcl,
     build: (settings, { id }) => [toIpAcl(`ip-acl/${id}`, settings)],
   }),
@@ -176,6 +185,7 @@ export const ipAcl = defineControl({
       meaning: 'The [IP ACL](../guides/class-controls.md) for all routes of the class.',
     },
     files: ({ allowFile, denyFile }) => [allowFile, denyFile],
+    warning: (entry) => (deniesNobody(entry, entry.allowFile, entry.denyFile) ? DENIES_NOBODY : undefined),
     build: readIpAcl,
   }),
 });

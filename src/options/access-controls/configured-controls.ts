@@ -34,6 +34,14 @@ export function controlNames(sections: ControlSections): ReadonlySet<string> {
   return new Set(allEntries(sections, CONTROLS).map(({ key }) => key));
 }
 
+/** Describes the entries that are valid but have no effect. */
+export function controlWarnings(sections: ControlSections): readonly string[] {
+  return allEntries(sections, CONTROLS).flatMap(({ name, config, entry }) => {
+    const warning = config.warning?.(entry);
+    return warning === undefined ? [] : [`${config.section}.${name} ${warning}`];
+  });
+}
+
 /** Files whose content is part of controls. */
 export function controlFiles(sections: ControlSections): readonly string[] {
   const files = allEntries(sections, CONTROLS).flatMap(({ config, entry }) => config.files?.(entry) ?? []);

@@ -3,10 +3,11 @@ import { type ClusterSnapshot, EMPTY_CLUSTER } from '../../control-plane/apis/cl
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readDocument } from '../../control-plane/files/read-document.js';
 import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.js';
+import { NEWEST } from '../../control-plane/files/tracked-object.js';
 import { loadOptions } from '../../options/load-options.js';
 import type { Options } from '../../options/options.js';
 import { OperatorError } from '../../shared/util/errors.js';
-import { overlay, withAges } from '../diff/apply-objects.js';
+import { overlay, withAges, withDefaultAge } from '../diff/apply-objects.js';
 import { diffTranslations } from '../diff/diff-translations.js';
 import { type Diff, FINDING_KINDS, type Inconclusive } from '../diff/finding.js';
 import { type DiffFormat, printDiff } from '../diff/print-diff.js';
@@ -21,6 +22,8 @@ export interface DiffOptions {
   /** Manifests that belong to both sides. */
   readonly common?: readonly string[];
   readonly addMissingResources?: boolean;
+  /** Both sides are directories for `run --source`, where an added object is no younger than the others. */
+  readonly standalone?: boolean;
   readonly config?: string;
   /** What the caller knows to be missing from the inputs. */
   readonly notes?: readonly Inconclusive[];
@@ -62,7 +65,7 @@ export function diffClusters(
         : cluster,
       { assumesOwnServices: true },
     );
-  const [old, changed] = [translate(before), translate(withAges(after, before, new Date().toISOString()))];
+  const [old, changed] = options.standalone === true ? [translate(withDefaultAge(before, NEWEST)), translate(withDefaultAge(after, NEWEST))] : [translate(before), translate(withAges(after, before, new Date().toISOString()))];
   const diff = diffTranslations(
     { ...old, services: before.Service },
     { ...changed, services: after.Service },

@@ -97,6 +97,7 @@ function addRun(program: Command, exit: Exit): void {
     .addOption(config())
     .addOption(fromEnvironment('--kubeconfig <file>', 'kubeconfig file of the cluster to serve'))
     .addOption(fromEnvironment('--source <dir>', 'serve the YAML files in this directory, without a cluster'))
+    .option('--allow-invalid-files', 'start even if an invalid file of --source may restrict access')
     .addOption(
       fromEnvironment('--workers <n>', 'number of worker threads').argParser(
         readBy(integerWithin(1, MAX_WORKERS)),
@@ -235,6 +236,7 @@ function addDiff(program: Command, exit: Exit): void {
       '--add-missing-resources',
       'generate the Gateways, GatewayClasses and Services that routes reference',
     )
+    .option('--standalone', 'decide conflicts as run --source does, where a new object is not the youngest')
     .addOption(config())
     .action(async (before: string, after: string, options: DiffOptions) => {
       const { diffCommand } = await import('./diff-command.js');

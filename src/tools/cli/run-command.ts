@@ -23,6 +23,7 @@ export interface RunFlags {
   readonly config?: string;
   readonly kubeconfig?: string;
   readonly source?: string;
+  readonly allowInvalidFiles?: boolean;
   readonly workers?: number;
   readonly transport?: Options['engine']['transport'];
   /** The former name of `transport`. */
@@ -64,11 +65,11 @@ export async function runCommand(flags: RunFlags, values: OptionValues = {}): Pr
   return EXIT.fine;
 }
 
-function inputOf({ source, kubeconfig }: RunFlags, { kubernetes }: Options): Input {
+function inputOf({ source, kubeconfig, allowInvalidFiles = false }: RunFlags, { kubernetes }: Options): Input {
   if (source !== undefined && kubeconfig !== undefined) {
     throw new OperatorError('ERR_USAGE', '--source and --kubeconfig are mutually exclusive');
   }
-  if (source !== undefined) return { type: 'files', directory: source };
+  if (source !== undefined) return { type: 'files', directory: source, allowInvalidFiles };
   const file = kubeconfig ?? kubernetes.connection.kubeconfig;
   const { inCluster } = kubernetes.connection;
   return {

@@ -11,7 +11,7 @@ import {
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { missingParents } from '../../control-plane/files/missing-parents.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
-import { lineOf } from '../../control-plane/files/tracked-object.js';
+import { lineOf, NEWEST } from '../../control-plane/files/tracked-object.js';
 import {
   foreignAttachments,
   ignoresPolicy,
@@ -19,6 +19,7 @@ import {
 import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
 import { NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import type { PlannedEvent } from '../../control-plane/planning/events.js';
+import { controlWarnings } from '../../options/access-controls/configured-controls.js';
 import { loadOptions } from '../../options/load-options.js';
 import type { Options } from '../../options/options.js';
 import {
@@ -26,6 +27,7 @@ import {
   toRequirements,
   unrestrictedClaims,
 } from '../../shared/formats/credentials/claim-checks.js';
+import { withDefaultAge } from '../diff/apply-objects.js';
 import { EXIT } from './exit-codes.js';
 import { servingControllers } from './ingress-faults.js';
 import { ingressClassProblems, ingressEventProblems } from './ingress-problems.js';
@@ -68,7 +70,7 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
   const classDefaults = { ...loaded.classDefaults, ...(!isClassKnown && { filters: true }) };
   const { statuses, events, configuration } = translateSnapshot(
     servingControllers({ ...loaded, classDefaults }, [NGINX_CONTROLLER]),
-    cluster,
+    withDefaultAge(cluster, NEWEST),
   );
   const ofStatuses = statuses.flatMap((planned) => statusProblems(planned, state));
   const problems = sortProblems([
@@ -76,6 +78,8 @@ export function validateCommand(paths: readonly string[], options: ValidateOptio
     ...authenticatorWarnings(loaded, options.config),
     ...externalAuthWarnings(state),
     ...inertPolicies(state),
+    ...ineffectivePolicies(events, state),
+    ...ineffectiveControls(loaded, options.config),
     ...likelyMistakes(state),
     ...unsafeCaching(state, configuration),
     ...reorderedRules(state, configuration),
@@ -121,6 +125,20 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
       return [{ severity: 'warning' as const, file, line, object, path: '', message }];
     }),
   );
+}
+
+function ineffectivePolicies(events: readonly PlannedEvent[], { objects }: FilesState): readonly FileProblem[] {
+  return events.flatMap(({ object: { kind, namespace, name }, reason, message }): FileProblem[] => {
+    const tracked = reason === 'NoEffect' ? objects.get(`${kind}/${namespace}/${name}`) : undefined;
+    if (!tracked) return [];
+    const { found, object } = tracked;
+    const line = lineOf(found, message.split(' ', 1).join());
+    return [{ severity: 'warning', file: found.file, line, object: problemNameOf(object), path: '', message }];
+  });
+}
+
+function ineffectiveControls(options: Options, file = ''): readonly FileProblem[] {
+  return controlWarnings(options).map((message) => ({ severity: 'warning', file, path: '', message }));
 }
 
 /** A route that keeps some of its hostnames is accepted, so only an Event names those that it loses. */

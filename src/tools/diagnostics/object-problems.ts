@@ -87,6 +87,7 @@ const FIXES = new Map([
     'Correct the error in the policy’s Accepted condition. Until then its targets respond with 500.',
   ],
   ['NotClaimed', 'Target an object that a route of this gateway uses, or delete the policy.'],
+  ['NoEffect', 'Correct the field in the message, or delete the policy. A key without a value is ignored.'],
   ['NotCaching', 'Add handler: proxycache to the policy.'],
   ['NoSettings', 'Add settings, such as handler: proxycache, or delete the policy.'],
   ['Overridden', 'Change the more specific policies instead, or delete this one.'],

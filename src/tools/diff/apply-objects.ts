@@ -1,6 +1,7 @@
 import {
   type ClusterSnapshot,
   clusterOf,
+  EMPTY_CLUSTER,
   withForeignPolicies,
   type ObjectMaps,
 } from '../../control-plane/apis/cluster-snapshot.js';
@@ -21,6 +22,11 @@ export function withAges(after: ClusterSnapshot, before: ClusterSnapshot, now: s
       new Map([...changed[kind]].map(([key, object]) => [key, dated(object, old[kind].get(key), now)])),
   );
   return withForeignPolicies(cluster, after.foreignPolicies);
+}
+
+/** The objects with `time` as the age of those that state none. */
+export function withDefaultAge(cluster: ClusterSnapshot, time: string): ClusterSnapshot {
+  return withAges(cluster, EMPTY_CLUSTER, time);
 }
 
 /** `base` with the objects of `applied` added or replaced. */

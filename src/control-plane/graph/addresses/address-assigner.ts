@@ -121,7 +121,8 @@ export class AddressAssigner {
   ): ReadonlyMap<string, AddressOutcome> {
     const lookup = { find: <K extends keyof Rows>(table: K, key: string) => tables[table].get(key) };
     const libraries = this.#libraries;
-    const held = { statuses: recorded, reserved, remembered: this.#held };
+    const remembered: HeldAddresses = this.#settings.reassignsAddresses === true ? new Map() : this.#held;
+    const held = { statuses: recorded, reserved, remembered };
     const outcomes = assignPoolAddresses(pooled, cluster.AddressPool.values(), held, {
       lookup,
       libraries,

@@ -9,6 +9,7 @@ import { objectRefOf, type ObjectRef } from '../../apis/object-ref.js';
 import { createdAtOf } from '../conflicts/precedence.js';
 import type { Aged } from '../conflicts/aged.js';
 import type { PolicyTarget } from './policy-target.js';
+import type { WithUnmatchedSelectors } from './selected-targets.js';
 import { ignoredFieldsOf, type WithIgnoredFields } from '../nodes/unsupported-fields.js';
 import type { Checked } from '../checks/checked.js';
 import { checkTricksterCachePolicy, type TricksterCacheCheck } from '../checks/trickster-cache-policy.js';
@@ -23,10 +24,12 @@ export interface CachePolicyNode extends Aged, WithIgnoredFields, ReadSettings {
   /** Why the policy has no effect, regardless of its targets. */
   readonly refused?: Condition;
   readonly resolvedRefs: Condition;
+  /** Describes each part that is valid but has no effect, beginning with its field. */
+  readonly ineffective: readonly string[];
 }
 
 export function resolveCachePolicy(
-  policy: Checked<TricksterCachePolicy, TricksterCacheCheck>,
+  policy: Checked<TricksterCachePolicy, TricksterCacheCheck> & WithUnmatchedSelectors,
   names: ConfiguredNames,
 ): CachePolicyNode {
   const { metadata, spec } = policy;
@@ -49,6 +52,7 @@ export function resolveCachePolicy(
       unknown === undefined
         ? cachePolicyConditions.resolvedRefs()
         : cachePolicyConditions.cacheNotFound(unknown),
+    ineffective: policy.unmatchedSelectors ?? [],
     ...ignoredFieldsOf(policy),
   };
 }

@@ -42,6 +42,27 @@ export function selectedTargets(
   });
 }
 
+export interface WithUnmatchedSelectors {
+  /** A warning for each selector that matches nothing. */
+  readonly unmatchedSelectors?: readonly string[];
+}
+
+/** Selectors that differ only in their kind count as one, because a policy may provide for kinds that are not in use. */
+function unmatchedSelectorsOf({ metadata: { namespace }, spec }: Selecting, cluster: ClusterSnapshot): readonly string[] {
+  const selectors = (spec.targetSelectors ?? []).map((selector) => ({
+    kind: selector.kind,
+    labels: JSON.stringify([selector.matchLabels, selector.matchExpressions]),
+    isMatched: SELECTABLE_KINDS.filter((kind) => kind === selector.kind)
+      .flatMap((kind) => byNamespace(cluster[kind]).get(namespace) ?? [])
+      .some((object) => selects(selector, object.metadata.labels ?? {})),
+  }));
+  return selectors.flatMap(({ kind, labels }, index) =>
+    selectors.some((other) => other.isMatched && other.labels === labels)
+      ? []
+      : [`spec.targetSelectors[${index}] matches no ${kind} in namespace ${namespace}; check its labels`],
+  );
+}
+
 const indexes = new WeakMap<object, ReadonlyMap<string | undefined, readonly KubernetesObject[]>>();
 
 function byNamespace(
@@ -105,8 +126,11 @@ class KindSelection<P extends Policy> {
     const selected = selectedTargets(policy, cluster).filter(
       (target) => !this.#isOfOthers(target, policy.metadata.namespace, cluster),
     );
-    return this.#resolved.get(key, [policy, ...selected.map(({ kind, name }) => `${kind}/${name}`)], () => ({
+    const unmatchedSelectors = unmatchedSelectorsOf(policy, cluster);
+    const inputs = [policy, ...unmatchedSelectors, ...selected.map(({ kind, name }) => `${kind}/${name}`)];
+    return this.#resolved.get(key, inputs, () => ({
       ...policy,
+      unmatchedSelectors,
       // The check of the reconciler has the targets without the selected ones.
       check: undefined,
       spec: { ...policy.spec, targetRefs: [...(policy.spec.targetRefs ?? []), ...selected] },

@@ -65,6 +65,11 @@ export class AnnotationReader {
     return this.#values.size === 0;
   }
 
+  /** Whether this Ingress has the annotation, even with an empty value. */
+  has(name: string): boolean {
+    return this.#values.has(name);
+  }
+
   text(name: string): string | undefined {
     return this.own(name) ?? this.setting(name);
   }

@@ -17,7 +17,6 @@ import { readDocument } from '../../../../src/control-plane/files/read-document.
 import { splitDocuments } from '../../../../src/control-plane/files/split-documents.js';
 
 const T0 = '2026-01-01T00:00:00Z';
-const T1 = '2026-01-01T00:00:01Z';
 
 function reading(file: string, text: string): FileReading {
   return joinDocuments(
@@ -26,7 +25,7 @@ function reading(file: string, text: string): FileReading {
   );
 }
 
-function fold(before: FilesState, files: Readonly<Record<string, string>>, now = T1): FilesState {
+function fold(before: FilesState, files: Readonly<Record<string, string>>, now = T0): FilesState {
   return foldFiles(
     before,
     new Map(Object.entries(files).map(([file, text]) => [file, reading(file, text)])),
@@ -73,12 +72,9 @@ describe('foldFiles', () => {
     });
   });
 
-  it('gives what appears later a later time, and what comes back another uid', () => {
-    const gone = fold(first, {});
-    const back = fold(gone, { 'a.yaml': `${route('a')}---\n${route('d')}` });
-    expect(httpRoute(first, 'a')?.metadata.creationTimestamp).to.equal(T0);
-    expect(httpRoute(back, 'd')?.metadata.creationTimestamp).to.equal(T1);
-    expect(httpRoute(back, 'a')?.metadata.uid).to.not.equal(httpRoute(first, 'a')?.metadata.uid);
+  it('forgets a creation time that was removed from the file', () => {
+    const dated = fold(NO_FILES, { 'a.yaml': route('a, creationTimestamp: "2020-01-01T00:00:00Z"') });
+    expect(httpRoute(fold(dated, { 'a.yaml': route('a') }), 'a')).to.deep.equal(httpRoute(first, 'a'));
   });
 
   for (const [what, text] of [
@@ -145,7 +141,7 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
 
   it('keeps the objects of a file that cannot be read', () => {
     const files = new Map([['b.yaml', unreadableFile('b.yaml', 'cannot be read: EACCES')]]);
-    const next = foldFiles(first, files, T1);
+    const next = foldFiles(first, files, T0);
     expect([...next.cluster.HTTPRoute.keys()]).to.deep.equal(['default/c']);
     expect(next.problems).to.deep.equal([
       { severity: 'error', file: 'b.yaml', path: '', message: 'cannot be read: EACCES' },
@@ -165,7 +161,7 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
       ['a.yaml', { ...reading('a.yaml', `${route('a', 1)}---\n${route('b', 1)}`), leaving: true }],
       ['b.yaml', reading('b.yaml', route('a', 2))],
     ]);
-    const next = foldFiles(NO_FILES, files, T1);
+    const next = foldFiles(NO_FILES, files, T0);
     expect(httpRoute(next, 'a')?.spec.rules[0]?.backendRefs?.[0]?.port).to.equal(2);
     expect(httpRoute(next, 'b')?.spec.rules[0]?.backendRefs?.[0]?.port).to.equal(1);
     expect(next.problems).to.deep.equal([]);
@@ -256,7 +252,7 @@ spec: {targetRefs: [{kind: HTTPRoute, name: ${target}}], ipACL: {allow: ${networ
       ]);
       const before = foldFiles(NO_FILES, new Map(files), T0);
       files.set('b.yaml', reading('b.yaml', route('b', 81)));
-      const after = foldFiles(before, new Map(files), T1);
+      const after = foldFiles(before, new Map(files), T0);
       expect(after.derived).to.equal(before.derived);
       expect(after.problems).to.equal(before.problems);
       expect(after.cluster.Service).to.equal(before.cluster.Service);

@@ -57,6 +57,14 @@ describe('the annotation required-policies', () => {
     expect(refusalsOf(translate(...web, policy('office'), policy('login')))).to.deep.equal([undefined]);
   });
 
+  it('fails closed if it names no policy', () => {
+    for (const value of ['', ' ', ',']) {
+      const { translation } = translate(...ingress('web', { 'trickstercache.org/required-policies': value }));
+      expect([...translation.configuration.accessControls][0]).to.deep.include({ allow: [], default: 'deny', status: 503 });
+      expect(JSON.stringify(translation.events)).to.contain('names no policy');
+    }
+  });
+
   it('keeps requests from a canary', () => {
     const canary = {
       [`${NGINX}canary`]: 'true',

@@ -1,3 +1,4 @@
+import { controlFieldsOf } from '../../../../controls/definitions.js';
 import {
   acceptsAllTenants,
   unrestrictedClaims,
@@ -19,6 +20,7 @@ import { createdAtOf } from '../../conflicts/precedence.js';
 import type { Scope } from '../../context.js';
 import type { GraphSettings } from '../../settings.js';
 import type { PolicyTarget } from '../policy-target.js';
+import type { WithUnmatchedSelectors } from '../selected-targets.js';
 import { readTrafficSettings, type TrafficSettings } from './traffic-settings.js';
 
 /** A TricksterTrafficPolicy with its references resolved, before it is compared with others. */
@@ -32,6 +34,8 @@ export interface TricksterTrafficNode extends Aged {
   readonly resolvedRefs: Condition;
   /** The policy is valid, but probably allows more than its author intends. */
   readonly warnings: readonly Condition[];
+  /** Describes each part that is valid but has no effect, beginning with its field. */
+  readonly ineffective: readonly string[];
   readonly bodyCaps: readonly BodyCap[];
   /**
    * The policy restricts access and cannot be supported, so it fails closed: its targets respond with 500
@@ -43,7 +47,7 @@ export interface TricksterTrafficNode extends Aged {
 }
 
 export function resolveTricksterTraffic(
-  policy: Checked<TricksterTrafficPolicy, TricksterTrafficCheck>,
+  policy: Checked<TricksterTrafficPolicy, TricksterTrafficCheck> & WithUnmatchedSelectors,
   scope: Scope,
 ): TricksterTrafficNode {
   const { metadata } = policy;
@@ -69,11 +73,27 @@ export function resolveTricksterTraffic(
     restricts,
     bodyCaps: findBodyCaps(policy, scope.settings),
     warnings: authenticationWarnings(policy.spec),
+    ineffective: ineffectiveParts(policy, fault),
     closes: restricts && fault !== undefined,
   };
 }
 
 type Spec = TricksterTrafficPolicy['spec'];
+
+function ineffectiveParts(
+  { metadata, spec, unmatchedSelectors = [] }: TricksterTrafficPolicy & WithUnmatchedSelectors,
+  fault: string | undefined,
+): readonly string[] {
+  if (fault !== undefined || isImplied(metadata)) return unmatchedSelectors;
+  const isEmpty = Object.entries(spec).every(
+    ([field, value]) => field === 'targetRefs' || field === 'targetSelectors' || (Array.isArray(value) && value.length === 0),
+  );
+  return [
+    ...unmatchedSelectors,
+    ...(isEmpty ? ['spec has targets but no settings, so the policy restricts nothing'] : []),
+    ...controlFieldsOf(spec).flatMap(([field, value]) => field.warning?.(value) ?? []),
+  ];
+}
 
 /** Warns of settings that admit more clients than they appear to. */
 function authenticationWarnings(spec: Spec): readonly Condition[] {

@@ -9,10 +9,7 @@ export const TRICKSTER_DIALECT: Dialect = {
   readers: [
     readCaching,
     readPaths,
-    (annotations) => {
-      const requiredPolicies = annotations.list('required-policies');
-      return requiredPolicies ? { requiredPolicies } : {};
-    },
+    readRequiredPolicies,
     // The graph reads this one from the implied routes.
     (annotations) => {
       annotations.ignore('acme-solver-namespaces');
@@ -20,6 +17,15 @@ export const TRICKSTER_DIALECT: Dialect = {
     },
   ],
 };
+
+/** An empty list is usually a template variable that was not set. */
+function readRequiredPolicies(annotations: AnnotationReader): IngressFeatures {
+  if (!annotations.has('required-policies')) return {};
+  const requiredPolicies = annotations.list('required-policies') ?? [];
+  if (requiredPolicies.length === 0)
+    annotations.refuse('required-policies', 'names no policy: list one, or remove the annotation', { isGuard: true });
+  return { requiredPolicies };
+}
 
 /** `use-regex` for paths of type `ImplementationSpecific`, and `rewrite-target` for what a path has matched. */
 function readPaths(annotations: AnnotationReader): IngressFeatures {
