@@ -8,6 +8,8 @@ import {
   type Translate,
   type ControlPassDependencies,
 } from '../../control-plane/aggregation/control-pass.js';
+import { CompiledFilters } from '../../control-plane/aggregation/compiled-filters.js';
+import { FilterCompiler } from '../../engine/pipeline/sandbox/filter-compiler.js';
 import { TracedPass } from '../../control-plane/aggregation/traced-pass.js';
 import type { SpanConsumer } from '../../shared/telemetry/tracing/pass-spans.js';
 import { KINDS } from '../../control-plane/apis/kinds.js';
@@ -51,7 +53,7 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
   const input = resolvingExternalNames(parts.sources, kubernetes, parts.input, parts.logger);
   const settings$ = translationSettings$(options$, parts.logger, parts.input);
   const accessControls$ = watchControls(options$, parts.logger);
-  const [translate, readSecrets] = [createTranslate(parts), createSecretReader(parts)];
+  const [translate, steps] = [createTranslate(parts), createAsyncSteps(parts)];
   return new ContainerModule(({ bind }) => {
     for (const { kind } of KINDS) {
       // The consumer that injects a source by the token of a kind knows the type of its objects.
@@ -80,7 +82,7 @@ export function pipelineModule(parts: PipelineParts): ContainerModule {
             new TracedPass(
               { translate, engine },
               { clock, consumer },
-              (traced) => new ControlPass({ ...traced, readSecrets, logger, metrics, clock }),
+              (traced) => new ControlPass({ ...traced, ...steps, logger, metrics, clock }),
             ),
             { debounceMs: input.debounceMs },
           ),
@@ -113,6 +115,11 @@ function createTranslate({ options$, libraries, sources }: PipelineParts): Trans
       ...(sources.hostRecordIn && { hostRecord: sources.hostRecordIn(input.cluster) }),
     });
   };
+}
+
+function createAsyncSteps(parts: PipelineParts): Pick<ControlPassDependencies, 'readSecrets' | 'filters'> {
+  const compiler = new FilterCompiler();
+  return { readSecrets: createSecretReader(parts), filters: new CompiledFilters((programs) => compiler.compileAll(programs)) };
 }
 
 function createSecretReader({

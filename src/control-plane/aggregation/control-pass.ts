@@ -18,6 +18,7 @@ import { overlayApplyResult, overlayRejection } from '../status/overlay-apply-re
 import { overlayGaps, withoutUnfounded } from '../status/overlay-gaps.js';
 import type { TranslationInput, TranslationSettings } from '../translation/translate.js';
 import type { Translation } from '../translation/translation.js';
+import type { CompiledFilters } from './compiled-filters.js';
 
 /** Everything that a pass reads. */
 export interface PassInput {
@@ -32,7 +33,7 @@ export interface PassInput {
  * Translates the cluster state into a configuration and statuses. Pure, except that it caches unchanged
  * parts.
  */
-export type Translate = (input: PassInput) => Translation;
+export type Translate = (input: PassInput & Pick<TranslationInput, 'compilations'>) => Translation;
 
 /** The outcome of a pass. `statuses` describe what is served, not what was requested. */
 export interface PassOutcome {
@@ -55,6 +56,7 @@ export interface ControlPassDependencies {
   readonly readSecrets?: (
     translated: Pick<PassOutcome, 'cluster' | 'statuses'>,
   ) => Promise<ClusterSnapshot['Secret'] | undefined>;
+  readonly filters?: CompiledFilters;
   readonly engine: Pick<ProxyEngine, 'apply'>;
   readonly logger: Logger;
   readonly metrics: Metrics;
@@ -147,18 +149,18 @@ export class ControlPass {
   }
 
   async #translate(input: PassInput): Promise<Translation | undefined> {
-    const { translate, metrics, logger, clock } = this.#dependencies;
+    const { metrics, logger, clock } = this.#dependencies;
     const started = clock.now();
     try {
       // After a change of the settings, translation starts without cached results.
       const known = this.#translated?.settings === input.settings ? this.#translated.cluster : EMPTY_CLUSTER;
       for (const cluster of approach(known, input.cluster)) {
-        translate({ ...input, cluster });
+        await this.#translateWithFilters({ ...input, cluster });
         // Yield to the event loop, so that pending requests such as probes are served.
         await setImmediate();
       }
       this.#translated = input;
-      return translate(input);
+      return await this.#translateWithFilters(input);
     } catch (error) {
       metrics.increment('reconciles', { result: 'error' });
       metrics.set('lastReconcileSuccessful', 0);
@@ -168,6 +170,18 @@ export class ControlPass {
     } finally {
       metrics.observe('translateDuration', (clock.now() - started) / 1000);
     }
+  }
+
+  /** Only a translation tells which filters are enabled, and with which source and secrets. */
+  async #translateWithFilters(input: PassInput): Promise<Translation> {
+    const { translate, filters } = this.#dependencies;
+    if (!filters) return translate(input);
+    filters.retain(input.cluster.TricksterFilter);
+    const translation = translate({ ...input, compilations: filters.compilations });
+    const { uncompiled = [] } = translation;
+    if (uncompiled.length === 0) return translation;
+    await filters.add(uncompiled);
+    return translate({ ...input, compilations: filters.compilations });
   }
 
   async #apply(configuration: ProxyConfiguration): Promise<ApplyResult> {

@@ -8,6 +8,7 @@
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Kind } from '../apis/kinds.js';
 import { blockedNamespaces } from '../apis/source-gaps.js';
+import type { FilterCompilations } from '../../shared/ir/filter-program.js';
 import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import { AddressAssigner } from './addresses/address-assigner.js';
 import { findUnreachable, type PublishedAddresses } from './addresses/gateway-address.js';
@@ -43,6 +44,7 @@ interface GraphInput {
   readonly publishedAddresses: PublishedAddresses;
   readonly publishedPorts?: PublishedPorts | undefined;
   readonly hostRecord?: string;
+  readonly compilations?: FilterCompilations;
   /** Absent: all. */
   readonly installedKinds?: ReadonlySet<Kind>;
 }
@@ -82,7 +84,7 @@ export class GraphBuilder {
       this.#record = new HostRecord(hostRecord, unread);
     this.#published = shareStructure(this.#published, { publishedAddresses, publishedPorts });
     const stable = { ...input, ...this.#published };
-    const inputs = [this.#record, ...inputsOf(stable)];
+    const inputs = [this.#record, input.compilations, ...inputsOf(stable)];
     const last = this.#last;
     const graph = last && sameItems(last.inputs, inputs) ? last.graph : this.#build(stable);
     this.#last = { inputs, graph };
@@ -91,7 +93,7 @@ export class GraphBuilder {
 
   #build(input: GraphInput): Graph {
     const { cluster } = input;
-    const { tables, backendTls } = this.#tables.fill(cluster, input.installedKinds);
+    const { tables, backendTls } = this.#tables.fill(cluster, input.installedKinds, input.compilations);
     const gateways = sortedValues(tables.gateways);
     const listenerSets = sortedValues(tables.listenerSets);
     const record = this.#record;

@@ -1,3 +1,5 @@
+import type { CompiledFilter, FilterCompilations, FilterProgram } from '../../shared/ir/filter-program.js';
+import { shareStructure } from '../../shared/util/collections/share-structure.js';
 import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { BackendTrafficPolicy } from '../apis/gateway/backend-traffic-policy.js';
 import type { ReferenceGrant } from '../apis/gateway/reference-grant.js';
@@ -52,7 +54,7 @@ export class GraphTables {
     this.#backendTls = this.#caches.keep(new BackendTlsResolver(context));
   }
 
-  fill(cluster: ClusterSnapshot, installedKinds?: ReadonlySet<Kind>): FilledTables {
+  fill(cluster: ClusterSnapshot, installedKinds?: ReadonlySet<Kind>, compilations?: FilterCompilations): FilledTables {
     const backends = new Map<string, XBackendNode>();
     const filters = new Map<string, TricksterFilterNode>();
     const tlsOfServices = new Map<string, ServiceTls>();
@@ -90,7 +92,7 @@ export class GraphTables {
     }
     this.#toClassNodes(cluster, tables, classes);
     this.#toGatewayNodes(cluster, tables, gateways);
-    this.#toFilterNodes(cluster, tables, filters);
+    this.#toFilterNodes(cluster, tables, filters, compilations);
     this.#toListenerSetNodes(cluster, tables, listenerSets);
     this.#tables = keepTables(this.#tables, tables);
     return { tables: this.#tables, backendTls };
@@ -114,13 +116,19 @@ export class GraphTables {
     cluster: ClusterSnapshot,
     tables: Tables<Rows>,
     filters: Map<string, TricksterFilterNode>,
+ compilations: FilterCompilations | undefined,
   ): void {
     const isEnabled =
       this.#context.settings.compilesAllFilters === true ||
       [...tables.classes.values(), ...tables.gateways.values()].some(({ parameters }) => parameters?.filters);
     for (const [key, filter] of cluster.TricksterFilter) {
-      const node = this.#filters.get(key, [filter, isEnabled], tables, (lookup) =>
-        resolveTricksterFilter(filter, isEnabled, { ...this.#context, lookup }),
+      const known = compilations?.get(key);
+      const compiledOf = (program: FilterProgram): CompiledFilter | undefined => {
+        if (!compilations) return this.#context.libraries.compileFilter(program, filter.metadata.namespace);
+        return known && shareStructure(known.program, program) === known.program ? known.compiled : undefined;
+      };
+      const node = this.#filters.get(key, [filter, isEnabled, known], tables, (lookup) =>
+        resolveTricksterFilter(filter, isEnabled, { ...this.#context, lookup, compiledOf }),
       );
       filters.set(key, node);
     }

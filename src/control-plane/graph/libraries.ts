@@ -15,7 +15,7 @@ export interface Libraries {
   regexSize(pattern: string): number;
   /** If the problem of a pattern is its size: the phrase that says so, which does not quote the pattern. */
   regexSizeProblem(pattern: string): string | undefined;
-  /** Removes the types from a filter of this namespace, and runs its top level once. */
+  /** Removes the types from a filter of this namespace, and runs its top level once. It blocks, so only commands use it. */
   compileFilter(program: FilterProgram, namespace: string): CompiledFilter;
   /** Parses a CIDR, a range `first-last` or a single address. Undefined if the text is invalid. */
   parseAddressRange(text: string): AddressRange | undefined;

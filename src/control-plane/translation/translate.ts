@@ -49,6 +49,7 @@ import { NoEndpointsEvents } from './no-endpoints-events.js';
 import { RouteWriter } from './routes.js';
 import { type Socket, SocketCollector } from './sockets.js';
 import { toCertificate } from './tls.js';
+import type { FilterCompilations } from '../../shared/ir/filter-program.js';
 import type { Translation } from './translation.js';
 import type { UpstreamRequest } from './upstream-request.js';
 import { UpstreamWriter } from './upstream-writer.js';
@@ -75,6 +76,8 @@ export interface TranslationInput {
   readonly publishedPorts?: PublishedPorts;
   /** The text of the record of hostnames. Absent where none is kept: age then decides. */
   readonly hostRecord?: string;
+  /** If present, translation compiles no filter itself, and lists the missing ones in `uncompiled`. */
+  readonly compilations?: FilterCompilations;
   /** Kinds whose CRD is there. */
   readonly installedKinds: ReadonlySet<Kind>;
   /** Those of the configuration file, by key; what has not changed is the same object. */
@@ -102,6 +105,10 @@ export function translate(
   input: TranslationInput,
 ): Translation {
   return createTranslator(settings, libraries)(input);
+}
+
+function uncompiledOf({ filters }: Graph): NonNullable<Translation['uncompiled']> {
+  return filters.flatMap(({ ref, uncompiled }) => (uncompiled ? [{ filter: ref, program: uncompiled }] : []));
 }
 
 const NO_ROUTES: RoutesByHostname = new Map();
@@ -185,6 +192,7 @@ class TranslatorState {
       events: this.#events.events,
       infrastructure,
       obsoleteServices,
+      ...(input.compilations && { uncompiled: uncompiledOf(graph) }),
       ...(input.hostRecord !== undefined && { planHostRecord: written.planHostRecord }),
     };
   }

@@ -1,3 +1,5 @@
+import type { FilterProgram } from '../../shared/ir/filter-program.js';
+import type { ObjectRef } from '../apis/object-ref.js';
 import type { PlannedEvent } from '../planning/events.js';
 import type { ObsoleteService, PlannedService, StatusPlan } from '../planning/status-plan.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
@@ -11,6 +13,8 @@ export interface Translation {
   /** Of Gateways that are served and have `spec.infrastructure`; sorted by namespace and name. */
   readonly infrastructure: readonly PlannedService[];
   readonly obsoleteServices: readonly ObsoleteService[];
+  /** The filters that are missing from the input's compilations. Their rules fail closed in this configuration. */
+  readonly uncompiled?: readonly { readonly filter: ObjectRef; readonly program: FilterProgram }[];
   /** Computes the next record of hostnames, if the input has one. The same function while the graph is the same. */
   readonly planHostRecord?: (() => string) | undefined;
 }

@@ -14,6 +14,14 @@ export interface FilterProgram {
 export type CompiledFilter =
   { readonly code: string; readonly hooks: readonly FilterHook[] } | { readonly problem: string };
 
+export interface FilterCompilation {
+  readonly program: FilterProgram;
+  readonly compiled: CompiledFilter;
+}
+
+/** By `namespace/name` of the filter. */
+export type FilterCompilations = ReadonlyMap<string, FilterCompilation>;
+
 /** Why a call of a filter has failed. */
 export interface FilterFailure {
   readonly reason: 'Exception' | 'TimeLimit' | 'MemoryLimit';

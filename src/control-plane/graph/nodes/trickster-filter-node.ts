@@ -1,4 +1,5 @@
 import type { FilterControl } from '../../../controls/filter/config.js';
+import type { FilterProgram } from '../../../shared/ir/filter-program.js';
 import type { Condition } from '../../apis/meta.js';
 import type { ObjectRef } from '../../apis/object-ref.js';
 
@@ -9,4 +10,6 @@ export interface TricksterFilterNode {
   readonly accepted: Condition;
   /** Absent if the filter is not accepted. */
   readonly control?: FilterControl;
+  /** Set while the filter is not accepted only because this program has yet to be compiled. */
+  readonly uncompiled?: FilterProgram;
 }

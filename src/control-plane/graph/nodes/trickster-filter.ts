@@ -1,5 +1,5 @@
 import { Unresolved } from '../../../controls/control-definition.js';
-import type { FilterProgram } from '../../../shared/ir/filter-program.js';
+import type { CompiledFilter, FilterProgram } from '../../../shared/ir/filter-program.js';
 import { fingerprint } from '../../../shared/util/collections/fingerprint.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { objectRefOf } from '../../apis/object-ref.js';
@@ -15,11 +15,16 @@ import type { Scope } from '../context.js';
 import { PolicyReferences } from '../policies/trickster-traffic/policy-references.js';
 import type { TricksterFilterNode } from './trickster-filter-node.js';
 
+interface FilterScope extends Scope {
+  /** Undefined if the program is not compiled yet. */
+  readonly compiledOf: (program: FilterProgram) => CompiledFilter | undefined;
+}
+
 /** @param isEnabled whether any class allows filters. Otherwise no code of a user is parsed or run. */
 export function resolveTricksterFilter(
   filter: Checked<TricksterFilter, PolicyCheck>,
   isEnabled: boolean,
-  scope: Scope,
+  scope: FilterScope,
 ): TricksterFilterNode {
   const node = { ref: objectRefOf('TricksterFilter', filter), generation: filter.metadata.generation ?? 0 };
   if (!isEnabled) return { ...node, accepted: filterConditions.disabled() };
@@ -63,12 +68,13 @@ function mapSorted<A, B>(
 function compile(
   { metadata: { namespace, name }, spec: { sourceFrom } }: TricksterFilter,
   program: FilterProgram,
-  { libraries }: Scope,
-): Pick<TricksterFilterNode, 'accepted' | 'control'> {
+  { compiledOf }: FilterScope,
+): Pick<TricksterFilterNode, 'accepted' | 'control' | 'uncompiled'> {
   const compiled =
     program.code.length > MAX_FILTER_SOURCE_LENGTH
       ? { problem: `the source is longer than ${MAX_FILTER_SOURCE_LENGTH} characters` }
-      : libraries.compileFilter(program, namespace);
+      : compiledOf(program);
+  if (!compiled) return { accepted: filterConditions.invalid('the source is not compiled yet'), uncompiled: program };
   if ('problem' in compiled) {
     const where = sourceFrom
       ? `${sourceFrom.key} in ConfigMap ${namespace}/${sourceFrom.name}`

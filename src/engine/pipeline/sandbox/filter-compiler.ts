@@ -1,10 +1,10 @@
 /**
- * Compiles filters for the control plane and the commands, which are synchronous. The TypeScript parser takes exponential
+ * Compiles filters, asynchronously for the gateway and synchronously for commands. The TypeScript parser takes exponential
  * time for some inputs and does not recover from a stack overflow, so it runs in a thread that can be ended.
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 
-import type { CompiledFilter, FilterProgram } from '../../../shared/ir/filter-program.js';
+import type { CompiledFilter, FilterCompilation, FilterCompilations, FilterProgram } from '../../../shared/ir/filter-program.js';
 
 const ENTRY = new URL(
   import.meta.url.endsWith('.ts') ? './compile-thread.ts' : './compile-thread.js',
@@ -34,32 +34,58 @@ interface Reply {
   readonly cpuMs: number | undefined;
 }
 
+const TOO_SLOW: Reply = {
+  compiled: { problem: `the source takes more than ${MAX_COMPILE_MS} ms to compile; reduce its nesting` },
+  cpuMs: undefined,
+};
+const NAMESPACE_TOO_SLOW: CompiledFilter = {
+  problem: `the other filters of the namespace take more than ${MAX_NAMESPACE_MS} ms to compile; fix or remove them, then update this one`,
+};
+
+/** Serves one call at a time. */
 export class FilterCompiler {
   #thread: Thread | undefined;
   #idle: NodeJS.Timeout | undefined;
-  /** The CPU time that each namespace has used in this turn of the event loop, which the caller blocks. */
+  /** The CPU time that each namespace has used in this turn of the event loop, which `compile` blocks. */
   readonly #usedMs = new Map<string, number>();
 
   compile(program: FilterProgram, namespace: string): CompiledFilter {
     const usedMs = this.#usedMs.get(namespace) ?? 0;
-    if (usedMs >= MAX_NAMESPACE_MS)
-      return {
-        problem: `the other filters of the namespace take more than ${MAX_NAMESPACE_MS} ms to compile; fix or remove them, then update this one`,
-      };
-    const reply = request((this.#thread ??= start()), program, MAX_COMPILE_MS);
-    clearTimeout(this.#idle);
-    this.#idle = setTimeout(this.#stop, IDLE_MS).unref();
-    if (reply?.cpuMs === undefined) this.#stop();
+    if (usedMs >= MAX_NAMESPACE_MS) return NAMESPACE_TOO_SLOW;
+    if (!this.#thread) request((this.#thread = start()), WARM_UP, MAX_START_MS);
+    const reply = request(this.#thread, program, MAX_COMPILE_MS) ?? TOO_SLOW;
     if (this.#usedMs.size === 0)
       setImmediate(() => {
         this.#usedMs.clear();
       });
-    this.#usedMs.set(namespace, usedMs + (reply?.cpuMs ?? LOST_THREAD_MS));
-    return (
-      reply?.compiled ?? {
-        problem: `the source takes more than ${MAX_COMPILE_MS} ms to compile; reduce its nesting`,
-      }
-    );
+    this.#usedMs.set(namespace, usedMs + this.#finish(reply));
+    return reply.compiled;
+  }
+
+  /** Compiles the programs of one namespace without blocking the calling thread. */
+  async compileAll(programs: ReadonlyMap<string, FilterProgram>): Promise<FilterCompilations> {
+    const results = new Map<string, FilterCompilation>();
+    let usedMs = 0;
+    for (const [id, program] of programs) {
+      const reply = usedMs < MAX_NAMESPACE_MS ? await this.#compileAsync(program) : undefined;
+      if (reply) usedMs += this.#finish(reply);
+      results.set(id, { program, compiled: reply?.compiled ?? NAMESPACE_TOO_SLOW });
+    }
+    return results;
+  }
+
+  async #compileAsync(program: FilterProgram): Promise<Reply> {
+    clearTimeout(this.#idle);
+    if (!this.#thread) await requestAsync((this.#thread = start()), WARM_UP, MAX_START_MS);
+    return (await requestAsync(this.#thread, program, MAX_COMPILE_MS)) ?? TOO_SLOW;
+  }
+
+  /** Returns the time to charge to the namespace. */
+  #finish({ cpuMs }: Reply): number {
+    clearTimeout(this.#idle);
+    this.#idle = setTimeout(this.#stop, IDLE_MS).unref();
+    if (cpuMs === undefined) this.#stop();
+    return cpuMs ?? LOST_THREAD_MS;
   }
 
   readonly #stop = (): void => {
@@ -74,9 +100,37 @@ function start(): Thread {
   const worker = new Worker(ENTRY, { workerData: { port: port2, signal }, transferList: [port2] });
   // A thread that has failed never replies, which the caller reports.
   worker.on('error', () => undefined).unref();
-  const thread = { worker, port, signal };
-  request(thread, WARM_UP, MAX_START_MS);
-  return thread;
+  return { worker, port, signal };
+}
+
+/** Undefined after `limitMs` of the thread's own CPU time, so that busy workers reject no valid filter. */
+function requestAsync({ worker, port }: Thread, program: FilterProgram, limitMs: number): Promise<Reply | undefined> {
+  const startedAt = performance.now();
+  let firstCpuMs: number | undefined;
+  return new Promise((resolve) => {
+    const finish = (reply?: Reply): void => {
+      clearInterval(poll);
+      port.off('message', finish);
+      resolve(reply);
+    };
+    const check = (cpuMs: number): void => {
+      firstCpuMs ??= cpuMs;
+      if (Math.min(performance.now() - startedAt, cpuMs - firstCpuMs) > limitMs) finish();
+    };
+    const abandon = (): void => {
+      finish();
+    };
+    const poll = setInterval(() => {
+      if (performance.now() - startedAt > MAX_START_MS) abandon();
+      else cpuMsOf(worker).then(check, abandon);
+    }, POLL_MS);
+    port.on('message', finish).postMessage(program);
+  });
+}
+
+/** Rejects if the thread has ended. Before Node.js 24.6, only the time of the whole process is known. */
+async function cpuMsOf(worker: Partial<Pick<Worker, 'cpuUsage'>>): Promise<number> {
+  return ((await worker.cpuUsage?.()) ?? process.cpuUsage()).user / 1000;
 }
 
 /** Undefined after `limitMs` of both real and CPU time, so that a throttled container rejects no valid filter. */

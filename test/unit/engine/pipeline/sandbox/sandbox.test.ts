@@ -1,4 +1,5 @@
 import { createHmac, hash } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
@@ -178,6 +179,14 @@ describe('FilterCompiler', function () {
     it(`rejects ${JSON.stringify(code)}`, () => {
       expect(compile(code)).to.have.property('problem').that.contains(problem);
     });
+
+  it('keeps the event loop running while a source stalls the parser', async () => {
+    const sources = { slow: `${'<T>('.repeat(60)}1${')'.repeat(60)}`, valid: 'export function onRequest() {}' };
+    const results = compiler.compileAll(new Map(Object.entries(sources).map(([id, code]) => [id, programOf(code)])));
+    expect(await Promise.race([results, setImmediate('running')])).to.equal('running');
+    expect((await results).get('slow')?.compiled).to.have.property('problem').that.contains('to compile');
+    expect((await results).get('valid')?.compiled).to.have.deep.property('hooks', ['onRequest']);
+  });
 
   it('survives sources that overflow or stall the parser, and limits the time of a namespace', () => {
     const valid = 'export const onResponse = (a: number): void => {};';
