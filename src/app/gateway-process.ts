@@ -354,7 +354,12 @@ export class GatewayProcess {
 
 function controlProblems(options: Options): readonly Problem[] {
   const fix = 'Correct or remove the entry. A key without a value is ignored.';
-  return controlWarnings(options).map((cause) => ({ severity: 'warning', subject: 'Configuration file', cause, fix }));
+  return controlWarnings(options).map((cause) => ({
+    severity: 'warning',
+    subject: 'Configuration file',
+    cause,
+    fix,
+  }));
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

@@ -223,9 +223,9 @@ describe('FileSource', () => {
     directory.write('a.yaml', route('a'));
     await until(() => names().length === 2);
     const running = new Map(last()?.cluster.HTTPRoute);
- subscription.unsubscribe();
- start();
- expect(new Map(last()?.cluster.HTTPRoute)).to.deep.equal(running);
+    subscription.unsubscribe();
+    start();
+    expect(new Map(last()?.cluster.HTTPRoute)).to.deep.equal(running);
   });
 
   it('leaves nothing behind', async () => {

@@ -25,7 +25,13 @@ export interface FilesOptions {
 }
 
 /** The standalone mode: objects from files, Events in the log, statuses at the management port only. */
-export function connectFiles({ directory, allowInvalidFiles, debounceMs, clock, logger }: FilesOptions): Environment {
+export function connectFiles({
+  directory,
+  allowInvalidFiles,
+  debounceMs,
+  clock,
+  logger,
+}: FilesOptions): Environment {
   const source = new FileSource(directory, { timing: timingOf(debounceMs) });
   const events = new EventLog(clock, logger);
   return {

@@ -119,7 +119,10 @@ function createTranslate({ options$, libraries, sources }: PipelineParts): Trans
 
 function createAsyncSteps(parts: PipelineParts): Pick<ControlPassDependencies, 'readSecrets' | 'filters'> {
   const compiler = new FilterCompiler();
-  return { readSecrets: createSecretReader(parts), filters: new CompiledFilters((programs) => compiler.compileAll(programs)) };
+  return {
+    readSecrets: createSecretReader(parts),
+    filters: new CompiledFilters((programs) => compiler.compileAll(programs)),
+  };
 }
 
 function createSecretReader({

@@ -4,7 +4,9 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import type { Translation } from '../translation/translation.js';
 
 /** Compiles the programs of one namespace outside the main thread. The results have the keys of the programs. */
-type CompileFilters = (programs: ReadonlyMap<string, FilterProgram>) => Promise<ReadonlyMap<string, FilterCompilation>>;
+type CompileFilters = (
+  programs: ReadonlyMap<string, FilterProgram>,
+) => Promise<ReadonlyMap<string, FilterCompilation>>;
 
 /** The latest compilation of each filter. It is an input of translation, which therefore never waits for the compiler. */
 export class CompiledFilters {

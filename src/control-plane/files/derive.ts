@@ -24,12 +24,17 @@ export const NOTHING_DERIVED: Derived = {
 };
 
 /** Derives EndpointSlices from the annotations of Services, and the namespaces that no file declares. */
-export function derive(before: Derived, objects: ReadonlyMap<string, TrackedObject>, undatedAt: string): Derived {
+export function derive(
+  before: Derived,
+  objects: ReadonlyMap<string, TrackedObject>,
+  undatedAt: string,
+): Derived {
   const derived = new Map<string, TrackedObject>();
   const problems: FileProblem[] = [];
   const endpoints = new Map<AnyObject, ServiceEndpoints>();
   const add = (read: ReadObject): void => {
-    if (!objects.has(read.key)) derived.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
+    if (!objects.has(read.key))
+      derived.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
   };
   for (const tracked of objects.values()) {
     const made = before.endpoints.get(tracked.object) ?? endpointsOf(tracked);
@@ -79,7 +84,8 @@ export function updateDerived(
   for (const [service, { slices }] of made) {
     endpoints.set(service, { slices, problems: [] });
     const derived = slices.filter(({ key }) => !objects.has(key));
-    for (const read of derived) updated.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
+    for (const read of derived)
+      updated.set(read.key, watchDerived(before.objects.get(read.key), read, undatedAt));
   }
   return { ...before, objects: updated, endpoints };
 }

@@ -23,7 +23,11 @@ export interface LocatedDocument {
   readonly reading: DocumentReading;
 }
 
-export function unreadableFile(file: string, message: string, known: Pick<FileProblem, 'mayRestrict'> = {}): FileReading {
+export function unreadableFile(
+  file: string,
+  message: string,
+  known: Pick<FileProblem, 'mayRestrict'> = {},
+): FileReading {
   const problem: FileProblem = { severity: 'error', file, path: '', message, ...known };
   return { objects: [], faulty: [], unclear: true, foreign: [], problems: [problem], leaving: false };
 }
@@ -59,6 +63,6 @@ export function joinDocuments(
 /** A template is reported once, however many YAML errors it causes. */
 function withoutRepeatedTemplate(problems: readonly FileProblem[]): readonly FileProblem[] {
   const templates = problems.filter(({ message }) => message === TEMPLATE);
- const first = templates.find(({ mayRestrict }) => mayRestrict) ?? templates[0];
+  const first = templates.find(({ mayRestrict }) => mayRestrict) ?? templates[0];
   return first ? problems.filter((problem) => problem === first || problem.message !== TEMPLATE) : problems;
 }

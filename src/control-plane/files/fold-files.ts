@@ -85,7 +85,12 @@ export function foldAllFiles(
 }
 
 /** Creates a substitute for an invalid object that never had a valid version. */
-function standIn(found: Found, before: FilesState, objects: Map<string, TrackedObject>, undatedAt: string): void {
+function standIn(
+  found: Found,
+  before: FilesState,
+  objects: Map<string, TrackedObject>,
+  undatedAt: string,
+): void {
   const { key } = found.read;
   const held = objects.get(key);
   if (!held || held.found.read.standsIn) objects.set(key, follow(before.objects.get(key), found, undatedAt));
@@ -158,7 +163,9 @@ function foreignPoliciesOf(
   const readAgain = new Set(
     [...before.files]
       .filter(([file]) => files.get(file)?.unclear !== true)
-      .flatMap(([, { foreign }]) => foreign.flatMap(({ policy }) => (policy ? describeForeignPolicy(policy) : []))),
+      .flatMap(([, { foreign }]) =>
+        foreign.flatMap(({ policy }) => (policy ? describeForeignPolicy(policy) : [])),
+      ),
   );
   const kept = readings.some(({ unclear }) => unclear)
     ? before.foreignPolicies.filter((policy) => !readAgain.has(describeForeignPolicy(policy)))

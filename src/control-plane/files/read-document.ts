@@ -172,8 +172,8 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
   const markLost = (): void => {
- if (objectRestricts(raw)) builder.markRestricting(({ object }) => object === names);
-};
+    if (objectRestricts(raw)) builder.markRestricting(({ object }) => object === names);
+  };
   if ('foreign' in identity) {
     builder.foreign.push({
       ...names,
@@ -202,7 +202,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     return;
   }
   for (const problem of emptyRestrictions(raw))
- builder.problems.push({ severity: 'warning', line: lineOf(problem.path), object: names, ...problem });
+    builder.problems.push({ severity: 'warning', line: lineOf(problem.path), object: names, ...problem });
   builder.objects.push({ key: keyOf(parsed.object), object: parsed.object, lineOf });
 }
 

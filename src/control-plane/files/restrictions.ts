@@ -33,7 +33,10 @@ export function objectRestricts(raw: RawObject): boolean {
   if (kind === 'TricksterTrafficPolicy') return !isRecord(spec) || Object.keys(spec).some(fieldMayRestrict);
   return (
     (isRecord(spec) && hasAccessControl(spec)) ||
-    someField(spec, (field, value) => field === 'type' && (value === 'ExternalAuth' || value === 'ExtensionRef')) ||
+    someField(
+      spec,
+      (field, value) => field === 'type' && (value === 'ExternalAuth' || value === 'ExtensionRef'),
+    ) ||
     someField(spec, (field) => field === 'externalAuth' || field === 'extensionRef') ||
     (kind === 'Ingress' && Object.keys(annotationsOf(raw)).some((name) => ACCESS_ANNOTATION.test(name)))
   );
@@ -57,7 +60,10 @@ export function emptyRestrictions(raw: RawObject): readonly FieldProblem[] {
   const paths =
     kind === 'TricksterTrafficPolicy' && isRecord(spec)
       ? ACCESS_CONTROL_FIELDS.flatMap((field) => nullPaths(spec[field], `spec.${field}`))
-      : nullPaths(annotationsOf(raw)[REQUIRED_POLICIES], fieldPath('metadata.annotations', REQUIRED_POLICIES));
+      : nullPaths(
+          annotationsOf(raw)[REQUIRED_POLICIES],
+          fieldPath('metadata.annotations', REQUIRED_POLICIES),
+        );
   return paths.map((path) => ({
     path,
     message: 'has no value and is ignored, so it restricts nothing: give it a value, or remove the key',

@@ -54,7 +54,11 @@ export class GraphTables {
     this.#backendTls = this.#caches.keep(new BackendTlsResolver(context));
   }
 
-  fill(cluster: ClusterSnapshot, installedKinds?: ReadonlySet<Kind>, compilations?: FilterCompilations): FilledTables {
+  fill(
+    cluster: ClusterSnapshot,
+    installedKinds?: ReadonlySet<Kind>,
+    compilations?: FilterCompilations,
+  ): FilledTables {
     const backends = new Map<string, XBackendNode>();
     const filters = new Map<string, TricksterFilterNode>();
     const tlsOfServices = new Map<string, ServiceTls>();
@@ -116,7 +120,7 @@ export class GraphTables {
     cluster: ClusterSnapshot,
     tables: Tables<Rows>,
     filters: Map<string, TricksterFilterNode>,
- compilations: FilterCompilations | undefined,
+    compilations: FilterCompilations | undefined,
   ): void {
     const isEnabled =
       this.#context.settings.compilesAllFilters === true ||

@@ -22,7 +22,8 @@ export const EVENT_REASONS = {
   InvalidKind: 'The policy references an object of an unsupported kind.',
   InvalidParameters:
     'The class parameters are invalid. No Gateway of the class is served until you fix them.',
-  NoEffect: 'A selector of the policy matches nothing, its IP ACL allows every client, or it has no settings.',
+  NoEffect:
+    'A selector of the policy matches nothing, its IP ACL allows every client, or it has no settings.',
   NoEndpoints: 'A Service has had no ready pod for 30 seconds. Its share of requests gets 503.',
   NoValidCACertificate: "None of the policy's CAs is usable. Requests to its target get 5xx.",
   PathConflict:

@@ -141,14 +141,21 @@ export class PolicyStatusPlanner {
 }
 
 function planPolicy(
-  node: WithIgnoredFields & { readonly ref: ObjectRef; readonly generation: number; readonly ineffective?: readonly string[] },
+  node: WithIgnoredFields & {
+    readonly ref: ObjectRef;
+    readonly generation: number;
+    readonly ineffective?: readonly string[];
+  },
   ancestors: readonly AncestorStatus[],
 ): PlannedPolicy {
   const status = { shape: 'policy', ancestors: ancestors.slice(0, MAX_ANCESTORS) } as const;
   return {
     status: { object: node.ref, generation: node.generation, status },
     // A policy without targets has no status entry that could hold a condition.
- events: [...policyEvents(node, ancestors), ...(node.ineffective ?? []).map((message) => warning(node.ref, 'NoEffect', message))],
+    events: [
+      ...policyEvents(node, ancestors),
+      ...(node.ineffective ?? []).map((message) => warning(node.ref, 'NoEffect', message)),
+    ],
   };
 }
 

@@ -24,7 +24,7 @@ import {
   FilterCall,
   type FilterResponse,
 } from '../../engine/pipeline/sandbox/filter-call.js';
-import { compiledModule, MAX_HEAP_BYTES } from '../../engine/pipeline/sandbox/quickjs.js';
+import { compiledModule } from '../../engine/pipeline/sandbox/quickjs.js';
 import { isStoredApart } from '../../engine/pipeline/sandbox/response-privacy.js';
 import type { SandboxPool } from '../../engine/pipeline/sandbox/sandbox-pool.js';
 import { type FilterLog, Sandbox } from '../../engine/pipeline/sandbox/sandbox.js';
@@ -58,6 +58,7 @@ class Filter implements CompiledControl {
   readonly #controlOf: ControlServices['control'];
   /** `namespace/name`. */
   readonly #id: string;
+  readonly #namespace: string;
   readonly #sandbox: Sandbox;
   /** Part of the cache key, so that a changed filter gets no entry of its earlier version. */
   readonly #version: string;
@@ -66,8 +67,6 @@ class Filter implements CompiledControl {
    * response is not among them, because the cache may serve a stale response instead.
    */
   readonly #failed = new WeakSet<StepExchange>();
-  #heapBytes = 0;
-  #loadedBytes = 0;
   #reportedAt = -Infinity;
   #logSecond = 0;
   #logLines = 0;
@@ -78,6 +77,7 @@ class Filter implements CompiledControl {
     this.#services = services.filters;
     this.#controlOf = services.control;
     this.#id = key.slice(key.indexOf('/') + 1);
+    this.#namespace = this.#id.slice(0, this.#id.indexOf('/'));
     const content = JSON.stringify([key, code, parameters, secrets]);
     this.#version = hash('sha256', content, 'base64url').slice(0, VERSION_LENGTH);
     this.#sandbox = new Sandbox(control, this.#log);
@@ -94,7 +94,7 @@ class Filter implements CompiledControl {
     const call = new FilterCall('onRequest', exchange);
     const failure =
       this.#run('onRequest', call, exchange) ??
-      (call.response || exchange.request.path === target ? undefined : this.#checkGuards(exchange));
+      (call.response ? undefined : this.#checkUrls(exchange, target, call.keyUrl));
     if (failure) {
       this.#failed.add(exchange);
       exchange.refuse(failure.status, failure.message);
@@ -134,26 +134,32 @@ class Filter implements CompiledControl {
 
   #run(hook: FilterHook, call: FilterCall, exchange: StepExchange): StepFailure | undefined {
     if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
+    call.filter = this.#id;
     const failure = this.#sandbox.run(hook, call, exchange);
     call.finish();
-    if (this.#sandbox.heapBytes !== this.#heapBytes) this.#account();
+    this.#services.pool.update(this.#sandbox, this.#namespace);
     return failure && this.#fail(failure);
   }
 
-  #account(): void {
-    const sandbox = this.#sandbox;
-    if (this.#heapBytes === 0) this.#loadedBytes = sandbox.heapBytes;
-    // What earlier calls have left behind must not fail a later one.
-    if (sandbox.heapBytes > (this.#loadedBytes + MAX_HEAP_BYTES) / 2) sandbox.unload();
-    this.#heapBytes = sandbox.heapBytes;
-    this.#services.pool.update(sandbox, this.#id.slice(0, this.#id.indexOf('/')));
+  #checkUrls(exchange: StepExchange, before: string, keyUrl: string | undefined): StepFailure | undefined {
+    const { request } = exchange;
+    const sent = request.path;
+    const failure = sent === before ? undefined : this.#checkGuards(exchange, 'URL');
+    if (failure || keyUrl === undefined || keyUrl === sent) return failure;
+    // Guards are matched against the request, and the key's URL selects a response as a request for it would.
+    request.path = keyUrl;
+    try {
+      return this.#checkGuards(exchange, 'URL of the cache key');
+    } finally {
+      request.path = sent;
+    }
   }
 
   /** The request stays with its rule, so a new URL must not be one that has other guards. */
-  #checkGuards(exchange: StepExchange): StepFailure | undefined {
+  #checkGuards(exchange: StepExchange, what: string): StepFailure | undefined {
     const guard = this.#skippedGuard(exchange);
     if (guard === undefined) return undefined;
-    const message = `onRequest changed the URL to one that ${guard} guards`;
+    const message = `onRequest changed the ${what} to one that ${guard} guards`;
     return this.#fail({ reason: 'Exception', message });
   }
 

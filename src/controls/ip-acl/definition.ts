@@ -40,7 +40,8 @@ export function toIpAcl(key: string, input: IpAclInput): IpAcl {
   return { key, type: 'ip-acl', allow: allow ?? [], deny, match, default: otherwise, source, action, status };
 }
 
-const DENIES_NOBODY = 'allows every client: list networks in deny, or list them in allow without default: allow';
+const DENIES_NOBODY =
+  'allows every client: list networks in deny, or list them in allow without default: allow';
 
 /** A deny list in a file or ConfigMap counts even while it is empty. */
 function deniesNobody(input: IpAclInput, allowSource: unknown, denySource: unknown): boolean {
@@ -172,7 +173,8 @@ export const ipAcl = defineControl({
       yield* badNetworks('spec.ipACL.allow', allow);
       yield* badNetworks('spec.ipACL.deny', deny);
     },
-    warning: (spec) => (deniesNobody(spec, spec.allowFrom, spec.denyFrom) ? `spec.ipACL ${DENIES_NOBODY}` : undefined),
+    warning: (spec) =>
+      deniesNobody(spec, spec.allowFrom, spec.denyFrom) ? `spec.ipACL ${DENIES_NOBODY}` : undefined,
     resolve: resolveIpAcl,
     build: (settings, { id }) => [toIpAcl(`ip-acl/${id}`, settings)],
   }),

@@ -8,7 +8,7 @@ export const RESPONSE_REASONS = {
   'temporary-status':
     'a response with this status, such as a temporary redirect, needs its own lifetime; send max-age from the backend if all clients may share it',
   'ignored-query':
-    'the response is a redirect, and key.query ignores or reorders parameters of the request; list tracking parameters in strip.query instead',
+    'the response is a redirect, and key.query ignores or reorders parameters of the request, or a filter sets the URL of the key; list tracking parameters in strip.query instead',
   signed: 'the signature of the request covers a part that the cache would have to change',
   policy: 'the request has a cookie or header that is listed in bypass of the policy',
   'proxy-cache-off':

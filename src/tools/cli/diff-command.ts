@@ -65,7 +65,10 @@ export function diffClusters(
         : cluster,
       { assumesOwnServices: true },
     );
-  const [old, changed] = options.standalone === true ? [translate(withDefaultAge(before, NEWEST)), translate(withDefaultAge(after, NEWEST))] : [translate(before), translate(withAges(after, before, new Date().toISOString()))];
+  const [old, changed] =
+    options.standalone === true
+      ? [translate(withDefaultAge(before, NEWEST)), translate(withDefaultAge(after, NEWEST))]
+      : [translate(before), translate(withAges(after, before, new Date().toISOString()))];
   const diff = diffTranslations(
     { ...old, services: before.Service },
     { ...changed, services: after.Service },

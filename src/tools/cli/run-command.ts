@@ -65,7 +65,10 @@ export async function runCommand(flags: RunFlags, values: OptionValues = {}): Pr
   return EXIT.fine;
 }
 
-function inputOf({ source, kubeconfig, allowInvalidFiles = false }: RunFlags, { kubernetes }: Options): Input {
+function inputOf(
+  { source, kubeconfig, allowInvalidFiles = false }: RunFlags,
+  { kubernetes }: Options,
+): Input {
   if (source !== undefined && kubeconfig !== undefined) {
     throw new OperatorError('ERR_USAGE', '--source and --kubeconfig are mutually exclusive');
   }

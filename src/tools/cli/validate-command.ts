@@ -127,13 +127,18 @@ function inertPolicies({ files, objects, cluster }: FilesState): readonly FilePr
   );
 }
 
-function ineffectivePolicies(events: readonly PlannedEvent[], { objects }: FilesState): readonly FileProblem[] {
+function ineffectivePolicies(
+  events: readonly PlannedEvent[],
+  { objects }: FilesState,
+): readonly FileProblem[] {
   return events.flatMap(({ object: { kind, namespace, name }, reason, message }): FileProblem[] => {
     const tracked = reason === 'NoEffect' ? objects.get(`${kind}/${namespace}/${name}`) : undefined;
     if (!tracked) return [];
     const { found, object } = tracked;
     const line = lineOf(found, message.split(' ', 1).join());
-    return [{ severity: 'warning', file: found.file, line, object: problemNameOf(object), path: '', message }];
+    return [
+      { severity: 'warning', file: found.file, line, object: problemNameOf(object), path: '', message },
+    ];
   });
 }
 

@@ -77,7 +77,7 @@ function runCase(
     return call;
   };
   try {
-    const { response: own, body, keyParts = [] } = run('onRequest');
+    const { response: own, body, keyParts = [], keyUrl = null } = run('onRequest');
     const response = own ?? responseOf(backendResponse);
     if (!own) run('onBackendResponse', response);
     const stored = { ttl: ttlOf(response.fields), tags: tagsOf(response.fields, [TAG_FIELD]).map(decoded) };
@@ -93,6 +93,7 @@ function runCase(
       requestHeaders: subject.request.fields,
       backend: (backend && nameOfBackend(backend)) ?? null,
       cacheKey: keyParts.map(decoded),
+      cacheUrl: keyUrl,
       bypass: cache?.bypass !== undefined,
     };
   } catch (error) {
@@ -118,6 +119,7 @@ function subjectOf(request: NonNullable<TestCase['request']>, backends: readonly
       path: pathname + search,
       fields: fieldsOf(headers),
     }),
+    originalPath: pathname + search,
     client: { address: client, scheme, authority },
     caller:
       (user ?? claims) === undefined

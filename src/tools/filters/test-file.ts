@@ -7,6 +7,7 @@ import { Value } from '@sinclair/typebox/value';
 import { parse } from 'yaml';
 
 import { MAX_FILTER_SOURCE_LENGTH } from '../../control-plane/apis/policy/trickster-filter.js';
+import { decodeText } from '../../control-plane/files/decode-text.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
 import type { FilterProgram } from '../../shared/ir/filter-program.js';
@@ -35,6 +36,7 @@ const TestCaseSchema = Type.Object(
       requestHeaders: expectedHeaders,
       backend: Type.Union([text, Type.Null()]),
       cacheKey: Type.Array(text),
+      cacheUrl: Type.Union([text, Type.Null()]),
       bypass: Type.Boolean(),
       ttl: Type.Union([Type.Integer(), Type.Null()]),
       tags: Type.Array(text),
@@ -66,7 +68,7 @@ export interface TestFile {
 
 /** Throws an error that names the field or the file at fault. */
 export function readTestFile(file: string): TestFile {
-  const content: unknown = parse(readFileSync(file, 'utf8'));
+  const content: unknown = parse(decodeText(readFileSync(file)));
   if (!Value.Check(TestFileSchema, content)) {
     const { path: pointer = '', message = '' } = Value.Errors(TestFileSchema, content).First() ?? {};
     const field = pointer

@@ -16,7 +16,11 @@ import { until } from '../../support/until.js';
 const object = (kind: string, name: string, spec: string): string =>
   `apiVersion: gateway.networking.k8s.io/v1\nkind: ${kind}\nmetadata: {name: ${name}}\nspec: {${spec}}\n`;
 const route = (name: string, more = ''): string =>
-  object('HTTPRoute', name, `parentRefs: [{name: web}], rules: [{filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]}], ${more}`);
+  object(
+    'HTTPRoute',
+    name,
+    `parentRefs: [{name: web}], rules: [{filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]}], ${more}`,
+  );
 const policy = (settings: string, targets = 'targetRefs: [{kind: HTTPRoute, name: shop}]'): string =>
   `apiVersion: trickstercache.org/v1alpha1\nkind: TricksterTrafficPolicy\nmetadata: {name: office}\nspec:\n  ${targets}\n  ${settings}\n`;
 
@@ -39,7 +43,10 @@ describe('mistakes in files', () => {
     directory.remove();
   });
 
-  const lost = (): string => lostRestrictions(readFiles([directory.path])).map(formatProblem).join('\n');
+  const lost = (): string =>
+    lostRestrictions(readFiles([directory.path]))
+      .map(formatProblem)
+      .join('\n');
   const start = async (allowInvalidFiles: boolean): Promise<number> => {
     const file = `{mgmt: {listen_port: 0}, metrics: {listen_address: 127.0.0.1, listen_port: 0},
       logging: {log_level: silent}, engine: {workers: 1}, ip_acls: {office: {allow: null}}}`;
@@ -60,7 +67,8 @@ describe('mistakes in files', () => {
     directory.write('acl.yaml', BROKEN);
     directory.write('waf.yaml', policy('waf:', 'targetSelectors: [{kind: HTTPRoute}]'));
     const port = await start(true);
-    const problems = async (): Promise<string> => (await fetch(`http://127.0.0.1:${port}/trickster/problems`)).text();
+    const problems = async (): Promise<string> =>
+      (await fetch(`http://127.0.0.1:${port}/trickster/problems`)).text();
     await until(async () => (await problems()).includes('matches no HTTPRoute'), 20, 50_000);
     for (const part of ['acl.yaml:6', 'spec.waf has no value', 'no settings', 'ip_acls.office allows every'])
       expect(await problems()).to.contain(part);
@@ -109,7 +117,10 @@ describe('mistakes in files', () => {
 
   it('are found in the same line with a byte-order mark, CRLF and UTF-16', () => {
     for (const encoding of ['utf8', 'utf16le'] as const)
-      for (const [text, expected] of [[ACL, /^$/], [BROKEN, /a\.yaml:6:/]] as const) {
+      for (const [text, expected] of [
+        [ACL, /^$/],
+        [BROKEN, /a\.yaml:6:/],
+      ] as const) {
         writeFileSync(directory.at('a.yaml'), `\uFEFF${text.replaceAll('\n', '\r\n')}`, encoding);
         expect(lost()).to.match(expected);
       }
@@ -126,7 +137,11 @@ describe('mistakes in files', () => {
     [policy(`${ALLOW}\n  waf:`), 7, 'spec.waf has no value'],
     [policy('ipACL: {}'), 6, 'spec.ipACL allows every client'],
     [policy(''), 4, 'spec has targets but no settings'],
-    [policy(ALLOW, 'targetSelectors: [{kind: HTTPRoute, matchLabels: {a: b}}]'), 5, 'spec.targetSelectors[0] matches no'],
+    [
+      policy(ALLOW, 'targetSelectors: [{kind: HTTPRoute, matchLabels: {a: b}}]'),
+      5,
+      'spec.targetSelectors[0] matches no',
+    ],
   ] as const)
     it(`get a warning from validate: ${warning}`, () => {
       const report = validate(text);

@@ -74,7 +74,8 @@ function compile(
     program.code.length > MAX_FILTER_SOURCE_LENGTH
       ? { problem: `the source is longer than ${MAX_FILTER_SOURCE_LENGTH} characters` }
       : compiledOf(program);
-  if (!compiled) return { accepted: filterConditions.invalid('the source is not compiled yet'), uncompiled: program };
+  if (!compiled)
+    return { accepted: filterConditions.invalid('the source is not compiled yet'), uncompiled: program };
   if ('problem' in compiled) {
     const where = sourceFrom
       ? `${sourceFrom.key} in ConfigMap ${namespace}/${sourceFrom.name}`

@@ -48,7 +48,10 @@ export interface WithUnmatchedSelectors {
 }
 
 /** Selectors that differ only in their kind count as one, because a policy may provide for kinds that are not in use. */
-function unmatchedSelectorsOf({ metadata: { namespace }, spec }: Selecting, cluster: ClusterSnapshot): readonly string[] {
+function unmatchedSelectorsOf(
+  { metadata: { namespace }, spec }: Selecting,
+  cluster: ClusterSnapshot,
+): readonly string[] {
   const selectors = (spec.targetSelectors ?? []).map((selector) => ({
     kind: selector.kind,
     labels: JSON.stringify([selector.matchLabels, selector.matchExpressions]),

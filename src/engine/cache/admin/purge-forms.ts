@@ -9,6 +9,8 @@ export interface PurgeMessage {
   readonly method: string;
   /** As `cacheUriOf` spells it. */
   readonly uri: string;
+  /** The URI that a filter has chosen for the cache key of this request. */
+  readonly chosenUri?: string | undefined;
   /** The path and query as they were sent. */
   readonly target: string;
   readonly fields: Fields;
@@ -80,7 +82,8 @@ function byTags(text: string): Selection {
   return { tags: [...new Set(listed.map((tag) => tag.replaceAll(/\\(.)/g, '$1')))] };
 }
 
-function byUrl({ method, uri, target, fields }: PurgeMessage): Selection {
+function byUrl(message: PurgeMessage): Selection {
+  const { method, uri, target, fields } = message;
   const valuesOf = (names: readonly string[]): readonly string[] =>
     names.flatMap((name) => fields.getAll(name));
   const [given] = method === 'BAN' ? valuesOf(PATTERN_HEADERS) : [];
@@ -90,7 +93,12 @@ function byUrl({ method, uri, target, fields }: PurgeMessage): Selection {
   // `X-Host` is a pattern too. Purging on all hosts of the policy covers whatever it matches.
   if (method === 'BAN') return byPattern(given ?? target, fields.has('x-host') ? undefined : host);
   if (kind === 'regex' || target.endsWith('.*')) return byPattern(target, host);
-  return target.endsWith('*') ? { prefixes: [uri.slice(0, -1)] } : { urls: [uri] };
+  return byUris(message);
+}
+
+function byUris({ uri, chosenUri = uri, target }: PurgeMessage): Selection {
+  const uris = [...new Set([uri, chosenUri])];
+  return target.endsWith('*') ? { prefixes: uris.map((one) => one.replace(/\*$/, '')) } : { urls: uris };
 }
 
 function byPattern(pattern: string, host: string | undefined): Selection {

@@ -10,7 +10,7 @@ import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
-import { cacheUriOf } from '../keys/cache-keys.js';
+import { cacheUriOf, chosenUriOf } from '../keys/cache-keys.js';
 import { readPurge } from './purge-forms.js';
 
 /** What came of passing a purge to the other replicas. */
@@ -70,7 +70,13 @@ export class PurgeResponder {
       exchange.refuse(403, 'the client has neither an address nor a token of invalidation.purgeRequests');
       return true;
     }
-    const message = { method, uri: cacheUriOf(exchange), target: exchange.originalPath, fields };
+    const message = {
+      method,
+      uri: cacheUriOf(exchange),
+      chosenUri: chosenUriOf(exchange),
+      target: exchange.originalPath,
+      fields,
+    };
     const request = URL.canParse(message.uri)
       ? readPurge(message, policy.tagHeaders ?? [])
       : 'the URL is invalid';

@@ -1,7 +1,7 @@
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { BypassTap } from './bypass-tap.js';
-import { cacheUriOf } from '../keys/cache-keys.js';
+import { cacheUriOf, chosenUriOf } from '../keys/cache-keys.js';
 import { normalAuthority, normalTarget } from '../keys/normal-uri.js';
 import type { CachePlan } from '../cache-plan.js';
 
@@ -23,6 +23,7 @@ export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number
   const { method } = exchange.request;
   if (SAFE_METHODS.has(method)) return new BypassTap(plan, 'method');
   const uri = cacheUriOf(exchange);
+  const chosen = chosenUriOf(exchange) ?? uri;
   return new BypassTap(plan, 'method', ({ status, fields }) => {
     // RFC 9111 §4.4: only a non-error response invalidates.
     if (status < 200 || status >= 400 || !plan.store) return;
@@ -31,6 +32,12 @@ export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number
       const value = plan.keys.normalUri(each);
       plan.store.purge({ by: 'uri', value, isSoft: false, atMs }).catch(ignore);
     }
+    if (chosen === uri) return;
+    // Another namespace may serve the URL that a filter has chosen.
+    const { namespace, keys } = plan;
+    plan.store
+      .purge({ by: 'uri', value: keys.normalUri(chosen), isSoft: false, atMs, namespace })
+      .catch(ignore);
   });
 }
 

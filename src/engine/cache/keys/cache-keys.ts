@@ -1,6 +1,7 @@
 import { createHash, hash as digestOf } from 'node:crypto';
 
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
+import type { CacheDirectives } from '../../pipeline/exchange/contracts/cache-directives.js';
 import type { Exchange, StepExchange } from '../../pipeline/exchange/exchange.js';
 import { cookieNameOf, cookiesOf } from '../../pipeline/exchange/message/cookies.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
@@ -48,7 +49,7 @@ interface KnownKey {
 
 /**
  * Builds the cache keys of GET requests for one backend and policy. A key consists of the owner, the
- * Gateway's listener, the URL as the client requested it, the forwarded host, path and query if a filter changed them, and the
+ * Gateway's listener, the URL as the client requested it or a filter chose it, the forwarded host, path and query if a filter changed them, and the
  * parts that the policy adds. Every part is prefixed with its length.
  *
  * Where possible, the previous key object is reused, so that it need not be joined, hashed and compared
@@ -104,20 +105,25 @@ export class CacheKeys {
       this.#beginning = this.#beginningOf(exchange);
       this.#beginningHash = undefined;
     }
+    const keyUrl = exchange.cacheDirectives?.keyUrl;
+    if (keyUrl) return this.#keyOfParts(exchange, this.#chosenUrlPart(exchange, keyUrl));
     const target = withoutParameters(originalPath, this.#isStripped);
     const isUrlAll = this.#isUrlAll && addedKeyOf(exchange) === '' && hasUrlDerivedAuthority(exchange);
-    return isUrlAll && request.path === target ? this.#keyOfPath(target) : this.#keyOfParts(exchange, target);
+    return isUrlAll && request.path === target
+      ? this.#keyOfPath(target)
+      : this.#keyOfParts(exchange, this.#urlPart(exchange, target));
   }
 
-  /** Whether the backend receives a query that differs from the one in the key, in its parameters or their order. */
-  ignoresPartOfQuery({ originalPath }: Exchange): boolean {
+  /** Whether the key ignores or reorders parameters that the backend receives. A URL that a filter has chosen may ignore anything. */
+  ignoresPartOfQuery({ originalPath, filterEffects }: Exchange): boolean {
+    if (filterEffects?.cache.keyUrl) return true;
     const target = withoutParameters(originalPath, this.#isStripped);
     return withChosenQuery(target, this.#query) !== target;
   }
 
   /** Returns the URI by which purges and invalidation find a response. It has only the query parameters in the key. */
   uriOf(exchange: Exchange): string {
-    return this.normalUri(cacheUriOf(exchange));
+    return this.normalUri(chosenUriOf(exchange) ?? cacheUriOf(exchange));
   }
 
   normalUri(uri: string): string {
@@ -136,12 +142,27 @@ export class CacheKeys {
     return key;
   }
 
-  #keyOfParts(exchange: Exchange, target: string): CacheKey {
+  #urlPart(exchange: Exchange, target: string): string {
     const { request } = exchange;
-    let key = this.#beginning;
-    key += this.#query ? chosenQuery(target, this.#query) : keyPart(target);
-    if (request.path !== target)
-      key += keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, target);
+    const part = this.#query ? chosenQuery(target, this.#query) : keyPart(target);
+    if (request.path === target) return part;
+    const expected = (this.#isStripped ? undefined : urlDerivedTargets.get(exchange)) ?? target;
+    return (
+      part + keyPart(request.path.slice(0, request.queryStart)) + this.#rewrittenQueryPart(exchange, expected)
+    );
+  }
+
+  /** What later steps have changed in the URL stays in the key, because the filter has not seen it. */
+  #chosenUrlPart(exchange: Exchange, { target, sent }: NonNullable<CacheDirectives['keyUrl']>): string {
+    const path = exchange.request.path.slice(0, exchange.request.queryStart);
+    const laterPath = path === sent.split('?', 1)[0] ? '' : path;
+    const laterQuery = this.#rewrittenQueryPart(exchange, withoutParameters(sent, this.#isStripped));
+    return `u${keyPart(this.normalUri(target))}${keyPart(laterPath)}${laterQuery}`;
+  }
+
+  #keyOfParts(exchange: Exchange, urlPart: string): CacheKey {
+    const { request } = exchange;
+    let key = this.#beginning + urlPart;
     for (const name of this.#headers) key += headerPart(request.fields, name);
     if (this.#cookies.length > 0) key += cookiePart(request.fields, this.#cookies);
     if (!hasUrlDerivedAuthority(exchange)) key += `o${keyPart(request.authority)}`;
@@ -170,9 +191,8 @@ export class CacheKeys {
   }
 
   /** A rewritten query may carry a user or tenant. It adds nothing to the key if the URL alone determines it. */
-  #rewrittenQueryPart(exchange: Exchange, target: string): string {
+  #rewrittenQueryPart(exchange: Exchange, expected: string): string {
     const queryOf = (path: string): string => withChosenQuery(path, this.#query).replace(/^[^?]*\??/, '');
-    const expected = (this.#isStripped ? undefined : urlDerivedTargets.get(exchange)) ?? target;
     const query = queryOf(exchange.request.path);
     return query === queryOf(expected) ? '' : `q${keyPart(query)}`;
   }
@@ -196,8 +216,17 @@ export class CacheKeys {
 }
 
 /** The URI of the client's request in the spelling that purges and invalidation look for. */
-export function cacheUriOf({ context: { secure }, originalAuthority, originalPath }: Exchange): string {
-  return `${secure ? 'https' : 'http'}://${normalAuthority(originalAuthority)}${normalTarget(originalPath)}`;
+export function cacheUriOf(
+  { context: { secure }, originalAuthority, originalPath }: Exchange,
+  target = originalPath,
+): string {
+  return `${secure ? 'https' : 'http'}://${normalAuthority(originalAuthority)}${normalTarget(target)}`;
+}
+
+/** The URI that a filter has chosen for the cache key, in the same spelling. */
+export function chosenUriOf(exchange: Exchange): string | undefined {
+  const keyUrl = exchange.filterEffects?.cache.keyUrl;
+  return keyUrl && cacheUriOf(exchange, keyUrl.target);
 }
 
 /** Prefixes the text with its length, so that different lists of parts never give the same key. */

@@ -29,6 +29,7 @@ import type { MessageHost } from './sandbox.js';
 const MAX_ADDED_BYTES = 16_384;
 const FIELD_OVERHEAD = 32;
 const MAX_TARGET_BYTES = 8192;
+const MAX_STATE_BYTES = 16_384;
 const MAX_BODY_BYTES = 65_536;
 const MAX_TTL_SECONDS = 365 * 86_400;
 
@@ -45,7 +46,7 @@ const FORWARDING = /^(x-forwarded-|x-original-|ssl-client-|(forwarded|x-real-ip|
 /** The parts of an exchange that a filter works on. */
 export type FilterSubject = Pick<
   StepExchange,
-  'request' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
+  'request' | 'originalPath' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
 > & {
   readonly context?: Pick<StepExchange['context'], 'settings'>;
   readonly credentials?: StepExchange['credentials'];
@@ -69,6 +70,7 @@ export function effectsOf(subject: FilterSubject): NonNullable<StepExchange['fil
     cache: directivesOf(subject),
     hadAuthorization: false,
     backendHooks: [],
+    states: undefined,
   });
 }
 
@@ -102,6 +104,12 @@ export class FilterCall implements MessageHost {
   body = '';
   /** What the filter has added to the cache key. */
   keyParts: string[] | undefined = undefined;
+  /** The path and query that the filter has chosen for the cache key. */
+  keyUrl: string | undefined = undefined;
+  /** The filter whose state the call uses. */
+  filter = '';
+  /** The path and query before the call. */
+  readonly #target: string;
   readonly #hook: FilterHook;
   readonly #subject: FilterSubject;
   readonly #tagField: string;
@@ -112,6 +120,7 @@ export class FilterCall implements MessageHost {
 
   constructor(hook: FilterHook, subject: FilterSubject, response?: FilterResponse, tagField = '') {
     this.#hook = hook;
+    this.#target = hook === 'onRequest' ? subject.request.path : '';
     this.#subject = subject;
     this.response = response;
     this.#tagField = tagField;
@@ -119,8 +128,8 @@ export class FilterCall implements MessageHost {
 
   /** Applies what depends on the whole call. */
   finish(): void {
-    const { response, keyParts } = this;
-    if (keyParts) addToCacheKey(this.#subject, `.${hash('sha256', JSON.stringify(keyParts), 'base64url')}`);
+    const { response } = this;
+    this.#finishKey();
     if (!response || !this.#original) return;
     const { fields } = response;
     const audience = audienceOf(this.#subject);
@@ -132,14 +141,43 @@ export class FilterCall implements MessageHost {
     if (this.#ttl !== undefined && isStoredApart(fields, audience)) setLifetime(fields, this.#ttl);
   }
 
+  #finishKey(): void {
+    const { keyParts, keyUrl } = this;
+    const subject = this.#subject;
+    if (keyParts) addToCacheKey(subject, `.${hash('sha256', JSON.stringify(keyParts), 'base64url')}`);
+    if (keyUrl === undefined) return;
+    const { cache } = effectsOf(subject);
+    // A filter decides only about its own changes. An earlier step may have taken a tenant out of the URL, or put one in.
+    const { originalPath } = subject;
+    const earlier = cache.keyUrl;
+    const isChanged = this.#target !== (earlier?.sent ?? originalPath);
+    const kept = [earlier?.target, ...(isChanged ? [originalPath, this.#target] : [])];
+    if (earlier || isChanged) addToCacheKey(subject, `:${hash('sha256', JSON.stringify(kept), 'base64url')}`);
+    cache.keyUrl = { target: keyUrl, sent: subject.request.path };
+  }
+
   call(operation: number, first: string, second: string): string | undefined {
     if (operation < RESPONSE_HEADERS) return this.#requestHeaders(operation, first.toLowerCase(), second);
     if (operation < OPERATION.read)
       return this.#responseHeaders(operation - RESPONSE_HEADERS, first.toLowerCase(), second);
     if (operation === OPERATION.read) return this.#read(first, second);
+    if (operation >= OPERATION.getState) return this.#state(operation, first, second);
     if (operation < OPERATION.setTtl)
       return this.#onlyIn('onRequest') ?? this.#decide(operation, first, second);
     return this.#onlyIn('onBackendResponse') ?? this.#cache(operation, first);
+  }
+
+  /** The state is kept outside the interpreter, which other requests use, and which may be unloaded between two calls. */
+  #state(operation: number, name: string, json: string): string | undefined {
+    const known = this.#subject.filterEffects?.states?.get(this.filter);
+    if (operation === OPERATION.getState) return known?.get(name);
+    const state = known ?? new Map<string, string>();
+    let bytes = name.length + json.length + FIELD_OVERHEAD;
+    for (const [other, value] of state)
+      if (other !== name) bytes += other.length + value.length + FIELD_OVERHEAD;
+    if (bytes > MAX_STATE_BYTES) return `the state of a request can hold at most ${MAX_STATE_BYTES} bytes`;
+    (effectsOf(this.#subject).states ??= new Map()).set(this.filter, state.set(name, json));
+    return undefined;
   }
 
   #onlyIn(hook: FilterHook): string | undefined {
@@ -257,7 +295,9 @@ export class FilterCall implements MessageHost {
   #decide(operation: number, first: string, second: string): string | undefined {
     switch (operation) {
       case OPERATION.setTarget:
-        return this.#setTarget(first, second);
+        return this.#setUrl(first, second, (target) => (this.#subject.request.path = target));
+      case OPERATION.setKeyUrl:
+        return this.#setUrl(first, second, (target) => (this.keyUrl = target));
       case OPERATION.setBackend:
         return this.#setBackend(first);
       case OPERATION.addKey:
@@ -276,7 +316,7 @@ export class FilterCall implements MessageHost {
     return problem;
   }
 
-  #setTarget(path: string, search: string): string | undefined {
+  #setUrl(path: string, search: string, set: (target: string) => void): string | undefined {
     const { request } = this.#subject;
     const target = path + search;
     if (target.length > MAX_TARGET_BYTES) return `the URL is longer than ${MAX_TARGET_BYTES} bytes`;
@@ -286,7 +326,7 @@ export class FilterCall implements MessageHost {
     const normal = path === request.path.slice(0, request.queryStart) ? undefined : normalisePath(path);
     if (normal && 'problem' in normal) return normal.problem;
     if (normal && hidesParentSegment(normal.path)) return 'the path contains an escaped dot segment';
-    request.path = (normal?.path ?? path) + search;
+    set((normal?.path ?? path) + search);
     return undefined;
   }
 

@@ -4,7 +4,12 @@
  */
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 
-import type { CompiledFilter, FilterCompilation, FilterCompilations, FilterProgram } from '../../../shared/ir/filter-program.js';
+import type {
+  CompiledFilter,
+  FilterCompilation,
+  FilterCompilations,
+  FilterProgram,
+} from '../../../shared/ir/filter-program.js';
 
 const ENTRY = new URL(
   import.meta.url.endsWith('.ts') ? './compile-thread.ts' : './compile-thread.js',
@@ -104,7 +109,11 @@ function start(): Thread {
 }
 
 /** Undefined after `limitMs` of the thread's own CPU time, so that busy workers reject no valid filter. */
-function requestAsync({ worker, port }: Thread, program: FilterProgram, limitMs: number): Promise<Reply | undefined> {
+function requestAsync(
+  { worker, port }: Thread,
+  program: FilterProgram,
+  limitMs: number,
+): Promise<Reply | undefined> {
   const startedAt = performance.now();
   let firstCpuMs: number | undefined;
   return new Promise((resolve) => {

@@ -15,16 +15,19 @@ export const OPERATION = {
   setTarget: 17,
   setBackend: 18,
   addKey: 19,
-  bypass: 20,
-  respond: 21,
-  setTtl: 22,
-  addTag: 23,
-  digest: 24,
-  equals: 25,
-  base64: 26,
-  log: 27,
-  settings: 28,
-  declare: 29,
+  setKeyUrl: 20,
+  bypass: 21,
+  respond: 22,
+  setTtl: 23,
+  addTag: 24,
+  getState: 25,
+  setState: 26,
+  digest: 27,
+  equals: 28,
+  base64: 29,
+  log: 30,
+  settings: 31,
+  declare: 32,
 } as const;
 export const REQUEST_HEADERS = 0;
 export const RESPONSE_HEADERS = 8;
@@ -197,7 +200,17 @@ const request = Object.freeze({
   client: Object.freeze({ get address() { return read('address'); } }),
   cache: Object.freeze({
     addKey(value) { check(host(${O.addKey}, text(value))); },
+    setUrl(input) {
+      // A path that a client has sent may begin with two slashes.
+      const href = text(input), key = input === url ? url : new URL(href.startsWith('/') ? url.origin + href : href, url);
+      if (key.origin !== url.origin) throw new TypeError('the URL of the cache key must have the origin of the request');
+      check(host(${O.setKeyUrl}, key.pathname, key.search));
+    },
     bypass() { check(host(${O.bypass})); },
+  }),
+  state: Object.freeze({
+    get: (name) => JSON.parse(host(${O.getState}, text(name)) ?? 'null'),
+    set(name, value) { check(host(${O.setState}, text(name), JSON.stringify(value) ?? 'null')); },
   }),
   get method() { return read('method'); },
   get user() {

@@ -5,7 +5,7 @@
  * metered module, and its handles cost more than a whole filter call. The names and offsets below belong to one build, which
  * the digest pins. After an upgrade, take the names from the package's `emscripten-module.mjs`.
  */
-import { hash } from 'node:crypto';
+import { hash, randomFillSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
@@ -14,6 +14,12 @@ import { meterModule } from './metered-wasm.js';
 const BUILD_DIGEST = '105c3bed22d457e43e3d1c3c1c6959fda62a8fe06f0fc8a985303c3a2be72232';
 /** Static data and the stack lie below this address. */
 const HEAP_START = 5_333_088;
+/** The stack takes 5 MiB. */
+const STATIC_END = HEAP_START - 5 * 1024 * 1024;
+/** The offset of `host_promise_rejection_tracker` in `JSRuntime`. */
+const REJECTION_TRACKER = 160;
+/** The offset of `random_state` in `JSContext`. */
+const RANDOM_STATE = 224;
 /** The offset of `interrupt_counter` in `JSContext`. */
 const INTERRUPT_COUNTER = 232;
 /** The distance from the characters of a `JSString` back to its length. */
@@ -48,6 +54,7 @@ const EXPORTS = {
   freeCString: 'S',
   newString: '_',
   getString: '$',
+  isJobPending: 'fa',
   call: 'ma',
   resolveException: 'na',
   dump: 'oa',
@@ -97,12 +104,30 @@ export function compiledModule(): object {
 /** The script has thrown. The message is the thrown value as JSON, or as text. */
 export class ScriptException extends Error {}
 
+/** Whether an execution has ended as {@link QuickJs.trapRejections} asks. */
+export function isRejection(error: unknown): boolean {
+  return error instanceof Error && error.name === 'RuntimeError' && error.message.includes('table index');
+}
+
+interface Pointers {
+  readonly runtime: number;
+  readonly context: number;
+  readonly scratch: number;
+}
+
+/** The memory of an idle interpreter. Its handles are valid in every copy. */
+export interface Snapshot extends Pointers {
+  readonly statics: Buffer;
+  readonly heap: Buffer;
+}
+
 export class QuickJs {
   /** The script has asked for more than {@link MAX_HEAP_BYTES}. */
   isExhausted = false;
   readonly #host: Host;
   readonly #memory: Memory;
   readonly #native: Native;
+  readonly #runtime: number;
   readonly #context: number;
   readonly #undefined: Handle;
   readonly #scratch: number;
@@ -110,21 +135,60 @@ export class QuickJs {
   #words: Int32Array;
   #isInterrupted = false;
 
-  constructor(host: Host) {
+  constructor(host: Host, snapshot?: Snapshot) {
     this.#host = host;
     const maximum = Math.floor((HEAP_START + MAX_HEAP_BYTES + RESERVE_BYTES) / PAGE_BYTES);
-    this.#memory = new WebAssembly.Memory({ initial: INITIAL_PAGES, maximum });
+    const initial = snapshot ? (HEAP_START + snapshot.heap.length) / PAGE_BYTES : INITIAL_PAGES;
+    this.#memory = new WebAssembly.Memory({ initial, maximum });
     this.#bytes = Buffer.from(this.#memory.buffer);
     this.#words = new Int32Array(this.#memory.buffer);
     const native = nativeOf(new WebAssembly.Instance(compiledModule(), { a: this.#imports() }).exports);
     this.#native = native;
+    const { runtime, context, scratch } = snapshot ? this.#restore(snapshot) : this.#initialize();
+    this.#runtime = runtime;
+    this.#context = context;
+    this.#scratch = scratch;
+    this.#undefined = native.getUndefined();
+  }
+
+  #initialize(): Pointers {
+    const native = this.#native;
     native.initialize();
     const runtime = native.newRuntime();
     native.setMaxStackSize(runtime, MAX_STACK_BYTES);
     native.enableInterrupts(runtime);
-    this.#context = native.newContext(runtime, 0);
-    this.#undefined = native.getUndefined();
-    this.#scratch = native.malloc(SCRATCH_BYTES);
+    return { runtime, context: native.newContext(runtime, 0), scratch: native.malloc(SCRATCH_BYTES) };
+  }
+
+  #restore(snapshot: Snapshot): Pointers {
+    this.#bytes.set(snapshot.statics);
+    this.#bytes.set(snapshot.heap, HEAP_START);
+    // Otherwise every copy would get the same numbers from Math.random.
+    randomFillSync(this.#bytes, snapshot.context + RANDOM_STATE, 8);
+    return snapshot;
+  }
+
+  snapshot(): Snapshot {
+    return {
+      runtime: this.#runtime,
+      context: this.#context,
+      scratch: this.#scratch,
+      statics: Buffer.from(this.#bytes.subarray(0, STATIC_END)),
+      heap: Buffer.from(this.#bytes.subarray(HEAP_START)),
+    };
+  }
+
+  /**
+   * Makes the rejection of a promise without a handler end the execution, after which the instance must not be used. The C
+   * interface cannot register a tracker, so this sets one outside the function table, whose call traps.
+   */
+  trapRejections(): void {
+    this.#words[(this.#runtime + REJECTION_TRACKER) >> 2] = -1;
+  }
+
+  /** Whether code waits in `await` or `then`. Such code is never run. */
+  get hasPendingJob(): boolean {
+    return this.#native.isJobPending(this.#runtime) !== 0;
   }
 
   /** The memory above the stack. It never shrinks. */

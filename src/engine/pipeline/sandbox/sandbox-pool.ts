@@ -4,17 +4,34 @@ import type { Sandbox } from './sandbox.js';
 const MAX_NAMESPACE_BYTES = 32 * 1024 * 1024;
 const MAX_WORKER_BYTES = 128 * 1024 * 1024;
 
-export class SandboxPool {
-  /** The namespace of each sandbox. The one that has grown last comes last. */
-  readonly #loaded = new Map<Sandbox, string>();
+interface Entry {
+  readonly namespace: string;
+  readonly bytes: number;
+  lastUse: number;
+}
 
-  /** Call it when a sandbox was loaded or has grown. The namespace that holds the most gives way. */
+export class SandboxPool {
+  readonly #loaded = new Map<Sandbox, Entry>();
+  #uses = 0;
+
+  /** Call it after every call of a sandbox. The namespace that holds the most loses its least recently used filters. */
   update(sandbox: Sandbox, namespace: string): void {
-    this.#loaded.delete(sandbox);
-    if (sandbox.heapBytes > 0) this.#loaded.set(sandbox, namespace);
+    const bytes = sandbox.heapBytes;
+    const known = this.#loaded.get(sandbox);
+    if (known?.bytes === bytes) known.lastUse = ++this.#uses;
+    else if (bytes === 0) this.#loaded.delete(sandbox);
+    else {
+      this.#loaded.set(sandbox, { namespace, bytes, lastUse: ++this.#uses });
+      this.#evict();
+    }
+  }
+
+  #evict(): void {
     for (let owner = this.#overLimit(); owner !== undefined; owner = this.#overLimit()) {
-      const [oldest] = [...this.#loaded].find(([, one]) => one === owner) ?? [];
-      if (oldest) this.remove(oldest);
+      const [oldest] = [...this.#loaded]
+        .filter(([, { namespace }]) => namespace === owner)
+        .reduce((a, b) => (a[1].lastUse < b[1].lastUse ? a : b));
+      this.remove(oldest);
     }
   }
 
@@ -25,8 +42,8 @@ export class SandboxPool {
 
   #overLimit(): string | undefined {
     const sizes = new Map<string, number>();
-    for (const [{ heapBytes }, namespace] of this.#loaded)
-      sizes.set(namespace, (sizes.get(namespace) ?? 0) + heapBytes);
+    for (const { bytes, namespace } of this.#loaded.values())
+      sizes.set(namespace, (sizes.get(namespace) ?? 0) + bytes);
     const total = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
     const [largest, bytes = 0] = [...sizes].sort(([, a], [, b]) => b - a)[0] ?? [];
     return bytes > MAX_NAMESPACE_BYTES || total > MAX_WORKER_BYTES ? largest : undefined;

@@ -12,7 +12,16 @@ import { messageOf } from '../../../shared/util/errors.js';
 import { isRecord } from '../../../shared/util/is-record.js';
 import { toFieldValue } from '../filters/literal.js';
 import { OPERATION, PRELUDE } from './prelude.js';
-import { type Handle, type Host, MAX_HEAP_BYTES, QuickJs, ScriptException } from './quickjs.js';
+import {
+  type Handle,
+  type Host,
+  isRejection,
+  MAX_HEAP_BYTES,
+  QuickJs,
+  ScriptException,
+  type Snapshot,
+} from './quickjs.js';
+import { Suspension } from './suspension.js';
 
 const MAX_CALL_MS = 20;
 /** Loading is limited by fuel, so that a filter that the control plane has accepted loads on every worker. */
@@ -20,6 +29,7 @@ const MAX_LOAD_REFUELS = 400;
 const MS_PER_REFUEL = 0.1;
 /** How long an interrupted filter may take to reach a point where it can stop with a stack trace. */
 const GRACE_REFUELS = 100;
+const SUSPENDED_GRACE_REFUELS = 10;
 /** A call of the host costs as much as this many steps of the CPU meter, plus one for each byte. */
 const HOST_CALL_STEPS = 100;
 const MAX_MESSAGE_LENGTH = 512;
@@ -33,6 +43,20 @@ export type MessageHost = Pick<Host, 'call'>;
 
 class TimeIsUp extends Error {}
 
+const REJECTED =
+  'a promise was rejected, as by an exception in an async function; a filter must be synchronous';
+const PENDING = 'code after await or in then would never run; a filter must be synchronous';
+
+let base: { readonly snapshot: Snapshot; readonly api: Handle } | undefined;
+
+/** Every filter starts from a copy of one interpreter, because compiling the API costs more than loading most filters. */
+function baseInterpreter(): NonNullable<typeof base> {
+  if (base) return base;
+  const interpreter = new QuickJs({ call: () => undefined, onProgress: () => undefined });
+  const api = interpreter.evaluate(PRELUDE, 'api', 'script');
+  return (base = { api, snapshot: interpreter.snapshot() });
+}
+
 export class Sandbox implements Host {
   /** What the filter exports. Known after loading. */
   readonly hooks: FilterHook[] = [];
@@ -43,7 +67,12 @@ export class Sandbox implements Host {
   #interpreter: QuickJs | undefined = undefined;
   /** Undefined while the filter is loaded. */
   #message: MessageHost | undefined = undefined;
+  readonly #suspension = new Suspension();
+  /** The heap after the top level has run. */
+  #loadedBytes = 0;
   #refuels = 0;
+  /** Finite during a call of a suspended filter. */
+  #maxRefuels = Infinity;
   #hostSteps = 0;
   /** The count of refuels at which the time was up; negative before. */
   #expiredAt = -1;
@@ -65,25 +94,35 @@ export class Sandbox implements Host {
 
   /** Runs the top level of the filter. */
   load(): FilterFailure | undefined {
+    const failure = this.#load(true);
+    if (!failure) return undefined;
+    // An exception rejects the promise of the module itself, and the trap hides its message.
+    const detailed = this.#load(false);
+    this.unload();
+    return detailed ?? failure;
+  }
+
+  #load(trapsRejections: boolean): FilterFailure | undefined {
     this.#begin(undefined);
     this.hooks.length = 0;
     try {
-      const interpreter = new QuickJs(this);
+      const { snapshot, api } = baseInterpreter();
+      const interpreter = new QuickJs(this, snapshot);
       this.#interpreter = interpreter;
-      const prelude = interpreter.evaluate(PRELUDE, 'api', 'script');
-      const bind = interpreter.call(prelude, interpreter.newHostFunction());
+      if (trapsRejections) interpreter.trapRejections();
+      const bind = interpreter.call(api, interpreter.newHostFunction());
       const hookOf = interpreter.call(bind, interpreter.evaluate(this.#program.code, FILE_NAME, 'module'));
       for (const hook of this.hooks)
         this.#functions.set(
           hook,
           interpreter.call(hookOf, interpreter.evaluate(`'${hook}'`, 'api', 'script')),
         );
+      if (interpreter.hasPendingJob) throw new Error(PENDING);
+      this.#loadedBytes = interpreter.heapBytes;
       if (this.#expiredAt < 0 && !interpreter.isExhausted) return undefined;
       throw new TimeIsUp();
     } catch (error) {
-      const failure = this.#describe(error, 'the top level');
-      this.unload();
-      return failure;
+      return this.#describe(error, 'the top level');
     }
   }
 
@@ -97,18 +136,32 @@ export class Sandbox implements Host {
     const outer = cpuMeter.switchTo(this.#account);
     try {
       interpreter.run(callee);
+      if (interpreter.hasPendingJob) throw new Error(PENDING);
       // A filter can swallow the interrupt inside a promise, and catch an allocation that has failed.
-      return this.#expiredAt < 0 && !interpreter.isExhausted ? undefined : this.#describe(undefined, hook);
+      if (this.#expiredAt >= 0 || interpreter.isExhausted) return this.#describe(undefined, hook);
+      this.#suspension.succeeded(this.#refuels);
+      return undefined;
     } catch (error) {
       const described = this.#describe(error, hook);
-      if (!(error instanceof ScriptException)) this.unload();
+      if (!(error instanceof ScriptException) || interpreter.hasPendingJob) this.unload();
       return described;
     } finally {
       cpuMeter.switchTo(outer);
       payer.cpuMs += this.#account.cpuMs;
-      this.#message = undefined;
-      if (interpreter.isExhausted) this.unload();
+      this.#end(interpreter);
     }
+  }
+
+  #end({ isExhausted, heapBytes }: QuickJs): void {
+    this.#message = undefined;
+    // What earlier calls have left behind must not fail a later one.
+    if (isExhausted || heapBytes > (this.#loadedBytes + MAX_HEAP_BYTES) / 2) this.unload();
+    const suspendedMs = this.#expiredAt < 0 ? undefined : this.#suspension.timedOut();
+    if (suspendedMs !== undefined)
+      this.#log(
+        'warn',
+        `the filter keeps exceeding its CPU time limit, and is suspended for ${suspendedMs / 1000} s`,
+      );
   }
 
   /** A filter can have itself unloaded by every call, so loading is not free. */
@@ -122,14 +175,20 @@ export class Sandbox implements Host {
     this.#message = message;
     this.#account.cpuMs = this.#refuels = this.#hostSteps = 0;
     this.#expiredAt = -1;
+    this.#maxRefuels = message ? this.#suspension.maxRefuels : Infinity;
   }
 
   onProgress(): void {
     this.#refuels++;
     if (this.#message) cpuMeter.charge(CHECK_STEPS);
     if (this.#expiredAt >= 0) {
-      if (this.#refuels > this.#expiredAt + GRACE_REFUELS) throw new TimeIsUp();
-    } else if (this.#message ? this.#account.cpuMs > MAX_CALL_MS : this.#refuels > MAX_LOAD_REFUELS) {
+      const grace = this.#maxRefuels === Infinity ? GRACE_REFUELS : SUSPENDED_GRACE_REFUELS;
+      if (this.#refuels > this.#expiredAt + grace) throw new TimeIsUp();
+    } else if (
+      this.#message
+        ? this.#account.cpuMs > MAX_CALL_MS || this.#refuels > this.#maxRefuels
+        : this.#refuels > MAX_LOAD_REFUELS
+    ) {
       this.#expiredAt = this.#refuels;
       this.#interpreter?.interrupt();
     }
@@ -183,7 +242,8 @@ export class Sandbox implements Host {
       return { reason: 'MemoryLimit', message: `${position}${where} exceeded the memory limit of ${limit}` };
     }
     if (this.#expiredAt < 0) return { reason: 'Exception', message: position + this.#printable(text) };
-    const limit = this.#message ? ` of ${MAX_CALL_MS} ms` : '';
+    const ofCall = this.#maxRefuels === Infinity ? ` of ${MAX_CALL_MS} ms` : ' of a suspended filter';
+    const limit = this.#message ? ofCall : '';
     return { reason: 'TimeLimit', message: `${position}${where} exceeded the CPU time limit${limit}` };
   }
 
@@ -223,7 +283,7 @@ function convert(way: string, data: string): string | undefined {
 }
 
 function readThrown(error: unknown): { readonly text: string; readonly position: string } {
-  const text = messageOf(error);
+  const text = isRejection(error) ? REJECTED : messageOf(error);
   const thrown = error instanceof ScriptException ? parseJson(text) : undefined;
   if (!isRecord(thrown) || typeof thrown['message'] !== 'string') return { text, position: '' };
   const { name, message, stack } = thrown;

@@ -60,7 +60,11 @@ describe('the annotation required-policies', () => {
   it('fails closed if it names no policy', () => {
     for (const value of ['', ' ', ',']) {
       const { translation } = translate(...ingress('web', { 'trickstercache.org/required-policies': value }));
-      expect([...translation.configuration.accessControls][0]).to.deep.include({ allow: [], default: 'deny', status: 503 });
+      expect([...translation.configuration.accessControls][0]).to.deep.include({
+        allow: [],
+        default: 'deny',
+        status: 503,
+      });
       expect(JSON.stringify(translation.events)).to.contain('names no policy');
     }
   });

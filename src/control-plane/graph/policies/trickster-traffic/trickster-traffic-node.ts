@@ -86,7 +86,8 @@ function ineffectiveParts(
 ): readonly string[] {
   if (fault !== undefined || isImplied(metadata)) return unmatchedSelectors;
   const isEmpty = Object.entries(spec).every(
-    ([field, value]) => field === 'targetRefs' || field === 'targetSelectors' || (Array.isArray(value) && value.length === 0),
+    ([field, value]) =>
+      field === 'targetRefs' || field === 'targetSelectors' || (Array.isArray(value) && value.length === 0),
   );
   return [
     ...unmatchedSelectors,

@@ -23,7 +23,9 @@ function readRequiredPolicies(annotations: AnnotationReader): IngressFeatures {
   if (!annotations.has('required-policies')) return {};
   const requiredPolicies = annotations.list('required-policies') ?? [];
   if (requiredPolicies.length === 0)
-    annotations.refuse('required-policies', 'names no policy: list one, or remove the annotation', { isGuard: true });
+    annotations.refuse('required-policies', 'names no policy: list one, or remove the annotation', {
+      isGuard: true,
+    });
   return { requiredPolicies };
 }
 

@@ -24,6 +24,8 @@ export class CacheDirectives {
   snippetKey = '';
   /** The versions of the filters, and a digest of what they have added to the key. */
   filterKey: string | undefined = undefined;
+  /** The path and query that stand for the request in the key, and those of the request when a filter chose them. */
+  keyUrl: { readonly target: string; readonly sent: string } | undefined = undefined;
   snippet: SnippetStoring | undefined = undefined;
 }
 

@@ -19,6 +19,8 @@ export interface FilterEffects<Exchange, Backend> {
   readonly cache: CacheDirectives;
   /** A filter has changed or removed the client's `Authorization`. */
   hadAuthorization: boolean;
+  /** The values of `request.state` as JSON, by filter and name. */
+  states: Map<string, Map<string, string>> | undefined;
   /** They change a backend's response before the cache sees it. Each returns why it has failed. */
   readonly backendHooks: ((
     exchange: Exchange,

@@ -33,7 +33,8 @@ function replica(
 describe('pool addresses in a cluster', () => {
   it('depend on the objects alone in standalone mode', () => {
     const defaults = { ...DEFAULT_CLASS_PARAMETERS, addressing: 'pool' } as const;
-    const start = () => createTranslator(testSettings({ defaults, reassignsAddresses: true }), fakeLibraries());
+    const start = () =>
+      createTranslator(testSettings({ defaults, reassignsAddresses: true }), fakeLibraries());
     const inputOf = (...gateways: readonly JsonObject[]) =>
       testInput(clusterFrom([OUR_CLASS, POOL, ...gateways].map((one) => objectFrom(one, 'tolerant'))));
     const [running, both] = [start(), inputOf(OLDER, NEWER)];

@@ -21,6 +21,9 @@ function sandboxOf(body: string, lines: string[] = []): Sandbox {
 const run = (sandbox: Sandbox): FilterFailure | undefined =>
   sandbox.run('onRequest', NO_MESSAGE, { cpuMs: 0 });
 
+const runWithMethod = (sandbox: Sandbox): FilterFailure | undefined =>
+  sandbox.run('onRequest', { call: () => 'GET' }, { cpuMs: 0 });
+
 /** Stops the CPU clock, so that only the memory limit can end a call. */
 function withoutTimeLimit<T>(work: () => T): T {
   const usage = process.threadCpuUsage.bind(process);
@@ -138,10 +141,71 @@ describe('Sandbox', function () {
     }
   });
 
+  it('fails a call that rejects a promise or leaves code waiting, and serves the next', () => {
+    for (const statement of [
+      '(async () => { throw new Error(); })()',
+      '(async () => { await 1; throw new Error(); })()',
+      'try { Promise.reject(); } catch {}',
+      'Promise.resolve().then(() => {})',
+      'import("a")',
+    ]) {
+      const sandbox = sandboxOf(`if (arguments[0].method) ${statement}`);
+      expect(withoutTimeLimit(() => runWithMethod(sandbox))?.message, statement).to.contain(
+        'must be synchronous',
+      );
+      expect(withoutTimeLimit(() => run(sandbox))).to.equal(undefined);
+    }
+    expect(valueOf('((all) => ((async () => all.push(1))(), all))([])')).to.deep.equal([1]);
+  });
+
+  it('gives each interpreter its own random numbers', () => {
+    expect(valueOf('Math.random()')).not.to.equal(valueOf('Math.random()'));
+  });
+
+  it('suspends a filter that keeps timing out with a backoff, and still serves its ordinary calls', () => {
+    const lines: string[] = [];
+    const sandbox = sandboxOf('while (arguments[0].method); for (let i = 0; i < 1e5; i++);', lines);
+    const clock = performance.now.bind(performance);
+    let now = 1;
+    performance.now = () => (now += 0.25);
+    try {
+      expect(withoutTimeLimit(() => run(sandbox))).to.equal(undefined);
+      for (let i = 0; i < 5; i++) expect(runWithMethod(sandbox)?.message).to.contain('limit of 20 ms');
+      expect(withoutTimeLimit(() => runWithMethod(sandbox))?.message).to.contain('of a suspended filter');
+      expect(withoutTimeLimit(() => run(sandbox))).to.equal(undefined);
+      for (const pauseMs of [1000, 2000, 60_000, 0]) {
+        now += pauseMs;
+        expect(runWithMethod(sandbox)?.message).to.contain('limit of 20 ms');
+      }
+    } finally {
+      performance.now = clock;
+    }
+    expect(lines.map((line) => line.slice(-3))).to.deep.equal(['1 s', '2 s', '4 s']);
+  });
+
+  it('counts a reloaded filter against the memory limit, and keeps the one that is in use', () => {
+    const pool = new SandboxPool();
+    const create = () => sandboxOf('globalThis.kept ??= new Uint8Array(3e6);');
+    const [busy, others] = [create(), Array.from({ length: 15 }, create)];
+    for (const other of [...others, ...others]) {
+      for (const sandbox of [busy, other]) {
+        withoutTimeLimit(() => run(sandbox));
+        pool.update(sandbox, 'shop');
+      }
+      expect(busy.heapBytes).to.be.above(3e6);
+      expect(others.reduce((sum, one) => sum + one.heapBytes, busy.heapBytes)).to.be.at.most(
+        32 * 1024 * 1024,
+      );
+    }
+  });
+
   it('unloads the filters of the namespace that exceeds its share, and no others', () => {
     const pool = new SandboxPool();
     const load = (namespace: string): Sandbox => {
-      const sandbox = sandboxOf('globalThis.kept = new Uint8Array(6e6);');
+      const sandbox = new Sandbox(
+        programOf('globalThis.kept = new Uint8Array(6e6); export function onRequest() {}'),
+        () => undefined,
+      );
       withoutTimeLimit(() => run(sandbox));
       pool.update(sandbox, namespace);
       return sandbox;
@@ -172,6 +236,7 @@ describe('FilterCompiler', function () {
     'JSON.parse(parameters.name);': 'line 1, column 11: SyntaxError',
     'import fs from "node:fs"; fs.x();': "could not load module 'node:fs'",
     'export async function onRequest() {}': 'not async',
+    'Promise.reject(); export function onRequest() {}': 'a promise was rejected',
     'export function onReqest() {}': 'the export onReqest is not one of',
     'function onRequest() {}': 'exports none of',
     'for (;;);': 'the top level exceeded the CPU time limit',
@@ -181,10 +246,17 @@ describe('FilterCompiler', function () {
     });
 
   it('keeps the event loop running while a source stalls the parser', async () => {
-    const sources = { slow: `${'<T>('.repeat(60)}1${')'.repeat(60)}`, valid: 'export function onRequest() {}' };
-    const results = compiler.compileAll(new Map(Object.entries(sources).map(([id, code]) => [id, programOf(code)])));
+    const sources = {
+      slow: `${'<T>('.repeat(60)}1${')'.repeat(60)}`,
+      valid: 'export function onRequest() {}',
+    };
+    const results = compiler.compileAll(
+      new Map(Object.entries(sources).map(([id, code]) => [id, programOf(code)])),
+    );
     expect(await Promise.race([results, setImmediate('running')])).to.equal('running');
-    expect((await results).get('slow')?.compiled).to.have.property('problem').that.contains('to compile');
+    expect((await results).get('slow')?.compiled)
+      .to.have.property('problem')
+      .that.contains('to compile');
     expect((await results).get('valid')?.compiled).to.have.deep.property('hooks', ['onRequest']);
   });
 
