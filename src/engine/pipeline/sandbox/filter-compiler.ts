@@ -43,6 +43,11 @@ const TOO_SLOW: Reply = {
   compiled: { problem: `the source takes more than ${MAX_COMPILE_MS} ms to compile; reduce its nesting` },
   cpuMs: undefined,
 };
+/** The thread is ended, because its late reply to the warm-up would be taken for the next filter. */
+const NOT_STARTED: Reply = {
+  compiled: { problem: 'the compiler did not start; update the filter to try again' },
+  cpuMs: undefined,
+};
 const NAMESPACE_TOO_SLOW: CompiledFilter = {
   problem: `the other filters of the namespace take more than ${MAX_NAMESPACE_MS} ms to compile; fix or remove them, then update this one`,
 };
@@ -57,8 +62,7 @@ export class FilterCompiler {
   compile(program: FilterProgram, namespace: string): CompiledFilter {
     const usedMs = this.#usedMs.get(namespace) ?? 0;
     if (usedMs >= MAX_NAMESPACE_MS) return NAMESPACE_TOO_SLOW;
-    if (!this.#thread) request((this.#thread = start()), WARM_UP, MAX_START_MS);
-    const reply = request(this.#thread, program, MAX_COMPILE_MS) ?? TOO_SLOW;
+    const reply = this.#compileSync(program);
     if (this.#usedMs.size === 0)
       setImmediate(() => {
         this.#usedMs.clear();
@@ -79,9 +83,15 @@ export class FilterCompiler {
     return results;
   }
 
+  #compileSync(program: FilterProgram): Reply {
+    if (!this.#thread && !request((this.#thread = start()), WARM_UP, MAX_START_MS)) return NOT_STARTED;
+    return request(this.#thread, program, MAX_COMPILE_MS) ?? TOO_SLOW;
+  }
+
   async #compileAsync(program: FilterProgram): Promise<Reply> {
     clearTimeout(this.#idle);
-    if (!this.#thread) await requestAsync((this.#thread = start()), WARM_UP, MAX_START_MS);
+    if (!this.#thread && !(await requestAsync((this.#thread = start()), WARM_UP, MAX_START_MS)))
+      return NOT_STARTED;
     return (await requestAsync(this.#thread, program, MAX_COMPILE_MS)) ?? TOO_SLOW;
   }
 
@@ -120,6 +130,7 @@ function requestAsync(
     const finish = (reply?: Reply): void => {
       clearInterval(poll);
       port.off('message', finish);
+      worker.off('exit', abandon);
       resolve(reply);
     };
     const check = (cpuMs: number): void => {
@@ -131,13 +142,14 @@ function requestAsync(
     };
     const poll = setInterval(() => {
       if (performance.now() - startedAt > MAX_START_MS) abandon();
-      else cpuMsOf(worker).then(check, abandon);
+      else cpuMsOf(worker).then(check, () => undefined);
     }, POLL_MS);
+    worker.on('exit', abandon);
     port.on('message', finish).postMessage(program);
   });
 }
 
-/** Rejects if the thread has ended. Before Node.js 24.6, only the time of the whole process is known. */
+/** Rejects while the thread is not running. Before Node.js 24.6, only the time of the whole process is known. */
 async function cpuMsOf(worker: Partial<Pick<Worker, 'cpuUsage'>>): Promise<number> {
   return ((await worker.cpuUsage?.()) ?? process.cpuUsage()).user / 1000;
 }
