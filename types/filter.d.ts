@@ -19,6 +19,12 @@ interface ForwardedRequest {
   readonly backends: readonly string[];
   /** Null until a backend is chosen. */
   readonly backend: string | null;
+  /** Values of this filter for this request, copied as JSON. A module variable is shared by the requests of all users. */
+  readonly state: {
+    /** Null if the value was not set. */
+    get<T = string>(name: string): T | null;
+    set(name: string, value: unknown): void;
+  };
 }
 
 interface FilterRequest extends ForwardedRequest {
@@ -31,6 +37,8 @@ interface FilterRequest extends ForwardedRequest {
   readonly cache: {
     /** Requests share a cached response only if they add the same values in the same order. */
     addKey(value: string): void;
+    /** Replaces the path and query in the cache key and for purges. It must keep everything that changes the response. */
+    setUrl(url: string | URL): void;
     /** The response neither comes from the cache nor is stored. */
     bypass(): void;
   };
