@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { rollup } from 'rollup';
 
-const DIRECTORY = path.resolve('dist/src/engine/runtime/workers');
+const DIRECTORY = path.resolve('dist/src/app/workers');
 
 const bundle = await rollup({
   input: path.join(DIRECTORY, 'worker.js'),

@@ -2,7 +2,7 @@
 
 import type { ControlStep } from '../engine/pipeline/access/compiled-control.js';
 import type { AccessControl, AccessControlTypes } from '../shared/ir/access-control.js';
-import { authenticationStep, identityRemovalStep } from './authentication/step.js';
+import { authenticationStep, DOMAIN_CREDENTIALS, identityRemovalStep } from './authentication/step.js';
 import { bodyLimitStep } from './body-limit/step.js';
 import { directResponseStep } from './direct-response/step.js';
 import { errorPagesStep } from './error-pages/step.js';
@@ -24,6 +24,18 @@ import { requestRuleStep } from './request-rule/step.js';
 import { responseRateStep } from './response-rate/step.js';
 import { responseRewriterStep } from './response-rewriter/step.js';
 import { wafStep } from './waf/step.js';
+import { PasswordThread } from './authentication/basic/passwords/password-verifier.js';
+import { SharedRefreshes } from './authentication/oidc/shared-refreshes.js';
+import { Inspectors } from './waf/inspector/inspectors.js';
+import { WafReporter } from '../engine/runtime/data-plane/waf-reporter.js';
+import { DEFAULT_TAG_FIELDS } from '../engine/cache/semantics/response-tags.js';
+import { FILTER_FAILED } from '../engine/pipeline/sandbox/failure-report.js';
+import { SandboxPool } from '../engine/pipeline/sandbox/sandbox-pool.js';
+import type {
+  ControlRegistry,
+  ControlRuntime,
+  DataPlaneInit,
+} from '../engine/runtime/data-plane/data-plane-init.js';
 
 /** This does not compile if a configuration type has no step. */
 export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessControlTypes[T]> } = {
@@ -50,6 +62,37 @@ export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessC
   waf: wafStep,
 };
 
-export function stepOfControl({ type }: Pick<AccessControl, 'type'>): ControlStep {
-  return STEPS[type];
+export const CONTROL_REGISTRY: ControlRegistry = {
+  stepOf: ({ type }) => STEPS[type],
+  domainCredentials: DOMAIN_CREDENTIALS,
+  start: startControls,
+};
+
+function startControls({ bus, logger, options, share }: DataPlaneInit): ControlRuntime {
+  const passwords = new PasswordThread();
+  const inspectors = new Inspectors(options.waf);
+  return {
+    services: {
+      passwords,
+      refreshes: new SharedRefreshes(bus),
+      oidcPolicies: new Map(),
+      inspectors,
+      wafReporter: new WafReporter(bus, logger, share?.thread ?? 0),
+      filters: {
+        pool: new SandboxPool(),
+        tagField: (options.tagFields ?? DEFAULT_TAG_FIELDS)[0],
+        log: (filter, level, text) => {
+          logger[level]({ filter, text }, 'filter log');
+        },
+        onFailure: (failure) => {
+          logger.warn({ filter: failure.filter, problem: failure.message }, 'filter failed');
+          bus.publish(FILTER_FAILED, failure);
+        },
+      },
+    },
+    close: async () => {
+      inspectors.close();
+      await passwords.close();
+    },
+  };
 }

@@ -17,6 +17,7 @@ import { dataPlaneOptions, liveOptions, workersOf } from '../../options/run-opti
 import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { registerMemoryBudget } from '../../shared/telemetry/memory-metrics.js';
 import { FailureReport } from '../../engine/pipeline/sandbox/failure-report.js';
+import { WORKER_COMPOSITION } from '../workers/worker-composition.js';
 
 /** The data plane on its worker threads, with its counters among the metrics. */
 export function engineModule(options$: BehaviorSubject<Options>): ContainerModule {
@@ -34,6 +35,7 @@ export function engineModule(options$: BehaviorSubject<Options>): ContainerModul
           memoryBudget.setLimit(options.engine.memoryBudgetBytes);
           registerMemoryBudget(metrics.registry, memoryBudget);
           const pool = new WorkerPool({
+            composition: WORKER_COMPOSITION,
             workers,
             dataPlane: dataPlaneOptions(options),
             logger: logger.child({ component: 'engine' }),

@@ -21,7 +21,7 @@ import {
   type ServiceTarget,
 } from '../control-definition.js';
 import { contentType, PLAIN_TEXT } from '../schema-parts.js';
-import type { ErrorPage } from './config.js';
+import type { ErrorPage } from '../../shared/ir/error-page.js';
 
 const policySchema = Type.Optional(
   atomicList(

@@ -12,7 +12,7 @@ import {
 } from '../../engine/pipeline/filters/external-auth/forwardable-fields.js';
 import type { TimerWheel } from '../../engine/runtime/time/timer-wheel.js';
 import { callService } from '../../engine/pipeline/exchange/attempts/call-service.js';
-import type { ErrorPageSource } from './config.js';
+import type { ErrorPageSource } from '../../shared/ir/error-page.js';
 
 /** The services needed to fetch error pages. */
 export interface PageServices {

@@ -15,9 +15,10 @@ import {
   settingsOf,
   Unresolved,
 } from '../control-definition.js';
-import type { NginxCalls, NginxAuth } from './config.js';
+import type { NginxAuth } from './config.js';
 import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
 import { credentialFields, credentialsOf, header } from '../schema-parts.js';
+import type { NginxCalls } from '../../shared/ir/snippet-controls.js';
 
 const MAX_LENGTH = 262_144;
 /** Every Ingress of a host resolves the backends of all its server snippets. */

@@ -7,8 +7,9 @@ import {
   SharedServer,
   SnippetControl,
 } from '../../engine/pipeline/snippets/snippet-control.js';
-import type { NginxCalls, NginxServerSnippet, NginxSnippets, NginxStep, NginxAuth } from './config.js';
+import type { NginxServerSnippet, NginxStep, NginxAuth } from './config.js';
 import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
+import type { NginxCalls, NginxSnippets } from '../../shared/ir/snippet-controls.js';
 
 const UNDERSCORE_FILTER: CompiledControl = {
   admit: ({ request }) => {
@@ -23,6 +24,7 @@ export const snippetsStep: ControlStep<NginxSnippets> = {
 };
 
 export const serverSnippetStep: ControlStep<NginxServerSnippet> = {
+  isData: true,
   compile: ({ snippet }) => new SharedServer(snippet),
 };
 

@@ -31,6 +31,7 @@ import {
   type MethodSettings as Settings,
 } from '../../support/translation/authentication.js';
 import { ruleControls } from '../../support/engine/rule-controls.js';
+import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 
 const OPTIONS: DataPlaneOptions = {
   transport: 'auto',
@@ -76,6 +77,7 @@ describe('authentication, through the whole engine', () => {
     await Promise.all([once(origin, 'listening'), once(service, 'listening')]);
     port = await freePort();
     pool = new WorkerPool({
+      composition: WORKER_COMPOSITION,
       workers: 1,
       dataPlane: OPTIONS,
       logger: createLogger('silent'),

@@ -13,6 +13,7 @@ import { MoodyOrigin } from '../../support/engine/moody-origin.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
+import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 
 interface Response {
   readonly status: number;
@@ -45,6 +46,7 @@ describe('Endpoints that are watched', function () {
 
   beforeEach(async () => {
     pool = new WorkerPool({
+      composition: WORKER_COMPOSITION,
       workers: 2,
       dataPlane: {
         transport: 'auto',

@@ -8,6 +8,7 @@ import { simpleConfiguration } from '../../support/engine/simple-configuration.j
 import { freePort } from '../../support/free-port.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { until } from '../../support/until.js';
+import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 
 /** A real worker that seems blocked when the test says so, and never because the machine is slow. */
 class ScriptedWorker extends WorkerHandle {
@@ -38,6 +39,7 @@ describe('a blocked worker', function () {
     const log = new RecordingLogger();
     const workers: ScriptedWorker[] = [];
     pool = new WorkerPool({
+      composition: WORKER_COMPOSITION,
       workers: 1,
       dataPlane: {
         transport: 'auto',

@@ -23,6 +23,7 @@ import {
 import { freePort } from '../../support/free-port.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
 import { until } from '../../support/until.js';
+import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 
 const RELAYED = 'Service/other/db/80/relay';
 
@@ -64,6 +65,7 @@ for (const name of TRANSPORT_NAMES) {
       port = await freePort();
       counters = new TrafficCounters();
       plane = new DataPlane({
+        controls: CONTROL_REGISTRY,
         transport: transportFactories()[name](() => undefined),
         options: STREAM_OPTIONS,
         counters,

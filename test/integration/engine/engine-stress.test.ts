@@ -12,6 +12,7 @@ import { Dice } from '../../support/seeded-random.js';
 import { PatternOrigin } from '../../support/stress/pattern-origin.js';
 import { runStressClients } from '../../support/stress/stress-clients.js';
 import { TRANSPORT_NAMES } from '../../support/transports.js';
+import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 
 /** The short form; `STRESS_REQUESTS` and `STRESS_SEED` make it long and different. */
 const requests = Number(process.env['STRESS_REQUESTS'] ?? '400');
@@ -35,6 +36,7 @@ describe('engine under stress', function () {
         origin = await PatternOrigin.start(new Dice(seed + 1), (fault) => faults.push(fault));
         const [http = 0, https = 0] = await freePorts(2);
         pool = new WorkerPool({
+          composition: WORKER_COMPOSITION,
           workers: 1,
           dataPlane: {
             transport,

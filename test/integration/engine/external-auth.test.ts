@@ -15,6 +15,7 @@ import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { decodeCheck, encodeVerdict, headerOf } from '../../support/engine/ext-authz.js';
 import { simpleConfiguration } from '../../support/engine/simple-configuration.js';
 import { freePort } from '../../support/free-port.js';
+import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 
 const OPTIONS: DataPlaneOptions = {
   transport: 'auto',
@@ -91,6 +92,7 @@ describe('external authorization over gRPC, through the whole engine', () => {
       });
     });
     pool = new WorkerPool({
+      composition: WORKER_COMPOSITION,
       workers: 1,
       dataPlane: OPTIONS,
       logger: createLogger('silent'),

@@ -7,7 +7,7 @@ import { RateGuard } from '../../../src/controls/rate-limit/step.js';
 import { PublishedCounts } from '../../../src/controls/rate-limit/published-counts.js';
 import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { createClient, type RedisClient } from '../../../src/engine/cache/tiers/redis/create-client.js';
-import { ReplicaCounts } from '../../../src/engine/runtime/workers/replica-counts.js';
+import { ReplicaCounts } from '../../../src/controls/rate-limit/replica-counts.js';
 import { rateLimitOf } from '../../support/engine/access-fixture.js';
 import { FakeExchange } from '../../support/engine/fake-exchange.js';
 import { CachingPool } from '../../support/engine/caching-pool.js';

@@ -13,6 +13,7 @@ import { PrometheusMetrics } from '../../../src/shared/telemetry/metrics.js';
 import { freePort } from '../../support/free-port.js';
 import { until } from '../../support/until.js';
 import { keyOfPort, simpleConfiguration } from '../../support/engine/simple-configuration.js';
+import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 
 const OPTIONS: DataPlaneOptions = {
   transport: 'auto',
@@ -69,6 +70,7 @@ describe('WorkerPool', function () {
 
   const start = (workers: number): WorkerPool =>
     new WorkerPool({
+      composition: WORKER_COMPOSITION,
       workers,
       dataPlane: OPTIONS,
       logger: createLogger('silent'),

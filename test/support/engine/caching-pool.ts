@@ -20,6 +20,7 @@ import { freePort } from '../free-port.js';
 import { CACHING_POLICY } from './cache-harness.js';
 import { simpleConfiguration } from './simple-configuration.js';
 import { ruleControls } from './rule-controls.js';
+import { WORKER_COMPOSITION } from '../../../src/app/workers/worker-composition.js';
 
 export interface Response {
   readonly status: number;
@@ -65,6 +66,7 @@ export class CachingPool {
     this.#options = options;
     this.#origin = createServer(options.origin).listen(0, '127.0.0.1', 4096);
     this.pool = new WorkerPool({
+      composition: WORKER_COMPOSITION,
       workers: options.workers,
       dataPlane: {
         transport: options.transport ?? 'auto',

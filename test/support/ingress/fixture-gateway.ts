@@ -20,6 +20,7 @@ import type { PlannedEvent } from '../../../src/control-plane/planning/events.js
 import { freePorts } from '../free-ports.js';
 import { until } from '../until.js';
 import type { GatewayPorts } from './send-request.js';
+import { CONTROL_REGISTRY } from '../../../src/controls/steps.js';
 
 interface Served {
   readonly options: Options;
@@ -124,6 +125,7 @@ export class FixtureGateway {
     await this.#process.stop(AbortSignal.abort());
     const [transport = 'net'] = TRANSPORT_NAMES;
     const dataPlane = new DataPlane({
+      controls: CONTROL_REGISTRY,
       transport: transportFactories()[transport]((fault) => {
         throw new Error('the transport failed', { cause: fault });
       }),

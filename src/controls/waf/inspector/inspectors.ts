@@ -16,6 +16,12 @@ export interface InspectorOptions extends InspectorFiles {
   readonly timeoutMs: number;
 }
 
+declare module '../../../engine/runtime/data-plane/data-plane-options.js' {
+  interface DataPlaneOptions {
+    readonly waf?: InspectorOptions;
+  }
+}
+
 export const DEFAULT_INSPECTOR_OPTIONS: InspectorOptions = {
   library: 'libmodsecurity.so.3',
   timeoutMs: 5_000,

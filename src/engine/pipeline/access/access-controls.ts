@@ -5,9 +5,8 @@
  * to. It must not depend on where a control comes from. A control that is missing or cannot be compiled
  * denies every request.
  */
-import { stepOfControl } from '../../../controls/steps.js';
 import { messageOf } from '../../../shared/util/errors.js';
-import type { CompiledControl, ControlServices, PlainControl } from './compiled-control.js';
+import type { CompiledControl, ControlServices, ControlTypes, PlainControl } from './compiled-control.js';
 import { memoryOfControl } from './control-memory.js';
 import { ControlSlot, type ControlSlots } from './control-slot.js';
 
@@ -21,9 +20,11 @@ export class AccessControls {
   /** Slots are never removed, because a control may return while rules still refer to it. */
   readonly #slots = new Map<string, ControlSlot>();
   readonly #services: ControlServices;
+  readonly #types: ControlTypes;
   #controls: Controls = new Map();
 
-  constructor(services: Omit<ControlServices, 'control'>) {
+  constructor(types: ControlTypes, services: Omit<ControlServices, 'control'>) {
+    this.#types = types;
     this.#services = { ...services, control: (key) => this.#slots.get(key)?.control };
   }
 
@@ -39,10 +40,11 @@ export class AccessControls {
   /** The slots for rules that will be served with `controls`. */
   slotsFor(controls = this.#controls): ControlSlots {
     return {
+      domainCredentials: this.#types.domainCredentials,
       slotOf: (key) => this.#slotOf(key),
       responseStepsOf: (key) => {
         const control = controls.get(key);
-        const responds = control && stepOfControl(control).responds;
+        const responds = control && this.#types.stepOf(control).responds;
         if (!responds) return [];
         const { responseStep } = this.#slotOf(key);
         return [responds === 'always' ? responseStep : { ...responseStep, isForBackends: true }];
@@ -56,8 +58,8 @@ export class AccessControls {
 
   #remove(key: string): void {
     this.#slotOf(key).fill(undefined);
-    // No rule refers to a server snippet, and its key changes with its content.
-    if (this.#controls.get(key)?.type === 'server-snippet') this.#slots.delete(key);
+    const control = this.#controls.get(key);
+    if (control && this.#types.stepOf(control).isData === true) this.#slots.delete(key);
   }
 
   #slotOf(key: string): ControlSlot {
@@ -71,7 +73,8 @@ export class AccessControls {
 
   #compile(control: PlainControl): CompiledControl | undefined {
     try {
-      return stepOfControl(control).compile(control, this.#services, memoryOfControl(control));
+      const step = this.#types.stepOf(control);
+      return step.compile(control, this.#services, memoryOfControl(control, step));
     } catch (error) {
       this.#services.onFault(control.key, messageOf(error));
       return undefined;

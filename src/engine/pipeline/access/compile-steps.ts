@@ -33,7 +33,7 @@ export function compileSteps(rule: Rule, slots: ControlSlots, services: FilterSe
   if (accessControls.length > 0) throw new Error('a rule has access controls, but no steps that run them');
   const compiled = compileFilters(filters, services);
   return listenerLevel
-    ? { ...compiled, claimCredentials: claimForListener(listenerLevel, trustLevels, slots.slotOf) }
+    ? { ...compiled, claimCredentials: claimForListener(listenerLevel, trustLevels, slots) }
     : compiled;
 }
 

@@ -39,8 +39,12 @@ export interface CompiledControl {
 /** An access control in a worker. Messages cannot carry a class that hides its text, so its secrets are plain strings. */
 export type PlainControl<C extends AccessControl = AccessControl> = Revealed<C>;
 
+/** A control adds here what all its instances in a worker share, and its registry provides that. */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- filled by declaration merging
+export interface ControlServices extends EngineServices {}
+
 /** What controls need from the engine. */
-export interface ControlServices {
+export interface EngineServices {
   readonly upstream: (key: string) => UpstreamTarget | undefined;
   /** Another control of the current revision. */
   readonly control: (key: string) => CompiledControl | undefined;
@@ -58,10 +62,19 @@ export interface ControlServices {
 export interface ControlStep<C extends AccessControl = AccessControl> {
   /** It changes the responses to allowed requests: all of them, or only those of backends. */
   readonly responds?: 'always' | 'from-backends';
+  /** No rule refers to it, and its key may change with its content, so its slot is removed with it. */
+  readonly isData?: boolean;
   /** Throws if the control cannot be used. `memory` is that of `createMemory`, shared by all workers. */
   compile(control: PlainControl<C>, services: ControlServices, memory: SharedArrayBuffer): CompiledControl;
   /** Runs on the main thread when a control is added or changed. It may keep the `previous` memory. */
   createMemory?(control: PlainControl<C>, previous?: SharedArrayBuffer): SharedArrayBuffer | undefined;
   /** Runs on the main thread when a worker has died with requests in progress. */
   onWorkerLost?(memory: SharedArrayBuffer): void;
+}
+
+/** The types of controls. The engine imports none of them, and gets them from whatever composes it. */
+export interface ControlTypes {
+  readonly stepOf: (control: Pick<AccessControl, 'type'>) => ControlStep;
+  /** The credentials that browsers send to every host of a domain, also to one that has no authenticator. */
+  readonly domainCredentials: CredentialSource;
 }

@@ -1,10 +1,10 @@
 import type { RequestStep, ResponseStep, StepExchange } from '../exchange/exchange.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
-import type { CompiledControl } from './compiled-control.js';
+import type { CompiledControl, ControlTypes } from './compiled-control.js';
 
 /** Where the steps of a rule find its controls, by key. */
-export interface ControlSlots {
+export interface ControlSlots extends Pick<ControlTypes, 'domainCredentials'> {
   readonly slotOf: (key: string) => ControlSlot;
   /** Empty if the type of the control leaves responses unchanged. */
   readonly responseStepsOf: (key: string) => readonly ResponseStep[];

@@ -1,10 +1,9 @@
 /** Runs the controls of a rule at their trust levels, so that none has to check what it may see. */
-import { DOMAIN_CREDENTIALS } from '../../../controls/authentication/step.js';
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
 import { Credentials, type CredentialSource, type PendingIdentity } from '../exchange/client/credentials.js';
 import { CONTINUE, RESPONDED } from '../exchange/contracts/step-outcome.js';
 import type { StepExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
-import type { ControlSlot } from './control-slot.js';
+import type { ControlSlot, ControlSlots } from './control-slot.js';
 
 interface RuleTrust {
   /** A control that is not listed belongs to the route. */
@@ -38,14 +37,14 @@ export function claimForRule(
 export function claimForListener(
   level: TrustLevel,
   trustLevels: RuleTrust['trustLevels'],
-  slotOf: (key: string) => ControlSlot,
+  { slotOf, domainCredentials }: ControlSlots,
 ): RuleEntry['claimCredentials'] {
   const above = Object.entries(trustLevels)
     .filter(([, owner]) => TRUST_LEVELS.indexOf(owner) > TRUST_LEVELS.indexOf(level))
     .map(([key, owner]) => [slotOf(key), owner] as const);
   return (exchange) => {
     const credentials = (exchange.credentials ??= new Credentials(exchange));
-    credentials.claimUntilRouted(DOMAIN_CREDENTIALS, 'gateway');
+    credentials.claimUntilRouted(domainCredentials, 'gateway');
     for (const [{ control }, owner] of above)
       if (control?.credentials) credentials.claimUntilRouted(control.credentials, owner);
     credentials.showTo(level);

@@ -1,5 +1,4 @@
 /** `auth_request`: a subrequest to a location of the server snippet decides whether a request is allowed. */
-import type { NginxCalls } from '../../../controls/nginx/config.js';
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { Block, BlockSettings, DenialPage } from '../../../shared/ir/snippet.js';
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';
@@ -34,6 +33,7 @@ import {
 } from '../exchange/authentication/auth-service.js';
 import { expandIdentity, exportVariables } from './auth-snippet.js';
 import type { SnippetIdentity } from '../../../shared/ir/access-control.js';
+import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
 
 export class SnippetAuthenticator implements Authenticator {
   readonly identityFields: IdentityFields;

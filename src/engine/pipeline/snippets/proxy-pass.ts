@@ -1,5 +1,4 @@
 /** `proxy_pass` to a backend other than that of the rule. The request takes the pipeline's usual way to it. */
-import type { NginxCalls } from '../../../controls/nginx/config.js';
 import type { ProxyPass } from '../../../shared/ir/snippet.js';
 import type { ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
@@ -10,6 +9,7 @@ import { setAuthority, setProxyHeaders } from './header-edits.js';
 import { failingClosed } from './snippet-control.js';
 import { type RequestTarget, type Selection, SnippetRun, type SnippetState } from './snippet-state.js';
 import { encodePath, hasDotSegment, toTargetText } from './uri-text.js';
+import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
 
 export class ProxyPassControl {
   readonly #control: NginxCalls<string>;

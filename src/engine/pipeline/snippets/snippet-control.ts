@@ -6,7 +6,6 @@
  */
 import { hash } from 'node:crypto';
 
-import type { NginxSnippets } from '../../../controls/nginx/config.js';
 import {
   type Block,
   EMPTY_SERVER,
@@ -29,6 +28,7 @@ import { StatementRunner } from './statement-runner.js';
 import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
 import { CpuLimitExceeded } from '../../../shared/util/cpu-meter.js';
 import { directCache } from './snippet-caching.js';
+import type { NginxSnippets } from '../../../shared/ir/snippet-controls.js';
 
 /** As in nginx. */
 const MAX_REROUTES = 10;

@@ -5,9 +5,15 @@ import type { MessageBus } from '../threads/message-bus.js';
 import type { EndpointTable } from '../../backends/upstream/endpoint-table.js';
 import type { Transport } from '../../transport/transport.js';
 import type { DataPlaneOptions } from './data-plane-options.js';
+import type {
+  ControlServices,
+  ControlTypes,
+  EngineServices,
+} from '../../pipeline/access/compiled-control.js';
 
 /** The inputs that a thread passes to its data plane. */
 export interface DataPlaneInit {
+  readonly controls: ControlRegistry;
   readonly transport: Transport;
   readonly options: DataPlaneOptions;
   readonly counters: TrafficCounters;
@@ -24,4 +30,15 @@ export interface DataPlaneInit {
   readonly descriptorLimit?: number;
   /** See `SessionTable`. */
   readonly sessions?: SharedArrayBuffer;
+}
+
+export interface ControlRegistry extends ControlTypes {
+  /** Called once for each data plane. */
+  readonly start: (init: DataPlaneInit) => ControlRuntime;
+}
+
+/** What the controls of one data plane share, such as helper threads and processes. */
+export interface ControlRuntime {
+  readonly services: Omit<ControlServices, keyof EngineServices>;
+  close(): Promise<void>;
 }

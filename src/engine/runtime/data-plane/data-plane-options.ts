@@ -1,4 +1,3 @@
-import type { InspectorOptions } from '../../../controls/waf/inspector/inspectors.js';
 import type { LogLevel } from '../../../shared/telemetry/logger.js';
 import type { AccessLogOptions } from '../../observability/access-log/access-log-writer.js';
 import type { NamedCaches } from '../../cache/stores/open-stores.js';
@@ -23,5 +22,4 @@ export interface DataPlaneOptions extends LiveOptions {
   readonly caches: NamedCaches;
   /** The response headers that carry tags, in lower case. If absent, the default headers are used. */
   readonly tagFields?: readonly string[];
-  readonly waf?: InspectorOptions;
 }

@@ -1,6 +1,3 @@
-import { PasswordThread } from '../../../controls/authentication/basic/passwords/password-verifier.js';
-import { SharedRefreshes } from '../../../controls/authentication/oidc/shared-refreshes.js';
-import { Inspectors } from '../../../controls/waf/inspector/inspectors.js';
 import type { Certificate } from '../../../shared/ir/tls.js';
 import type { Upstream } from '../../../shared/ir/upstream.js';
 import type { Steps } from '../../../shared/util/async/steps.js';
@@ -31,17 +28,13 @@ import type { EndpointStates } from '../../backends/upstream/endpoint-states.js'
 import { SessionTable } from '../../backends/upstream/session-table.js';
 import { type UpstreamChanges, UpstreamRegistry } from '../../backends/upstream/upstream-registry.js';
 import { ConfigurationTables } from './configuration-tables.js';
-import type { DataPlaneInit } from './data-plane-init.js';
+import type { ControlRuntime, DataPlaneInit } from './data-plane-init.js';
 import { httpConnectors } from './http-connectors.js';
 import { SESSION_KEYS } from './process-keys.js';
 import { ProtocolServer } from './protocol-server.js';
 import { guardsOf, RuleCompiler, type RuleServices } from './rule-compiler.js';
 import type { ThreadCaches } from './thread-caches.js';
 import type { TrafficObserver } from './traffic-observer.js';
-import { WafReporter } from './waf-reporter.js';
-import { DEFAULT_TAG_FIELDS } from '../../cache/semantics/response-tags.js';
-import { FILTER_FAILED } from '../../pipeline/sandbox/failure-report.js';
-import { SandboxPool } from '../../pipeline/sandbox/sandbox-pool.js';
 import { compileSteps } from '../../pipeline/access/compile-steps.js';
 import { mergeGuards } from '../../../shared/ir/merge-guards.js';
 
@@ -63,8 +56,7 @@ export class HttpPlane {
   readonly protocols: ProtocolServer;
   readonly #services: HttpPlaneServices;
   readonly #router: TableRouter;
-  readonly #passwords = new PasswordThread();
-  readonly #inspectors: Inspectors;
+  readonly #controlRuntime: ControlRuntime;
   readonly #tokens = new SessionTokens();
   #exchangeServices: ExchangeServices | undefined;
   readonly #mirror: MirrorClient;
@@ -85,7 +77,7 @@ export class HttpPlane {
       signer: this.#tokens,
       descriptors: services.descriptors,
     });
-    this.#inspectors = new Inspectors(init.options.waf);
+    this.#controlRuntime = init.controls.start(init);
     this.#controls = this.#createControls(init);
     this.#upstreams = new UpstreamRegistry(
       contexts,
@@ -134,32 +126,16 @@ export class HttpPlane {
     this.#upstreams.close();
     this.#services.tracing.flush();
     this.#controls.close();
-    this.#inspectors.close();
-    await this.#passwords.close();
+    await this.#controlRuntime.close();
   }
 
-  #createControls({ bus, logger, options, share }: DataPlaneInit): AccessControls {
-    return new AccessControls({
+  #createControls({ controls, logger }: DataPlaneInit): AccessControls {
+    return new AccessControls(controls, {
+      ...this.#controlRuntime.services,
       upstream: (key) => this.#upstreams.get(key),
       wheel: this.#services.wheel,
       signer: this.#tokens,
-      passwords: this.#passwords,
-      refreshes: new SharedRefreshes(bus),
-      oidcPolicies: new Map(),
-      inspectors: this.#inspectors,
-      wafReporter: new WafReporter(bus, logger, share?.thread ?? 0),
       mirror: this.#mirror,
-      filters: {
-        pool: new SandboxPool(),
-        tagField: (options.tagFields ?? DEFAULT_TAG_FIELDS)[0],
-        log: (filter, level, text) => {
-          logger[level]({ filter, text }, 'filter log');
-        },
-        onFailure: (failure) => {
-          logger.warn({ filter: failure.filter, problem: failure.message }, 'filter failed');
-          bus.publish(FILTER_FAILED, failure);
-        },
-      },
       onFault: (control, problem) => {
         logger.error({ control, problem }, 'access control is invalid, failing closed');
       },

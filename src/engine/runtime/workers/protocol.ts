@@ -20,6 +20,11 @@ import { ThreadMethod } from '../threads/thread-channel.js';
 import type { RowsOfUpstreams } from './endpoint-rows.js';
 import type { CounterBuffers } from './shared-buffers.js';
 import type { BudgetShare } from '../../../shared/util/memory-budget.js';
+import type { ControlTypes } from '../../pipeline/access/compiled-control.js';
+import type { RedisOptions } from '../../cache/tiers/tier-options.js';
+import type { Logger } from '../../../shared/telemetry/logger.js';
+import type { List } from '../../../shared/util/collections/list.js';
+import type { AccessControl } from '../../../shared/ir/access-control.js';
 
 export interface PreparedRevision {
   readonly revision: number;
@@ -64,7 +69,7 @@ export const CONNECT_TIER = new ThreadMethod<TierConnection & { readonly cache: 
 export const DRAIN = new ThreadMethod<{ readonly timeoutMs: number }, undefined>('drain');
 
 /** Handed to a worker when it is started. */
-export interface WorkerStart {
+export interface WorkerStart extends Pick<WorkerComposition, 'entry'> {
   readonly counters: SharedArrayBuffer;
   /** The counters of the other workers, because limits apply to all workers together. */
   readonly peers: readonly SharedArrayBuffer[];
@@ -87,4 +92,18 @@ export interface WorkerData extends WorkerStart {
   readonly heartbeat: SharedArrayBuffer;
   readonly descriptorLimit: number;
   readonly budget: BudgetShare;
+}
+
+/** What the process adds to the engine to make its workers. */
+export interface WorkerComposition {
+  /** The URL of the module that a worker thread runs. */
+  readonly entry: string;
+  readonly controls: ControlTypes;
+  readonly shareWithReplicas: (redis: RedisOptions, logger: Logger) => ReplicaSharing;
+}
+
+/** Runs on the main thread, and exchanges with other replicas what controls keep in shared memory. */
+export interface ReplicaSharing {
+  follow(controls: List<AccessControl>, memoryOf: (control: string) => SharedArrayBuffer | undefined): void;
+  close(): void;
 }

@@ -1,7 +1,6 @@
 import type { HttpRoute } from '../../../shared/ir/http.js';
-import { stepOfControl } from '../../../controls/steps.js';
-import type { ControlStep } from '../../pipeline/access/compiled-control.js';
-import { createControlMemory, joinControlMemory } from '../../pipeline/access/control-memory.js';
+import type { ControlStep, ControlTypes } from '../../pipeline/access/compiled-control.js';
+import { joinControlMemory } from '../../pipeline/access/control-memory.js';
 import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
 import type { SectionDelta } from '../data-plane/section-delta.js';
 import {
@@ -25,13 +24,20 @@ export class SharedBuffers {
   /** The retry budgets that each route counts in. A budget lasts as long as any route uses it. */
   readonly #budgetsOfRoutes = new Map<string, CounterBuffers>();
   readonly #steps = new Map<string, ControlStep>();
+  readonly #types: ControlTypes;
+
+  constructor(types: ControlTypes) {
+    this.#types = types;
+  }
 
   /** Allocates memory for the routes and controls of a revision that is about to be served. */
   allocate({ routes, accessControls }: ConfigurationDelta): CounterBuffers {
     return [
       ...create(routes, memoryOfCounts),
       ...this.#allocateBudgets(routes?.upserts ?? []),
-      ...create(accessControls, (control) => createControlMemory(control, this.ofControl(control.key))),
+      ...create(accessControls, (control) =>
+        this.#types.stepOf(control).createMemory?.(control, this.ofControl(control.key)),
+      ),
     ];
   }
 
@@ -68,7 +74,8 @@ export class SharedBuffers {
     if (routes) this.#keepBudgets(routes, created);
     replace(this.#ofControls, accessControls, created);
     for (const key of accessControls?.removals ?? []) this.#steps.delete(key);
-    for (const control of accessControls?.upserts ?? []) this.#steps.set(control.key, stepOfControl(control));
+    for (const control of accessControls?.upserts ?? [])
+      this.#steps.set(control.key, this.#types.stepOf(control));
   }
 
   ofControl(key: string): SharedArrayBuffer | undefined {

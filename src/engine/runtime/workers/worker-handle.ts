@@ -28,12 +28,6 @@ import {
 } from './protocol.js';
 import type { WatchedWorker } from './watchdog.js';
 
-// The entry is a TypeScript file when running from source, and a single bundle after a build.
-const ENTRY = new URL(
-  import.meta.url.endsWith('.ts') ? './worker.ts' : './worker.bundle.js',
-  import.meta.url,
-);
-
 /** The locks of the running threads, which `process.exit` terminates. */
 const locks = new Set<TerminationLock>();
 process.on('exit', () => {
@@ -57,7 +51,7 @@ export class WorkerHandle implements WatchedWorker {
     inlineMore();
     const descriptors = new DescriptorSet();
     const budget = memoryBudget.share();
-    this.#worker = new Worker(ENTRY, {
+    this.#worker = new Worker(new URL(start.entry), {
       workerData: {
         ...start,
         descriptors: descriptors.memory,

@@ -28,8 +28,16 @@ import { SessionTable } from '../../backends/upstream/session-table.js';
 import { connectTiers } from './connect-tiers.js';
 import { CounterRows } from './counter-rows.js';
 import { EndpointWatch } from './endpoint-watch.js';
-import { INSPECT, MISSES, type Outcomes, PURGE, SURVEY, type WorkerStart } from './protocol.js';
-import { ReplicaCounts } from './replica-counts.js';
+import {
+  INSPECT,
+  MISSES,
+  type Outcomes,
+  PURGE,
+  SURVEY,
+  type ReplicaSharing,
+  type WorkerComposition,
+  type WorkerStart,
+} from './protocol.js';
 import { routeHitsOf } from './route-hits.js';
 import { SharedBuffers } from './shared-buffers.js';
 import { Watchdog, WATCHDOG_TICK_MS } from './watchdog.js';
@@ -40,6 +48,7 @@ const SHORT_LIFE_MS = 5_000;
 const RESTART_PAUSE = { initialMs: 50, maxMs: 5_000 };
 
 export interface WorkerPoolOptions {
+  readonly composition: WorkerComposition;
   readonly workers: number;
   readonly dataPlane: DataPlaneOptions;
   readonly logger: Logger;
@@ -64,9 +73,9 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
   readonly #tiers: LowerTiers;
   readonly #cacheStates = new Map<string, TierState>();
   readonly #rows = new CounterRows();
-  readonly #buffers = new SharedBuffers();
+  readonly #buffers: SharedBuffers;
   /** If absent, rate limits apply to this process alone. */
-  readonly #replicas: ReplicaCounts | undefined;
+  readonly #replicas: ReplicaSharing | undefined;
   readonly #sessions = SessionTable.allocate();
   /** The health of the endpoints of upstreams that have their own settings. */
   readonly endpoints: EndpointWatch;
@@ -85,6 +94,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
 
   constructor(options: WorkerPoolOptions) {
     this.#options = options;
+    this.#buffers = new SharedBuffers(options.composition.controls);
     this.#dataPlane = options.dataPlane;
     this.endpoints = new EndpointWatch(options);
     this.queues = new QueueMemory(options.workers);
@@ -92,7 +102,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
       options.logger.warn({ cache, bytes }, 'the cache has less memory than configured');
     });
     const redis = redisOf(options.dataPlane.caches);
-    this.#replicas = redis && new ReplicaCounts(redis, options.logger);
+    this.#replicas = redis && options.composition.shareWithReplicas(redis, options.logger);
     this.#tiers = new LowerTiers({
       caches: options.dataPlane.caches,
       shared: this.#caches,
@@ -284,6 +294,7 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     const share = this.#caches.shareOf(slot.thread);
     const peers = this.#slots.flatMap((other) => (other === slot ? [] : [other.counters.memory]));
     const start: WorkerStart = {
+      entry: this.#options.composition.entry,
       counters: slot.counters.memory,
       peers,
       options: this.#dataPlane,

@@ -1,8 +1,8 @@
-import type { ErrorPage } from '../../../../controls/error-pages/config.js';
 import type { ReceivedRequest } from '../exchange-record.js';
 import { FieldBlock, FieldList } from '../message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../message/heads.js';
 import { type GatewayResponse, gatewayResponse } from './gateway-response.js';
+import type { ErrorPage } from '../../../../shared/ir/error-page.js';
 
 /** The cause of an error. */
 export interface PageCause {

@@ -10,6 +10,7 @@ import { toClassControl } from '../../../../../src/controls/definitions.js';
 import { orderSteps } from '../../../../../src/shared/ir/request-order.js';
 import { compileSteps } from '../../../../../src/engine/pipeline/access/compile-steps.js';
 import type { FilterServices } from '../../../../../src/engine/pipeline/filters/compile-filters.js';
+import { CONTROL_REGISTRY } from '../../../../../src/controls/steps.js';
 
 const tableOf = (...controls: PlainControl[]): ReadonlyMap<string, PlainControl> =>
   new Map(controls.map((control) => [control.key, control]));
@@ -34,7 +35,7 @@ describe('AccessControls', () => {
   }
 
   it('replaces a control under the rules that name it', () => {
-    const controls = new AccessControls(controlServices());
+    const controls = new AccessControls(CONTROL_REGISTRY, controlServices());
     controls.apply(tableOf(open));
     const status = statusOf(controls, [KEY]);
     expect(status()).to.equal(200);
@@ -43,7 +44,7 @@ describe('AccessControls', () => {
   });
 
   it('invariant 6: a control that is not there denies every client, until it is', () => {
-    const controls = new AccessControls(controlServices());
+    const controls = new AccessControls(CONTROL_REGISTRY, controlServices());
     const status = statusOf(controls, [KEY]);
     expect(status()).to.equal(500);
     controls.apply(tableOf(open));
@@ -55,7 +56,7 @@ describe('AccessControls', () => {
   });
 
   it('runs all of them, in order', () => {
-    const controls = new AccessControls(controlServices());
+    const controls = new AccessControls(CONTROL_REGISTRY, controlServices());
     controls.apply(tableOf(open, ipAclOf({ key: 'b', default: 'deny', status: 404 }), ipAclOf({ key: 'c' })));
     expect(statusOf(controls, [KEY, 'b', 'c'])()).to.equal(404);
   });
@@ -76,7 +77,7 @@ describe('AccessControls', () => {
       ],
     });
     const table = tableOf(basicAuth('authenticators/a'), basicAuth('authenticators/b'), open);
-    const controls = new AccessControls(controlServices());
+    const controls = new AccessControls(CONTROL_REGISTRY, controlServices());
     controls.apply(table);
     const authorization = `Basic ${btoa('alice:geheim')}`;
     const exchange = new FakeExchange({ headers: { authorization } });

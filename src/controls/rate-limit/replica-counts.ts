@@ -1,12 +1,12 @@
-import type { RateLimit } from '../../../controls/rate-limit/config.js';
-import { PublishedCounts, type UnpublishedCount } from '../../../controls/rate-limit/published-counts.js';
-import type { AccessControl } from '../../../shared/ir/access-control.js';
-import type { Logger } from '../../../shared/telemetry/logger.js';
-import type { List } from '../../../shared/util/collections/list.js';
-import { messageOf } from '../../../shared/util/errors.js';
-import { ProblemLog } from '../../cache/tiers/problem-log.js';
-import type { RedisClient } from '../../cache/tiers/redis/create-client.js';
-import type { RedisOptions } from '../../cache/tiers/tier-options.js';
+import type { RateLimit } from './config.js';
+import { PublishedCounts, type UnpublishedCount } from './published-counts.js';
+import type { AccessControl } from '../../shared/ir/access-control.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import type { List } from '../../shared/util/collections/list.js';
+import { messageOf } from '../../shared/util/errors.js';
+import { ProblemLog } from '../../engine/cache/tiers/problem-log.js';
+import type { RedisClient } from '../../engine/cache/tiers/redis/create-client.js';
+import type { RedisOptions } from '../../engine/cache/tiers/tier-options.js';
 
 /** How long a replica counts locally before it publishes its counts, in ms. */
 const TURN_MS = 200;
@@ -95,7 +95,7 @@ export class ReplicaCounts {
   /** Undefined while there is no connection. The client is slow to load, so it is loaded on demand. */
   async #connect(): Promise<RedisClient | undefined> {
     if (!this.#client) {
-      const { createClient } = await import('../../cache/tiers/redis/create-client.js');
+      const { createClient } = await import('../../engine/cache/tiers/redis/create-client.js');
       if (this.#closed) return undefined;
       this.#client = createClient(this.#options);
       this.#connectedAt = performance.now();

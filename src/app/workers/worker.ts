@@ -1,19 +1,19 @@
-/** The entry point of a worker thread: a data plane that the main thread controls. */
+/** The entry point of a worker thread: a data plane with the access controls, which the main thread directs. */
 import { setImmediate } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 
-import { createLog } from '../../../shared/telemetry/logger.js';
-import { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
-import { collectWhenIdle, compactHeap } from '../../../shared/util/process/heap.js';
-import { flushAccessLog } from '../../observability/access-log/access-log-writer.js';
-import { DataPlane } from '../data-plane/data-plane.js';
-import { joinQueues } from '../../pipeline/exchange/queue/queue-memory.js';
-import { EndpointTable, joinRows } from '../../backends/upstream/endpoint-table.js';
-import { BusNode } from '../threads/message-bus.js';
-import { ThreadChannel } from '../threads/thread-channel.js';
-import { DescriptorSet } from '../../transport/epoll/descriptor-set.js';
-import { shareTransport, transportFactories } from '../../transport/select-transport.js';
-import { joinBuffers } from './shared-buffers.js';
+import { createLog } from '../../shared/telemetry/logger.js';
+import { TrafficCounters } from '../../shared/telemetry/traffic-counters.js';
+import { collectWhenIdle, compactHeap } from '../../shared/util/process/heap.js';
+import { flushAccessLog } from '../../engine/observability/access-log/access-log-writer.js';
+import { DataPlane } from '../../engine/runtime/data-plane/data-plane.js';
+import { joinQueues } from '../../engine/pipeline/exchange/queue/queue-memory.js';
+import { EndpointTable, joinRows } from '../../engine/backends/upstream/endpoint-table.js';
+import { BusNode } from '../../engine/runtime/threads/message-bus.js';
+import { ThreadChannel } from '../../engine/runtime/threads/thread-channel.js';
+import { DescriptorSet } from '../../engine/transport/epoll/descriptor-set.js';
+import { shareTransport, transportFactories } from '../../engine/transport/select-transport.js';
+import { joinBuffers } from '../../engine/runtime/workers/shared-buffers.js';
 import {
   ADJUST,
   COMMIT,
@@ -28,11 +28,12 @@ import {
   START,
   SURVEY,
   type WorkerData,
-} from './protocol.js';
-import type { ConfigurationDelta } from '../data-plane/configuration-delta.js';
-import { TerminationLock } from '../threads/termination-lock.js';
-import { memoryBudget } from '../../../shared/util/memory-budget.js';
-import { Heartbeat } from '../threads/heartbeat.js';
+} from '../../engine/runtime/workers/protocol.js';
+import type { ConfigurationDelta } from '../../engine/runtime/data-plane/configuration-delta.js';
+import { TerminationLock } from '../../engine/runtime/threads/termination-lock.js';
+import { memoryBudget } from '../../shared/util/memory-budget.js';
+import { Heartbeat } from '../../engine/runtime/threads/heartbeat.js';
+import { CONTROL_REGISTRY } from '../../controls/steps.js';
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
@@ -50,6 +51,7 @@ const transport = await shareTransport(transportChoice, options.transport, logge
 });
 const bus = new BusNode();
 const dataPlane = new DataPlane({
+  controls: CONTROL_REGISTRY,
   transport,
   options,
   counters: new TrafficCounters(counters),
