@@ -14,6 +14,8 @@ import type { RuleView } from '../management/api/routes.js';
 import { describeRefusal } from '../../control-plane/status/storing-refusals.js';
 import { routeId } from './object-ids.js';
 import { listenerViews } from './route-index.js';
+import { type Destination, followSnippets } from './explain-snippets.js';
+import { isPurgeMethod } from '../../engine/cache/admin/purge-responder.js';
 
 export interface ExplainedRequest {
   readonly method: string;
@@ -65,19 +67,39 @@ export function explainRequest(
       );
       const route = configuration.routes.find(({ key }) => key === explained.route);
       const rule = route?.rules.find(({ index }) => index === explained.ruleIndex);
+      const passed =
+        route &&
+        rule &&
+        followSnippets(configuration, { route, rule, notes: [] }, { tables, listener, head });
+      const reached = passed && withoutPurged(configuration, passed, method);
       return {
-        summary: summaryOf(explained),
+        summary: [summaryOf(explained), ...(reached?.notes ?? [])].join(' '),
         ...explained,
         entrances: listenerViews(listener, explained.listeners ?? []),
-        ...(route &&
-          rule && {
-            routeId: routeId(route.key),
-            rule: describeRule?.(route, rule),
-            ...consequence(configuration, { route: route.key, rule }, { head, storing }),
-          }),
+        ...(reached && {
+          routeId: routeId(reached.route.key),
+          rule: describeRule?.(reached.route, reached.rule),
+          ...consequence(configuration, { route: reached.route.key, rule: reached.rule }, { head, storing }),
+        }),
       };
     }),
   };
+}
+
+/** A backend whose cache policy accepts purge requests never receives one. */
+function withoutPurged(
+  { policies }: ProxyConfiguration,
+  destination: Destination,
+  method: string,
+): Destination {
+  if (!isPurgeMethod(method)) return destination;
+  const { route, rule, notes } = destination;
+  const backends = rule.backends.filter(
+    ({ policy = rule.policy }) => !policies.find(({ key }) => key === policy)?.purgeRequests,
+  );
+  if (backends.length === rule.backends.length) return destination;
+  const note = `The gateway handles ${method} itself, for clients that invalidation.purgeRequests allows.`;
+  return { route, rule: { ...rule, backends }, notes: [...notes, note] };
 }
 
 function summaryOf({

@@ -88,6 +88,11 @@ describe('the order of the steps of a rule', function () {
       fixture.route(name, [at('/new'), {}]);
       fixture.traffic(name, policy);
     }
+    fixture.route('passing', [at('/new'), {}]);
+    const snippet =
+      'location /login { deny all; proxy_pass http://login.shop.svc; } location /open { proxy_pass http://login.shop.svc; }';
+    fixture.traffic('passing', { nginx: { serverSnippets: [{ snippet }] } });
+    fixture.cache('passing', { invalidation: { purgeRequests: { allowFrom: ['127.0.0.1'] } } });
     await fixture.start(1, { defaults: { filters: true } });
   });
 
@@ -142,6 +147,21 @@ describe('the order of the steps of a rule', function () {
         expect(app).to.include({ 'x-seen': ',', 'x-user': 'ann', authorization: 'Bearer backend' });
         expect(app).not.to.have.property('x-key');
       });
+  });
+
+  it('explain names the backend of proxy_pass, and none if the gateway responds', async () => {
+    const backendsOf = async (...request: Parameters<typeof explain>) =>
+      (await explain(...request))?.rule?.backends.map(({ id }) => id);
+    expect(await backendsOf('passing')).to.deep.equal(['Service/shop/app/80']);
+    for (const path of ['/open', '/login'])
+      expect(await backendsOf('passing', path)).to.deep.equal(['Service/shop/login/80']);
+    expect(await backendsOf('passing', '/', 'PURGE')).to.deep.equal([]);
+    expect(await backendsOf('password', '/', 'PURGE')).to.deep.equal(['Service/shop/app/80']);
+    expect((await explain('snippet'))?.summary).to.contain('responds with 200');
+  });
+
+  it('explain follows a rewrite to another rule', async () => {
+    expect((await explain('both', '/old'))?.rule?.index).to.equal(0);
   });
 
   it('explain prints the steps', async () => {

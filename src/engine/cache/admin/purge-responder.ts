@@ -63,7 +63,7 @@ export class PurgeResponder {
   /** Returns false if the request is no purge. */
   takes(exchange: Exchange, policy: CachePolicy, access: PurgeAccess): boolean {
     const { method, fields } = exchange.request;
-    if (method !== 'PURGE' && method !== 'BAN') return false;
+    if (!isPurgeMethod(method)) return false;
     const state = this.#states.get(access) ?? { networks: new TrustedProxies(access.allowFrom), running: 0 };
     this.#states.set(access, state);
     if (!state.networks.has(exchange.client.address) && !hasToken(exchange, access)) {
@@ -139,4 +139,8 @@ function respond(exchange: Exchange, status: number, result: object): void {
     String(body.length),
   ];
   exchange.sendResponse(new PlainResponseHead(status, new FieldList(fields), body.length), body);
+}
+
+export function isPurgeMethod(method: string): method is 'PURGE' | 'BAN' {
+  return method === 'PURGE' || method === 'BAN';
 }

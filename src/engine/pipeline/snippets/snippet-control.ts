@@ -33,6 +33,7 @@ import type { NginxSnippets } from '../../../shared/ir/snippet-controls.js';
 /** As in nginx. */
 const MAX_REROUTES = 10;
 const ANY_NAMESPACE = '*';
+export const ADDRESS_DENIED = 'a snippet denies the client address';
 
 /** The server block that the programs of a host share. */
 export class SharedServer implements CompiledControl {
@@ -181,7 +182,7 @@ export class SnippetControl {
     if (this.#control.keepsPath) return CONTINUE;
     if (settings.isClosed === true)
       return refuse(state, 503, 'a snippet has an unsupported access restriction');
-    if (!isAllowed(settings, exchange)) return refuse(state, 403, 'a snippet denies the client address');
+    if (!isAllowed(settings, exchange)) return refuse(state, 403, ADDRESS_DENIED);
     if (!isProxied && !settings.proxyPass)
       return refuse(state, 404, 'the location of a snippet has no backend');
     const { fields } = exchange.request;

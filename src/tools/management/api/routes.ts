@@ -111,7 +111,7 @@ export interface Explanation {
 }
 
 export interface ExplainedResponse {
-  /** One sentence. */
+  /** The match in one sentence, and then what snippets and purge requests make of it. */
   readonly summary: string;
   readonly entrances: readonly ListenerView[];
   readonly routeId?: string;
