@@ -53,6 +53,6 @@ function formerRankOf(step: RuleStep): number | undefined {
 
 function adviceOn(steps: readonly RuleStep[]): string {
   return steps.slice(0, steps.findLastIndex(authenticates) + 1).some(isTricksterFilter)
-    ? '. Requests get 500 if a TricksterFilter reads the identity of an authentication that follows it'
+    ? '. A TricksterFilter precedes an authentication: its own responses need no login, and other requests get 500 if it reads the identity'
     : '';
 }

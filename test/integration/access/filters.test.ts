@@ -105,7 +105,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
       type: 'ExternalAuth',
       externalAuth: { protocol: 'HTTP', backendRef: { name: 'login', port: 80 }, http },
     };
-    fixture.route('external', [{ filters: [using('who'), external] }]);
+    fixture.route('external', [{ filters: [external, using('who')] }]);
     fixture.route('move', [
       { name: 'admin', ...at('/admin') },
       { ...at('/external'), filters: [external] },
@@ -261,7 +261,7 @@ describeOverProtocols('TricksterFilter', function (protocol) {
         expect(await echoed('who', '/', { headers, isDirect: true })).to.include({ address: '127.0.0.2' });
       });
 
-      it('runs after every authenticator, and cannot set their headers', async () => {
+      it('runs after its policy’s login and an earlier ExternalAuth, and cannot set their headers', async () => {
         const headers = passwordOf('ann');
         for (const [name, header] of [
           ['who', 'x_user'],
