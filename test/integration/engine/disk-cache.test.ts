@@ -201,6 +201,17 @@ describe('a cache whose workers serve from disk', function () {
     expect(await download('/8000000/held')).to.contain('uri-miss');
   });
 
+  it('evicts nothing for the part of a download that never arrives', async () => {
+    await start({ diskBytes: 16 * MIB });
+    await download('/5000000/kept');
+    await persisted(1);
+    const failing = await open('/13000000/held');
+    await until(() => diskBytes() >= 11_500_000, 20, 30_000);
+    held[0]?.destroy();
+    expect(await buffer(failing).catch(() => 'aborted')).to.equal('aborted');
+    expect(await download('/5000000/kept')).to.contain('hit');
+  });
+
   it('does not store a download that is purged while it arrives', async () => {
     await start();
     const [first, follower] = [await open('/8000000/held'), await open('/8000000/held')];

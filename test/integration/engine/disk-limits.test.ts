@@ -128,6 +128,29 @@ describe('the disk tier at its limits', function () {
     store.close();
   });
 
+  it('admits downloads by their announced lengths, so that they do not fail each other halfway', () => {
+    const users = { ...NO_USERS, isOpen: () => true };
+    const store = new DiskStore({ base: folder.at('default'), maxBytes: 32 * MIB, users });
+    store.start();
+    const file = store.files.reserve(0, undefined, 20 * MIB)!;
+    expect(store.files.reserve(0, undefined, 20 * MIB)).to.equal(undefined);
+    expect(store.files.reserve(20 * MIB, file, 20 * MIB)).to.equal(file);
+    store.close();
+  });
+
+  it('has workers close a file of a directory that was deleted', () => {
+    const withdrawn: number[] = [];
+    const users = { ...NO_USERS, withdraw: (file: number) => void withdrawn.push(file) };
+    const options = { base: folder.at('default'), maxBytes: 32 * MIB, users };
+    const before = new DiskStore(options);
+    const file = before.files.reserve(MIB)!;
+    before.close();
+    rmSync(folder.at('default.v2'), { recursive: true });
+    const after = new DiskStore(options);
+    expect([after.files.inspect(file), withdrawn]).to.deep.equal([false, [file]]);
+    after.close();
+  });
+
   it('does not bring back a purged object that was being moved when the disk failed', async () => {
     const tier = new FilesTier(
       { folder: folder.path, cache: 'default', maxSizeBytes: 4 * MIB, logger: createLogger('silent') },

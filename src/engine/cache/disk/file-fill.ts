@@ -25,7 +25,7 @@ import { FileBodySource } from './file-body-source.js';
 const MAX_STALL_MS = 8_000;
 /** What a queued chunk costs beside its bytes. */
 const CHUNK_OVERHEAD = 256;
-/** The room for a body of unknown length grows by this factor. */
+/** Room is made as bytes arrive, so that a download that fails early evicts little. It grows by this factor. */
 const GROWTH = 1.25;
 const EMPTY = Buffer.alloc(0);
 
@@ -160,7 +160,7 @@ export class FileFill {
     let reserved: ReservedFile | undefined;
     let handle: FileHandle | undefined;
     try {
-      reserved = await channel?.call(RESERVE_FILE, { length: length ?? 0, file: undefined });
+      reserved = await channel?.call(RESERVE_FILE, { length: 0, file: undefined, announced: length });
       if (!reserved) throw new Error('no room');
       const { file, path } = reserved;
       handle = await open(path, constants.O_WRONLY | constants.O_APPEND);
@@ -191,15 +191,16 @@ export class FileFill {
   }
 
   async #writeAll(handle: FileHandle, file: number): Promise<Uint8Array> {
-    const { files, length: known, maxBytes } = this.#terms;
+    const { files, length: announced, maxBytes } = this.#terms;
     const checksums = new BlockChecksums();
-    let room = known ?? 0;
+    let room = 0;
     while (await this.#hasMore()) {
       const batch = [...this.#queue];
       const end = this.#received;
       if (end > room) {
-        room = Math.min(maxBytes, Math.ceil(end * GROWTH));
-        if (!(await files.channel?.call(RESERVE_FILE, { length: room, file }))) throw new Error('no room');
+        room = Math.min(announced ?? maxBytes, Math.ceil(end * GROWTH));
+        if (!(await files.channel?.call(RESERVE_FILE, { length: room, file, announced })))
+          throw new Error('no room');
       }
       const { bytesWritten } = await handle.writev(batch);
       if (this.#written + bytesWritten !== end) throw new Error('the disk is full');

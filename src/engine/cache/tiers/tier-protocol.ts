@@ -23,6 +23,14 @@ export const UNLOCK_FETCH = new ThreadMethod<TierAddress & { readonly isUncachea
   'unlock fetch',
 );
 
+export interface Reservation {
+  readonly file: number | undefined;
+  /** The room that is needed now. */
+  readonly length: number;
+  /** The length of the whole body, if it is known. */
+  readonly announced: number | undefined;
+}
+
 export interface ReservedFile {
   readonly file: number;
   readonly path: string;
@@ -32,10 +40,7 @@ export interface ReservedFile {
 export const OPEN_FILE = new ThreadMethod<number, string | undefined>('open file');
 export const CLOSE_FILE = new ThreadMethod<number, undefined>('close file');
 /** Creates a file for a large body, which counts as opened, or lets `file` grow. Resolves with undefined without room. */
-export const RESERVE_FILE = new ThreadMethod<
-  { readonly length: number; readonly file: number | undefined },
-  ReservedFile | undefined
->('reserve file');
+export const RESERVE_FILE = new ThreadMethod<Reservation, ReservedFile | undefined>('reserve file');
 /** The file is complete. Resolves when the object that refers to it has been persisted. */
 export const FINISH_FILE = new ThreadMethod<
   { readonly address: TierAddress; readonly file: number; readonly checksums: Uint8Array },

@@ -65,7 +65,7 @@ export class DataFiles {
   readonly verifier = newFileId();
   readonly #options: DataFilesOptions;
   readonly #index: DiskIndex;
-  /** The room of each file that a worker is writing. */
+  /** The size that each file which a worker is writing is expected to reach. */
   readonly #filling = new Map<number, number>();
   /** Evicted files that are still open. */
   readonly #closing = new Map<number, { readonly bytes: number; readonly untilMs: number }>();
@@ -121,23 +121,24 @@ export class DataFiles {
     }
   }
 
-  /** Creates a file for a worker to write, or lets one grow to `length`. Returns undefined if there is no room now. */
-  reserve(length: number, known?: number): number | undefined {
+  /**
+   * Creates a file for a worker to write, or lets one grow to `length`. Returns undefined if there is no room now. The
+   * `announced` length decides whether the body is admitted, but evicts nothing, because the bytes may never arrive.
+   */
+  reserve(length: number, known?: number, announced = 0): number | undefined {
     const before = known === undefined ? 0 : this.#filling.get(known);
     if (before === undefined) return undefined;
     const bytes = wholePages(length);
-    const more = bytes - before;
-    if (!this.#mayFill(more)) this.sweep();
-    if (!this.#mayFill(more) || !this.makeRoom(more)) return undefined;
-    const { bavail, bsize, blocks } = statfsSync(this.#options.folder);
-    if (blocks > 0 && bavail * bsize < more)
-      throw Object.assign(new Error(`${more} bytes are needed, ${bavail * bsize} are free`), {
-        code: 'ENOSPC',
-      });
+    const expected = Math.max(bytes, wholePages(announced));
     const file = known ?? newFileId();
+    const more = bytes - this.#bytesOf(file);
+    if (!this.#mayFill(expected - before)) this.sweep();
+    if (!this.#mayFill(expected - before) || !this.makeRoom(more)) return undefined;
+    // Evictions will free the part of the rest that exceeds the size limit.
+    this.#requireFree(Math.max(more, Math.min(expected - before, this.#unusedBytes)));
     this.#index.size(file, bytes);
     if (known === undefined) closeSync(this.#create(file));
-    this.#filling.set(file, bytes);
+    this.#filling.set(file, expected);
     return file;
   }
 
@@ -157,7 +158,11 @@ export class DataFiles {
   inspect(file: number): boolean {
     if (this.#filling.has(file)) return true;
     const known = this.#index.file(file);
-    if (!known) return false;
+    if (!known) {
+      // The directory was deleted. The file takes room outside the size limit for as long as a worker keeps it open.
+      this.#options.users.withdraw(file, []);
+      return false;
+    }
     const segment = this.#segment?.file === file ? this.#segment : undefined;
     const stamp = statSync(this.pathOf(file), { throwIfNoEntry: false })?.mtimeMs;
     if (stamp === (segment ?? known).stamp) return true;
@@ -215,6 +220,23 @@ export class DataFiles {
 
   get #maxBytes(): number {
     return this.#options.maxBytes - this.#options.otherBytes();
+  }
+
+  /** What can be written before `makeRoom` evicts. */
+  get #unusedBytes(): number {
+    return this.#maxBytes - this.#index.fileBytes - this.#index.bytes - 2 * this.segmentBytes;
+  }
+
+  #bytesOf(file: number): number {
+    return this.#index.file(file)?.bytes ?? 0;
+  }
+
+  #requireFree(bytes: number): void {
+    const { bavail, bsize, blocks } = statfsSync(this.#options.folder);
+    if (blocks > 0 && bavail * bsize < bytes)
+      throw Object.assign(new Error(`${bytes} bytes are needed, ${bavail * bsize} are free`), {
+        code: 'ENOSPC',
+      });
   }
 
   #oldest(): number | undefined {

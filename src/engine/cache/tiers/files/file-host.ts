@@ -11,6 +11,7 @@ import {
   type ConnectionCounts,
   FINISH_FILE,
   OPEN_FILE,
+  type Reservation,
   RESERVE_FILE,
   type ReservedFile,
   WITHDRAW_FILE,
@@ -103,7 +104,7 @@ export class FileHost {
       count(worker, file, -1);
       return undefined;
     });
-    channel.respond(RESERVE_FILE, ({ length, file }) => this.#reserve(worker, length, file));
+    channel.respond(RESERVE_FILE, (reservation) => this.#reserve(worker, reservation));
     channel.respond(FINISH_FILE, async ({ address, file, checksums }) => {
       await this.#tier.use(({ files }) => {
         files.finish(file, checksums);
@@ -181,13 +182,12 @@ export class FileHost {
 
   async #reserve(
     worker: Worker,
-    length: number,
-    known: number | undefined,
+    { length, file: known, announced }: Reservation,
   ): Promise<ReservedFile | undefined> {
     for (let attempt = 0; attempt < RESERVE_ATTEMPTS; attempt++) {
       if (attempt > 0) await pause(RESERVE_PAUSE_MS);
       const reserved = await this.#tier.use((store) => {
-        const file = store.files.reserve(length, known);
+        const file = store.files.reserve(length, known, announced);
         if (file !== undefined && known === undefined) count(worker, file, 1);
         store.appendSpared();
         return file === undefined ? undefined : { file, path: store.files.pathOf(file) };
