@@ -479,7 +479,7 @@ spec:
                       pattern: ^[0-9]+(\.[0-9]+)?(k|K|M|G|Ki|Mi|Gi)?$
                       type: string
                 invalidation:
-                  description: How purges find cached responses.
+                  description: How purges and rollouts invalidate cached responses.
                   type: object
                   properties:
                     tagHeaders:
@@ -492,6 +492,11 @@ spec:
                         maxLength: 256
                         pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
                         type: string
+                    onRollout:
+                      description: Makes the responses of a Service's old version stale when its last pod has left, except immutable
+                        ones. While versions overlap, a GET that gets 404 is tried on another version.
+                        Defaults to false.
+                      type: boolean
                     purgeRequests:
                       description: Handles PURGE and BAN requests on the routes of this policy. Clients that match neither field get
                         403. If omitted, these requests go to the backend.

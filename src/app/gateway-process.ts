@@ -6,6 +6,7 @@ import { registerGaps, registerOutcome } from '../control-plane/aggregation/outc
 import { describeGaps, isReported, type SourceGap } from '../control-plane/apis/source-gaps.js';
 import { ManagementServer } from '../tools/management/management-server.js';
 import { overlayStoring } from '../control-plane/status/overlay-storing.js';
+import { RolloutEvents } from '../control-plane/status/rollout-events.js';
 import { Readiness } from '../tools/management/readiness.js';
 import { loadClientOf } from './environment/client-library.js';
 import type { Logger } from '../shared/telemetry/logger.js';
@@ -88,6 +89,7 @@ export class GatewayProcess {
   readonly #listenerReport: ListenerReport;
   readonly #classKeys: ClassSessionKeys;
   readonly #purges: CachePurges;
+  readonly #rollouts = new RolloutEvents();
   readonly #container: Container;
   readonly #environment: Environment;
   readonly #logger: Logger;
@@ -347,7 +349,11 @@ export class GatewayProcess {
     const statuses = overlayFilterFailures(overlayStoring(outcome.statuses, states), failures);
     this.#container.get(TOKENS.StatusStore).publish(statuses);
     const { impaired } = this.#container.get(TOKENS.Engine).endpoints;
-    const events = outcome.events.concat(failingBackendEvents(impaired, outcome.cluster));
+    const { cluster, configuration } = outcome;
+    const events = outcome.events.concat(
+      failingBackendEvents(impaired, cluster),
+      this.#rollouts.of(configuration.upstreams, cluster, this.#container.get(TOKENS.Clock).now()),
+    );
     this.#environment.writers.publish({ ...outcome, statuses, events });
   }
 }

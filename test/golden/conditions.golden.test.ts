@@ -39,6 +39,7 @@ const folder = new URL('./testdata/', import.meta.url);
 /** Tested elsewhere: when a problem is over, and for what is no part of the snapshot. */
 const FROM_OTHERS = [
   'Resolved',
+  'CacheInvalidated',
   'EndpointsFailing',
   'ServiceNotWritten',
   'ServiceRetained',

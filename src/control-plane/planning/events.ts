@@ -7,6 +7,8 @@ export const EVENT_REASONS = {
   AddressNotAssigned: 'The published Service or the AddressPool has no address for the Gateway yet.',
   AddressNotUsable:
     'The Gateway asks for an address or a load balancer that its class cannot provide. The message names the fix.',
+  CacheInvalidated:
+    'A version has left the Service, so its cached responses are [stale](../guides/rollouts.md).',
   Conflicted: 'An older policy has the same target, so this one is not applied there.',
   EndpointsFailing:
     'All endpoints of a Service are failing health checks or requests. They still receive requests.',

@@ -5,6 +5,7 @@ import type { Service } from '../apis/core/service.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import { distancesOf, type Locality } from './locality.js';
+import { versionOf } from './versions.js';
 
 /** A dual-stack Service lists every pod once in each family; counting both would weigh it twice. */
 type Family = 'IPv4' | 'IPv6';
@@ -13,11 +14,14 @@ export interface EndpointSources {
   readonly service: Service | undefined;
   readonly slices: readonly EndpointSlice[];
   readonly locality: Locality;
+  /** Whether each endpoint gets its version. */
+  readonly followsRollouts?: boolean;
 }
 
-interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port'> {
+interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port' | 'version'> {
   readonly family: Family;
   readonly source: Endpoint;
+  readonly slice: EndpointSlice;
   readonly isReady: boolean;
   /** Still serving while it terminates. */
   readonly isLeaving: boolean;
@@ -29,9 +33,11 @@ interface RankedEndpoint extends Pick<UpstreamEndpoint, 'address' | 'port'> {
  */
 export function selectEndpoints(
   target: BackendTarget,
-  { service, slices, locality }: EndpointSources,
+  { service, slices, locality, followsRollouts = false }: EndpointSources,
 ): readonly UpstreamEndpoint[] {
-  const candidates = slices.flatMap((slice) => candidatesOf(slice, target));
+  const candidates = slices
+    .flatMap((slice) => candidatesOf(slice, target))
+    .map((one) => (followsRollouts ? { ...one, version: versionOf(service, one.slice, one.source) } : one));
   const ready = candidates.filter(({ isReady }) => isReady);
   const leaving = candidates.filter(({ isLeaving }) => isLeaving);
   const usable = ready.length > 0 ? ready : leaving;
@@ -48,6 +54,18 @@ export function selectEndpoints(
       locality,
     ),
   );
+}
+
+/** See `Upstream.versions`. A pod that is not ready keeps its version, so that a restart of its container is no rollout. */
+export function selectVersions(
+  target: BackendTarget,
+  { service, slices }: EndpointSources,
+): readonly string[] {
+  const staying = slices
+    .flatMap((slice) => candidatesOf(slice, target))
+    .filter(({ isReady, source }) => isReady || source.conditions?.terminating !== true);
+  if (!staying.some(({ isReady }) => isReady)) return [];
+  return [...new Set(staying.map(({ slice, source }) => versionOf(service, slice, source)))].sort();
 }
 
 function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly RankedEndpoint[] {
@@ -72,6 +90,7 @@ function candidatesOf(slice: EndpointSlice, target: BackendTarget): readonly Ran
         address,
         port: number,
         source,
+        slice,
         family: addressType,
         isReady: ready,
         isLeaving: serving && terminating,
@@ -91,7 +110,7 @@ function distinct(
   distanceOf: (endpoint: Endpoint) => number,
 ): readonly UpstreamEndpoint[] {
   const byKey = new Map(
-    candidates.map(({ address, port, source, isOnlyForSessions = false }) => {
+    candidates.map(({ address, port, version, source, isOnlyForSessions = false }) => {
       const distance = isOnlyForSessions ? 0 : distanceOf(source);
       return [
         `${address}|${port}`,
@@ -99,6 +118,7 @@ function distinct(
           address,
           port,
           ...(isOnlyForSessions && { isLeaving: true as const }),
+          ...(version !== undefined && { version }),
           ...(distance > 0 && { distance }),
         },
       ];

@@ -9,6 +9,8 @@ import type { BackendNode, RuleFault } from '../graph/nodes/http-rule.js';
 import type { RouteNode } from '../graph/nodes/route.js';
 import type { RuleBackendSettings } from '../graph/policies/backends/backend-settings-resolver.js';
 import type { BackendSettings } from '../graph/policies/backends/backend-settings.js';
+import { handlerOf } from '../graph/policies/cache-settings.js';
+import type { RuleCacheSettings } from '../graph/policies/route-cache-settings.js';
 import { balancingOf, toRequestKey, toStickySession } from './backend-settings.js';
 import { toFilters } from './filters.js';
 import { toGrpcMatches, toHttpMatches, withoutBadRegex } from './matches.js';
@@ -23,6 +25,7 @@ export type HttpCarryingRoute = Extract<RouteNode, { kind: 'HTTPRoute' | 'GRPCRo
 interface RuleFeatures {
   /** How the endpoints of backends are chosen and watched, by the index of the rule. */
   readonly backendSettings?: ReadonlyMap<number, RuleBackendSettings>;
+  readonly cacheSettings?: readonly RuleCacheSettings[];
   /** The time in ms that a backend has to start its response, if the rule specifies none. */
   readonly answerMs?: number;
   readonly tracer?: string;
@@ -58,12 +61,17 @@ function toHttpRule(
   const base = describe(rule, toHttpMatches(rule.matches));
   if (rule.fault) return refuse(base, rule.fault, features);
   const { timeouts, retry } = rule.options;
+  const caching = features.cacheSettings?.find(({ index }) => index === rule.index);
   const settings = features.backendSettings?.get(rule.index);
   return {
     ...base,
     filters: toFilters(rule.filters, upstreams),
     backends: rule.backends.map((backend, index) =>
-      toBackend(backend, (target) => upstreams.http(target, settingsAt(settings, index)), upstreams),
+      toBackend(
+        backend,
+        (target) => upstreams.http(target, settingsAt(settings, index), followsRollouts(caching, index)),
+        upstreams,
+      ),
     ),
     ...toBalancingKey(rule, settings),
     timeouts: withSendTimeout(toTimeouts(timeouts ?? {}, features), settings),
@@ -135,6 +143,11 @@ function settingsAt(settings: RuleBackendSettings | undefined, index: number): B
   const merged = settings.backends.get(index) ?? settings.rule;
   const { sendTimeout, ...others } = merged;
   return sendTimeout === settings.rule.sendTimeout ? others : merged;
+}
+
+function followsRollouts(caching: RuleCacheSettings | undefined, backend: number): boolean {
+  const settings = caching?.backends.find(({ index }) => index === backend)?.settings ?? caching?.rule;
+  return settings?.followsRollouts === true && handlerOf(settings) === 'proxycache';
 }
 
 function withSendTimeout(

@@ -289,6 +289,7 @@ export class RouteWriter {
     const { kind, namespace, name, createdAt } = route;
     const features = {
       ...gatewayFeatures,
+      cacheSettings: settings,
       regexProblem: (pattern: string) => this.#libraries.regexProblem(pattern),
       ...(backends && { backendSettings: new Map(backends.map((one) => [one.index, one])) }),
     };

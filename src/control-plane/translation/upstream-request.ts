@@ -1,7 +1,12 @@
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
 import type { BackendSettings as MergedSettings } from '../graph/policies/backends/backend-settings.js';
 import type { BackendSettings, Upstream } from '../../shared/ir/upstream.js';
-import { type ConfiguredHealthChecks, suffixOf, toBackendSettings } from './backend-settings.js';
+import {
+  type BackendProtocol,
+  type ConfiguredHealthChecks,
+  suffixOf,
+  toBackendSettings,
+} from './backend-settings.js';
 
 /** An upstream that something refers to; what it consists of is found out apart from routes, so that endpoints can change alone. */
 export interface UpstreamRequest {
@@ -30,6 +35,7 @@ interface Naming {
   readonly suffix: string;
   readonly allowsTls: boolean;
   readonly settings: MergedSettings | undefined;
+  readonly followsRollouts?: boolean;
 }
 
 /** Names upstreams for one user of them and remembers which were named. */
@@ -49,13 +55,13 @@ export class UpstreamNames {
   }
 
   /** For HTTPRoutes: appProtocol decides (GEP-1911), unless a policy does. */
-  http(target: BackendTarget, settings?: MergedSettings): string {
+  http(target: BackendTarget, settings?: MergedSettings, followsRollouts = false): string {
     const protocol = settings?.protocol ?? (target.protocol === 'h2c' ? 'http2' : 'http1');
-    if (protocol === 'fastcgi')
-      return this.#name(target, protocol, { suffix: '/fastcgi', allowsTls: true, settings });
+    const naming = { allowsTls: true, settings, followsRollouts };
+    if (protocol === 'fastcgi') return this.#name(target, protocol, { ...naming, suffix: '/fastcgi' });
     return protocol === 'http2'
-      ? this.#name(target, 'h2c', { suffix: '/h2c', allowsTls: true, settings })
-      : this.#name(target, 'http', { suffix: '', allowsTls: true, settings });
+      ? this.#name(target, 'h2c', { ...naming, suffix: '/h2c' })
+      : this.#name(target, 'http', { ...naming, suffix: '' });
   }
 
   /** gRPC is HTTP/2 whatever appProtocol says. */
@@ -73,15 +79,12 @@ export class UpstreamNames {
     return this.#name(target, 'stream', { suffix: '/relay', allowsTls: false, settings });
   }
 
-  #name(
-    target: BackendTarget,
-    protocol: Upstream['protocol'],
-    { suffix, allowsTls, settings: merged }: Naming,
-  ): string {
+  #name(target: BackendTarget, protocol: Upstream['protocol'], naming: Naming): string {
+    const { suffix, allowsTls, settings: merged } = naming;
     const routingMode = merged?.routingMode ?? this.#features.routingMode;
     const clientCertificate = allowsTls && !target.backend ? this.#features.clientCertificate : undefined;
     const isUdp = target.transport === 'UDP';
-    const settings = merged && toBackendSettings(merged, { protocol, isUdp }, this.#healthChecks);
+    const settings = this.#settingsOf(naming, { protocol, isUdp });
     const key = [
       baseKeyOf(target),
       suffix,
@@ -100,6 +103,11 @@ export class UpstreamNames {
       ...(settings && { settings }),
     });
     return key;
+  }
+
+  #settingsOf({ settings, followsRollouts }: Naming, protocol: BackendProtocol): BackendSettings | undefined {
+    const own = settings && toBackendSettings(settings, protocol, this.#healthChecks);
+    return followsRollouts === true ? { ...own, followsRollouts } : own;
   }
 }
 

@@ -4,8 +4,9 @@ import type { Service } from '../apis/core/service.js';
 import { isImplied } from '../apis/ingress/implied-names.js';
 import type { BackendTlsNode } from '../graph/policies/backend-tls-node.js';
 import type { BackendTarget } from '../graph/references/resolved-backend.js';
-import { type EndpointSources, selectEndpoints } from './endpoints.js';
+import { type EndpointSources, selectEndpoints, selectVersions } from './endpoints.js';
 import type { UpstreamRequest } from './upstream-request.js';
+import { withCommonVersion } from './versions.js';
 
 /** Time in ms to open a connection to an endpoint. */
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -21,32 +22,42 @@ export function toUpstream(request: UpstreamRequest, { backendTls, ...sources }:
   const common = { key, protocol, connectTimeoutMs: CONNECT_TIMEOUT_MS, ...request.settings } as const;
   if (target.backend) return { ...common, ...ofBackend(target, sources) };
   const endpoints = endpointsOf(request, sources);
-  if (!request.allowsTls) return { ...common, endpoints };
+  if (!request.allowsTls) return { ...common, ...endpoints };
   // Where TLS cannot be made as it has to be nothing may be sent, least of all in clear text.
   if (target.fault !== undefined) {
     const reason = `Service ${target.namespace}/${target.service} port ${target.port}: ${target.fault}`;
-    return { ...common, endpoints, refusal: { status: 500, reason } };
+    return { ...common, ...endpoints, refusal: { status: 500, reason } };
   }
-  if (!backendTls?.tls) return { ...common, endpoints };
+  if (!backendTls?.tls) return { ...common, ...endpoints };
   const clientCertificate = backendTls.tls.clientCertificate ?? request.clientCertificate;
   const tls = { ...backendTls.tls, ...(clientCertificate !== undefined && { clientCertificate }) };
-  return { ...common, endpoints, tls };
+  return { ...common, ...endpoints, tls };
 }
 
-function endpointsOf(request: UpstreamRequest, sources: EndpointSources): Upstream['endpoints'] {
-  const { service, slices } = sources;
+function endpointsOf(
+  request: UpstreamRequest,
+  sources: EndpointSources,
+): Pick<Upstream, 'endpoints' | 'versions'> {
+  const { target, settings } = request;
+  const indirect = indirectEndpoints(request, sources);
+  if (!settings?.followsRollouts) return { endpoints: indirect ?? selectEndpoints(target, sources) };
+  if (indirect) return withCommonVersion(indirect, sources);
+  return {
+    endpoints: selectEndpoints(target, { ...sources, followsRollouts: true }),
+    versions: selectVersions(target, sources),
+  };
+}
+
+/** The addresses that stand for the whole Service. Undefined if its pods are dialled. */
+function indirectEndpoints(
+  request: UpstreamRequest,
+  { service, slices }: EndpointSources,
+): Upstream['endpoints'] | undefined {
   if (service?.spec.type === 'ExternalName') return externalEndpoints(request, service, slices);
-  return request.routingMode === 'service'
-    ? toClusterIp(request, sources)
-    : selectEndpoints(request.target, sources);
-}
-
-/** A headless Service has no address of its own, so its endpoints are dialled in both modes. */
-function toClusterIp({ target }: UpstreamRequest, sources: EndpointSources): Upstream['endpoints'] {
-  const address = sources.service?.spec.clusterIP;
-  return address === undefined || address === '' || address === 'None'
-    ? selectEndpoints(target, sources)
-    : [{ address, port: target.port }];
+  const address = service?.spec.clusterIP ?? '';
+  // A headless Service has no address of its own, so its endpoints are dialled in both modes.
+  if (request.routingMode !== 'service' || address === '' || address === 'None') return undefined;
+  return [{ address, port: request.target.port }];
 }
 
 /** An XBackend has its own TLS settings, which also apply to relayed bytes. */

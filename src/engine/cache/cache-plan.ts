@@ -29,6 +29,7 @@ export interface CachePlan {
   /** Unique among the plans of all rules and backends. */
   readonly owner: string;
   readonly policy: CachePolicy;
+  readonly upstream: BackendEntry['upstream'];
   /** Undefined if the configuration file has no cache of that name. Nothing is stored in that case. */
   readonly store: CacheStore | undefined;
   readonly rules: StoringRules;
@@ -77,6 +78,7 @@ export class CachePlans {
     return {
       owner,
       policy,
+      upstream: backend.upstream,
       store: stores.get(policy.cacheName),
       rules: { ...policy, negativeTtls },
       responseOperations: responseChangesOf(policy),

@@ -6,7 +6,7 @@ import { explanationOf } from './admin/explanation.js';
 import type { CachePlan } from './cache-plan.js';
 import type { Hit, HitOutcome } from './hits/hit.js';
 import type { RequestTerms } from './semantics/request-terms.js';
-import { type ServePermit, validatorsOf } from './sharing/gate.js';
+import { isSuperseded, type ServePermit, validatorsOf } from './sharing/gate.js';
 import type { Requester } from './sharing/verdicts.js';
 import { remainingMs, type StoredResponse } from './stored-response.js';
 import type { CacheKey } from './stores/cache-key.js';
@@ -96,11 +96,12 @@ export function unconditionalGet({ request }: Exchange): PlainRequestHead {
 export function addValidators(
   request: Fields,
   stored: StoredResponse,
-  { exchange, requester }: CacheRequest,
+  { exchange, requester, plan }: CacheRequest,
 ): void {
   const { filterEffects } = exchange;
   // A 304 lacks the headers that a filter decides by, and would undo its changes.
   if (filterEffects && filterEffects.backendHooks.length > 0) return;
+  if (isSuperseded({ plan }, stored)) return;
   const { etag, lastModified } = validatorsOf(stored, requester, request);
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);

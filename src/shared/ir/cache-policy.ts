@@ -109,6 +109,8 @@ export interface CachePolicy {
   readonly maxObjectBytes?: number;
   /** The response headers that carry tags, in lower case. Default: those configured for the cache. */
   readonly tagHeaders?: readonly string[];
+  /** Responses become stale when their version has left. The engine reads `Upstream.versions`, which this enables. */
+  readonly followsRollouts?: boolean;
   /** If set, the gateway handles PURGE and BAN requests. */
   readonly purgeRequests?: PurgeAccess;
   /** Whether clients see `X-Trickster-Result`. */

@@ -12,6 +12,11 @@ export interface Upstream extends BackendSettings {
   readonly protocol: 'http' | 'h2c' | 'fastcgi' | 'stream';
   /** Sorted by address, then port. Empty: 503. */
   readonly endpoints: readonly UpstreamEndpoint[];
+  /**
+   * Present with `followsRollouts`: the versions that have a pod which is not terminating, sorted. Empty while no endpoint
+   * is ready, which ends no version.
+   */
+  readonly versions?: readonly string[];
   readonly tls?: UpstreamTls;
   /**
    * Set if no request may be sent, for example because the BackendTLSPolicy is unusable. Requests get this
@@ -27,6 +32,8 @@ export interface UpstreamEndpoint {
   readonly port: number;
   /** The endpoint is terminating. It keeps only its existing sessions and connections. */
   readonly isLeaving?: true;
+  /** Present with `followsRollouts`: the version of the application, or `''` if it is unknown. */
+  readonly version?: string;
   /** Zone-aware routing: it is used only when no endpoint at a smaller distance is healthy. Absent: 0. */
   readonly distance?: number;
   /** The other addresses of an ExternalName Service, which a connection tries if `address` fails. */
@@ -66,6 +73,8 @@ export interface BackendSettings {
   readonly panicPercent?: number;
   readonly fastCgi?: FastCgi;
   readonly concurrency?: Concurrency;
+  /** Set for the backends whose cache policy has this setting. */
+  readonly followsRollouts?: true;
 }
 
 /** The parameters passed to a FastCGI application in addition to the request. */

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 
 import { TypeGuard } from '@sinclair/typebox';
 
+import { VERSION_ANNOTATION } from '../../control-plane/apis/core/service.js';
 import { type AnyObject, isOfKind } from '../../control-plane/apis/objects.js';
 import { fieldPath, type FieldProblem } from '../../control-plane/apis/validation/field-problem.js';
 import { decodeText } from '../../control-plane/files/decode-text.js';
@@ -20,6 +21,7 @@ const PREFIX = 'trickstercache.org/';
 /** The annotations of ours on kinds other than Ingress, whose own annotations the translation checks. */
 const ANNOTATIONS = [
   ENDPOINT_ANNOTATION.slice(PREFIX.length),
+  VERSION_ANNOTATION.slice(PREFIX.length),
   'ignore-policies',
   'acme-solver-namespaces',
   'address-of',

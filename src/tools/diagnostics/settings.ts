@@ -18,7 +18,7 @@ const PUBLIC_FIELDS: readonly RegExp[] = [
   /^(cacheKeyParams|cacheKeyHeaders|healthMode|loadBalancing|sticky|stickyTTL|stickyIdle|resultHeader|explain)$/,
   /^(key|strip|freshness|stale|collapse|limits|timeSeries)\./,
   /^bypass\.(requestCacheControl|allowFrom|cookies|exceptCookies|requestCookies|setCookie)$/,
-  /^(cors\.mode|invalidation\.tagHeaders|invalidation\.purgeRequests\.allowFrom)$/,
+  /^(cors\.mode|invalidation\.(tagHeaders|onRollout)|invalidation\.purgeRequests\.allowFrom)$/,
   /^(ipACL|rateLimits|requestBody|responseRate|compression|redirects|telemetry|retryConstraint)\./,
   /^waf\.(?!rules$)/,
   /^(denyHeaders\.name|errorPages\.(statuses|replaceBackends)|answer\.status|responseRewriter\.part)$/,

@@ -104,3 +104,20 @@ export async function requestSite({
     return { status: 0, body: '' };
   }
 }
+
+/** An EndpointSlice with one loopback endpoint of a named version. */
+export function versionSliceOf(service: string, version: string, port: number, conditions = {}): object {
+  return {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata: {
+      name: `${service}-${port}`,
+      namespace: 'shop',
+      labels: { 'kubernetes.io/service-name': service },
+      annotations: { 'trickstercache.org/version': version },
+    },
+    addressType: 'IPv4',
+    ports: [{ port }],
+    endpoints: [{ addresses: ['127.0.0.1'], conditions }],
+  };
+}

@@ -14,6 +14,8 @@ export interface FieldRow {
   readonly isAuthenticated?: boolean;
   /** Endpoints of the Service, each a server of its own; one when omitted. */
   readonly endpoints?: number;
+  /** Each endpoint is another version of the application. */
+  readonly hasVersions?: boolean;
   /** Sends requests and says what came of them, once under the policy and once under what it is compared with. */
   readonly look: (visitor: Visitor) => Promise<unknown>;
   /** What is seen under the policy. */

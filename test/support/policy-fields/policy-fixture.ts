@@ -9,6 +9,7 @@ import { GatewayProcess } from '../../../src/app/gateway-process.js';
 import { parseOptions } from '../../../src/options/parse-options.js';
 import type { PlannedStatus } from '../../../src/control-plane/planning/status-plan.js';
 import { PASSWORD } from '../access/access-fixture.js';
+import { versionSliceOf } from '../app/endpoint-sites.js';
 import { BASICS, gatewayOn } from '../basic-objects.js';
 import type { ClientProtocol } from '../client-protocols.js';
 import { Http3Agent } from '../engine/http3-agent.js';
@@ -95,7 +96,7 @@ export class PolicyFixture {
     const under = await openSide(row, `${name}-with`);
     const other = await openSide(row, `${name}-without`);
     this.#sides.set(row, [under, other]);
-    return [...objectsOf(under, row.policy), ...objectsOf(other, row.instead ?? '')];
+    return [...objectsOf(under, row.policy, row), ...objectsOf(other, row.instead ?? '', row)];
   }
 }
 
@@ -131,16 +132,19 @@ function passwordsFor({ host }: Side): readonly object[] {
   ];
 }
 
-function objectsOf({ host, backends }: Side, policy: string): readonly object[] {
+function objectsOf({ host, backends }: Side, policy: string, { hasVersions }: FieldRow): readonly object[] {
   const metadata = { name: host.replace('.test', ''), namespace: 'shop' };
   const { name } = metadata;
   const endpoint = backends.map(({ port }) => `127.0.0.1:${String(port)}`).join(', ');
   const settings = parse(`{${policy}}`) as object;
   return [
+    ...(hasVersions ? backends.map(({ port }) => versionSliceOf(name, String(port), port)) : []),
     {
       apiVersion: 'v1',
       kind: 'Service',
-      metadata: { ...metadata, annotations: { 'trickstercache.org/endpoint': endpoint } },
+      metadata: hasVersions
+        ? metadata
+        : { ...metadata, annotations: { 'trickstercache.org/endpoint': endpoint } },
       spec: { ports: [{ port: 80 }] },
     },
     {

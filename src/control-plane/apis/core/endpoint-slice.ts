@@ -21,7 +21,7 @@ export const EndpointSchema = Type.Object(
     nodeName: Type.Optional(Type.String()),
     /** The zones and nodes whose clients should prefer this endpoint. */
     hints: Type.Optional(Type.Object({ forZones: names(), forNodes: names() })),
-    /** By this, a replica of the gateway finds its own endpoint, and so its zone. */
+    /** By this, a replica of the gateway finds its own endpoint, and so its zone. It also tells a pod's version. */
     targetRef: Type.Optional(
       Type.Object(
         { name: Type.Optional(Type.String()) },

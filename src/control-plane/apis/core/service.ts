@@ -5,6 +5,9 @@ import { namespaced, openOneOf, portNumber, textMap, type Described } from '../s
 /** On the Services that are created for a Gateway (GEP-1762). */
 export const GATEWAY_NAME_LABEL = 'gateway.networking.k8s.io/gateway-name';
 
+/** Names the version of the application, on a Service or on one of its EndpointSlices. */
+export const VERSION_ANNOTATION = 'trickstercache.org/version';
+
 export const ServicePortSchema = Type.Object(
   {
     name: Type.String({ default: '' }),

@@ -203,6 +203,9 @@ const invalidation = Type.Optional(
       tagHeaders: headerNames(
         'Response headers that contain purge tags. Defaults to Cache-Tag and Surrogate-Key.',
       ),
+      onRollout: flag(
+        "Makes the responses of a Service's old version stale when its last pod has left, except immutable ones. While versions overlap, a GET that gets 404 is tried on another version. Defaults to false.",
+      ),
       purgeRequests: Type.Optional(
         Type.Object(
           {
@@ -233,7 +236,7 @@ const invalidation = Type.Optional(
         ),
       ),
     },
-    { description: 'How purges find cached responses.' },
+    { description: 'How purges and rollouts invalidate cached responses.' },
   ),
 );
 

@@ -59,6 +59,7 @@ export interface CacheSettings {
   readonly hitForMissMs?: number;
   readonly maxObjectBytes?: number;
   readonly tagHeaders?: readonly string[];
+  readonly followsRollouts?: boolean;
   /** `scope` is the `namespace/name` of the policy that has the field. */
   readonly purgeRequests?: {
     readonly scope: string;

@@ -199,6 +199,11 @@ export const CACHING_FIELDS: readonly SettingField[] = [
     headerNames((tagHeaders) => ({ tagHeaders })),
   ),
   field(
+    'invalidation.onRollout',
+    ({ invalidation }) => invalidation?.onRollout,
+    (followsRollouts) => ({ followsRollouts }),
+  ),
+  field(
     'invalidation.purgeRequests',
     ({ invalidation }) => invalidation?.purgeRequests,
     ({ allowFrom = [], tokenSHA256 = [] }) => {

@@ -46,6 +46,7 @@ type Rotations<C> = Readonly<Record<'near' | 'far', RoundRobin<C> | undefined>>;
 export class BalancedUpstream<C extends Connector = EndpointConnector> implements EndpointSource<C> {
   readonly key: string;
   endpointCount = 0;
+  versions: readonly string[] | undefined = undefined;
   readonly #create: ConnectorFactory<C>;
   #state: UpstreamState;
   readonly #states: EndpointStates;
@@ -67,7 +68,11 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
     this.#watched = isWatched(upstream)
       ? new WatchedEndpoints({ settings: upstream, states, usesTable: upstream.protocol === 'stream' })
       : undefined;
-    this.#rebuild(state);
+    this.update(state);
+  }
+
+  get endpoints(): readonly UpstreamEndpoint[] {
+    return this.#state.upstream.endpoints;
   }
 
   get isHttp2(): boolean {
@@ -86,6 +91,7 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
   update(state: UpstreamState): void {
     const before = this.#state;
     this.#state = state;
+    if (state.upstream.versions?.length) this.versions = state.upstream.versions;
     // If the protocol or TLS settings changed, existing connections were verified under outdated rules.
     const isOtherTransport =
       state.tls !== before.tls ||
@@ -209,8 +215,9 @@ function stillGood<C extends Connector>(
   endpoint: UpstreamEndpoint,
   { protocol }: Upstream,
 ): C | undefined {
-  if (known?.endpoint.fallbackAddresses?.join() !== endpoint.fallbackAddresses?.join()) return undefined;
-  return protocol === 'stream' || known?.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
+  if (!known || known.endpoint.version !== endpoint.version) return undefined;
+  if (known.endpoint.fallbackAddresses?.join() !== endpoint.fallbackAddresses?.join()) return undefined;
+  return protocol === 'stream' || known.endpoint.isLeaving === endpoint.isLeaving ? known : undefined;
 }
 
 const NO_ROTATIONS = { near: undefined, far: undefined } as const;

@@ -16,6 +16,8 @@ export interface Arrival {
   readonly tags: readonly string[];
   /** The headers of the backend request. */
   readonly sent: Fields;
+  /** That of the endpoint which has responded. */
+  readonly version?: string | undefined;
   readonly requestedAtMs: number;
   readonly receivedAtMs: number;
 }
@@ -100,7 +102,9 @@ export function renewResponse(request: CacheRequest, stored: StoredResponse, rep
     ...fieldsWhere(before, (name) => !isUpdated(name) && !unconfirmed.includes(name)),
     ...fieldsWhere(reply.fields, isUpdated),
   ]);
-  const renewed = describeResponse(request, { ...reply, status: stored.status, fields });
+  // The body keeps its version, because the validators of different versions are not comparable.
+  const { version } = stored.terms;
+  const renewed = describeResponse(request, { ...reply, status: stored.status, fields, version });
   if (typeof renewed === 'string' || !mayUpdate(stored, reply.fields)) {
     const { requestedAtMs, receivedAtMs } = reply;
     const response = {

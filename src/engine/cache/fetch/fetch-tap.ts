@@ -85,6 +85,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
       fields,
       tags,
       sent: exchange.request.fields,
+      version: exchange.endpoint?.version,
       requestedAtMs,
       receivedAtMs,
     });

@@ -4,6 +4,7 @@
  */
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
@@ -102,7 +103,7 @@ const CREDENTIAL_HEADERS = [
  */
 export function permitStoring(
   request: StoringRequest,
-  response: ArrivedResponse,
+  response: ArrivedResponse & { readonly version?: string | undefined },
   sent: Fields,
 ): StoringTerms | CacheReason {
   const { requester, plan } = request;
@@ -110,12 +111,15 @@ export function permitStoring(
   if (typeof rules === 'string') return rules;
   const terms = assess(response, requester.authorized, rules);
   if (typeof terms === 'string') return terms;
-  const { fields } = response;
+  const { fields, version } = response;
   if (requiresPublic(requester, plan.policy) && !cacheControlOf(fields).directives.has('public'))
     return 'cookie';
   const isAnonymous = isNeverFresh(terms) && isAnonymousRequest(requester, sent);
   const known = { ...terms, isAnonymous, isCookieless: !requester.hasCookies };
-  return (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ?? (known as StoringTerms);
+  return (
+    (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ??
+    ((version ? { ...known, version } : known) as StoringTerms)
+  );
 }
 
 function isAnonymousRequest({ isPersonal }: Requester, sent: Fields): boolean {
@@ -189,7 +193,10 @@ export interface ServingRequest {
   /** The key of the variant that the request selects, or `uriKey` if no variant is known. */
   readonly key: CacheKey;
   readonly terms: RequestTerms;
-  readonly plan: { readonly policy: CachePolicy };
+  readonly plan: {
+    readonly policy: CachePolicy;
+    readonly upstream?: Pick<UpstreamTarget, 'versions'> | undefined;
+  };
 }
 
 /** Selects the object that the request may get or revalidate (RFC 9111 §4.1). `found` holds the objects under its key. */
@@ -207,7 +214,7 @@ export function permitHit(
   stored: StoredObject,
   nowMs: number,
 ): ServePermit | undefined {
-  if (!isFor(request, stored)) return undefined;
+  if (!isFor(request, stored) || isSuperseded(request, stored.response)) return undefined;
   const usability = usabilityOf(stored.response, {
     nowMs,
     request: request.terms,
@@ -219,6 +226,21 @@ export function permitHit(
   )
     return undefined;
   return permit(stored, usability);
+}
+
+/**
+ * Whether a rollout has made the response stale. It may name files that no pod has any more, so it only replaces errors.
+ * Its validators are not sent: a rollback has older dates, and an `ETag` may consist of a size and a fixed build time.
+ */
+export function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: Description): boolean {
+  const versions = plan.upstream?.versions;
+  if (versions === undefined) return false;
+  const { status, terms } = response;
+  // Another version may have the file.
+  if (status === 404 && versions.length > 1) return true;
+  if (versions.includes(terms.version ?? '')) return false;
+  // Pages that are still open need the assets of their version (RFC 8246).
+  return status >= 300 || !directivesOf(response).has('immutable');
 }
 
 /** A stale response is served while it is revalidated only if this request's revalidation could be stored. */
@@ -237,7 +259,8 @@ export function permitCollapsed(
   { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
 ): ServePermit | undefined {
   const { arrivedAtMs, terms } = stored.response;
-  const isNewEnough = arrivedAtMs >= sinceMs && !isNeverFresh(terms);
+  const isNewEnough =
+    arrivedAtMs >= sinceMs && !isNeverFresh(terms) && !isSuperseded(request, stored.response);
   return isNewEnough && isFor(request, stored)
     ? permit(stored, 'collapsed')
     : permitHit(request, stored, nowMs);

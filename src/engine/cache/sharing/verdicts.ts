@@ -30,6 +30,8 @@ export interface ResponseTerms {
   readonly isAnonymous: boolean;
   /** The response is known to have been fetched without cookies. */
   readonly isCookieless: boolean;
+  /** The version of the application that sent the body, if the policy follows rollouts and the version is known. */
+  readonly version?: string;
 }
 
 /** The permission to store a response. */

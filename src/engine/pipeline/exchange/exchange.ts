@@ -62,6 +62,8 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   urlDerivedAuthority?: string | undefined;
   /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
   otherBackend?: BackendEntry | undefined;
+  /** The request was repeated on another version after a 404. Its session stays where it is. */
+  readonly isOnOtherVersion?: boolean;
   /** Set by TricksterFilters. */
   filterEffects: FilterEffects<StepExchange, BackendEntry> | undefined;
   trace: TraceContext | undefined;
@@ -265,6 +267,8 @@ export interface BackendEntry extends BackendInfo {
   readonly responseSteps: readonly ResponseStep[];
   /** Replaces `responseSteps` for responses that the gateway generates, which do not pass the cache. */
   readonly ownResponseSteps?: readonly ResponseStep[] | undefined;
+  /** The backend has no steps but those of its cache policy. */
+  readonly isUnfiltered?: boolean;
   /** Overrides the rule's value if the backend has its own policy. */
   readonly awaitHeadMs?: number | undefined;
 }

@@ -20,6 +20,7 @@ import {
   type RetryDecision,
   statusOf,
 } from './attempts/retry-rules.js';
+import { type VersionAttempt, VersionSearch } from './attempts/version-search.js';
 import { QueuedExchange } from './queued-exchange.js';
 import { Tunnel } from './tunnel.js';
 import {
@@ -55,6 +56,8 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
   #reachability: EndpointConnector['reachability'] = undefined;
   /** Undefined until an attempt has failed. */
   #failover: Failover | undefined = undefined;
+  /** Undefined until a backend that follows rollouts has responded with 404. */
+  #search: VersionSearch | undefined = undefined;
 
   constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: BodyChunk) {
     super(services, stream, request, first);
@@ -103,6 +106,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     if (this.closed || this.responded || this.#upstream) return;
     if (this.checks && this.#forwardAfterChecks(this)) return;
     this.restartFetch();
+    if (this.#search) [this.backend, this.#search] = [this.#search.backend, undefined];
     if (this.awaitSlot()) return;
     this.#attempt(this.backend?.upstream?.choose(this.preferred, undefined, this) ?? NO_UPSTREAM);
   }
@@ -183,6 +187,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     if (failure.kind !== 'early' || !reused) this.services.observer.onAttemptFailed?.(this, failure);
     if (this.body.done) this.#blameEndpoint(failure, reused);
     const decision = this.#decide(failure, reused);
+    if (decision !== 'replace' && this.#tryVersion(this.#search?.afterFailure())) return;
     const isRepeated = decision === 'retry' ? this.#retryLater() : this.#repeatAtOnce(decision);
     if (!isRepeated) this.giveUp(status, failure.detail, failure);
   }
@@ -201,6 +206,21 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     if (!next) return false;
     this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
     this.#attempt(next);
+    return true;
+  }
+
+  get isOnOtherVersion(): boolean {
+    return this.#search?.isOnOtherVersion === true;
+  }
+
+  /** Returns false if there is no such attempt. `unwanted` is the response that it replaces, unless that has ended. */
+  #tryVersion(next: VersionAttempt | undefined, unwanted?: UpstreamStream): boolean {
+    if (!next) return false;
+    unwanted?.abort();
+    this.#upstream = undefined;
+    this.backend = next.backend;
+    this.count(counter.UPSTREAM_RETRIES_TOTAL, 1);
+    this.#attempt(next.choice);
     return true;
   }
 
@@ -342,8 +362,14 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     return false;
   }
 
-  /** The rule's retry policy rejects this response, so another attempt follows. */
+  #triesOtherVersion(isOver: boolean): boolean {
+    this.#search ??= VersionSearch.begin(this);
+    return this.#tryVersion(this.#search?.afterNotFound(), isOver ? undefined : this.#upstream);
+  }
+
+  /** Another version or the rule's retry policy may give a better response, so another attempt follows. */
   #retriesResponse(status: number, isOver: boolean): boolean {
+    if (status === 404 && this.#triesOtherVersion(isOver)) return true;
     const policy = this.rule?.retry;
     if (!policy) return false;
     const hasResponse = { status, method: this.request.method, attempts: this.#failover?.attempt ?? 1 };

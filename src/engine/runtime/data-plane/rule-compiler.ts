@@ -95,6 +95,7 @@ export class RuleCompiler {
         awaitHeadMs: undefined,
         policy,
         retryBudget: undefined,
+        isUnfiltered: true,
       };
       shared = new WeightedBackends([plain]);
       this.#plain.set(upstream, shared);
@@ -203,6 +204,7 @@ function compileBackend(
     awaitHeadMs: own && awaitHeadMsOf(rule.timeouts, own),
     policy,
     retryBudget: backend.retryBudget && new RetryBudget(backend.retryBudget, countsOf(backend.retryBudget)),
+    isUnfiltered: backend.filters.length === 0,
   };
 }
 

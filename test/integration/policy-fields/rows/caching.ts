@@ -283,6 +283,15 @@ export const CACHING_FIELDS: FieldRows = {
     sees: 'kmiss kmiss',
     otherwise: 'kmiss hit',
   },
+  'invalidation.onRollout': {
+    policy: 'invalidation: {onRollout: true}',
+    endpoints: 2,
+    hasVersions: true,
+    backend: (_, response) => response.writeHead(404).end(),
+    look: async (visitor) => [(await visitor.sendRequest()).status, visitor.fetches],
+    sees: [404, 2],
+    otherwise: [404, 1],
+  },
   'invalidation.tagHeaders': {
     policy: 'invalidation: {tagHeaders: [X-Tags]}',
     backend: respondWith({ ...FRESH, 'x-tags': 'spring' }),

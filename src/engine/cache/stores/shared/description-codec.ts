@@ -49,6 +49,7 @@ const NEGATIVE = 4;
 const WRITABLE = 8;
 const ANONYMOUS = 16;
 const COOKIELESS = 32;
+const VERSIONED = 64;
 
 /** The length of what follows a name and a value in a field line. */
 const SEPARATOR_LENGTH = 2;
@@ -117,6 +118,7 @@ function stringsOf(key: CacheKey, response: Omit<StoredResponse, 'length'>): rea
   for (const tag of response.tags) strings.push(tag);
   strings.push(key.text, response.etag, response.lastModified);
   for (const { name, value, line } of response.selectors) strings.push(name, value, line);
+  if (response.terms.version !== undefined) strings.push(response.terms.version);
   for (const name of response.terms.withheld) strings.push(name);
   return strings;
 }
@@ -148,6 +150,7 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
     (terms.negative ? NEGATIVE : 0) |
     (terms.isAnonymous ? ANONYMOUS : 0) |
     (terms.isCookieless ? COOKIELESS : 0) |
+    (terms.version === undefined ? 0 : VERSIONED) |
     (areWritable(response.fields) ? WRITABLE : 0);
   floats[at + FIELDS] = response.fields.length;
   floats[at + SELECTORS] = response.selectors.length;
@@ -233,7 +236,8 @@ export class DescriptionReader {
 
   #terms(): StoredResponse['terms'] {
     const flags = this.#number(FLAGS);
-    return restoredTerms({
+    const version = (flags & VERSIONED) === 0 ? undefined : this.#string();
+    const terms = restoredTerms({
       isAnonymous: (flags & ANONYMOUS) !== 0,
       isCookieless: (flags & COOKIELESS) !== 0,
       lifetimeMs: this.#number(LIFETIME),
@@ -244,6 +248,7 @@ export class DescriptionReader {
       staleWhileRevalidateMs: this.#optionalNumber(WHILE_REVALIDATE),
       staleIfErrorMs: this.#optionalNumber(IF_ERROR),
     });
+    return version === undefined ? terms : { ...terms, version };
   }
 
   #selectors(): readonly Selector[] {

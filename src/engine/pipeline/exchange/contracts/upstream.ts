@@ -165,6 +165,10 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly isHttp2?: boolean;
   /** Whether requests need a slot of the backend's concurrency limit. */
   readonly hasQueue?: boolean;
+  /** Includes those that are terminating. */
+  readonly endpoints?: readonly UpstreamEndpoint[];
+  /** The last `Upstream.versions` that was not empty. Undefined if there has been none. */
+  readonly versions?: readonly string[] | undefined;
 }
 
 /** There is no endpoint (503), or no request may be sent (the status of the refusal). */

@@ -25,7 +25,7 @@ export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead)
   if (!rule) return undefined;
   const failure =
     (backend && run(backend.responseSteps, exchange, head)) ?? run(rule.responseSteps, exchange, head);
-  if (!exchange.otherBackend) rule.affinity?.remember(exchange, head);
+  if (!exchange.otherBackend && exchange.isOnOtherVersion !== true) rule.affinity?.remember(exchange, head);
   if (exchange.sessionCookies) writeSessionCookies(exchange.sessionCookies, head.fields);
   return failure;
 }

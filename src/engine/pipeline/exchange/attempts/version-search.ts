@@ -1,0 +1,113 @@
+/** During a rollout, a page of one version names scripts that the other lacks. A 404 is therefore tried on the other versions. */
+import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
+import { type EndpointConnector, isUnavailable, type Unavailable } from '../contracts/upstream.js';
+import type { BackendEntry, Exchange } from '../exchange.js';
+import { addressOf, isSameEndpoint } from './endpoint-names.js';
+
+/** The attempts on other versions, including those that get no response. */
+const MAX_ATTEMPTS = 3;
+
+export interface VersionAttempt {
+  readonly backend: BackendEntry;
+  readonly choice: EndpointConnector | Unavailable;
+}
+
+/** The attempts of one request after its first 404. */
+export class VersionSearch {
+  /** The backend that the request was routed to. */
+  readonly backend: BackendEntry;
+  readonly #first: UpstreamEndpoint;
+  readonly #exchange: Exchange;
+  /** The versions that have responded with 404. */
+  readonly #lacking = new Set<string | undefined>();
+  readonly #tried: UpstreamEndpoint[] = [];
+  #hasReturned = false;
+
+  private constructor(exchange: Exchange, backend: BackendEntry, first: UpstreamEndpoint) {
+    this.#exchange = exchange;
+    this.backend = backend;
+    this.#first = first;
+  }
+
+  /** Returns undefined unless the backend follows rollouts and the request can be repeated. */
+  static begin(exchange: Exchange): VersionSearch | undefined {
+    const { backend, endpoint, request } = exchange;
+    if (!backend || endpoint?.version === undefined) return undefined;
+    const isRead = request.method === 'GET' || request.method === 'HEAD';
+    return isRead && request.contentLength === 0 && request.upgrade === ''
+      ? new VersionSearch(exchange, backend, endpoint)
+      : undefined;
+  }
+
+  /** Whether the current attempt is on another version than the first. */
+  get isOnOtherVersion(): boolean {
+    return this.#tried.length > 0 && !this.#hasReturned;
+  }
+
+  /** Returns undefined if the 404 is final. */
+  afterNotFound(): VersionAttempt | undefined {
+    this.#lacking.add(this.#exchange.endpoint?.version);
+    return this.#hasReturned ? undefined : this.#next();
+  }
+
+  /** A pod that is shutting down must not turn a 404 into a 503, so the last resort is the first endpoint. */
+  afterFailure(): VersionAttempt | undefined {
+    if (!this.isOnOtherVersion) return undefined;
+    const next = this.#next();
+    if (next) return next;
+    this.#hasReturned = true;
+    const choice = this.backend.upstream?.choose(addressOf(this.#first), this.#tried, this.#exchange);
+    return choice && { backend: this.backend, choice };
+  }
+
+  #next(): VersionAttempt | undefined {
+    if (this.#tried.length >= MAX_ATTEMPTS) return undefined;
+    for (const backend of [this.backend, ...this.#siblings()]) {
+      const choice = this.#chooseIn(backend);
+      if (!choice) continue;
+      this.#tried.push(choice.endpoint);
+      return { backend, choice };
+    }
+    return undefined;
+  }
+
+  /** The other backends of a weighted rule that would have got the same request. */
+  #siblings(): readonly BackendEntry[] {
+    const { rule, otherBackend, filterEffects } = this.#exchange;
+    const own = this.backend;
+    if (!rule || otherBackend || filterEffects?.backend || !isInterchangeable(own)) return [];
+    return rule.backends.entries.filter(
+      (one) => one !== own && one.weight > 0 && one.policy?.key === own.policy?.key && isInterchangeable(one),
+    );
+  }
+
+  #chooseIn({ upstream }: BackendEntry): EndpointConnector | undefined {
+    if (!upstream?.endpoints) return undefined;
+    const { endpoints } = upstream;
+    const candidates = endpoints.filter((one) => this.#isCandidate(one));
+    const excluded = endpoints.filter((one) => !this.#isCandidate(one));
+    // A terminating pod is chosen only by its address. It may be the last one that has the files of its version.
+    const preferences = [
+      ...(candidates.some(({ isLeaving }) => !isLeaving) ? [undefined] : []),
+      ...candidates
+        .filter(({ isLeaving }) => isLeaving)
+        .slice(0, MAX_ATTEMPTS)
+        .map(addressOf),
+    ];
+    for (const preferred of preferences) {
+      const choice = upstream.choose(preferred, excluded, this.#exchange);
+      if (isUnavailable(choice)) return undefined;
+      if (this.#isCandidate(choice.endpoint) && choice.reachability?.isAvoided !== true) return choice;
+    }
+    return undefined;
+  }
+
+  #isCandidate(endpoint: UpstreamEndpoint): boolean {
+    return !this.#lacking.has(endpoint.version) && !this.#tried.some((one) => isSameEndpoint(one, endpoint));
+  }
+}
+
+/** A request that changes its backend would bypass that backend's filters and concurrency limit. */
+function isInterchangeable({ isUnfiltered, upstream }: BackendEntry): boolean {
+  return isUnfiltered === true && upstream?.hasQueue !== true;
+}

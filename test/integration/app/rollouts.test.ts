@@ -1,0 +1,208 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+
+import { expect } from 'chai';
+
+import {
+  gatewayOf,
+  manifestsOf,
+  policyOf,
+  routeOf,
+  shopObject,
+  versionSliceOf,
+} from '../../support/app/endpoint-sites.js';
+import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
+import { BASIC_OBJECTS } from '../../support/basic-objects.js';
+import { freePort } from '../../support/free-port.js';
+import { Backend } from '../../support/policy-fields/backend.js';
+import { resultOf, Visitor } from '../../support/policy-fields/visitor.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+const TERMINATING = { ready: false, serving: true, terminating: true };
+const PAGE = 'max-age=600, stale-while-revalidate=600, stale-if-error=600';
+
+describe('a cache that follows rollouts', function () {
+  this.timeout(60_000);
+  let folder: TemporaryDirectory;
+  let gateway: StandaloneGateway;
+  let port: number;
+  let pods: Record<'v1' | 'v2', Backend>;
+  let visitor: Visitor;
+  let site: string;
+  let serial = 0;
+  const held: (() => void)[] = [];
+
+  /** Has pages, and scripts below its version. Both versions have the same ETag, as reproducible builds can. */
+  function application(version: string) {
+    return ({ url = '', headers }: IncomingMessage, response: ServerResponse): void => {
+      const isPage = url.startsWith('/page');
+      const status = isPage || url.startsWith(`/${version}/`) ? 200 : 404;
+      const lifetime = isPage ? PAGE : 'max-age=600, immutable';
+      response.writeHead(headers['if-none-match'] ? 304 : status, { 'cache-control': lifetime, etag: '"1"' });
+      if (headers['x-hold']) held.push(() => response.end(version));
+      else if (status === 404 && url.endsWith('unfinished')) response.write('not found');
+      else response.end(version);
+    };
+  }
+
+  const pod = (version: 'v1' | 'v2', conditions = {}, service = 'app'): object =>
+    versionSliceOf(service, version, pods[version].port, conditions);
+
+  function objectsWith(slices: readonly object[], rule: object = {}): string {
+    return manifestsOf([
+      ...BASIC_OBJECTS,
+      gatewayOf(port),
+      ...['app', 'canary'].map((name) =>
+        shopObject('v1', 'Service', name, { spec: { ports: [{ port: 80 }] } }),
+      ),
+      routeOf(site, 'app', rule),
+      policyOf('HTTPRoute', site, { handler: 'proxycache', invalidation: { onRollout: true } }, 'Cache'),
+      routeOf(`revision-${++serial}`, 'app'),
+      ...slices,
+    ]);
+  }
+
+  async function start(slices: readonly object[]): Promise<void> {
+    const filesystem = { cache_path: folder.at('cache'), read_timeout: '30s' };
+    const caches = { default: { provider: 'filesystem', filesystem } };
+    gateway = await startStandalone(objectsWith(slices), { caches, engine: { workers: 2 } });
+  }
+
+  const report = async (name: string): Promise<string> =>
+    (await fetch(`${gateway.mgmt}/trickster/${name}`)).text();
+
+  async function deploy(slices: readonly object[], rule?: object): Promise<void> {
+    gateway.edit(() => objectsWith(slices, rule));
+    await until(async () => (await report('config')).includes(`revision-${serial}.test`), 20, 50_000);
+  }
+
+  async function get(path: string, headers = {}): Promise<string> {
+    const seen = await visitor.sendRequest(path, { headers });
+    return seen.status === 200 ? `${seen.body} ${resultOf(seen)}` : String(seen.status);
+  }
+
+  /** Whichever endpoint a request begins at. */
+  async function expectScripts(version: string, suffix = ''): Promise<void> {
+    for (let turn = 0; turn < 4; turn++)
+      expect(await get(`/${version}/${turn}${suffix}`)).to.equal(`${version} kmiss`);
+  }
+
+  before(async () => {
+    folder = new TemporaryDirectory();
+    port = await freePort();
+    pods = { v1: await Backend.start(application('v1')), v2: await Backend.start(application('v2')) };
+    site = 'first';
+    await start([]);
+  });
+
+  beforeEach(async () => {
+    site = `site-${serial}`;
+    visitor = new Visitor({ http: port, mgmt: 0 }, `${site}.test`, Object.values(pods));
+    await deploy([pod('v1')]);
+    expect([await get('/page'), await get('/v1/main')]).to.deep.equal(['v1 kmiss', 'v1 kmiss']);
+  });
+
+  after(async () => {
+    await gateway.stop();
+    for (const one of Object.values(pods)) one.stop();
+    folder.remove();
+  });
+
+  it('notices a rollout that happened while the gateway was down', async () => {
+    await get('/page/kept');
+    const stored = async (): Promise<string> => (await fetch(`${gateway.metrics}/metrics`)).text();
+    await until(async () => /objects\{.*filesystem.*\} 3$/m.test(await stored()), 50, 50_000);
+    await gateway.stop();
+    await start([pod('v2')]);
+    expect([await get('/page'), await get('/v1/main')]).to.deep.equal(['v2 kmiss', 'v1 hit']);
+    await deploy([pod('v1')]);
+    expect([await get('/page'), await get('/page/kept')]).to.deep.equal(['v1 kmiss', 'v1 hit']);
+  });
+
+  it('replaces pages when the last old pod terminates, and keeps immutable assets', async () => {
+    await deploy([pod('v1'), pod('v2')]);
+    expect(await get('/page')).to.equal('v1 hit');
+    await deploy([pod('v1', TERMINATING), pod('v2')]);
+    await visitor.sendRequest('/page', { method: 'HEAD' });
+    expect(await get('/page', { 'cache-control': 'max-stale' })).to.equal('v2 kmiss');
+    await expectScripts('v1');
+    await deploy([pod('v2')]);
+    expect([await get('/page'), await get('/v1/main'), await get('/v1/0')]).to.deep.equal([
+      'v2 hit',
+      'v1 hit',
+      'v1 hit',
+    ]);
+  });
+
+  it('keeps pages while pods restart, move or are all gone', async () => {
+    const unready = { ready: false };
+    const moved = versionSliceOf('app', 'v1', pods.v2.port);
+    for (const slices of [[pod('v1', unready), pod('v2')], [moved], [], [pod('v2', unready)]]) {
+      await deploy(slices);
+      expect((await visitor.sendRequest('/page')).headers['cache-status']).to.match(/hit; ttl=\d+$/);
+    }
+  });
+
+  it('follows a version that changes at the same address', async () => {
+    await deploy([versionSliceOf('app', 'renamed', pods.v1.port)]);
+    expect([await get('/page'), await get('/page')]).to.deep.equal(['v1 kmiss', 'v1 hit']);
+  });
+
+  it('gives an old page that arrives after the rollout only to its own client', async () => {
+    const early = get('/page/slow', { 'x-hold': '1' });
+    await until(() => held.length > 0);
+    await deploy([pod('v2')]);
+    const late = get('/page/slow');
+    await get('/page');
+    held.pop()?.();
+    expect([await early, await late]).to.deep.equal(['v1 kmiss', 'v2 kmiss']);
+  });
+
+  it('serves an old page in place of an error', async () => {
+    await deploy([versionSliceOf('app', 'broken', await freePort())]);
+    expect((await visitor.sendRequest('/page')).headers['cache-status']).to.contain('stale-if-error');
+  });
+
+  it('tries a 404 once on the other version, also a cached one, but no POST', async () => {
+    expect(await get('/v2/0')).to.equal('404');
+    await deploy([pod('v1'), pod('v2')]);
+    await expectScripts('v2');
+    await expectScripts('v1', 'unfinished');
+    const before = visitor.fetches;
+    expect([await get('/missing'), visitor.fetches - before]).to.deep.equal(['404', 2]);
+    const { status } = await visitor.sendRequest('/missing', { method: 'POST' });
+    expect([status, visitor.fetches - before]).to.deep.equal([404, 3]);
+  });
+
+  it('still responds with 404 if the other version refuses connections', async () => {
+    await deploy([pod('v2'), versionSliceOf('app', 'v1', await freePort(), TERMINATING)]);
+    expect(await get('/missing')).to.equal('404');
+  });
+
+  it('does not move a session for a script of the other version', async () => {
+    await deploy([pod('v1'), pod('v2')], { sessionPersistence: { type: 'Cookie' } });
+    const { body, headers } = await visitor.sendRequest('/page/session');
+    const cookie = headers['set-cookie']![0]!.split(';')[0];
+    const other = body === 'v1' ? 'v2' : 'v1';
+    const script = await visitor.sendRequest(`/${other}/session`, { headers: { cookie } });
+    expect([script.body, script.headers['set-cookie']]).to.deep.equal([other, undefined]);
+  });
+
+  it('tries a canary Service, unless it has no weight or has filters', async () => {
+    const withCanary = (settings: object): Promise<void> =>
+      deploy([pod('v1'), pod('v2', {}, 'canary')], {
+        backendRefs: [
+          { name: 'app', port: 80, weight: 99 },
+          { name: 'canary', port: 80, ...settings },
+        ],
+      });
+    await withCanary({ weight: 0 });
+    expect(await get('/v2/unreleased')).to.equal('404');
+    await withCanary({
+      filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { remove: ['x-user'] } }],
+    });
+    expect(await get('/v2/filtered')).to.equal('404');
+    await withCanary({});
+    await expectScripts('v2');
+  });
+});
