@@ -30,6 +30,8 @@ export interface StoredResponse {
    * request.
    */
   readonly selectors: readonly Selector[];
+  /** Only in a record of the second tier: how far its writer had applied each log of purges. */
+  readonly positions?: readonly string[] | undefined;
 }
 
 /** What is known about a response before its body. */

@@ -16,8 +16,10 @@ export interface PurgeRequest {
   readonly scope?: string;
   /** Purges only objects whose path and query match this regular expression. */
   readonly pattern?: string;
-  /** Purges only objects that arrived up to this time, in ms since 1970. Default: now. */
+  /** Purges only objects that arrived up to this time, in ms since 1970. By default, no clock is consulted. */
   readonly atMs?: number;
+  /** Affects only caches with a disk tier, which keeps the objects that it can revalidate. */
+  readonly revalidatesDisk?: true;
 }
 
 export interface PurgeResult {

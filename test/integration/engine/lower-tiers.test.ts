@@ -3,10 +3,11 @@ import { Redis } from 'ioredis';
 
 import { FilesTier } from '../../../src/engine/cache/tiers/files/files-tier.js';
 import { RedisTier } from '../../../src/engine/cache/tiers/redis/redis-tier.js';
+import type { BackingEvents } from '../../../src/engine/cache/tiers/tier-backing.js';
 import type { RedisOptions } from '../../../src/engine/cache/tiers/tier-options.js';
 import { createLogger } from '../../../src/shared/telemetry/logger.js';
 import { messageOf } from '../../../src/shared/util/errors.js';
-import { describeCacheStore } from '../../support/engine/cache-store-contract.js';
+import { describeCacheStore, found } from '../../support/engine/cache-store-contract.js';
 import { describeLowerTier, type TierBench, TierProcess } from '../../support/engine/lower-tier-contract.js';
 import { TieredStores } from '../../support/engine/tiered-stores.js';
 import { describeWithRedis, RedisServer } from '../../support/redis-server.js';
@@ -29,6 +30,50 @@ describe('files below memory', () => {
 
   after(() => {
     folder.remove();
+  });
+
+  it('applies patterns in the background, and then retires them', async () => {
+    const options = {
+      folder: folder.at('sweep'),
+      cache: 'default',
+      maxSizeBytes: 64 * 1024 * 1024,
+      retryMs: 10,
+    };
+    let stored = 0;
+    const start = () =>
+      new TierProcess((events) => {
+        const counting: BackingEvents = {
+          ...events,
+          reset: () => {
+            stored = 0;
+            events.reset?.();
+          },
+          purged: (purge, mayBeInMemory) => {
+            stored++;
+            events.purged(purge, mayBeInMemory);
+          },
+        };
+        return new FilesTier({ ...options, logger }, counting);
+      });
+    const ban = (process: TierProcess, pattern: string, isSoft = false) =>
+      process.purge({ by: 'everything', pattern, isSoft, atMs: Date.now(), isOrdered: true });
+    const first = start();
+    for (const key of ['hard', 'soft', 'again', 'kept']) await first.store(key, 'old');
+    await Promise.all([ban(first, 'hard|again'), ban(first, 'soft', true)]);
+    await first.store('again', 'new');
+    await Promise.all(Array.from({ length: 200 }, (_, i) => ban(first, `[xy]${i}`)));
+    await until(() => stored === 1);
+    await first.store('later', 'old');
+    await first.close();
+    const second = start();
+    await ban(second, 'later');
+    const bodies = await Promise.all(
+      ['hard', 'soft', 'again', 'kept', 'later'].map((key) => second.loadFromTier(key)),
+    );
+    await second.close();
+    expect(bodies).to.deep.equal([undefined, 'old', 'new', 'old', undefined]);
+    expect(found(second.memory, 'soft')[0]?.terms.lifetimeMs).to.be.lessThan(60_000);
+    expect(stored).to.equal(2);
   });
 
   describeTier('filesystem', () => {

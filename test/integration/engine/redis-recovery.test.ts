@@ -246,6 +246,42 @@ describeWithRedis('a Redis that fails and comes back', function () {
     expect(await second.loadFromTier('kept')).to.equal('old');
   });
 
+  it("keeps each namespace's purges and objects when another one floods the stream", async () => {
+    const running = await redis();
+    const options = { ...at(running.port), writeTimeoutMs: 30_000 };
+    const first = await connected(options);
+    const purge = (namespace: string, value: string) =>
+      first.purge({ ...purgeOf({ by: 'tag', value }), namespace, isOrdered: true });
+    for (const key of ['purged', 'kept']) await first.store(key, 'old', { tags: [key] });
+    await first.store('post', 'old', { tags: ['post'], namespace: 'cms' });
+    await Promise.all([purge('shop', 'purged'), purge('cms', 'post')]);
+    await purge('cms', 'other');
+    await first.close();
+    const repeatLast = `local last = redis.call('XREVRANGE', KEYS[1], '+', '-', 'COUNT', 1)[1][2][2]
+      for i = 1, 20000 do redis.call('XADD', KEYS[1], 'MAXLEN', 20000, '*', 'purge', last) end`;
+    for (const stream of ['purges', 'purges:cms'])
+      await command(running, 'EVAL', repeatLast, '1', `test:1:default:${stream}`);
+    const second = await connected(options);
+    const bodies = await Promise.all(['purged', 'kept', 'post'].map((key) => second.loadFromTier(key)));
+    expect(bodies).to.deep.equal([undefined, 'old', undefined]);
+  });
+
+  it("can evict a URL's variants one by one, and loses them all in a purge", async () => {
+    const running = await redis();
+    const [first, second] = [await connected(at(running.port)), await connected(at(running.port))];
+    const uri = 'http://a.test/page';
+    const keys = Array.from({ length: 40 }, (_, i) => `variant ${i}`);
+    const count = async () =>
+      (await Promise.all(keys.map((key) => second.host.backing.read({ key, uri })))).filter(Boolean).length;
+    for (const key of keys) await first.store(key, key, { uri });
+    expect(await command(running, 'KEYS', 'test:1:default:record:*')).to.have.length(32);
+    expect(await count()).to.equal(40);
+    await first.host.remove({ key: 'variant 39', uri });
+    expect(await count()).to.equal(39);
+    await second.purge(byUrl('page'));
+    expect(await count()).to.equal(0);
+  });
+
   describe('from an older snapshot', () => {
     async function purgeAfterSnapshot(): Promise<readonly [RedisServer, TierProcess]> {
       const running = await redis();

@@ -116,7 +116,10 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       const second = await another(first);
       for (const [key, body] of Object.entries(bodies)) {
         expect(await second.loadFromTier(key), key).to.equal(body);
-        expect(found(second.memory, key)).to.deep.equal([stored.get(key)]);
+        const [loaded] = found(second.memory, key);
+        expect(found(second.memory, key)).to.deep.equal([
+          { ...stored.get(key), positions: loaded?.positions },
+        ]);
       }
       expect(await second.loadFromTier('unknown')).to.equal(undefined);
     });
@@ -178,6 +181,17 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       'host within a namespace': { by: 'host', value: 'a.test', namespace: 'meant' },
     };
     for (const [what, target] of Object.entries(targets)) {
+      it(`orders a purge by ${what} without clocks`, async () => {
+        const first = await start();
+        const meant = { tags: ['meant'], namespace: 'meant' };
+        await first.store('meant', 'old', { ...meant, arrivedAtMs: Date.now() + 60_000 });
+        await first.purge({ ...target, isSoft: false, atMs: Date.now(), isOrdered: true });
+        const second = await another(first);
+        expect(await second.loadFromTier('meant')).to.equal(undefined);
+        await second.store('meant', 'new', { ...meant, arrivedAtMs: Date.now() - 60_000 });
+        expect(await (await another(second)).loadFromTier('meant')).to.equal('new');
+      });
+
       it(`holds a purge by ${what} in every process, for what arrived before`, async () => {
         const first = await start();
         const meant = { tags: ['meant'], namespace: 'meant' };

@@ -40,14 +40,15 @@ export class CacheAdministration {
   /** Resolves with the number of responses that were removed or marked stale. A part that fails does not stop the others. */
   async purge(request: PurgeRequest): Promise<number> {
     const purges = purgesOf(request, { nowMs: Date.now(), policies: this.#policies() });
+    const stores = request.revalidatesDisk ? this.#stores.filter(({ files }) => files) : this.#stores;
     const results: PromiseSettledResult<number>[] = [];
     for (let at = 0; at < purges.length; at += PURGES_AT_ONCE) {
       const batch = purges.slice(at, at + PURGES_AT_ONCE);
-      const running = this.#stores.flatMap((store) => {
-        // A response may have arrived while the earlier batches ran.
-        const atMs = request.atMs ?? store.purgeTime(Date.now());
-        return batch.map((purge) => store.purge({ ...purge, atMs }));
-      });
+      const running = stores.flatMap((store) =>
+        batch.map((purge) =>
+          store.purge(request.atMs === undefined ? { ...purge, atMs: Date.now(), isOrdered: true } : purge),
+        ),
+      );
       results.push(...(await Promise.allSettled(running)));
     }
     let purged = 0;

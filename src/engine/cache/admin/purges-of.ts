@@ -25,6 +25,7 @@ export function purgesOf(request: PurgeRequest, { nowMs, policies }: PurgeTerms)
     ...(namespace !== undefined && { namespace }),
     ...(scope !== undefined && { scope }),
     ...(pattern !== undefined && { pattern }),
+    ...(request.revalidatesDisk && { revalidates: true }),
   }));
 }
 

@@ -27,10 +27,10 @@ export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number
   return new BypassTap(plan, 'method', ({ status, fields }) => {
     // RFC 9111 §4.4: only a non-error response invalidates.
     if (status < 200 || status >= 400 || !plan.store) return;
-    const atMs = plan.store.purgeTime(now());
+    const atMs = now();
     for (const each of invalidatedUris(uri, fields)) {
       const value = plan.keys.normalUri(each);
-      plan.store.purge({ by: 'uri', value, isSoft: false, atMs }).catch(ignore);
+      plan.store.purge({ by: 'uri', value, isSoft: false, atMs, isOrdered: true }).catch(ignore);
     }
     if (chosen === uri) return;
     // Another namespace may serve the URL that a filter has chosen.

@@ -55,8 +55,10 @@ export class CollapsedForwarding {
   fetch(request: CacheRequest, cause: FetchCause): CacheVerdict {
     const { now, flights, fetches, variants, again } = this.#services;
     if (!this.#mayCollapse(request, cause.stale)) return fetches.begin(request, cause);
-    const sinceMs = now();
     const { reason, stale } = cause;
+    const [nowMs, staleMs] = [now(), stale?.response.arrivedAtMs ?? 0];
+    // If clocks differ, the unusable response may seem to arrive after this request. It may have been purged softly.
+    const sinceMs = staleMs > nowMs ? staleMs + 1 : nowMs;
     const hasMoved = (): boolean => variants.keyNowOf(request).text !== request.key.text;
     const prepare = (flight?: Flight): void => {
       fetches.begin(request, { stale: candidateOf(request), reason }, flight);

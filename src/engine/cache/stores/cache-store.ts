@@ -66,8 +66,6 @@ export interface CacheStore {
   readonly moment: number;
   /** Whether a response requested at the given moment may have been purged since. */
   hasPurged(response: PurgeSubject, since: number): boolean;
-  /** The `atMs` for a purge that covers everything that this process has stored, even if the clock was set back since. */
-  purgeTime(nowMs: number): number;
   /**
    * Returns the body, which stays readable until it is released, or undefined if it is gone. Counts as a use for
    * eviction.

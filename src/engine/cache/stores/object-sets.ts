@@ -1,9 +1,11 @@
+const NONE: ReadonlySet<never> = new Set();
+
 /** Groups objects by an attribute that several of them share. */
 export class ObjectSets<T> {
   readonly #sets = new Map<string, Set<T>>();
 
-  get(name: string): Iterable<T> {
-    return this.#sets.get(name) ?? [];
+  get(name: string): ReadonlySet<T> {
+    return this.#sets.get(name) ?? NONE;
   }
 
   add(name: string, object: T): void {

@@ -98,11 +98,13 @@ export class TieredStore extends SharedStore {
   override async purge(purge: Purge): Promise<number> {
     // The tier goes first, so that it cannot reload anything that the purge covers. Memory is purged even if
     // the tier fails.
-    const failure = this.below.purge(purge).then(
+    const scan = Promise.withResolvers<number>();
+    const failure = this.below.purge(purge, scan.promise).then(
       () => undefined,
       (error: unknown) => this.#purgeFailure(error),
     );
-    const [purged, error] = await Promise.all([super.purge(purge), failure]);
+    scan.resolve(super.purge(purge));
+    const [purged, error] = await Promise.all([scan.promise, failure]);
     if (error) throw error;
     return purged;
   }

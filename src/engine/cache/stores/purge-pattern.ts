@@ -15,7 +15,7 @@ const compiled = new BoundedMap<WholeTextRegex | string>(MAX_COMPILED);
 const literals = new BoundedMap<string>(MAX_LITERALS);
 
 /** Text that every match contains, or `''`. Most bans start with a path, so most URLs are ruled out without the expression. */
-function literalOf(pattern: string): string {
+export function literalOf(pattern: string): string {
   let literal = literals.get(pattern);
   if (literal !== undefined) return literal;
   const [, start = '', next = ''] = /^\^?(?:\.\*)?([\w/%,=&~-]*)(.?)/s.exec(pattern) ?? [];

@@ -2,9 +2,16 @@ import { isRecord } from '../../../shared/util/is-record.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
 import { matchesPattern } from './purge-pattern.js';
 
-/** A request to remove stored responses. It covers those that arrived up to `atMs`, in ms since the Unix epoch. */
+/** A request to remove stored responses. */
 export type Purge = {
+  /** In ms since the Unix epoch. Unless the purge is ordered, it covers the responses that arrived up to this time. */
   readonly atMs: number;
+  /** The purge covers every response whose fetch began before it, whatever the clocks say. */
+  readonly isOrdered?: true;
+  /** The place of an ordered purge in a log of the second tier, once it is recorded there. */
+  readonly position?: string;
+  /** The second tier may keep responses with a validator, but they are not served before the backend confirms them. */
+  readonly revalidates?: true;
   /** A soft purge only marks responses as stale, so they are validated before or while they are served. */
   readonly isSoft: boolean;
   /** Restricts the purge to responses fetched by routes of this namespace. If absent, all namespaces are covered. */
@@ -38,8 +45,32 @@ export function scopeOfTag(tag: string): string | undefined {
   return tag.startsWith(SCOPE_PREFIX) ? tag.slice(SCOPE_PREFIX.length) : undefined;
 }
 
+/** The namespace whose history holds the purge, or `''` for a purge across namespaces. A scope is `namespace/name`. */
+export function ownerOf({ namespace, scope }: Pick<Purge, 'namespace' | 'scope'>): string {
+  return namespace ?? scope?.split('/', 1)[0] ?? '';
+}
+
+/** An ordered purge of all namespaces, for when the actual purges are unknown. */
+export function purgeOfEverything(atMs: number): Purge {
+  return { by: 'everything', isSoft: false, atMs, isOrdered: true };
+}
+
+/** Stands in for a purge that cannot be kept: it selects everything in the same namespace and policy. */
+export function widened({ isSoft, atMs, isOrdered, position, namespace, scope }: Purge): Purge {
+  return {
+    by: 'everything',
+    isSoft,
+    atMs,
+    ...(isOrdered && { isOrdered }),
+    ...(namespace !== undefined && { namespace }),
+    ...(scope !== undefined && { scope }),
+    ...(position !== undefined && { position }),
+  };
+}
+
+/** Whether a purge that is being carried out covers a stored response. */
 export function isMeant(response: Purgeable, purge: Purge): boolean {
-  return response.arrivedAtMs <= purge.atMs && matches(response, purge);
+  return (purge.isOrdered === true || response.arrivedAtMs <= purge.atMs) && matches(response, purge);
 }
 
 /** Whether the purge selects the response, whenever that arrived. */
@@ -68,11 +99,11 @@ function isTarget({ uri, tags }: PurgeSubject, purge: PurgeTarget): boolean {
 /** Checks a purge that another process has written. */
 export function isPurge(given: unknown): given is Purge {
   if (!isRecord(given)) return false;
-  const { by, value, atMs, isSoft, namespace, scope, pattern } = given;
+  const { by, value, atMs, isSoft, namespace, scope, pattern, position } = given;
   return (
     typeof atMs === 'number' &&
     typeof isSoft === 'boolean' &&
-    [namespace, scope, pattern].every((text) => text === undefined || typeof text === 'string') &&
+    [namespace, scope, pattern, position].every((text) => text === undefined || typeof text === 'string') &&
     (by === 'everything' ||
       (['uri', 'prefix', 'host', 'tag'].includes(String(by)) && typeof value === 'string'))
   );

@@ -36,7 +36,7 @@ export interface LowerTier {
   remove(address: TierAddress): void;
   /**
    * Resolves when no matching object can be loaded any more. Other replicas that share the tier purge it too,
-   * including from memory. Rejects if that is not certain.
+   * including from memory. Rejects if that is not certain. `scan` settles when memory has carried out the purge.
    */
-  purge(purge: Purge): Promise<void>;
+  purge(purge: Purge, scan: Promise<unknown>): Promise<void>;
 }

@@ -31,13 +31,13 @@ export class PurgeArrivals {
   /** Waits for the purges in transit. Resolves with false if that takes too long. */
   async complete(): Promise<boolean> {
     for (let turn = 0; turn < MAX_TURNS; turn++) {
-      if (this.#isComplete()) return true;
+      if (this.isComplete) return true;
       await nextTurn();
     }
     return false;
   }
 
-  #isComplete(): boolean {
+  get isComplete(): boolean {
     for (const { counts, arrived } of this.#senders) if (counts.purges !== arrived) return false;
     return true;
   }

@@ -61,6 +61,8 @@ function describe(response: StoredResponse) {
     ageAtArrivalMs,
     arrivedAtMs,
     dateMs,
+    // Releases before 0.5.0 ignore this member.
+    positions: response.positions,
     etag: etag ?? null,
     lastModified: lastModified ?? null,
     terms: {

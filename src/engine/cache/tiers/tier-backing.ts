@@ -20,6 +20,10 @@ export interface TierBacking {
   readonly usage: TierUsage;
   /** The current failure with its cause; undefined while the tier is healthy. */
   readonly problem: string | undefined;
+  /** For each log, the position up to which every purge has been reported. Empty while that is unknown. */
+  readonly positions: readonly string[];
+  /** Brings `positions` up to date, if it can. Never rejects. Absent if they are always current. */
+  catchUp?(): Promise<void>;
   /** Resolves with undefined if there is no record. */
   read(address: TierAddress): Promise<Buffer | undefined>;
   write(address: TierAddress, record: TierRecord): Promise<void>;
@@ -42,8 +46,12 @@ export interface TierBacking {
 
 /** The events that a backing emits on its own. */
 export interface BackingEvents {
-  /** A purge by another process. `mayBeInMemory`: it happened while this process was running. */
+  /** A purge by another process, or an own one with its position. `mayBeInMemory`: memory has yet to carry it out. */
   readonly purged: (purge: Purge, mayBeInMemory: boolean) => void;
+  /** The backing has taken over a purge of this process. `isLast`: no other one is waiting. */
+  readonly recorded?: (purge: Purge, isLast: boolean) => void;
+  /** The purges that were reported so far are obsolete. Those that still apply are reported again at once. */
+  readonly reset?: () => void;
   /** Purges of other replicas were missed and cannot be recovered, so nothing in memory can be trusted. */
   readonly missedPurges?: () => void;
   /** Whether the object under the key has had hits in memory. Such objects are in use, so they are not evicted first. */

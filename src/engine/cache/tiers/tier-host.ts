@@ -6,11 +6,12 @@
  */
 import { setTimeout } from 'node:timers/promises';
 
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { ThreadChannel } from '../../runtime/threads/thread-channel.js';
 import { cacheKeyOf } from '../stores/cache-key.js';
 import type { StoredObject } from '../stores/cache-store.js';
-import type { Purge } from '../stores/purge.js';
+import { type Purge, purgeOfEverything } from '../stores/purge.js';
 import { isSeriesKey } from '../stores/series-key.js';
 import type { SharedStore } from '../stores/shared/shared-store.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
@@ -18,7 +19,7 @@ import type { FileObject } from './files/disk-store.js';
 import type { FileHost } from './files/file-host.js';
 import type { TierAddress } from './lower-tier.js';
 import { WriteQueue } from './write-queue.js';
-import { PurgeList } from './purge-list.js';
+import { TierPurges } from './tier-purges.js';
 import { decodeRecord, encodeRecord, type StoredRecord } from './record.js';
 import type { BackingEvents, TierBacking } from './tier-backing.js';
 import {
@@ -29,6 +30,7 @@ import {
   PURGE,
   LOAD_FROM_TIER,
   REMOVE,
+  SCANNED,
   type TierConnection,
 } from './tier-protocol.js';
 import { PurgeArrivals } from './purge-arrivals.js';
@@ -42,6 +44,9 @@ const COPIES_PER_WRITE = 2;
 /** The disk tier combines concurrent writes. Those to Redis would merely queue there. */
 const MAX_DISK_WRITES = 256;
 const MAX_REDIS_WRITES = 8;
+/** The URLs, and the keys of each, whose latest writes are remembered. */
+const RECENT_URLS = 1024;
+const RECENT_KEYS = 8;
 
 export interface TierHostOptions {
   readonly memory: SharedStore;
@@ -55,7 +60,8 @@ export class TierHost {
   readonly backing: TierBacking;
   readonly #memory: SharedStore;
   readonly #now: () => number;
-  readonly #purges = new PurgeList();
+  readonly #purges: TierPurges;
+  readonly #recentKeys = new BoundedMap<readonly string[]>(RECENT_URLS);
   readonly #arrivals = new PurgeArrivals();
   readonly #running = new Set<Promise<void>>();
   readonly #queue: WriteQueue;
@@ -66,15 +72,23 @@ export class TierHost {
   constructor({ memory, open, now = Date.now }: TierHostOptions) {
     this.#memory = memory;
     this.#now = now;
+    this.#purges = new TierPurges(now);
     this.backing = open({
       purged: (purge, mayBeInMemory) => {
         this.#purges.add(purge);
-        // Clocks differ a little, so the purge covers whatever is in memory when it arrives.
-        if (mayBeInMemory)
-          void memory.purge({ ...purge, atMs: memory.purgeTime(Math.max(purge.atMs, now())) });
+        if (!mayBeInMemory) return;
+        this.#purgeMemory(purge);
+        if (purge.by === 'uri') this.#removeLateWrites(purge.value).catch(() => undefined);
       },
-      missedPurges: () =>
-        void memory.purge({ by: 'everything', isSoft: false, atMs: memory.purgeTime(now()) }),
+      recorded: (purge, isLast) => {
+        this.#purges.end(purge, isLast);
+      },
+      reset: () => {
+        this.#purges.reset();
+      },
+      missedPurges: () => {
+        this.#purgeMemory(purgeOfEverything(now()));
+      },
       isInMemory: (key) => memory.peek(cacheKeyOf(key)).some((object) => memory.hitsOf(object) > 0),
     });
     this.#files = this.backing.hostFiles?.({ memory, keep: (address) => this.keep(address) });
@@ -86,10 +100,15 @@ export class TierHost {
     const counts = new ConnectionCounts(memory);
     const channel = new ThreadChannel(port);
     const arrived = this.#arrivals.join(counts);
-    port.on('close', arrived.leave);
+    const scans = new Map<number, () => void>();
+    port.on('close', () => {
+      arrived.leave();
+      for (const end of scans.values()) end();
+    });
     if (this.#files) port.on('close', this.#files.attach(channel, counts));
     channel.respond(LOAD_FROM_TIER, (address) => this.loadFromTier(address));
-    channel.respond(PURGE, async (purge) => {
+    channel.respond(PURGE, async ({ purge, serial }) => {
+      this.#purges.trackScan(purge, new Promise<void>((resolve) => scans.set(serial, resolve)));
       const done = this.purge(purge);
       arrived.count();
       await done;
@@ -102,6 +121,10 @@ export class TierHost {
       return undefined;
     });
     channel.onBusMessage(({ topic, value }) => {
+      if (topic === SCANNED.name) {
+        scans.get(SCANNED.read(value))?.();
+        scans.delete(SCANNED.read(value));
+      }
       if (topic === REMOVE.name) void this.remove(REMOVE.read(value));
       if (topic !== KEEP.name) return;
       void this.keep(KEEP.read(value)).then(() => {
@@ -116,7 +139,7 @@ export class TierHost {
     const since = this.#memory.moment;
     if (!(await this.#arrivals.complete())) return false;
     const found = await this.#read(address);
-    const response = found && this.#purges.apply(found.response);
+    const response = found && this.#purges.applyToRecord(found.response);
     if (!response) return false;
     const key = cacheKeyOf(address.key);
     const [known] = this.#memory.peek(key);
@@ -147,7 +170,7 @@ export class TierHost {
   }
 
   async purge(purge: Purge): Promise<void> {
-    this.#purges.add(purge);
+    this.#purges.begin(purge);
     const purging = this.backing.purge(purge);
     this.#running.add(purging);
     try {
@@ -170,6 +193,27 @@ export class TierHost {
     await this.backing.close();
   }
 
+  #purgeMemory(purge: Purge): void {
+    this.#purges.trackScan(purge, this.#memory.purge({ ...purge, atMs: this.#now(), isOrdered: true }));
+  }
+
+  /**
+   * This replica may have written a URL after another one deleted it. The purge covers such a record, but purges by URL are
+   * not kept for long, and earlier releases compare only clocks.
+   */
+  async #removeLateWrites(uri: string): Promise<void> {
+    for (const key of this.#recentKeys.get(uri) ?? []) {
+      const bytes = await this.backing.read({ key, uri });
+      const response = bytes && decodeRecord(key, bytes)?.response;
+      if (response && this.#purges.applyToRecord(response) !== response) await this.#drop({ key, uri });
+    }
+  }
+
+  #rememberWrite({ key, uri }: TierAddress): void {
+    const keys = this.#recentKeys.get(uri) ?? [];
+    if (!keys.includes(key)) this.#recentKeys.set(uri, [key, ...keys].slice(0, RECENT_KEYS));
+  }
+
   async #read(address: TierAddress): Promise<StoredRecord | FileObject | undefined> {
     try {
       const found = await (this.#files ? this.#files.find(address) : this.backing.read(address));
@@ -186,12 +230,29 @@ export class TierHost {
     }
   }
 
+  /** An object that was fetched just after a purge waits until that purge has a position, so that its record outlives it. */
   async #write(address: TierAddress): Promise<void> {
-    const [object] = this.#memory.peek(cacheKeyOf(address.key));
-    if (!object) return this.#drop(address);
-    // A purge may be known here before memory has carried it out.
-    const response = this.#purges.apply(object.response);
-    if (!response) return;
+    if (!this.#arrivals.isComplete) await this.#arrivals.complete();
+    const key = cacheKeyOf(address.key);
+    let [object] = this.#memory.peek(key);
+    if (object && this.#awaitsPurges(object.response)) {
+      await Promise.allSettled([...this.#purges.scansOf(object.response), ...this.#running]);
+      await this.backing.catchUp?.();
+      [object] = this.#memory.peek(key);
+    }
+    const response = object && this.#purges.recordOf(object.response, this.backing.positions);
+    return object && response ? this.#writeObject(address, object, response) : this.#drop(address);
+  }
+
+  #awaitsPurges(response: StoredResponse): boolean {
+    if (this.#purges.scansOf(response).length > 0) return true;
+    if (!this.backing.catchUp) return false;
+    const { positions } = this.backing;
+    return positions.length === 0 || this.#purges.wouldCover(response, positions);
+  }
+
+  #writeObject(address: TierAddress, object: StoredObject, response: StoredResponse): Promise<void> {
+    if (this.backing.locks) this.#rememberWrite(address);
     if (object.placement === 'disk' && this.#files)
       return this.#counted('set', this.#files.link(address, object, response));
     const usefulMs = usefulMsOf(address, response, this.#now());

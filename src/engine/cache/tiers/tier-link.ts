@@ -14,6 +14,7 @@ import {
   PURGE,
   LOAD_FROM_TIER,
   REMOVE,
+  SCANNED,
   type TierConnection,
 } from './tier-protocol.js';
 
@@ -106,7 +107,7 @@ export class TierLink implements LowerTier {
     else this.#dropLater(address);
   }
 
-  async purge(purge: Purge): Promise<void> {
+  async purge(purge: Purge, scan?: Promise<unknown>): Promise<void> {
     const link = this.#link;
     if (!link) {
       this.#missed.add(purge);
@@ -114,8 +115,12 @@ export class TierLink implements LowerTier {
     }
     // The tier sees this before this thread's client gets a response. See `TierHost`.
     link.counts.announcePurge();
+    const serial = link.counts.purges;
+    void Promise.allSettled([scan]).then(() => {
+      link.channel.notify({ topic: SCANNED.name, value: serial, keepsLast: false });
+    });
     try {
-      await within(PURGE_MS, link.channel.call(PURGE, purge));
+      await within(PURGE_MS, link.channel.call(PURGE, { purge, serial }));
     } catch (error) {
       // A running thread retries by itself. If the thread has exited, the purge was lost with it.
       if (this.#link !== link) this.#missed.add(purge);
@@ -125,7 +130,8 @@ export class TierLink implements LowerTier {
 
   /** The tier may hold an older version than clients have seen. */
   #dropLater({ key, uri }: TierAddress): void {
-    if (!isSeriesKey(key)) this.#missed.add({ by: 'uri', value: uri, isSoft: false, atMs: Date.now() });
+    if (!isSeriesKey(key))
+      this.#missed.add({ by: 'uri', value: uri, isSoft: false, atMs: Date.now(), isOrdered: true });
   }
 
   /** Sends the purges that could not be sent before. Returns false while some are left: the tier may be outdated until then. */

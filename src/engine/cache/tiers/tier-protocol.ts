@@ -9,7 +9,9 @@ import type { TierState } from './tier-state.js';
 
 /** Resolves with whether anything was loaded into memory. */
 export const LOAD_FROM_TIER = new ThreadMethod<TierAddress, boolean>('recall');
-export const PURGE = new ThreadMethod<Purge, undefined>('purge');
+export const PURGE = new ThreadMethod<{ readonly purge: Purge; readonly serial: number }, undefined>('purge');
+/** Memory has carried out the purge with this serial number. */
+export const SCANNED = new Topic<number>('scanned');
 export const KEEP = new Topic<TierAddress>('keep');
 export const REMOVE = new Topic<TierAddress>('remove');
 

@@ -86,13 +86,6 @@ export class SharedStore implements CacheStore {
     return this.moment !== since && this.#index.change(() => this.#purges.hasPurged(response, since));
   }
 
-  purgeTime(nowMs: number): number {
-    return Math.max(
-      nowMs,
-      this.#index.change(() => this.#memory.latestArrival[0] ?? 0),
-    );
-  }
-
   get statistics(): StoreStatistics {
     const { header } = this.#memory;
     return {
@@ -206,7 +199,6 @@ export class SharedStore implements CacheStore {
       return this.#publish(old.key, { response: next, placement: old.placement }, (index) => {
         if (!this.#isCurrent(old) || this.#purges.hasPurged(next, since)) return 0;
         index.withdraw(old.slot);
-        this.#recordArrival(next);
         return old.slot;
       });
     } finally {
@@ -283,18 +275,10 @@ export class SharedStore implements CacheStore {
       const isOutdated = this.#purges.hasPurged(response, since);
       if (isOutdated) index.discard(slot);
       else index.close(slot, bytesOf(description), text.bytes);
-      // What comes from the second tier has the time of another clock.
-      if (!isCold) this.#recordArrival(response);
       return isOutdated ? 0 : slot;
     });
     if (object && isCold) this.#memory.uses.set(slot, -1);
     return object;
-  }
-
-  /** The caller must hold the lock. */
-  #recordArrival({ arrivedAtMs }: StoredResponse): void {
-    const { latestArrival } = this.#memory;
-    latestArrival[0] = Math.max(latestArrival[0] ?? 0, arrivedAtMs);
   }
 
   /** `take` returns the slot that holds the body and is not visible; 0 if the body is gone. */

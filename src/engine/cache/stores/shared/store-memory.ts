@@ -41,8 +41,6 @@ export const UNUSED_SLOT = 7;
 export const QUEUES = 8;
 /** The header cell that stores how many cells the leases of a slot occupy, with one bit for each thread. */
 export const LEASE_CELLS = 20;
-/** Two cells. */
-const LATEST_ARRIVAL = 22;
 
 /**
  * A store in one block of shared memory, as large as its budget: first the tables, then the slab that holds
@@ -99,8 +97,6 @@ export class StoreMemory {
 
   readonly purges: Cells;
   readonly purgeRing: Buffer;
-  /** The latest arrival time of a response that this process has stored, in ms since the Unix epoch. */
-  readonly latestArrival: Float64Array;
   /** See SlabSpace. */
   readonly tags: Cells;
   readonly slab: Buffer;
@@ -152,7 +148,6 @@ export class StoreMemory {
     this.purges = take(PURGE_LOG_CELLS);
     this.purgeRing = Buffer.from(shared, at, ringBytesOf(shared.byteLength));
     at += this.purgeRing.length;
-    this.latestArrival = new Float64Array(shared, LATEST_ARRIVAL * CELL, 1);
     this.tags = take(this.units);
     this.slabAt = Math.ceil(at / UNIT) * UNIT;
     this.slab = Buffer.from(shared, this.slabAt, this.units * UNIT);

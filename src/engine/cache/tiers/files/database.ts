@@ -82,6 +82,10 @@ export class Database {
     );
   }
 
+  removePurge(purge: Purge): void {
+    this.run('DELETE FROM purges WHERE meant = ? AND at = ?', rowKeyOf(purge), purge.atMs);
+  }
+
   close(): void {
     this.#database.close();
   }
@@ -91,6 +95,10 @@ export class Database {
     if (!statement) this.#statements.set(sql, (statement = this.#database.prepare(sql)));
     return statement;
   }
+}
+
+export function rowKeyOf(purge: Purge): string {
+  return rowOf(purge)[0];
 }
 
 /** A row holds its purge twice: whole, and as target and time. */

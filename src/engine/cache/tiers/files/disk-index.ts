@@ -7,11 +7,14 @@
  */
 import { chmodSync, statSync } from 'node:fs';
 
+import { compareText } from '../../../../shared/util/collections/collections.js';
 import { fnv1a } from '../../../../shared/util/hash.js';
 import type { Purge } from '../../stores/purge.js';
+import { MAIN_LOG, positionAfter, positionOf } from '../log-position.js';
 import type { TierAddress } from '../lower-tier.js';
+import { PurgeList } from '../purge-list.js';
 import type { BodyLocation } from './body-reference.js';
-import { blobOf, Database, type Row } from './database.js';
+import { blobOf, Database, type Row, rowKeyOf } from './database.js';
 
 export const FILE_VERSION = 2;
 
@@ -22,7 +25,8 @@ export const PAGE_BYTES = 4096;
  */
 const USUAL_LOG_PAGES = 1_000;
 const MAX_LOG_PAGES = 8_000;
-const MAX_PURGES = 20_000;
+/** The table of purges is compacted when it has doubled, and has grown by at least this many rows. */
+const MIN_ADDED_PURGES = 256;
 /** Larger transactions would let the log outgrow its share of the size limit. */
 const ROWS_AT_ONCE = 32;
 
@@ -68,11 +72,13 @@ export class DiskIndex {
   fileBytes: number;
   /** A power loss could bring back an object that `remove` has removed, and with it undo a later purge of its URL. */
   hasUnsyncedRemoval = false;
+  /** The position of the latest ordered purge, whose row is never deleted. Valid after `compactPurges`. */
+  position = positionOf(MAIN_LOG, 0);
   readonly #database: Database;
   readonly #path: string;
   readonly #inode: bigint;
   readonly #logBytes: number;
-  #purgesAdded = 0;
+  #untilCompaction = MIN_ADDED_PURGES;
 
   /** Throws if the file cannot be opened. */
   constructor(path: string, maxBytes: number) {
@@ -92,7 +98,6 @@ export class DiskIndex {
       const totals = this.#database.get('SELECT total(objects) AS objects, total(bytes) AS bytes FROM files');
       this.objects = Number(totals?.['objects']);
       this.fileBytes = Number(totals?.['bytes']);
-      this.#forgetPurges();
     } catch (error) {
       this.close();
       throw error;
@@ -153,6 +158,12 @@ export class DiskIndex {
 
   objectsOf({ uri }: Pick<TierAddress, 'uri'>): readonly IndexedObject[] {
     return this.#database.all('SELECT * FROM objects WHERE uri = ?', fnv1a(uri)).map(objectOf);
+  }
+
+  /** The object with the next key. */
+  after(key: string): IndexedObject | undefined {
+    const row = this.#database.get('SELECT * FROM objects WHERE key > ? ORDER BY key LIMIT 1', key);
+    return row && objectOf(row);
   }
 
   objectsIn(file: number): readonly IndexedObject[] {
@@ -221,14 +232,43 @@ export class DiskIndex {
     this.fileBytes -= this.#database.number('DELETE FROM files WHERE id = ? RETURNING bytes', id);
   }
 
-  /** @throws DamagedPurges */
-  purges(): readonly Purge[] {
-    return this.#database.purges();
+  /**
+   * Deletes the purges that later ones have replaced, applies the limits of {@link PurgeList}, and returns the rest.
+   * @throws DamagedPurges
+   */
+  compactPurges(): readonly Purge[] {
+    const stored = this.#database
+      .purges()
+      .toSorted((a, b) => compareText(a.position ?? '', b.position ?? ''));
+    this.position = stored.at(-1)?.position ?? this.position;
+    const list = new PurgeList();
+    for (const purge of stored) list.add(purge);
+    const kept = list.all();
+    const [before, after] = [new Set(stored), new Set(kept)];
+    const added = kept.filter((purge) => !before.has(purge));
+    for (const purge of added) this.#database.addPurge(purge);
+    // An added purge may have updated the row of a stored one.
+    const updated = new Set(added.map(rowKeyOf));
+    this.removePurges(stored.filter((purge) => !after.has(purge) && !updated.has(rowKeyOf(purge))));
+    this.#untilCompaction = Math.max(MIN_ADDED_PURGES, kept.length);
+    return kept;
   }
 
-  addPurge(purge: Purge): void {
-    this.#database.addPurge(purge);
-    if (++this.#purgesAdded % MAX_PURGES === 0) this.#forgetPurges();
+  /** Returns the purge as it is stored, with a position if it is ordered. */
+  addPurge(purge: Purge): Purge {
+    const stored = purge.isOrdered ? { ...purge, position: positionAfter(this.position) } : purge;
+    this.#database.addPurge(stored);
+    this.position = stored.position ?? this.position;
+    if (--this.#untilCompaction === 0) this.compactPurges();
+    return stored;
+  }
+
+  removePurges(purges: readonly Purge[]): void {
+    const removed = purges.filter(({ position }) => position !== this.position);
+    for (let at = 0; at < removed.length; at += ROWS_AT_ONCE)
+      this.#database.transaction(() => {
+        for (const purge of removed.slice(at, at + ROWS_AT_ONCE)) this.#database.removePurge(purge);
+      });
   }
 
   /** Makes all changes so far survive a power loss. */
@@ -239,16 +279,6 @@ export class DiskIndex {
 
   close(): void {
     this.#database.close();
-  }
-
-  /** Drops the oldest purges. The objects that they covered must not return, so everything older is invalidated. */
-  #forgetPurges(): void {
-    const atMs = this.#database.number('SELECT at FROM purges ORDER BY at DESC LIMIT 1 OFFSET ?', MAX_PURGES);
-    if (atMs === 0) return;
-    this.#database.transaction(() => {
-      this.#database.run('DELETE FROM purges WHERE at <= ?', atMs);
-      this.#database.addPurge({ by: 'everything', isSoft: false, atMs });
-    });
   }
 }
 

@@ -4,9 +4,9 @@ import { crc32 } from 'node:zlib';
 
 import type { StoredResponse } from '../../stored-response.js';
 import { fnv1a } from '../../../../shared/util/hash.js';
-import { expiredAt, isMeant, type Purge } from '../../stores/purge.js';
+import { expiredAt, isMeant, ownerOf, type Purge } from '../../stores/purge.js';
 import type { TierAddress } from '../lower-tier.js';
-import { decodeRecord, encodeRecord } from '../record.js';
+import { decodeRecord, encodeRecord, type StoredRecord } from '../record.js';
 import type { BodyLocation } from './body-reference.js';
 import type { UnverifiedFile } from './checksums.js';
 import { DataFiles, type FileUsers, type SparedObject } from './data-files.js';
@@ -116,12 +116,13 @@ export class DiskStore {
       // An earlier release has run since these files were written, and its purges by URL have not reached them.
       for (const file of index.oldestFiles(Number.MAX_SAFE_INTEGER)) index.empty(file);
     }
-    for (const purge of this.#old?.purges() ?? []) index.addPurge(purge);
+    // The ordered ones are this release's own, which the index has too.
+    for (const purge of this.#old?.purges() ?? []) if (!purge.isOrdered) index.addPurge(purge);
     if (index.isMigrating !== this.isMigrating) index.isMigrating = this.isMigrating;
     files.sweep();
     files.makeRoom(0);
     files.spared.length = 0;
-    return index.purges();
+    return index.compactPurges();
   }
 
   /** Returns a whole record. */
@@ -181,19 +182,20 @@ export class DiskStore {
     this.#old?.remove(address);
   }
 
-  /** A purge by `uri` is applied to its objects at once, so it need not be remembered. */
-  purge(purge: Purge): void {
+  /** Returns the purge as it is stored. A purge by `uri` is applied to its objects at once instead. */
+  purge(purge: Purge): Purge | undefined {
     this.#old?.purge(purge);
     if (purge.by === 'uri') {
       const objects = this.index.objectsOf({ uri: purge.value });
-      if (objects.length === 0 && !this.index.hasUnsyncedRemoval) return;
       for (const object of objects) this.#purgeObject(object, purge);
-    } else {
-      this.index.addPurge(purge);
-      this.files.makeRoom(0);
-      this.appendSpared();
+      if (objects.length > 0 || this.index.hasUnsyncedRemoval) this.index.sync();
+      return undefined;
     }
+    const stored = this.index.addPurge(purge);
+    this.files.makeRoom(0);
+    this.appendSpared();
     this.index.sync();
+    return stored;
   }
 
   /** Moves one record of format 1, or deletes that file when it is empty. A record for which there is no room is evicted. */
@@ -257,26 +259,33 @@ export class DiskStore {
     return checksums ? { ...found, unverified: { path: this.files.pathOf(file), length, checksums } } : found;
   }
 
-  /** A body that memory may still refer to stays, unless the purge removes that reference too. */
-  #purgeObject(object: IndexedObject, purge: Purge): void {
-    const head = decodeHead(object);
-    if (head && !isMeant(head.response, purge)) return;
-    if (head && purge.isSoft) {
-      const response = expiredAt(head.response, purge.atMs) ?? head.response;
-      this.index.put([{ ...object, head: encodeHead(object.key, response, head.checksum) }]);
-    } else if (purge.isSoft) this.#expireRecord(object, purge);
-    else this.index.remove(object.key);
+  /** Stores the description that `change` returns, or removes the object if it returns undefined. */
+  revise(object: IndexedObject, change: (response: StoredResponse) => StoredResponse | undefined): void {
+    const { key } = object;
+    const stored = object.head ? decodeHead(object) : this.#recordOf(object);
+    const response = stored && change(stored.response);
+    if (!response) this.index.remove(key);
+    else if (response === stored.response) return;
+    else if ('checksum' in stored)
+      this.index.put([{ ...object, head: encodeHead(key, response, stored.checksum) }]);
+    // No byte is overwritten, so a whole record is appended.
+    else this.write({ key, uri: response.uri }, encodeRecord(key, { ...stored, response }));
   }
 
-  /** No byte is overwritten, so the expired record is appended. */
-  #expireRecord(object: IndexedObject, purge: Purge): void {
+  /** A body that memory may still refer to stays, unless the purge removes that reference too. */
+  #purgeObject(object: IndexedObject, purge: Purge): void {
+    // A write invalidates in every namespace, so its records need not be read.
+    if (!object.head && !purge.isSoft && ownerOf(purge) === '') this.index.remove(object.key);
+    else
+      this.revise(object, (response) => {
+        if (!isMeant(response, purge)) return response;
+        return purge.isSoft ? (expiredAt(response, purge.atMs) ?? response) : undefined;
+      });
+  }
+
+  #recordOf(object: IndexedObject): StoredRecord | undefined {
     const bytes = this.files.read(object, object.length);
-    const record = bytes && decodeRecord(object.key, bytes);
-    const response =
-      record && isMeant(record.response, purge) ? expiredAt(record.response, purge.atMs) : undefined;
-    if (!record) this.index.remove(object.key);
-    else if (response)
-      this.write({ key: object.key, uri: response.uri }, encodeRecord(object.key, { ...record, response }));
+    return bytes && decodeRecord(object.key, bytes);
   }
 
   /** Without room, the older versions are removed, because clients have seen the newer ones. */

@@ -1,10 +1,11 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 
 import type { Logger } from '../../../../shared/telemetry/logger.js';
 import { messageOf } from '../../../../shared/util/errors.js';
-import type { Purge } from '../../stores/purge.js';
+import { type Purge, purgeOfEverything } from '../../stores/purge.js';
+import { MAIN_LOG, positionOf } from '../log-position.js';
 import type { TierAddress } from '../lower-tier.js';
 import { MissedPurges } from '../missed-purges.js';
 import { OutdatedRecords } from '../outdated-records.js';
@@ -16,6 +17,7 @@ import { DamagedPurges } from './database.js';
 import { DiskStore, folderOf, type NewObject } from './disk-store.js';
 import { FileHost, type FileHostOptions } from './file-host.js';
 import { PendingPurges } from './pending-purges.js';
+import { PurgeSweep } from './purge-sweep.js';
 import { WriteGroup } from './write-group.js';
 
 export interface FilesTierOptions {
@@ -30,6 +32,9 @@ export interface FilesTierOptions {
 const RETRY_MS = 1_000;
 /** Migration yields to lookups after this long, in ms. */
 const MIGRATION_SLICE_MS = 10;
+/** A sweep of purges takes at most a fifth of the thread's time. */
+const SWEEP_SLICE_MS = 2;
+const SWEEP_PAUSE_MS = 8;
 /** On a full disk small writes succeed between large ones that fail. The disk counts as full for this long, in ms. */
 const QUIET_MS = 10_000;
 
@@ -57,6 +62,8 @@ export class FilesTier implements TierBacking {
   readonly #outdated = new OutdatedRecords();
   readonly #group: WriteGroup;
   #file: DiskStore | undefined;
+  #sweep: PurgeSweep | undefined;
+  #isSweeping = false;
   #evictions = 0;
 
   constructor(options: FilesTierOptions, events: BackingEvents) {
@@ -83,6 +90,10 @@ export class FilesTier implements TierBacking {
 
   get problem(): string | undefined {
     return this.#log.problem;
+  }
+
+  get positions(): readonly string[] {
+    return this.#file ? [this.#file.index.position] : [];
   }
 
   hostFiles(options: Omit<FileHostOptions, 'tier'>): FileHost {
@@ -130,8 +141,10 @@ export class FilesTier implements TierBacking {
   purge(purge: Purge): Promise<void> {
     this.#group.flush();
     if (!this.#file) this.#postpone(purge);
+    // Nothing is read from a closed directory, and it gets the purge when it is opened.
+    this.#events.recorded?.(purge, true);
     return this.#erase((file) => {
-      file.purge(purge);
+      this.#apply(file, purge);
     });
   }
 
@@ -196,6 +209,28 @@ export class FilesTier implements TierBacking {
       this.#applyPending(file);
       file.files.sweep();
     }).catch(() => undefined);
+    // The next check continues after a failure.
+    if (!this.#isSweeping) this.#retirePurges().catch(() => undefined);
+  }
+
+  async #retirePurges(): Promise<void> {
+    this.#isSweeping = true;
+    try {
+      while (this.#file && this.#sweep?.isDue === true) {
+        await this.use(() => {
+          const left = this.#sweep?.step(SWEEP_SLICE_MS);
+          if (left) this.#reportAll(left);
+        });
+        await pause(SWEEP_PAUSE_MS, undefined, { ref: false });
+      }
+    } finally {
+      this.#isSweeping = false;
+    }
+  }
+
+  #reportAll(purges: readonly Purge[]): void {
+    this.#events.reset?.();
+    for (const purge of purges) this.#events.purged(purge, false);
   }
 
   /** Moves the records of format 1 in the background. They are served from the old file until then. */
@@ -241,22 +276,29 @@ export class FilesTier implements TierBacking {
   }
 
   #catchUp(file: DiskStore): void {
-    for (const purge of file.start()) this.#events.purged(purge, false);
+    const stored = file.start();
+    this.#reportAll(stored);
+    this.#sweep = new PurgeSweep(file);
+    for (const purge of stored) this.#sweep.count(purge);
     for (const address of this.#outdated.first(Infinity)) {
       file.remove(address);
       this.#outdated.delete(address);
     }
-    for (const purge of this.#missed.take()) {
-      file.purge(purge);
-      this.#events.purged(purge, false);
-    }
+    for (const purge of this.#missed.take()) this.#apply(file, purge);
     this.#applyPending(file);
+  }
+
+  #apply(file: DiskStore, purge: Purge): void {
+    const stored = file.purge(purge);
+    if (!stored) return;
+    this.#sweep?.count(stored);
+    this.#events.purged(stored, false);
   }
 
   #applyPending(file: DiskStore): void {
     this.#pending.drain((purge) => {
-      file.purge(purge);
-      this.#events.purged(purge, true);
+      // A purge by URL is complete, so it gets a position that no record precedes.
+      this.#events.purged(file.purge(purge) ?? { ...purge, position: positionOf(MAIN_LOG, 0) }, true);
     });
   }
 
@@ -298,7 +340,7 @@ export class FilesTier implements TierBacking {
   /** Takes effect when the file is opened, and replaces the purges that wait for that. */
   #invalidateAll(): void {
     const atMs = Math.max(Date.now(), ...this.#missed.take().map((purge) => purge.atMs));
-    this.#missed.add({ by: 'everything', isSoft: false, atMs });
+    this.#missed.add(purgeOfEverything(atMs));
   }
 
   #report(problem: string, error: unknown): void {

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { isPurge, type Purge } from '../../stores/purge.js';
+import { isPurge, type Purge, purgeOfEverything } from '../../stores/purge.js';
 import { makeFolder } from './database.js';
 
 /** With more files waiting, a process replaces its further purges by one purge of everything. */
@@ -30,7 +30,7 @@ export class PendingPurges {
     if (this.#room <= 0) this.#room = MAX_FILES - this.#names().length;
     const isFull = this.#room-- <= 0;
     const path = join(this.#folder, `${this.#self}-${isFull ? 'all' : String(this.#written++)}`);
-    const kept: Purge = isFull ? { by: 'everything', isSoft: false, atMs: purge.atMs } : purge;
+    const kept: Purge = isFull ? purgeOfEverything(purge.atMs) : purge;
     // The owner must never see half a file.
     writeFileSync(path, JSON.stringify(kept), { mode: 0o660 });
     renameSync(path, path + SUFFIX);
@@ -58,5 +58,5 @@ function purgeIn(path: string): Purge {
   } catch {
     // Handled below.
   }
-  return { by: 'everything', isSoft: false, atMs: Date.now() };
+  return purgeOfEverything(Date.now());
 }

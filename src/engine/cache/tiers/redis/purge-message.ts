@@ -5,6 +5,8 @@ import { isPurge, type Purge } from '../../stores/purge.js';
 export interface PurgeMessage {
   /** The replica that sent it, or {@link TIER_ONLY}. */
   readonly from: string;
+  /** Tells equal purges of one sender apart. Releases before 0.5.0 send none. */
+  readonly serial?: number | undefined;
   /** On the channel: the ID of its stream entry. */
   readonly id?: string;
   /** In the URL stream: the digest of the URL, which names its Redis key. */

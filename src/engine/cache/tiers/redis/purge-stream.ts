@@ -1,23 +1,24 @@
+import { MAX_PURGES } from '../purge-list.js';
 import type { RedisClient } from './create-client.js';
 import { parseMessage, type PurgeMessage } from './purge-message.js';
 
-/** Redis trims a stream to about this length. */
-const MAX_STREAM_ENTRIES = 20_000;
 const PAGE_ENTRIES = 1_000;
 
 /** The difference between a stream and what this replica knows of it. */
 export interface StreamChanges {
   /** Entries that this replica has not seen yet. */
-  readonly unseen: readonly PurgeMessage[];
+  readonly unseen: readonly Entry[];
   /** Entries that Redis had and has lost, through a restart, a failover or an eviction. */
   readonly lost: readonly PurgeMessage[];
   /** Redis may have lost more entries than this replica remembers. */
   readonly hasLostMore: boolean;
   /** Redis trimmed entries before this replica saw them. */
   readonly hasGap: boolean;
+  /** The first entry, if this replica has never seen some that were trimmed, also before it started. */
+  readonly afterTrimmed?: Entry | undefined;
 }
 
-interface Entry {
+export interface Entry {
   readonly id: string;
   readonly message: PurgeMessage;
 }
@@ -34,17 +35,20 @@ export class PurgeStream {
   #hasRead = false;
   #lastId: string | undefined;
 
-  constructor(client: RedisClient, key: string, maxEntries = MAX_STREAM_ENTRIES) {
+  constructor(client: RedisClient, key: string, maxEntries = MAX_PURGES) {
     this.#client = client;
     this.#key = key;
     this.#maxEntries = maxEntries;
   }
 
+  /** `changes` has returned every entry up to this one. */
+  get lastId(): string {
+    return this.#lastId ?? '0-0';
+  }
+
   /** Resolves with the ID of the new entry. */
   async append(message: PurgeMessage): Promise<string> {
-    const text = JSON.stringify(message);
-    const id =
-      (await this.#client.xadd(this.#key, 'MAXLEN', '~', this.#maxEntries, '*', 'purge', text)) ?? '';
+    const id = await appendEntry(this.#client, this.#key, message, this.#maxEntries);
     this.record(id, message);
     return id;
   }
@@ -64,7 +68,7 @@ export class PurgeStream {
   async changes(isReconnected: boolean): Promise<StreamChanges> {
     const lastId = this.#lastId;
     if (isReconnected || lastId === undefined) return this.#compareAll();
-    const [first, ...entries] = await this.#read(lastId);
+    const [first, ...entries] = await readEntries(this.#client, this.#key, lastId);
     if (first?.id !== lastId) return this.#compareAll();
     this.#lastId = entries.at(-1)?.id ?? lastId;
     return { unseen: this.#recordAll(entries), lost: [], hasLostMore: false, hasGap: false };
@@ -72,7 +76,7 @@ export class PurgeStream {
 
   async #compareAll(): Promise<StreamChanges> {
     const known = new Map(this.#journal);
-    const entries = await this.#read('-');
+    const entries = await readEntries(this.#client, this.#key, '-');
     const present = new Set(entries.map(({ message }) => nameOf(message)));
     const [first] = entries;
     const trimmedBefore = first && entries.length >= this.#maxEntries ? first.id : undefined;
@@ -80,11 +84,12 @@ export class PurgeStream {
       .filter(([name, { id }]) => !present.has(name) && !isBefore(id, trimmedBefore ?? '0-0'))
       .map(([, { message }]) => message);
     const hasLostMore = this.#isTruncated && lost.length === known.size;
-    const hasGap = this.#hasRead && trimmedBefore !== undefined && this.#isAfterGap(first);
+    const afterTrimmed = trimmedBefore !== undefined && this.#isAfterGap(first) ? first : undefined;
+    const hasGap = this.#hasRead && afterTrimmed !== undefined;
     this.#hasRead = true;
     this.#isTruncated ||= trimmedBefore !== undefined;
     this.#lastId = entries.at(-1)?.id;
-    return { unseen: this.#recordAll(entries), lost, hasLostMore, hasGap };
+    return { unseen: this.#recordAll(entries), lost, hasLostMore, hasGap, afterTrimmed };
   }
 
   #isAfterGap(first: Entry | undefined): boolean {
@@ -92,27 +97,9 @@ export class PurgeStream {
     return isBefore(this.#lastId ?? '0-0', first.id);
   }
 
-  /** Returns the messages that were not known. */
-  #recordAll(entries: readonly Entry[]): readonly PurgeMessage[] {
-    return entries
-      .filter(({ id, message }) => this.record(id, message) === undefined)
-      .map(({ message }) => message);
-  }
-
-  /** Reads from an ID, inclusive, to the end. Stops early on a stream that grows as fast as it is read. */
-  async #read(fromId: string): Promise<readonly Entry[]> {
-    const entries: Entry[] = [];
-    let from = fromId;
-    for (let read = 0; read < 2 * this.#maxEntries; read += PAGE_ENTRIES) {
-      const page = await this.#client.xrange(this.#key, from, '+', 'COUNT', PAGE_ENTRIES);
-      for (const [id, [, text = '']] of page) {
-        const message = id === entries.at(-1)?.id ? undefined : parseMessage(text);
-        if (message) entries.push({ id, message });
-        from = id;
-      }
-      if (page.length < PAGE_ENTRIES) break;
-    }
-    return entries;
+  /** Returns the entries that were not known. */
+  #recordAll(entries: readonly Entry[]): readonly Entry[] {
+    return entries.filter(({ id, message }) => this.record(id, message) === undefined);
   }
 
   #dropOldest(): void {
@@ -122,10 +109,41 @@ export class PurgeStream {
   }
 }
 
-function nameOf({ from, digest, purge }: PurgeMessage): string {
+/** Resolves with the ID of the new entry. Redis trims the stream to about `maxEntries`. */
+export async function appendEntry(
+  client: RedisClient,
+  key: string,
+  message: PurgeMessage,
+  maxEntries = MAX_PURGES,
+): Promise<string> {
+  return (await client.xadd(key, 'MAXLEN', '~', maxEntries, '*', 'purge', JSON.stringify(message))) ?? '';
+}
+
+/** Reads from an ID, inclusive, to the end. Stops early on a stream that grows as fast as it is read. */
+export async function readEntries(
+  client: RedisClient,
+  key: string,
+  fromId: string,
+): Promise<readonly Entry[]> {
+  const entries: Entry[] = [];
+  let from = fromId;
+  for (let read = 0; read < 2 * MAX_PURGES; read += PAGE_ENTRIES) {
+    const page = await client.xrange(key, from, '+', 'COUNT', PAGE_ENTRIES);
+    for (const [id, [, text = '']] of page) {
+      const message = id === entries.at(-1)?.id ? undefined : parseMessage(text);
+      if (message) entries.push({ id, message });
+      from = id;
+    }
+    if (page.length < PAGE_ENTRIES) break;
+  }
+  return entries;
+}
+
+function nameOf({ from, serial, digest, purge }: PurgeMessage): string {
   const value = digest ?? (purge.by === 'everything' ? null : purge.value);
   return JSON.stringify([
     from,
+    serial,
     purge.by,
     value,
     purge.namespace,

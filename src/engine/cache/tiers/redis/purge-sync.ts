@@ -7,12 +7,14 @@ import { Cluster } from 'ioredis';
 
 import type { Logger } from '../../../../shared/telemetry/logger.js';
 import { messageOf } from '../../../../shared/util/errors.js';
-import type { Purge } from '../../stores/purge.js';
+import { type Purge, purgeOfEverything } from '../../stores/purge.js';
+import { MAIN_LOG, positionOf, URL_LOG } from '../log-position.js';
 import type { BackingEvents } from '../tier-backing.js';
 import type { RedisClient } from './create-client.js';
+import { PurgeArchive } from './purge-archive.js';
 import { PurgeChannel } from './purge-channel.js';
 import { type PurgeMessage, TIER_ONLY } from './purge-message.js';
-import { PurgeStream } from './purge-stream.js';
+import { type Entry, PurgeStream } from './purge-stream.js';
 import { digestOf, type RedisKeys } from './redis-keys.js';
 
 /**
@@ -70,8 +72,6 @@ interface PurgeSyncOptions {
   readonly onError: (error: unknown) => void;
 }
 
-/** Lower than every ID that Redis generates, so only one replica can write it, and only as the first entry. */
-const FIRST_ID = '0-1';
 /** How often the streams are read, with and without the channel, in ms. */
 const POLL_MS = 1_000;
 const FAST_POLL_MS = 200;
@@ -80,6 +80,8 @@ const FIRST_RETRY_MS = 25;
 const MAX_URL_LENGTH = 512;
 const CLOCK_SKEW_MS = 5_000;
 const RESTORE_BATCH = 500;
+/** If the first read finds more purges in a stream, emptying memory is cheaper than applying them. */
+const MAX_FIRST_PURGES = 1_000;
 
 export class PurgeSync {
   /** Every purge of the other replicas is known, so records from Redis can be checked against them. */
@@ -89,6 +91,13 @@ export class PurgeSync {
   readonly #channel: PurgeChannel;
   readonly #purges: PurgeStream;
   readonly #urlPurges: PurgeStream;
+  readonly #archive: PurgeArchive;
+  #positions: readonly string[] = [];
+  #serial = 0;
+  /** Set until the purges that were trimmed before this entry have been read from the archive. */
+  #afterTrimmed: Entry | undefined;
+  #polling = Promise.resolve();
+  #nextPoll: Promise<void> | undefined;
   readonly #server: ServerIdentity;
   /** Memory holds nothing that is older. */
   readonly #processStartMs = Date.now() - process.uptime() * 1000 - CLOCK_SKEW_MS;
@@ -114,6 +123,7 @@ export class PurgeSync {
     this.#channel = new PurgeChannel({ client, subscriber, name: keys.purges, logger, onMessage, onClose });
     this.#purges = new PurgeStream(client, keys.purges);
     this.#urlPurges = new PurgeStream(client, keys.urlPurges);
+    this.#archive = new PurgeArchive(client, keys);
     this.#server = new ServerIdentity(client, keys.server);
     client.on('close', onClose);
     for (const connection of [client, subscriber]) {
@@ -122,6 +132,20 @@ export class PurgeSync {
       });
     }
     this.#schedule(0);
+  }
+
+  /** See `TierBacking.positions`. After a failover, those of the previous server mean nothing. */
+  get positions(): readonly string[] {
+    return this.isComplete ? this.#positions : [];
+  }
+
+  /** Resolves after a read of the streams that began after this call. Never rejects. */
+  poll(): Promise<void> {
+    this.#nextPoll ??= this.#polling.then(() => {
+      this.#nextPoll = undefined;
+      return (this.#polling = this.#poll());
+    });
+    return this.#nextPoll;
   }
 
   close(): void {
@@ -135,11 +159,13 @@ export class PurgeSync {
    * when Redis is full: connected replicas have the purge then, but replicas that connect later would not.
    */
   async purge(purge: Purge): Promise<{ readonly unrecorded: unknown } | undefined> {
-    const entry = entryOf({ from: this.#self, purge });
+    const message = { from: this.#self, serial: this.#serial++, purge };
+    const entry = entryOf(message);
     await this.#unlink(entry);
     const result = await this.#record(entry).catch((unrecorded: unknown) => ({ unrecorded }));
     const isRecorded = typeof result === 'string';
-    await this.#channel.publish({ from: this.#self, ...(isRecorded && { id: result }), purge });
+    if (isRecorded && purge.isOrdered) this.#options.events.purged(purgeOf({ id: result, message }), false);
+    await this.#channel.publish({ ...message, ...(isRecorded && { id: result }) });
     return isRecorded ? undefined : result;
   }
 
@@ -149,26 +175,37 @@ export class PurgeSync {
 
   async #record(entry: PurgeMessage): Promise<string> {
     if (entry.digest === undefined) await this.#beginStream();
-    return this.#streamOf(entry).append(entry);
+    return this.#append(entry);
+  }
+
+  async #append(message: PurgeMessage): Promise<string> {
+    const id = await this.#streamOf(message).append(message);
+    const purge = purgeOf({ id, message });
+    if (message.from === TIER_ONLY) this.#options.events.purged(purge, false);
+    if (message.digest === undefined) await this.#archive.add(purge);
+    return id;
   }
 
   #streamOf({ digest }: PurgeMessage): PurgeStream {
     return digest === undefined ? this.#purges : this.#urlPurges;
   }
 
-  #receive({ id, from, purge }: PurgeMessage): void {
+  #receive(message: PurgeMessage): void {
+    const { id, from, purge } = message;
     if (from === this.#self) return;
-    const entry = entryOf({ from, purge });
+    const entry = entryOf(message);
     if (id !== undefined && this.#streamOf(entry).record(id, entry) === id) return;
-    this.#options.events.purged(purge, true);
+    this.#options.events.purged(id === undefined ? purge : purgeOf({ id, message }), true);
+    if (entry.digest === undefined) this.#archive.noteUnarchived([entry]).catch(this.#options.onError);
   }
 
   #schedule(ms: number): void {
     clearTimeout(this.#timer);
-    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), ms);
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.poll(), ms);
   }
 
   async #poll(): Promise<void> {
+    clearTimeout(this.#timer);
     this.#timer = undefined;
     try {
       await this.#sync();
@@ -191,6 +228,11 @@ export class PurgeSync {
     this.#comparedAtDisconnects = -1;
     for (const stream of [this.#purges, this.#urlPurges]) await this.#catchUp(stream, isReconnected);
     this.#comparedAtDisconnects = disconnects;
+    await this.#recoverTrimmed();
+    this.#positions = [
+      positionAt(MAIN_LOG, this.#purges.lastId),
+      positionAt(URL_LOG, this.#urlPurges.lastId),
+    ];
     this.#hasRead = true;
     this.isComplete = (await this.#verifyServer()) && disconnects === this.#disconnects;
     if (!this.isComplete) return;
@@ -201,30 +243,48 @@ export class PurgeSync {
   /** Redis may have evicted the stream and kept the objects that it purged. A stream therefore begins with a purge of everything. */
   async #beginStream(): Promise<void> {
     const { client, keys } = this.#options;
-    if ((await client.exists(keys.purges)) > 0) return;
-    const text = JSON.stringify(invalidation(Date.now()));
-    await client.xadd(keys.purges, FIRST_ID, 'purge', text).catch(async (error: unknown) => {
-      // Another replica may have been faster.
-      if ((await client.exists(keys.purges)) === 0) throw error;
+    if ((await client.exists(keys.purges)) === 0) await this.#append(this.#invalidation(Date.now()));
+  }
+
+  async #recoverTrimmed(): Promise<void> {
+    if (!this.#afterTrimmed) return;
+    this.isComplete = false;
+    await this.#archive.recover(purgeOf(this.#afterTrimmed), (purge) => {
+      this.#options.events.purged(purge, false);
     });
+    this.#afterTrimmed = undefined;
+  }
+
+  /** Nothing shows whether an ordered purge of the first read is older than this process, so memory carries it out too. */
+  #report(unseen: readonly Entry[]): void {
+    const { events } = this.#options;
+    const emptiesMemory = !this.#hasRead && unseen.length > MAX_FIRST_PURGES;
+    if (emptiesMemory) events.missedPurges?.();
+    for (const entry of unseen) {
+      const { from, purge } = entry.message;
+      const isRecent = this.#hasRead || purge.isOrdered === true || purge.atMs >= this.#processStartMs;
+      if (from !== this.#self)
+        events.purged(purgeOf(entry), isRecent && from !== TIER_ONLY && !emptiesMemory);
+    }
   }
 
   async #catchUp(stream: PurgeStream, isReconnected: boolean): Promise<void> {
-    const { events } = this.#options;
-    const { unseen, lost, hasLostMore, hasGap } = await stream.changes(isReconnected);
-    for (const { from, purge } of unseen) {
-      const mayBeInMemory = from !== TIER_ONLY && (this.#hasRead || purge.atMs >= this.#processStartMs);
-      if (from !== this.#self) events.purged(purge, mayBeInMemory);
+    const { events, onError } = this.#options;
+    const { unseen, lost, hasLostMore, hasGap, afterTrimmed } = await stream.changes(isReconnected);
+    this.#report(unseen);
+    if (stream === this.#purges) {
+      this.#afterTrimmed = afterTrimmed ?? this.#afterTrimmed;
+      await this.#archive.noteUnarchived(unseen.map(({ message }) => message)).catch(onError);
     }
     if (hasGap) events.missedPurges?.();
     if (hasLostMore) await this.#invalidate(Date.now());
     for (let at = 0; at < lost.length; at += RESTORE_BATCH)
-      await Promise.all(lost.slice(at, at + RESTORE_BATCH).map((entry) => this.#restore(stream, entry)));
+      await Promise.all(lost.slice(at, at + RESTORE_BATCH).map((entry) => this.#restore(entry)));
   }
 
-  async #restore(stream: PurgeStream, entry: PurgeMessage): Promise<void> {
+  async #restore(entry: PurgeMessage): Promise<void> {
     await this.#unlink(entry);
-    await stream.append(entry);
+    await this.#append(entry);
   }
 
   /**
@@ -246,24 +306,33 @@ export class PurgeSync {
   }
 
   async #invalidate(atMs: number): Promise<void> {
-    const { logger, events } = this.#options;
-    const entry = invalidation(atMs);
-    events.purged(entry.purge, false);
-    await this.#purges.append(entry);
-    logger.warn('Redis may have lost purges in a restart or failover, ignoring the objects it held');
+    await this.#append(this.#invalidation(atMs));
+    this.#options.logger.warn(
+      'Redis may have lost purges in a restart or failover, ignoring the objects it held',
+    );
+  }
+
+  #invalidation(atMs: number): PurgeMessage {
+    return { from: TIER_ONLY, serial: this.#serial++, purge: purgeOfEverything(atMs) };
   }
 }
 
-function invalidation(atMs: number): PurgeMessage {
-  return { from: TIER_ONLY, purge: { by: 'everything', isSoft: false, atMs } };
+/** Redis makes the IDs of a stream increase, even if its clock is set back. */
+function positionAt(log: number, id: string): string {
+  return positionOf(log, ...id.split('-').map(Number));
+}
+
+function purgeOf({ id, message: { digest, purge } }: Entry): Purge {
+  const log = purge.by === 'uri' || digest !== undefined ? URL_LOG : MAIN_LOG;
+  return purge.isOrdered ? { ...purge, position: positionAt(log, id) } : purge;
 }
 
 /** A message in the form in which it is recorded. */
-function entryOf({ from, purge }: PurgeMessage): PurgeMessage {
-  if (purge.by !== 'uri') return { from, purge };
+function entryOf({ from, serial, purge }: PurgeMessage): PurgeMessage {
+  if (purge.by !== 'uri') return { from, serial, purge };
   const digest = digestOf(purge.value);
-  if (purge.value.length <= MAX_URL_LENGTH) return { from, digest, purge };
+  if (purge.value.length <= MAX_URL_LENGTH) return { from, serial, digest, purge };
   // A slice would keep the whole URL in memory.
   const value = Buffer.from(purge.value.slice(0, MAX_URL_LENGTH)).toString();
-  return { from, digest, purge: { ...purge, by: 'prefix', value } };
+  return { from, serial, digest, purge: { ...purge, by: 'prefix', value } };
 }

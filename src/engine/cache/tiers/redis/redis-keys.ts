@@ -11,6 +11,8 @@ export class RedisKeys {
   readonly urlPurges: string;
   /** The run IDs of the servers on which the streams were last known to be complete. */
   readonly server: string;
+  /** The hash of the namespaces and policies that have purged. */
+  readonly purgeOwners: string;
   readonly #prefix: string;
 
   constructor(keyPrefix: string, cache: string) {
@@ -18,6 +20,17 @@ export class RedisKeys {
     this.purges = `${this.#prefix}:purges`;
     this.urlPurges = `${this.#prefix}:url-purges`;
     this.server = `${this.#prefix}:server`;
+    this.purgeOwners = `${this.#prefix}:purge-owners`;
+  }
+
+  /** The stream with a copy of one namespace's purges. */
+  purgesOf(namespace: string): string {
+    return `${this.purges}:${namespace}`;
+  }
+
+  /** A record for which the hash of its URL has no room. */
+  record(key: string): string {
+    return `${this.#prefix}:record:${digestOf(key)}`;
   }
 
   /** The hash with everything that is stored for a URL. */

@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 
+import { BoundedMap } from '../../../../shared/util/collections/bounded-map.js';
+import { messageOf } from '../../../../shared/util/errors.js';
 import { isSeriesKey } from '../../stores/series-key.js';
 import type { TierAddress } from '../lower-tier.js';
 import type { TierRecord } from '../tier-backing.js';
@@ -10,16 +12,22 @@ import { digestOf, type RedisKeys } from './redis-keys.js';
 const GENERATION = 'series:generation';
 const GENERATION_LENGTH = 16;
 const MIN_GENERATION_MS = 7 * 86_400_000;
+/** Enough for a variant index and the usual encodings. Each replica adds a few more before it notices. */
+const MAX_HASH_RECORDS = 8;
+const MAX_FULL_HASHES = 32_768;
 
 /**
  * The layout of records in Redis. The objects of a URL are the fields of one hash, so a purge deletes them without knowing their keys.
  *
- * All series of a database share one URL, and in one hash they could neither expire nor be evicted separately. Each has its own key
- * instead. Its value begins with a random generation that is kept in the hash, so deleting the hash invalidates the series too.
+ * The fields of a hash can neither expire nor be evicted separately. Time series, and the further variants and slices of a URL whose
+ * hash is full, therefore have their own keys. Such a value begins with a random generation that is kept in the hash, so deleting
+ * the hash invalidates it too.
  */
 export class RedisRecords {
   readonly #client: RedisClient;
   readonly #keys: RedisKeys;
+  /** Learned from earlier writes, so that an ordinary write takes one round trip. */
+  readonly #isFull = new BoundedMap<true>(MAX_FULL_HASHES);
 
   constructor(client: RedisClient, keys: RedisKeys) {
     this.#client = client;
@@ -28,30 +36,52 @@ export class RedisRecords {
 
   async read({ key, uri }: TierAddress): Promise<Buffer | undefined> {
     const hash = this.#hashOf(uri);
-    if (!isSeriesKey(key)) return bufferOf(await this.#client.hgetBuffer(hash, digestOf(key)));
+    const isSeries = isSeriesKey(key);
     const [value, generation] = await Promise.all([
-      this.#client.getBuffer(this.#keys.series(key)),
+      isSeries ? this.#client.getBuffer(this.#keyOf(key)) : this.#client.hgetBuffer(hash, digestOf(key)),
       this.#client.hget(hash, GENERATION),
     ]);
-    const record = bufferOf(value);
+    if (!isSeries && (value !== null || generation === null)) return bufferOf(value);
+    const record = bufferOf(isSeries ? value : await this.#client.getBuffer(this.#keyOf(key)));
     const isCurrent = record?.toString('latin1', 0, GENERATION_LENGTH) === generation;
     return isCurrent ? record.subarray(GENERATION_LENGTH) : undefined;
   }
 
   async write({ key, uri }: TierAddress, { bytes, usefulMs }: TierRecord): Promise<void> {
-    const hash = this.#hashOf(uri);
-    const ttlMs = Math.ceil(usefulMs);
-    if (!isSeriesKey(key)) {
-      repliesOf(await this.#client.multi().hset(hash, digestOf(key), bytes).pexpire(hash, ttlMs).exec());
+    const [hash, field, ttlMs] = [this.#hashOf(uri), digestOf(key), Math.ceil(usefulMs)];
+    const isSeries = isSeriesKey(key);
+    if (!isSeries && this.#isFull.get(hash) !== true) {
+      const [, size] = await Promise.all([
+        this.#client.multi().hset(hash, field, bytes).pexpire(hash, ttlMs).exec().then(repliesOf),
+        this.#sizeOf(hash),
+      ]);
+      if (size >= MAX_HASH_RECORDS) this.#isFull.set(hash, true);
       return;
     }
-    const generation = await this.#generationOf(hash, Math.max(ttlMs, MIN_GENERATION_MS));
-    await this.#client.set(this.#keys.series(key), Buffer.concat([generation, bytes]), 'PX', ttlMs);
+    const [generation] = await Promise.all([
+      this.#generationOf(hash, isSeries ? Math.max(ttlMs, MIN_GENERATION_MS) : ttlMs),
+      isSeries ? undefined : this.#client.hdel(hash, field),
+    ]);
+    await this.#client.set(this.#keyOf(key), Buffer.concat([generation, bytes]), 'PX', ttlMs);
   }
 
   async remove({ key, uri }: TierAddress): Promise<void> {
-    if (isSeriesKey(key)) await this.#client.unlink(this.#keys.series(key));
-    else await this.#client.hdel(this.#hashOf(uri), digestOf(key));
+    await Promise.all([
+      this.#client.unlink(this.#keyOf(key)),
+      isSeriesKey(key) ? undefined : this.#client.hdel(this.#hashOf(uri), digestOf(key)),
+    ]);
+  }
+
+  /** An ACL that lists single commands may lack this one. */
+  #sizeOf(hash: string): Promise<number> {
+    return this.#client.hlen(hash).catch((error: unknown) => {
+      if (messageOf(error).startsWith('NOPERM')) return 0;
+      throw error;
+    });
+  }
+
+  #keyOf(key: string): string {
+    return isSeriesKey(key) ? this.#keys.series(key) : this.#keys.record(key);
   }
 
   async #generationOf(hash: string, ttlMs: number): Promise<Buffer> {

@@ -36,7 +36,10 @@ export class RedisTier implements TierBacking {
   readonly #missed = new MissedPurges();
   readonly #outdated = new OutdatedRecords();
   readonly #retry: NodeJS.Timeout;
+  readonly #events: BackingEvents;
   #isRetrying = false;
+  /** The purges that are neither recorded nor in `#missed`. */
+  #purging = 0;
 
   constructor(
     options: RedisOptions & { readonly cache: string; readonly logger: Logger },
@@ -44,6 +47,7 @@ export class RedisTier implements TierBacking {
   ) {
     const { keyPrefix, cache, logger, retry } = options;
     const keys = new RedisKeys(keyPrefix, cache);
+    this.#events = events;
     this.#log = new ProblemLog(logger);
     this.#endpoints = describeEndpoints(options);
     this.#client = createClient(options);
@@ -75,6 +79,14 @@ export class RedisTier implements TierBacking {
     return this.#log.problem;
   }
 
+  get positions(): readonly string[] {
+    return this.#sync.positions;
+  }
+
+  async catchUp(): Promise<void> {
+    if (this.#client.status === 'ready') await this.#sync.poll();
+  }
+
   async read(address: TierAddress): Promise<Buffer | undefined> {
     // A purge that is not known yet may apply to the record.
     if (!this.#sync.isComplete || this.#outdated.has(address)) return undefined;
@@ -90,11 +102,20 @@ export class RedisTier implements TierBacking {
   }
 
   async purge(purge: Purge): Promise<void> {
-    const partial = await this.#try(() => this.#sync.purge(purge)).catch((error: unknown) => {
+    let partial;
+    this.#purging++;
+    try {
+      partial = await this.#try(() => this.#sync.purge(purge));
+    } catch (error) {
       this.#missed.add(purge);
       throw error;
-    });
-    if (!partial) return;
+    } finally {
+      this.#purging--;
+    }
+    if (!partial) {
+      this.#events.recorded?.(purge, this.#purging === 0 && this.#missed.isEmpty);
+      return;
+    }
     this.#missed.add(purge);
     const fault = this.#fail(partial.unrecorded);
     // The records of a URL are deleted, so a replica that connects later cannot find them.
@@ -139,7 +160,10 @@ export class RedisTier implements TierBacking {
 
   /** Stops at the first failure, which has queued its purge again. */
   async #retryPurges(): Promise<void> {
-    for (const purge of this.#missed.take()) {
+    const purges = this.#missed.take();
+    this.#purging += purges.length;
+    for (const purge of purges) {
+      this.#purging--;
       if (this.#missed.isEmpty) await this.purge(purge).catch(() => undefined);
       else this.#missed.add(purge);
     }

@@ -1,0 +1,79 @@
+import { messageOf } from '../../../../shared/util/errors.js';
+import { ownerOf, type Purge, widened } from '../../stores/purge.js';
+import { MAX_PURGES } from '../purge-list.js';
+import type { RedisClient } from './create-client.js';
+import { parseMessage, type PurgeMessage, TIER_ONLY } from './purge-message.js';
+import { appendEntry, readEntries } from './purge-stream.js';
+import type { RedisKeys } from './redis-keys.js';
+
+/** The field with the time of the latest purge by a release before 0.5.0, which archives nothing. */
+const UNARCHIVED = 'unarchived';
+
+/**
+ * Keeps a copy of each purge in a stream of its namespace, because any namespace can push it out of the common stream. A hash
+ * lists the namespaces and policies that have purged. The archive is read only by a replica that has missed trimmed entries.
+ */
+export class PurgeArchive {
+  readonly #client: RedisClient;
+  readonly #keys: RedisKeys;
+
+  constructor(client: RedisClient, keys: RedisKeys) {
+    this.#client = client;
+    this.#keys = keys;
+  }
+
+  async add(purge: Purge): Promise<void> {
+    const field = JSON.stringify([purge.namespace, purge.scope]);
+    const latest: PurgeMessage = { from: TIER_ONLY, purge: widened(purge) };
+    await Promise.all([
+      this.#client.hset(this.#keys.purgeOwners, field, JSON.stringify(latest)),
+      appendEntry(this.#client, this.#keys.purgesOf(ownerOf(purge)), { from: TIER_ONLY, purge }),
+    ]);
+  }
+
+  /** Call with the messages of other replicas. */
+  async noteUnarchived(messages: readonly PurgeMessage[]): Promise<void> {
+    const atMs = messages.reduce(
+      (ms, { serial, purge }) => (serial === undefined ? Math.max(ms, purge.atMs) : ms),
+      0,
+    );
+    const key = this.#keys.purgeOwners;
+    if (atMs > 0 && atMs > Number(await this.#client.hget(key, UNARCHIVED)))
+      await this.#client.hset(key, UNARCHIVED, atMs);
+  }
+
+  /** Reports purges that cover all that was trimmed before `oldest`, the first entry of the common stream. */
+  async recover(oldest: Purge, report: (purge: Purge) => void): Promise<void> {
+    const { [UNARCHIVED]: unarchivedMs, ...fields } = await this.#fields();
+    const owners = Object.values(fields).flatMap((text) => parseMessage(text)?.purge ?? []);
+    if (owners.length === 0) report(upTo(oldest, {}));
+    if (unarchivedMs !== undefined)
+      report({ by: 'everything', isSoft: false, atMs: Math.min(Number(unarchivedMs), oldest.atMs) });
+    for (const [owner, scopes] of Map.groupBy(owners, ownerOf)) {
+      const entries = await readEntries(this.#client, this.#keys.purgesOf(owner), '-');
+      const first = entries[0]?.message.purge;
+      if (!first || entries.length >= MAX_PURGES)
+        for (const limits of scopes) report(upTo(first ?? oldest, limits));
+      for (const { message } of entries) report(message.purge);
+    }
+  }
+
+  /** An ACL that lists single commands may lack this one. */
+  #fields(): Promise<Record<string, string>> {
+    return this.#client.hgetall(this.#keys.purgeOwners).catch((error: unknown) => {
+      if (messageOf(error).startsWith('NOPERM')) return {};
+      throw error;
+    });
+  }
+}
+
+function upTo({ atMs, position }: Purge, { namespace, scope }: Pick<Purge, 'namespace' | 'scope'>): Purge {
+  return {
+    by: 'everything',
+    isSoft: false,
+    atMs,
+    ...(position !== undefined && { position }),
+    ...(namespace !== undefined && { namespace }),
+    ...(scope !== undefined && { scope }),
+  };
+}
