@@ -33,6 +33,7 @@ import type { RunOptions } from '../options/run-options.js';
 import { sessionKeyOf } from '../control-plane/secrets/session-key.js';
 import type { Environment } from './environment/environment.js';
 import { CachePurges } from '../control-plane/purges/cache-purges.js';
+import { DiskCatchUp } from '../control-plane/purges/disk-catch-up.js';
 import { telemetryModule } from './modules/telemetry-module.js';
 import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
@@ -91,6 +92,7 @@ export class GatewayProcess {
   readonly #purges: CachePurges;
   readonly #rollouts = new RolloutEvents();
   readonly #container: Container;
+  readonly #diskCatchUp: DiskCatchUp;
   readonly #environment: Environment;
   readonly #logger: Logger;
   readonly #readiness = new Readiness(
@@ -159,6 +161,14 @@ export class GatewayProcess {
       purger: container.get(TOKENS.Engine),
       reports: environment.writers.purges,
       clock: container.get(TOKENS.Clock),
+      logger: this.#logger,
+    });
+    const { caches, kubernetes } = options$.value;
+    this.#diskCatchUp = new DiskCatchUp({
+      diskCaches: Object.keys(caches).filter((name) => caches[name]?.tier?.provider === 'filesystem'),
+      hasReplicas: !isStandalone && kubernetes.publishedService !== undefined,
+      cachePurges: this.#purges,
+      purger: container.get(TOKENS.Engine),
       logger: this.#logger,
     });
     this.#reloadReport = new ReloadReport({
@@ -327,6 +337,7 @@ export class GatewayProcess {
       this.#readiness.programmed();
       this.#listenerReport.add(outcome.result);
       this.#purges.publish(outcome);
+      this.#diskCatchUp.publish(outcome.configuration);
     }
     this.#publishStatuses(outcome);
     this.#classKeys.update(outcome.cluster, kubernetes.controllerName);
@@ -339,6 +350,7 @@ export class GatewayProcess {
     const opened = [...(result?.listeners.values() ?? [])];
     if (opened.length > 0 && opened.every(({ state }) => state === 'failed'))
       return ['no listener port can be opened; see /trickster/status'];
+    if (!this.#diskCatchUp.isDone) return ['the disk cache is catching up with purges'];
     return this.#outcome ? this.#environment.findMissing(this.#outcome, this.#isLeading) : [];
   }
 

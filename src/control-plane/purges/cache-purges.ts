@@ -44,12 +44,13 @@ export class CachePurges {
   readonly #results = new OwnResults();
   /** Those that were begun. */
   #known: ReadonlySet<string> = new Set();
+  readonly #untried = new Set<string>();
   #configuration: ProxyConfiguration | undefined;
 
   constructor(options: CachePurgesOptions) {
     this.#options = options;
     this.#queue = new WorkQueue({
-      handle: (_, purge) => this.#handle(purge),
+      handle: (identity, purge) => this.#handle(purge).finally(() => this.#untried.delete(identity)),
       concurrency: 4,
       clock: options.clock,
     });
@@ -61,10 +62,18 @@ export class CachePurges {
     const before = this.#known;
     this.#known = new Set([...purges.values()].map(identityOf));
     this.#queue.retain((identity) => this.#known.has(identity));
+    for (const identity of this.#untried) if (!this.#known.has(identity)) this.#untried.delete(identity);
     for (const purge of purges.values()) {
       const identity = identityOf(purge);
-      if (!before.has(identity)) this.#queue.add(identity, purge);
+      if (before.has(identity)) continue;
+      this.#untried.add(identity);
+      this.#queue.add(identity, purge);
     }
+  }
+
+  /** Whether this process has tried every known purge. */
+  get isCaughtUp(): boolean {
+    return this.#untried.size === 0;
   }
 
   /** Of this process. */

@@ -18,7 +18,7 @@ export async function replicaNames(
   return (await listReplicas(client, service)).map(({ name }) => name);
 }
 
-/** The pods that get traffic by a Service now. Those that do not serve yet have nothing stored that could be wrong. */
+/** The pods that get traffic by a Service now. A pod that starts later catches up by itself: see `DiskCatchUp`. */
 export async function listReplicas(
   client: Pick<KubeClient, 'list'>,
   service: ObjectName,

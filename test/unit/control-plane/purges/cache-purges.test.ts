@@ -55,6 +55,15 @@ describe('CachePurges', () => {
     expect(requests).to.have.length(2);
   });
 
+  it('are not caught up until each has been tried', async () => {
+    const { publish, purges, faults } = setup();
+    faults.push(new Error('no tier'));
+    const publishing = publish(purgeOf('one', { tags: ['a'] }), purgeOf('two', { tags: ['b'] }));
+    expect(purges.isCaughtUp).to.equal(false);
+    await publishing;
+    expect(purges.isCaughtUp).to.equal(true);
+  });
+
   it('have their results in this process, where objects are files', async () => {
     const { publish, purges } = setup();
     await publish(purgeOf('one', { tags: ['a'] }), purgeOf('two', { hosts: ['blog.test'] }));
