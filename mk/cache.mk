@@ -14,4 +14,9 @@ stress-cache: build ## random users, headers and policies against a model of the
 	@STRESS_SEED=$${STRESS_SEED:-$$RANDOM} STRESS_ROUNDS=$${STRESS_ROUNDS:-40} \
 	  npx --no-install mocha --reporter spec test/integration/engine/cache-model.test.ts
 
-stress: stress-cache
+.PHONY: stress-purges
+stress-purges: build ## random purges, restarts and clock steps on two replicas against a model (redis-server); STRESS_{ROUNDS,SEED}=n
+	@STRESS_SEED=$${STRESS_SEED:-$$RANDOM} STRESS_ROUNDS=$${STRESS_ROUNDS:-20} \
+	  npx --no-install mocha --reporter spec test/integration/engine/purge-model.test.ts
+
+stress: stress-cache stress-purges

@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
 import { freePort } from '../free-port.js';
@@ -11,8 +12,10 @@ import { PASSWORD, TOKEN_KEYS } from './clients.js';
 import { TENANT_HEADER } from './origin.js';
 import { LONG, MIB, type Route, type Step, USERS } from './plan.js';
 
-const GATEWAY_API = 'gateway.networking.k8s.io/v1';
-const OWN_API = 'trickstercache.org/v1alpha1';
+export const GATEWAY_API = 'gateway.networking.k8s.io/v1';
+export const OWN_API = 'trickstercache.org/v1alpha1';
+
+const TOKEN = 'a-token-for-the-model-of-the-cache';
 
 const onRequest = (body: string): string =>
   `export function onRequest(r) { const tenant = r.headers.get('${TENANT_HEADER}'); ${body} }`;
@@ -57,6 +60,8 @@ export interface GatewaySetup {
   readonly originPort: number;
   /** Without Redis, its routes use a second disk cache. */
   readonly redisPort: number | undefined;
+  /** Objects besides those of `routes`. */
+  readonly objects?: readonly object[];
 }
 
 export class Gateway {
@@ -65,6 +70,7 @@ export class Gateway {
   readonly #directory = new TemporaryDirectory();
   #process: ChildProcess | undefined;
   #output = '';
+  #clockFile: string | undefined;
 
   private constructor(port: number, managementPort: number) {
     this.port = port;
@@ -73,7 +79,12 @@ export class Gateway {
 
   static async create(setup: GatewaySetup): Promise<Gateway> {
     const gateway = new Gateway(await freePort(), await freePort());
-    const objects = [...commonObjects(gateway.port, setup.originPort), ...setup.routes.flatMap(routeObjects)];
+    const objects = [
+      ...commonObjects(gateway.port, setup.originPort),
+      ...setup.routes.flatMap(routeObjects),
+      ...(setup.objects ?? []),
+    ];
+    gateway.#directory.write('token', TOKEN);
     gateway.#directory.write('objects/all.yaml', objects.map((one) => JSON.stringify(one)).join('\n---\n'));
     gateway.#directory.write('config.yaml', JSON.stringify(gateway.#configuration(setup.redisPort)));
     return gateway;
@@ -84,12 +95,29 @@ export class Gateway {
     return this.#output.split('\n').filter((line) => /"level":(?:[56]0|"error"|"fatal")/.test(line));
   }
 
+  /** Shifts the wall clock of all threads. The first call must precede `start`. */
+  setClock(offsetMs: number): void {
+    this.#clockFile ??= this.#directory.write('clock', '');
+    writeFileSync(this.#clockFile, Float64Array.of(offsetMs), { flag: 'r+' });
+  }
+
+  /** Purges through the management port, and resolves with the status. */
+  async purge(parameters: Record<string, string>): Promise<number> {
+    const response = await fetch(`http://127.0.0.1:${this.#managementPort}/trickster/purge`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${TOKEN}`, connection: 'close' },
+      body: new URLSearchParams(parameters),
+    });
+    await response.arrayBuffer();
+    return response.status;
+  }
+
   /** `CACHE_MODEL_DIST` names the `dist` directory of another build. */
-  async start(): Promise<void> {
-    const main = resolve(process.env['CACHE_MODEL_DIST'] ?? 'dist', 'src/main.js');
+  async start(dist = process.env['CACHE_MODEL_DIST'] ?? 'dist'): Promise<void> {
+    const main = resolve(dist, 'src/main.js');
     const files = ['--config', this.#directory.at('config.yaml'), '--source', this.#directory.at('objects')];
     // The ownership checks of the tests would turn off the reuse of response heads.
-    const env = { ...process.env, TRICKSTER_DEBUG_BUFFERS: '0' };
+    const env = { ...process.env, TRICKSTER_DEBUG_BUFFERS: '0', ...this.#clockEnvironment() };
     const child = spawn(process.execPath, [main, 'run', ...files], {
       env,
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -114,6 +142,14 @@ export class Gateway {
     this.#directory.remove();
   }
 
+  #clockEnvironment(): object {
+    if (this.#clockFile === undefined) return {};
+    const source = `const fs = require('node:fs'), now = Date.now, offset = new Float64Array(1);
+      const file = fs.openSync(${JSON.stringify(this.#clockFile)});
+      Date.now = () => (fs.readSync(file, offset, 0, 8, 0), now() + offset[0]);`;
+    return { NODE_OPTIONS: `--require ${this.#directory.write('clock.cjs', source)}` };
+  }
+
   /** Only `small` ever evicts, and a slow read of a second tier is not a miss. */
   #configuration(redisPort: number | undefined): object {
     const memory = { max_size_bytes: 192 * MIB };
@@ -125,7 +161,12 @@ export class Gateway {
     const redis = { endpoint: `127.0.0.1:${redisPort}`, read_timeout: '30s', write_timeout: '30s' };
     return {
       kubernetes: { defaults: { addressing: 'pool', filters: true } },
-      mgmt: { listen_address: '127.0.0.1', listen_port: this.#managementPort, shutdown_delay: '0s' },
+      mgmt: {
+        listen_address: '127.0.0.1',
+        listen_port: this.#managementPort,
+        shutdown_delay: '0s',
+        token_file: this.#directory.at('token'),
+      },
       metrics: { listen_address: '127.0.0.1', listen_port: 0 },
       logging: { log_level: 'warn' },
       engine: { workers: 2 },
@@ -139,7 +180,7 @@ export class Gateway {
   }
 }
 
-function object(apiVersion: string, kind: string, name: string, spec: object): object {
+export function object(apiVersion: string, kind: string, name: string, spec: object): object {
   return { apiVersion, kind, metadata: { name }, spec };
 }
 
@@ -151,7 +192,7 @@ function commonObjects(port: number, originPort: number): readonly object[] {
     object(OWN_API, 'AddressPool', 'loopback', { addresses: ['127.0.0.1'] }),
     object(GATEWAY_API, 'Gateway', 'model', {
       gatewayClassName: 'model',
-      listeners: [{ name: 'http', port, protocol: 'HTTP' }],
+      listeners: [{ name: 'http', port, protocol: 'HTTP', allowedRoutes: { namespaces: { from: 'All' } } }],
     }),
     {
       ...object('v1', 'Service', 'origin', { ports: [{ port: 80 }] }),

@@ -1,0 +1,78 @@
+/** The pages of the purge model, and every way to purge them, each with the pages that it must select. */
+import { GATEWAY_API, object, OWN_API } from './gateway.js';
+
+export interface Page {
+  readonly cache: string;
+  readonly namespace: string;
+  readonly host: string;
+  readonly folder: string;
+  readonly path: string;
+  readonly tag: string;
+}
+
+const NAMESPACES = ['shop', 'blog'];
+const SITES = ['disk', 'redis'].flatMap((cache) =>
+  NAMESPACES.map((namespace) => ({ cache, namespace, host: `${cache}.${namespace}.test` })),
+);
+
+/** All sites have the same paths and tags, so a purge that crosses a border is noticed. */
+export const PAGES: readonly Page[] = SITES.flatMap((site) =>
+  ['/news/', '/docs/'].flatMap((folder) =>
+    ['small', 'large'].map((tag) => ({ ...site, folder, tag, path: folder + tag })),
+  ),
+);
+
+export interface SiteRequest {
+  readonly method?: string;
+  readonly path?: string;
+  readonly headers?: Record<string, string>;
+}
+
+/** A request to the site, or with `parameters`, to the management port. */
+export interface PurgeForm extends SiteRequest {
+  readonly parameters?: Record<string, string>;
+  /** It selects the pages that agree with the given one in all of these. */
+  readonly same: readonly (keyof Page)[];
+  readonly isSoft?: true;
+}
+
+export function purgeFormsOf({ namespace, host, folder, path, tag }: Page): readonly PurgeForm[] {
+  return [
+    { method: 'PUT', same: ['host', 'path'] },
+    { method: 'PURGE', same: ['host', 'path'] },
+    { method: 'PURGE', path: `${folder}*`, same: ['host', 'folder'] },
+    { method: 'PURGE', path: `${folder}.*`, same: ['host', 'folder'] },
+    { method: 'BAN', headers: { 'x-url': `(${tag}|none)$` }, same: ['host', 'tag'] },
+    { method: 'BAN', headers: { 'cache-tags': tag }, same: ['host', 'tag'] },
+    { method: 'PURGE', headers: { 'xkey-softpurge': tag }, same: ['host', 'tag'], isSoft: true },
+    { method: 'PURGE', headers: { 'fastly-soft-purge': '1' }, same: ['host', 'path'], isSoft: true },
+    { parameters: { url: `http://${host}${path}` }, same: ['host', 'path'] },
+    { parameters: { prefix: `http://${host}${folder}` }, same: ['host', 'folder'] },
+    { parameters: { host }, same: ['host'] },
+    { parameters: { tag }, same: ['tag'] },
+    { parameters: { tag, namespace }, same: ['tag', 'namespace'] },
+    { parameters: { everything: 'true', namespace }, same: ['namespace'] },
+  ];
+}
+
+export function siteObjects(originPort: number): readonly object[] {
+  const annotations = { 'trickstercache.org/endpoint': `127.0.0.1:${originPort}` };
+  return SITES.flatMap(({ cache: name, namespace, host }) => {
+    const metadata = { name, namespace };
+    const route = object(GATEWAY_API, 'HTTPRoute', name, {
+      parentRefs: [{ name: 'model', namespace: 'default' }],
+      hostnames: [host],
+      rules: [{ backendRefs: [{ name, port: 80 }] }],
+    });
+    const policy = object(OWN_API, 'TricksterCachePolicy', name, {
+      targetRefs: [{ kind: 'HTTPRoute', name }],
+      cacheName: name,
+      invalidation: { purgeRequests: { allowFrom: ['127.0.0.1/32'] } },
+    });
+    return [
+      { ...object('v1', 'Service', name, { ports: [{ port: 80 }] }), metadata: { ...metadata, annotations } },
+      { ...route, metadata },
+      { ...policy, metadata },
+    ];
+  });
+}
