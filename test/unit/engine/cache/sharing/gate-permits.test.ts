@@ -1,0 +1,287 @@
+/** Calls the gate directly. Through the cache, one of its checks often hides the absence of another. */
+import { expect } from 'chai';
+
+import { VARIANT_INDEX_STATUS } from '../../../../../src/engine/cache/keys/variants.js';
+import { NO_TERMS } from '../../../../../src/engine/cache/semantics/request-terms.js';
+import * as gate from '../../../../../src/engine/cache/sharing/gate.js';
+import type { Requester, SharedResult } from '../../../../../src/engine/cache/sharing/verdicts.js';
+import type { StoredResponse } from '../../../../../src/engine/cache/stored-response.js';
+import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
+import type { CacheStore, StoredObject } from '../../../../../src/engine/cache/stores/cache-store.js';
+import {
+  type CacheDirectives,
+  directivesOf,
+} from '../../../../../src/engine/pipeline/exchange/contracts/cache-directives.js';
+import type { Exchange } from '../../../../../src/engine/pipeline/exchange/exchange.js';
+import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/fields.js';
+import { CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
+import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+
+const [URI_KEY, VARIANT_KEY] = [cacheKeyOf('page'), cacheKeyOf('variant')];
+const RULES = { negativeTtls: new Map<number, number>() };
+const ANONYMOUS: Requester = { authorized: false, hasCookies: false, isPersonal: false };
+const USER: Requester = { authorized: 'identified', hasCookies: false, isPersonal: true };
+const FRESH = 'max-age=60, stale-if-error=60';
+
+const headersOf = (control: string, ...more: string[]) =>
+  new FieldList(['cache-control', control, 'etag', '"1"', ...more]);
+
+function exchangeOf(directives: Partial<CacheDirectives> = {}, method = 'GET'): Exchange {
+  const exchange: Exchange = new FakeExchange({ method });
+  Object.assign(directivesOf(exchange), directives);
+  return exchange;
+}
+
+function offer(
+  fields: FieldList,
+  { status = 200, requester = ANONYMOUS, exchange = exchangeOf(), ignoresQuery = false } = {},
+) {
+  const plan = { policy: CACHING_POLICY, rules: RULES, keys: { ignoresPartOfQuery: () => ignoresQuery } };
+  return gate.permitStoring(
+    { exchange, requester, uriKey: URI_KEY, plan },
+    { status, fields, receivedAtMs: 0 },
+    new FieldList(),
+  );
+}
+
+/** An object that arrived at time 0. It has only the members that the gate reads. */
+function objectOf(fields: FieldList, changes: Partial<StoredResponse> = {}, key = URI_KEY): StoredObject {
+  const terms = offer(fields);
+  if (typeof terms === 'string') throw new Error(terms);
+  const response: Partial<StoredResponse> = {
+    status: 200,
+    fields: fields.toFlat(),
+    terms,
+    arrivedAtMs: 0,
+    ageAtArrivalMs: 0,
+    selectors: [],
+    ...changes,
+  };
+  return { key, response } as StoredObject;
+}
+
+function requestOf(changes: Partial<gate.ServingRequest> = {}): gate.ServingRequest {
+  const [exchange, plan] = [exchangeOf(), { policy: CACHING_POLICY }];
+  return {
+    exchange,
+    plan,
+    requester: ANONYMOUS,
+    store: {} as CacheStore,
+    uriKey: URI_KEY,
+    key: URI_KEY,
+    terms: NO_TERMS,
+    ...changes,
+  };
+}
+
+describe('the permission to store', () => {
+  it('is withheld if a filter or a snippet refuses it', () => {
+    const snippet = { hasConditions: true, storing: () => 'proxy-no-cache' as const };
+    expect(offer(headersOf(FRESH), { exchange: exchangeOf({ refusal: 'set-cookie' }) })).to.equal(
+      'set-cookie',
+    );
+    expect(offer(headersOf(FRESH), { exchange: exchangeOf({ snippet }) })).to.equal('proxy-no-cache');
+  });
+
+  it("takes a snippet's lifetime, and withholds the cookie that it ignores", () => {
+    const snippet = { hasConditions: false, storing: () => ({ lifetimeMs: 5, ignoresSetCookie: true }) };
+    expect(
+      offer(headersOf(FRESH, 'set-cookie', 'a=1'), { exchange: exchangeOf({ snippet }) }),
+    ).to.deep.include({ lifetimeMs: 5, withheld: ['set-cookie'], negative: false });
+  });
+
+  it('is withheld from a redirect if the key ignores a part of the query', () => {
+    const refused = (ignoresQuery: boolean) =>
+      [200, 300, 301, 304, 308, 400].filter(
+        (status) => offer(headersOf(FRESH), { status, ignoresQuery }) === 'ignored-query',
+      );
+    expect([refused(true), refused(false)]).to.deep.equal([[301, 308], []]);
+  });
+
+  it('is withheld from errors and temporary redirects that have only an ETag', () => {
+    expect([302, 400].map((status) => offer(headersOf(''), { status }))).to.deep.equal([
+      'temporary-status',
+      'no-lifetime',
+    ]);
+  });
+
+  it('does not follow from must-revalidate if the gateway has authenticated the user', () => {
+    expect(offer(headersOf('max-age=60, must-revalidate'), { requester: USER })).to.equal('authorization');
+  });
+
+  it('is predicted for an anonymous request', () => {
+    expect(gate.predictTerms({ status: 200, fields: headersOf(FRESH), receivedAtMs: 0 }, RULES)).to.include({
+      lifetimeMs: 60_000,
+    });
+  });
+
+  it('makes the result of a query neither fresh nor anonymous', () => {
+    expect(gate.resultTerms({} as SharedResult, 5)).to.include({
+      lifetimeMs: 0,
+      staleWhileRevalidateMs: 5,
+      isAnonymous: false,
+      isCookieless: false,
+    });
+  });
+
+  it('is not requested for a HEAD request that refreshes', () => {
+    const exchanges = [
+      exchangeOf({ isRefresh: true }, 'HEAD'),
+      exchangeOf({ isRefresh: true }),
+      exchangeOf({}, 'HEAD'),
+    ];
+    expect(exchanges.map((exchange) => gate.bypassOf(exchange, undefined))).to.deep.equal([
+      'proxy-cache-bypass',
+      undefined,
+      undefined,
+    ]);
+  });
+});
+
+describe('isPrivate', () => {
+  const isPrivate = (fields: FieldList, audience = {}) =>
+    gate.isPrivate(fields, { isAuthenticated: false, ignoresSetCookie: false, ...audience });
+
+  it('obeys each restricting directive', () => {
+    for (const control of ['private', 'no-store', 'no-cache'])
+      expect(isPrivate(headersOf(`public, ${control}`))).to.equal(true);
+  });
+
+  it('counts a cookie unless the policy ignores it', () => {
+    const fields = headersOf(FRESH, 'set-cookie', 'a=1');
+    expect([isPrivate(fields), isPrivate(fields, { ignoresSetCookie: true })]).to.deep.equal([true, false]);
+  });
+
+  it("counts a user's response unless it is public", () => {
+    expect(
+      [FRESH, 'public'].map((control) => isPrivate(headersOf(control), { isAuthenticated: true })),
+    ).to.deep.equal([true, false]);
+  });
+});
+
+describe('the permission to serve', () => {
+  function groundsOf(stored: StoredObject, changes?: Partial<gate.ServingRequest>): readonly string[] {
+    const request = requestOf(changes);
+    return [
+      gate.candidateOf(request, [stored]) && 'candidate',
+      gate.permitHit(request, stored, 1)?.grounds,
+      gate.permitCollapsed(request, stored, { sinceMs: 0, nowMs: 1 })?.grounds,
+      gate.permitOnError(request, stored, 1)?.grounds,
+    ].filter((grounds) => grounds !== undefined);
+  }
+  const ALL = ['candidate', 'fresh', 'collapsed', 'stale-if-error'];
+
+  it('is given to a user only for a public response', () => {
+    expect(groundsOf(objectOf(headersOf(FRESH)), { requester: USER })).to.deep.equal([]);
+    expect(groundsOf(objectOf(headersOf(`public, ${FRESH}`)), { requester: USER })).to.deep.equal(ALL);
+  });
+
+  it('is given for a fresh response to a request that could not refresh it', () => {
+    expect(groundsOf(objectOf(headersOf(FRESH)), { requester: { ...USER, authorized: true } })).to.deep.equal(
+      ALL,
+    );
+  });
+
+  it('is not given for a variant index or a failed precondition', () => {
+    for (const status of [VARIANT_INDEX_STATUS, 412, 416])
+      expect(groundsOf(objectOf(headersOf(FRESH), { status }))).to.deep.equal([]);
+  });
+
+  it("is given for a variant only if the request's headers or key select it", () => {
+    const variant = { selectors: [{ name: 'x-team', value: 'other', line: 'other' }] };
+    for (const key of [URI_KEY, VARIANT_KEY])
+      expect(groundsOf(objectOf(headersOf(FRESH), variant), { key })).to.deep.equal([]);
+    expect(groundsOf(objectOf(headersOf(FRESH), variant, VARIANT_KEY), { key: VARIANT_KEY })).to.deep.equal(
+      ALL,
+    );
+  });
+
+  it('is not given to a waiting request for a response without a lifetime', () => {
+    expect(groundsOf(objectOf(headersOf('no-cache')))).to.deep.equal(['candidate']);
+  });
+
+  it('is not given to a waiting request for a stale response that arrived before it', () => {
+    expect(
+      gate.permitCollapsed(requestOf(), objectOf(headersOf(FRESH)), { sinceMs: 1, nowMs: 61_000 }),
+    ).to.equal(undefined);
+  });
+
+  it('extends to a decompressed copy', () => {
+    const [stored, decoded] = [
+      objectOf(headersOf(FRESH, 'content-encoding', 'gzip')),
+      objectOf(headersOf(FRESH)),
+    ];
+    expect(gate.permitDecoded(gate.permitConfirmed(stored), decoded)).to.deep.equal({
+      stored: decoded,
+      grounds: 'confirmed',
+    });
+  });
+});
+
+describe('the permission to update with a 304', () => {
+  const storedWith = (control: string, status = 200) =>
+    objectOf(headersOf(control, 'x-user', 'ann'), { status }).response;
+
+  it('needs every header of a response without a lifetime', () => {
+    expect(
+      ['no-cache', FRESH].map((control) => gate.mayUpdate(storedWith(control), headersOf(control))),
+    ).to.deep.equal([false, true]);
+  });
+
+  it('is withheld if a new cookie comes with other headers', () => {
+    const mayUpdate = (user: string) =>
+      gate.mayUpdate(storedWith(FRESH), headersOf('max-age=5', 'set-cookie', 'a=1', 'x-user', user));
+    expect(['ann', 'bob'].map(mayUpdate)).to.deep.equal([true, false]);
+  });
+
+  it('does not let a cookie spare the fetch of a redirect', () => {
+    expect(gate.needsWholeResponse(storedWith('no-cache', 301), headersOf('', 'set-cookie', 'a=1'))).to.equal(
+      true,
+    );
+  });
+});
+
+describe('the permission to query', () => {
+  function permit(exchange: Exchange, changes: object = {}) {
+    const unset = {
+      bypass: undefined,
+      stripper: undefined,
+      reloads: undefined,
+      responseOperations: undefined,
+    };
+    return gate.permitQuery(exchange, {
+      ...unset,
+      policy: CACHING_POLICY,
+      keys: { hiddenPart: () => '' },
+      ...changes,
+    });
+  }
+
+  const snippets: readonly Partial<CacheDirectives>[] = [
+    { bypass: 'proxy-cache-bypass' },
+    { isRefresh: true },
+    { snippetKey: 'ann' },
+    { snippet: { hasConditions: true, storing: () => undefined } },
+  ];
+  for (const directives of snippets)
+    it(`is withheld after a snippet's ${JSON.stringify(directives)}`, () => {
+      expect(permit(exchangeOf(directives))).to.equal('snippet');
+    });
+
+  it('is withheld by a bypass rule and by a signature', () => {
+    expect(permit(exchangeOf(), { bypass: { concerns: () => true } })).to.equal('policy');
+    expect(permit(exchangeOf(), { stripper: { apply: () => false } })).to.equal('signed');
+  });
+
+  it('is withheld for no-store, unless the policy ignores reloads', () => {
+    const exchange = new FakeExchange({ headers: { 'cache-control': 'no-store' } });
+    expect(permit(exchange)).to.equal('no-store');
+    expect(permit(exchange, { reloads: { ignores: () => true } })).to.include({ isReload: false });
+  });
+
+  it('is withheld from an authenticated caller without an identity', () => {
+    const exchange = exchangeOf();
+    exchange.caller = { user: '', identity: [], principal: '' };
+    expect(permit(exchange)).to.equal('authorization');
+  });
+});

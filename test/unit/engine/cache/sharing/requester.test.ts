@@ -1,0 +1,92 @@
+import { expect } from 'chai';
+
+import { privateKeyOf, requesterOf } from '../../../../../src/engine/cache/sharing/requester.js';
+import { cacheKeyOf } from '../../../../../src/engine/cache/stores/cache-key.js';
+import type { Caller } from '../../../../../src/engine/pipeline/exchange/client/caller.js';
+import { FETCH } from '../../../../../src/engine/pipeline/exchange/contracts/response-cache.js';
+import type { CachePolicy } from '../../../../../src/shared/ir/cache-policy.js';
+import { CacheHarness, CACHING_POLICY } from '../../../../support/engine/cache-harness.js';
+import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
+
+const PER_USER: CachePolicy = { ...CACHING_POLICY, keyAuthenticated: 'per-user' };
+const SHARED: CachePolicy = { ...CACHING_POLICY, keyAuthenticated: 'shared' };
+const ANN = { principal: 'ann' };
+
+function requestBy(caller?: Partial<Caller>, headers: Record<string, string> = {}): FakeExchange {
+  const exchange = new FakeExchange({ headers });
+  exchange.caller = caller && { user: '', identity: [], ...caller };
+  return exchange;
+}
+
+function keyOf(exchange: FakeExchange, policy = PER_USER, url = 'page'): string {
+  return privateKeyOf(exchange, cacheKeyOf(url), policy).text;
+}
+
+describe('the cache key of a caller', () => {
+  it('differs by principal and by identity', () => {
+    const callers = [undefined, ANN, { principal: 'bob' }, { ...ANN, identity: ['x-role', 'admin'] }];
+    expect(new Set(callers.map((caller) => keyOf(requestBy(caller)))).size).to.equal(callers.length);
+  });
+
+  for (const isRemoved of [false, true])
+    it(`differs by unchecked credentials that ${isRemoved ? 'a step removes' : 'the backend receives'}`, () => {
+      const [ann, bob] = ['ann', 'bob'].map((authorization) => {
+        const exchange = requestBy({ principal: 'device' }, { authorization });
+        if (isRemoved) exchange.request.fields.remove('authorization');
+        return keyOf(exchange);
+      });
+      expect(ann).not.to.equal(bob);
+    });
+
+  it('has the whole digest, in the form that is stored', () => {
+    expect(keyOf(requestBy(ANN))).to.equal('pageu4q49DsLvJtpsnRFDJVJ7AK0jEqIy722MY_5N9MehJbM');
+  });
+
+  it('is the same for all tokens of one user', () => {
+    const caller = { ...ANN, credentialHeader: 'authorization' };
+    expect(keyOf(requestBy(caller, { authorization: 'renewed' }))).to.equal(keyOf(requestBy(ANN)));
+  });
+
+  it('can be shared by authenticated callers, but not with others or across URLs', () => {
+    expect(keyOf(requestBy(ANN), SHARED))
+      .to.equal(keyOf(requestBy({ principal: '' }), SHARED))
+      .and.not.be.oneOf([keyOf(requestBy({}), SHARED), keyOf(requestBy(ANN), SHARED, 'other')]);
+  });
+
+  it('is the anonymous one by default, and for a caller without a name', () => {
+    expect(keyOf(requestBy(ANN), CACHING_POLICY)).to.equal('page');
+    expect(keyOf(requestBy({ principal: '' }))).to.equal('page');
+  });
+});
+
+describe('a requester', () => {
+  it('is personal with any credentials, and needs no public response under a key of its own', () => {
+    expect(requesterOf(requestBy(ANN), PER_USER)).to.include({ authorized: false, isPersonal: true });
+    expect(requesterOf(requestBy({ principal: '' }), PER_USER)).to.include({
+      authorized: 'identified',
+      isPersonal: true,
+    });
+    expect(requesterOf(requestBy({}, { authorization: 'a' }), SHARED)).to.include({
+      authorized: true,
+      isPersonal: true,
+    });
+    expect(requesterOf(requestBy({}), SHARED)).to.include({ authorized: false, isPersonal: false });
+  });
+
+  // A popular response is served on a path of its own.
+  for (const hits of [0, 20])
+    for (const control of ['max-age=60', 'public, max-age=60'])
+      it(`who has signed in gets the anonymous page only if it is public: "${control}" after ${hits} hits`, () => {
+        const harness = new CacheHarness();
+        const { route, backend } = harness.sendRequest(
+          {},
+          { headers: { 'cache-control': control }, body: 'page' },
+        );
+        // A head that is prepared on a whole second expires at once.
+        harness.pass(100);
+        for (let hit = 0; hit < hits; hit++) expect(harness.send().body).to.equal('page');
+        const exchange = Object.assign(requestBy(ANN), { route, backend });
+        const source = harness.cache.admit(exchange) === FETCH ? 'backend' : exchange.body;
+        expect(source).to.equal(control.includes('public') ? 'page' : 'backend');
+      });
+});

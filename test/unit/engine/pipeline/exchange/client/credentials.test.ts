@@ -1,0 +1,204 @@
+import { expect } from 'chai';
+
+import {
+  Credentials,
+  type CredentialSource,
+} from '../../../../../../src/engine/pipeline/exchange/client/credentials.js';
+import { removeCookies } from '../../../../../../src/engine/pipeline/exchange/message/cookies.js';
+import { FakeExchange, fieldsOf } from '../../../../../support/engine/fake-exchange.js';
+
+const withoutToken = (url: string): string => url.replace(/[?&]token=.*/, '');
+const SOURCE: CredentialSource = {
+  strip: (request) => {
+    request.fields.remove('authorization');
+    removeCookies(request.fields, (name) => name === 'session');
+    request.path = withoutToken(request.path);
+  },
+  hideInUrl: withoutToken,
+};
+const SHOWN = {
+  path: '/?page=1&token=a&token=b',
+  accept: '*/*',
+  authorization: 'secret',
+  cookie: 'theme=dark; session=1',
+};
+const HIDDEN = { path: '/?page=1', accept: '*/*', cookie: 'theme=dark' };
+
+function setUp({ path, ...headers }: Record<string, string> & { path: string } = SHOWN) {
+  const exchange = new FakeExchange({ target: path, headers });
+  const seen = () => ({ path: exchange.request.path, ...fieldsOf(exchange.request.fields) });
+  return { exchange, seen, credentials: new Credentials(exchange) };
+}
+
+describe('Credentials', () => {
+  const requests = [
+    [SHOWN, HIDDEN],
+    [{ path: '/?token=a', cookie: 'session=1' }, { path: '/' }],
+    [{ path: '/', authorization: 'secret' }, { path: '/' }],
+  ] as const;
+  for (const [shown, hidden] of requests)
+    it(`of ${shown.path} are visible only at their owner's level and above`, () => {
+      const { credentials, seen, exchange } = setUp(shown);
+      credentials.claim(SOURCE, 'gateway');
+      credentials.claim({ ...SOURCE }, 'gateway');
+      const views = (['route', 'gateway', 'listener-set', 'operator'] as const).map((level) => {
+        credentials.showTo(level);
+        expect(credentials.level).to.equal(level);
+        return seen();
+      });
+      expect(views).to.deep.equal([hidden, shown, hidden, shown]);
+      expect(exchange.originalPath).to.equal(hidden.path);
+    });
+
+  it('do not return once they are sealed', () => {
+    const { credentials, seen } = setUp();
+    credentials.claim(SOURCE, 'route');
+    credentials.seal();
+    credentials.showTo('operator');
+    expect([seen(), credentials.level]).to.deep.equal([HIDDEN, 'route']);
+  });
+
+  it('are lent to a verifier only until it has its result', async () => {
+    const { credentials, seen } = setUp();
+    credentials.claim(SOURCE, 'operator');
+    credentials.showTo('route');
+    expect([credentials.lend(seen), seen()]).to.deep.equal([SHOWN, HIDDEN]);
+    expect([await credentials.lend(() => Promise.resolve().then(seen)), seen()]).to.deep.equal([
+      SHOWN,
+      HIDDEN,
+    ]);
+  });
+
+  it('do not replace a header that a step has set', () => {
+    const { credentials, seen, exchange } = setUp();
+    credentials.claim(SOURCE, 'gateway');
+    credentials.showTo('route');
+    exchange.request.fields.set('authorization', 'own');
+    exchange.request.fields.remove('accept');
+    credentials.showTo('gateway');
+    expect(seen()).to.include({ authorization: 'own' }).and.not.have.property('accept');
+  });
+
+  const claims = [
+    ['claim', 'gateway', HIDDEN],
+    ['claim', 'route', SHOWN],
+    ['claimUntilRouted', 'gateway', SHOWN],
+  ] as const;
+  for (const [method, level, expected] of claims)
+    it(`${expected === HIDDEN ? 'stay' : 'are not'} withheld in the next rule after ${method} for the ${level}`, () => {
+      const { credentials, seen } = setUp();
+      credentials[method](SOURCE, level);
+      credentials.showTo('route');
+      expect(seen()).to.deep.equal(level === 'route' ? SHOWN : HIDDEN);
+      credentials.leaveRule();
+      credentials.showTo('route');
+      credentials.seal();
+      expect(seen()).to.deep.equal(expected);
+    });
+
+  it('stay out of the logged URL even if the backend receives them', () => {
+    const { credentials, seen, exchange } = setUp();
+    credentials.claim({ hideInUrl: withoutToken }, 'gateway');
+    credentials.claim({ strip: () => undefined }, 'gateway');
+    credentials.seal();
+    credentials.hideInUrl();
+    expect([seen(), exchange.originalPath]).to.deep.equal([SHOWN, HIDDEN.path]);
+  });
+
+  it('leave the request of a closed exchange alone', () => {
+    const { credentials, seen, exchange } = setUp();
+    credentials.claim(SOURCE, 'gateway');
+    exchange.closed = true;
+    credentials.showTo('route');
+    credentials.seal();
+    expect(seen()).to.deep.equal(SHOWN);
+  });
+});
+
+describe('Credentials around a step that precedes an authenticator', () => {
+  const pending = {
+    isUnverified: (name: string) => name === 'x-user',
+    comesLater: (name = 'x-user') => name === 'x-user',
+  };
+
+  function concealed(request: typeof SHOWN = SHOWN, owner: 'route' | 'gateway' = 'route') {
+    const given = setUp(request);
+    given.credentials.claim(SOURCE, owner);
+    given.credentials.showTo('route');
+    given.credentials.conceal(pending);
+    return { ...given, request: given.exchange.request };
+  }
+
+  it('are hidden from the step, like an unverified identity', () => {
+    const forged = { ...SHOWN, 'x-user': 'admin' };
+    const { credentials, seen } = concealed(forged, 'gateway');
+    expect(seen()).to.deep.equal(HIDDEN);
+    credentials.reveal();
+    credentials.reveal();
+    expect(seen()).to.deep.equal({ ...HIDDEN, 'x-user': 'admin' });
+    credentials.showTo('gateway');
+    expect(seen()).to.deep.equal(forged);
+  });
+
+  it("reach the authenticator unchanged, and the step's own reach later steps and the backend", () => {
+    const { credentials, seen, request } = concealed();
+    const edited = { ...HIDDEN, authorization: 'own' };
+    request.fields.set('authorization', 'own');
+    credentials.reveal();
+    expect(seen()).to.deep.equal(SHOWN);
+    credentials.conceal(pending);
+    expect(seen()).to.deep.equal(edited);
+    credentials.reveal();
+    credentials.seal();
+    expect(seen()).to.deep.equal(edited);
+    request.fields.set('x-user', 'ann');
+    credentials.conceal(pending);
+    expect(seen()).to.deep.equal(edited);
+    credentials.reveal();
+    expect(seen()).to.deep.equal({ ...edited, 'x-user': 'ann' });
+  });
+
+  it('cannot be supplied by the step for a client that has none', () => {
+    const { credentials, seen, exchange } = setUp(HIDDEN);
+    credentials.claim(SOURCE, 'route');
+    credentials.conceal(pending);
+    exchange.request.fields.set('authorization', 'own');
+    credentials.reveal();
+    expect(seen()).to.deep.equal(HIDDEN);
+  });
+
+  it('are not displaced by a value of the step that the authenticator would leave', () => {
+    const { credentials, seen, exchange } = setUp();
+    const strip: CredentialSource['strip'] = ({ fields }) => {
+      if (fields.get('authorization') === 'secret') fields.remove('authorization');
+    };
+    credentials.claim({ strip }, 'gateway');
+    credentials.showTo('route');
+    credentials.conceal(pending);
+    exchange.request.fields.set('authorization', 'own');
+    credentials.reveal();
+    expect(credentials.lend(seen)).to.deep.equal(SHOWN);
+  });
+
+  it('report a step that looks for the user too early', () => {
+    const { credentials } = concealed();
+    credentials.noteAbsent('x-team');
+    expect(credentials.isReadTooEarly).to.equal(false);
+    credentials.noteAbsent();
+    expect(credentials.isReadTooEarly).to.equal(true);
+    credentials.reveal();
+    credentials.noteAbsent();
+    expect(credentials.isReadTooEarly).to.equal(false);
+  });
+
+  it("return in the next rule with what the step has removed, and keep other steps' edits", () => {
+    const { credentials, seen, request } = concealed();
+    request.fields.remove('accept');
+    request.fields.set('x-checked', 'yes');
+    request.path = '/';
+    credentials.reveal();
+    request.fields.set('cookie', 'later=1');
+    credentials.leaveRule();
+    expect(seen()).to.deep.equal({ ...SHOWN, cookie: 'later=1', path: '/?token=a&token=b&page=1' });
+  });
+});

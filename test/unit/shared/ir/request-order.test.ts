@@ -1,0 +1,162 @@
+import { expect } from 'chai';
+
+import {
+  isControl,
+  isRequestModifier,
+  orderResponseSteps,
+  orderSteps,
+  restricts,
+  type RuleControl,
+  type RuleFilter,
+  type RuleStep,
+  stepsOf,
+  type TrustLevel,
+} from '../../../../src/shared/ir/request-order.js';
+
+const CONTROLS: Readonly<Record<string, Pick<RuleControl, 'stage' | 'role' | 'isSelfContained'>>> = {
+  pages: { stage: 'errors', role: 'edit' },
+  acl: { stage: 'access', role: 'check', isSelfContained: true },
+  limit: { stage: 'access', role: 'limit', isSelfContained: true },
+  password: { stage: 'access', role: 'authenticator', isSelfContained: true },
+  service: { stage: 'access', role: 'authenticator' },
+  snippet: { stage: 'access', role: 'router' },
+  script: { stage: 'filter', role: 'guard' },
+  response: { stage: 'dispatch', role: 'responder' },
+  rewriter: { stage: 'request', role: 'edit' },
+};
+
+/** Each word is a type of filter, or a control with an optional `@owner`. */
+function parse(text: string): readonly RuleStep[] {
+  return (text.match(/\S+/g) ?? []).map((key, index): RuleStep => {
+    const [name = '', owner = 'route'] = key.split('@');
+    const control = CONTROLS[name];
+    return control
+      ? { type: 'control', key, owner: owner as TrustLevel, ...control }
+      : { type: name as RuleFilter['type'], index };
+  });
+}
+
+/** `!` marks a control that runs earlier than its stage. */
+function print(steps: readonly RuleStep[]): string {
+  const nameOf = ({ key, counts, isAdvanced }: RuleControl) =>
+    key + (counts ? `:${counts}` : '') + (isAdvanced ? '!' : '');
+  return steps.map((step) => (isControl(step) ? nameOf(step) : step.type)).join(' ');
+}
+
+function order(controls: string, listed: string, more = {}): readonly RuleStep[] {
+  return orderSteps({ controls: parse(controls).filter(isControl), listed: parse(listed), ...more });
+}
+
+const CASES: Readonly<Record<string, readonly [controls: string, listed: string, expected: string]>> = {
+  'runs controls by stage': [
+    'rewriter response script limit pages',
+    '',
+    'pages limit script response rewriter',
+  ],
+  'keeps the listed order around ExternalAuth': [
+    '',
+    'request-headers external-auth rewrite',
+    'request-headers external-auth rewrite',
+  ],
+  'mirrors and redirects only allowed requests': [
+    'acl',
+    'redirect mirror external-auth cors trace',
+    'trace cors acl external-auth mirror redirect',
+  ],
+  'sends a direct response only after ExternalAuth': [
+    'response rewriter',
+    'external-auth rewrite',
+    'rewriter external-auth response rewrite',
+  ],
+  'responds and rewrites only after the last TricksterFilter': [
+    'response rewriter script',
+    'external-auth rewrite',
+    'external-auth script rewriter response rewrite',
+  ],
+  'removes credentials after the last authenticator': [
+    'password service acl script',
+    '',
+    'password service seal acl script',
+  ],
+  'keeps credentials for a step that may choose another rule': [
+    'password snippet script',
+    '',
+    'password snippet seal script',
+  ],
+  'counts by identity only after authentication': [
+    'limit password acl',
+    '',
+    'limit:anonymous password seal limit:identified acl',
+  ],
+  'counts by identity only after ExternalAuth': [
+    'limit@gateway',
+    'external-auth rewrite',
+    'limit@gateway:anonymous external-auth limit@gateway:identified rewrite',
+  ],
+  "counts for a Gateway before a route's snippet": [
+    'limit@gateway service snippet',
+    '',
+    'limit@gateway:anonymous service limit@gateway:identified! snippet seal',
+  ],
+  "runs a Gateway's filter before a route's service": [
+    'service script@gateway',
+    '',
+    'script@gateway! service seal',
+  ],
+  "runs a Gateway's filter before ExternalAuth": [
+    'script@gateway',
+    'external-auth',
+    'script@gateway! external-auth',
+  ],
+  "runs a Gateway's filter after a route's built-in checks": [
+    'pages password script@gateway',
+    '',
+    'pages password seal script@gateway',
+  ],
+  'advances a guard only past less trusted owners': [
+    'snippet@operator snippet@gateway snippet@listener-set acl@gateway',
+    '',
+    'snippet@operator snippet@gateway acl@gateway! snippet@listener-set',
+  ],
+  "does not advance a Gateway's response past a route's guard": [
+    'script response@gateway',
+    '',
+    'script response@gateway',
+  ],
+};
+
+describe('orderSteps', () => {
+  for (const [behavior, [controls, listed, expected]] of Object.entries(CASES))
+    it(behavior, () => {
+      expect(print(order(controls, listed))).to.equal(expected);
+    });
+
+  it('removes the credentials of an authenticator that the rule skips', () => {
+    expect(print(order('script', '', { skipsAuthenticator: true }))).to.equal('seal script');
+  });
+
+  it("runs the guards of other rules before the rule's own filters", () => {
+    expect(print(order('response', 'rewrite', { borrowed: parse('external-auth') }))).to.equal(
+      'external-auth response rewrite',
+    );
+  });
+});
+
+describe('the steps of a rule', () => {
+  it('show the response to TricksterFilters before authenticators add to it', () => {
+    const steps = orderResponseSteps(order('limit password script', 'response-headers external-auth cors'));
+    expect(print(steps)).to.equal('cors script limit:anonymous password seal external-auth response-headers');
+  });
+
+  it('are its filters unless it has a list', () => {
+    const filters = [{ type: 'rewrite' }] as const;
+    expect(stepsOf({ filters })).to.deep.equal(parse('rewrite'));
+    expect(print(stepsOf({ filters, steps: parse('acl rewrite') }))).to.equal('acl rewrite');
+  });
+
+  it('are classified by their effect on the request', () => {
+    const steps = parse('acl rewriter external-auth request-headers rewrite mirror');
+    expect(print(steps.filter(restricts))).to.equal('acl external-auth');
+    expect(print(steps.filter(isRequestModifier))).to.equal('request-headers rewrite');
+  });
+});
