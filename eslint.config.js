@@ -6,9 +6,10 @@ import rxjs from 'eslint-plugin-rxjs-x';
 import tseslint from 'typescript-eslint';
 
 /** Rules with type information are slow, so the rules for streams run only on the files that use streams. */
-const filesWithStreams = globSync('{src,controllers,test,hack}/**/*.ts', { cwd: import.meta.dirname }).filter(
-  (file) => /from 'rxjs|\w\$[.,:;) ]/.test(readFileSync(new URL(file, import.meta.url), 'utf8')),
-);
+const filesWithStreams = globSync('{src,controllers,test,hack}/**/*.ts', {
+  cwd: import.meta.dirname,
+  exclude: ['hack/mutation/node_modules'],
+}).filter((file) => /from 'rxjs|\w\$[.,:;) ]/.test(readFileSync(new URL(file, import.meta.url), 'utf8')));
 
 export default defineConfig(
   globalIgnores(['dist', 'coverage', 'build', 'node_modules']),
