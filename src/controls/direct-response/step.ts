@@ -25,7 +25,7 @@ export class DirectResponseStep implements CompiledControl {
     ]);
     const head = new PlainResponseHead(status, fields, length);
 
-    exchange.sendResponse(head, this.#body);
+    exchange.respondForBackend(head, this.#body);
     return RESPONDED;
   }
 }

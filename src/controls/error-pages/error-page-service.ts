@@ -2,7 +2,11 @@ import type { UpstreamTarget } from '../../engine/pipeline/exchange/contracts/up
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { writeCdnLoop } from '../../engine/pipeline/exchange/message/cdn-loop.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
-import { PlainRequestHead, PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
+import {
+  PlainRequestHead,
+  PlainResponseHead,
+  type RequestHead,
+} from '../../engine/pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
 import type { PageCause, PageService } from '../../engine/pipeline/exchange/responses/error-pages.js';
 import type { GatewayResponse } from '../../engine/pipeline/exchange/responses/gateway-response.js';
@@ -57,8 +61,9 @@ export class ErrorPageService implements PageService {
   }
 
   #query(exchange: StepExchange, cause: PageCause): PlainRequestHead {
-    const { path, queryStart } = exchange.request;
-    const fields = this.#fields(exchange, cause);
+    const request = cause.isBlocked === true ? withoutContent(exchange.request) : exchange.request;
+    const { path, queryStart } = request;
+    const fields = this.#fields(exchange, request, cause);
     writeCdnLoop(fields, exchange.cdnLoop);
     return new PlainRequestHead({
       method: 'GET',
@@ -70,8 +75,12 @@ export class ErrorPageService implements PageService {
     });
   }
 
-  #fields(exchange: StepExchange, { status, isUnavailable }: PageCause): FieldList {
-    const { request, originalPath, rule } = exchange;
+  #fields(
+    exchange: StepExchange,
+    request: RequestHead,
+    { status, isUnavailable, isBlocked }: PageCause,
+  ): FieldList {
+    const { originalPath, rule } = exchange;
     const fields = new FieldList();
     request.fields.forEach((name, value) => {
       if (isForwardable(name) && !isAboutContent(name) && !CREDENTIALS.has(name)) fields.add(name, value);
@@ -80,7 +89,7 @@ export class ErrorPageService implements PageService {
     const published = {
       'x-code': String(isUnavailable ? 503 : status),
       'x-format': request.fields.get('accept'),
-      'x-original-uri': originalPath,
+      'x-original-uri': isBlocked === true ? request.path : originalPath,
       'x-namespace': rule?.namespace,
       'x-service-name': service,
       'x-service-port': port,
@@ -94,6 +103,13 @@ export class ErrorPageService implements PageService {
     for (const { name, value } of this.#source.setHeaders) fields.set(name.toLowerCase(), value);
     return fields;
   }
+}
+
+/** Stands in for a blocked request, because the service may be the application that the firewall protects. */
+function withoutContent({ method, scheme, authority, fields }: RequestHead): RequestHead {
+  const [format] = /text\/html|application\/json/.exec(fields.get('accept') ?? '') ?? [];
+  const kept = new FieldList(format === undefined ? [] : ['accept', format]);
+  return new PlainRequestHead({ method, scheme, authority, path: '/', fields: kept });
 }
 
 /** The name and port of the Service that the request was routed to: `Service/namespace/name/port…`. */

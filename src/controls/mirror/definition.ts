@@ -25,7 +25,8 @@ const policySchema = Type.Optional(
       withoutBody: flag('Whether mirrored requests omit the body. Defaults to false.'),
     },
     {
-      description: 'Mirrors each allowed request as the client sent it. Mirror responses are discarded.',
+      description:
+        'Mirrors each allowed request, with the path that the client sent. Mirror responses are discarded.',
       'x-kubernetes-validations': [oneOfFields(['backendRef', 'url'])],
     },
   ),

@@ -5,10 +5,9 @@ import type {
 } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
-import { mirrorChecked } from '../../engine/pipeline/filters/mirror.js';
 import type { RequestMirrors } from './config.js';
 
-/** Mirrors the request as the client sent it, before any changes. */
+/** Mirrors the request that the steps of the rule produce. Rewrites are for the rule's backends, so it keeps the client's host and path. */
 export class RequestMirrorStep implements CompiledControl {
   readonly #control: RequestMirrors;
   readonly #services: ControlServices;
@@ -24,9 +23,23 @@ export class RequestMirrorStep implements CompiledControl {
   admit(exchange: StepExchange): StepOutcome {
     const { service, host: authority, hasBody } = this.#control;
     const upstream = this.#services.upstream(service.upstream);
-    const path = this.#base + exchange.originalPath;
     if (!upstream) return CONTINUE;
-    return mirrorChecked(exchange, this.#services.mirror, upstream, { authority, path, hasBody });
+    exchange.addMirror({
+      address: (copy) => {
+        copy.authority = exchange.originalAuthority;
+        copy.path = (exchange.originalPath.split('?', 1)[0] ?? '') + copy.path.slice(copy.queryStart);
+      },
+      send: (copy) => {
+        copy.authority = authority ?? copy.authority;
+        copy.path = this.#base + copy.path;
+        if (!hasBody) {
+          copy.contentLength = 0;
+          copy.fields.remove('content-length');
+        }
+        this.#services.mirror.send(exchange, upstream, copy);
+      },
+    });
+    return CONTINUE;
   }
 }
 

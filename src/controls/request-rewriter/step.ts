@@ -114,7 +114,7 @@ function compile(instruction: RewriteInstruction): Edit {
     case 'header':
       return headerEdit(how, words);
     case 'path':
-      return pathEdit(how, words);
+      return forOwnBackends(pathEdit(how, words));
     case 'param':
       return queryEdit(how, words);
     case 'params':
@@ -184,6 +184,12 @@ function expandPath(text: string): Edit {
     const both = [queries.expand(exchange, captures) ?? '', request.path.slice(request.queryStart + 1)];
     request.path = toPathLiteral(paths.expand(exchange, captures) ?? '') || '/';
     setQuery(request, both.filter((one) => one !== '').join('&'));
+  };
+}
+
+function forOwnBackends(edit: Edit): Edit {
+  return (request, exchange, captures) => {
+    if (exchange.hasProxyPass !== true) edit(request, exchange, captures);
   };
 }
 

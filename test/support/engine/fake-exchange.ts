@@ -22,7 +22,7 @@ import type {
 } from '../../../src/engine/pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../../src/engine/pipeline/exchange/message/fields.js';
 import {
-  type PlainRequestHead,
+  PlainRequestHead,
   PlainResponseHead,
   type ResponseHead,
   type SharedResponseHead,
@@ -31,6 +31,7 @@ import type { BodyChunk } from '../../../src/engine/pipeline/exchange/body/body-
 import type { TraceContext } from '../../../src/engine/pipeline/exchange/message/trace-context.js';
 import { contextOf } from './exchange-fixture.js';
 import { requestOf, type RequestFixture } from './routing-fixture.js';
+import type { QueuedMirror } from '../../../src/engine/pipeline/exchange/mirror-queue.js';
 
 /** An exchange without a connection: it notes what is done to it. */
 export class FakeExchange implements Exchange {
@@ -140,8 +141,12 @@ export class FakeExchange implements Exchange {
     throw new Error('a fake exchange runs no checks');
   }
 
-  awaitChecks(): boolean {
-    return false;
+  addMirror({ send }: QueuedMirror): void {
+    send(PlainRequestHead.of(this.request));
+  }
+
+  respondForBackend(head: ResponseHead, body?: Buffer): void {
+    this.sendResponse(head, body);
   }
 
   isFirstPass(): boolean {

@@ -195,7 +195,9 @@ export class Flight {
     if (leader !== this.#leader) return;
     this.#arriving = undefined;
     this.#announced = undefined;
-    const next = ++this.#failures < MAX_FAILURES ? this.#next() : undefined;
+    // A request that the firewall has blocked says nothing about the backend.
+    if (!leader?.checks?.refusal) this.#failures++;
+    const next = this.#failures < MAX_FAILURES ? this.#next() : undefined;
     if (next) this.#lead(next);
     else this.end(this.#next() ? ALONE : FAILED);
   }

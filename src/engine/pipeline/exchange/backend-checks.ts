@@ -59,7 +59,8 @@ export class BackendChecks {
   /** Set from the moment that the checks start. The fetches of one request share it. */
   outcome: Promise<void> | undefined = undefined;
   readonly #checks: BackendCheck[];
-  #checkedPath = '';
+  /** The results by request, so that one that a mirror and the backend both get is checked once. Undefined without mirrors. */
+  #results: Map<string, CheckResult> | undefined = undefined;
 
   constructor(first: BackendCheck) {
     this.#checks = [first];
@@ -70,14 +71,7 @@ export class BackendChecks {
   }
 
   add(check: BackendCheck): void {
-    if (this.#checks.includes(check)) return;
-    this.#checks.push(check);
-    this.#reset();
-  }
-
-  /** A mirror makes the checks run early. They run again if a later step has rewritten the path. */
-  finalize({ path }: RequestHead): void {
-    if (this.isPassed && path !== this.#checkedPath) this.#reset();
+    if (!this.#checks.includes(check)) this.#checks.push(check);
   }
 
   bodyLimit(subject: CheckSubject): number {
@@ -85,18 +79,38 @@ export class BackendChecks {
   }
 
   async run(checked: CheckedRequest): Promise<void> {
-    this.#checkedPath = checked.request.path;
-    for (const check of this.#checks) {
-      const { refusal, finding } = await check.run(checked);
-      this.finding = finding ?? this.finding;
-      this.refusal = refusal;
-      if (refusal) return;
-    }
-    this.isPassed = true;
+    const { refusal, finding } = await this.#resultOf(checked);
+    this.finding = finding;
+    this.refusal = refusal;
+    this.isPassed = !refusal;
   }
 
-  #reset(): void {
-    this.isPassed = false;
-    this.outcome = undefined;
+  /** Whether a mirror may get this request. The result does not concern the client, who may get a cache hit. */
+  async allowsCopy(checked: CheckedRequest): Promise<boolean> {
+    this.#results ??= new Map();
+    return !(await this.#resultOf(checked)).refusal;
   }
+
+  async #resultOf(checked: CheckedRequest): Promise<CheckResult> {
+    const key = this.#results ? keyOf(checked.request) : '';
+    const known = this.#results?.get(key);
+    if (known) return known;
+    let result: CheckResult = {};
+    for (const check of this.#checks) {
+      const { refusal, finding = result.finding } = await check.run(checked);
+      result = { refusal, finding };
+      if (refusal) break;
+    }
+    this.#results?.set(key, result);
+    return result;
+  }
+}
+
+/** The gateway writes `CDN-Loop` for each recipient. */
+function keyOf({ method, authority, path, fields }: RequestHead): string {
+  const lines = [method, authority, path];
+  fields.forEach((name, value) => {
+    if (name !== 'cdn-loop') lines.push(name, value);
+  });
+  return lines.join('\n');
 }

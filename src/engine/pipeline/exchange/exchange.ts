@@ -30,6 +30,7 @@ import type { Fields } from './message/fields.js';
 import type { RequestHead, ResponseHead, SharedResponseHead } from './message/heads.js';
 import type { TraceContext } from './message/trace-context.js';
 import type { ErrorPages } from './responses/error-pages.js';
+import type { QueuedMirror } from './mirror-queue.js';
 
 /**
  * What a step may use of an exchange: the two requests, decisions for the later stages, and the ways to continue or to
@@ -64,6 +65,8 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   otherBackend?: BackendEntry | undefined;
   /** The request was repeated on another version after a 404. Its session stays where it is. */
   readonly isOnOtherVersion?: boolean;
+  /** A snippet has selected a location with `proxy_pass`. The rule's path rewrites are for its own backends, and are skipped. */
+  hasProxyPass?: boolean;
   /** Set by TricksterFilters. */
   filterEffects: FilterEffects<StepExchange, BackendEntry> | undefined;
   trace: TraceContext | undefined;
@@ -97,11 +100,8 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   isFirstPass(key: string): boolean;
   /** No backend receives the request, a copy of it or a fetch on its behalf before the check has passed. */
   addCheck(check: BackendCheck): void;
-  /**
-   * Returns false if no check is pending. Otherwise it runs the checks, and later either calls `resume` or refuses the
-   * request.
-   */
-  awaitChecks(resume: () => void): boolean;
+  /** The mirror gets a copy of the request once every step and check has allowed it. */
+  addMirror(mirror: QueuedMirror): void;
   /** Calls back once, when the exchange is over, however it ends. */
   atEnd(callback: () => void): void;
   /**
@@ -119,6 +119,8 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   proceed(): void;
   /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
   sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
+  /** Like `sendResponse`, for an allowed request that needs no backend. Its mirrors still get it. */
+  respondForBackend(head: ResponseHead, body?: Buffer): void;
   /**
    * Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` is only logged.
    * `fields` (name, value, …) are added to the response.

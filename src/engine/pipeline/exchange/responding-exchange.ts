@@ -33,6 +33,7 @@ import type { Tunnel } from './tunnel.js';
 import { CPU_LIMIT_EXCEEDED } from '../../../shared/util/cpu-meter.js';
 import { MeteredStream } from './body/metered-stream.js';
 import type { StepFailure } from './contracts/filter-effects.js';
+import type { QueuedMirror } from './mirror-queue.js';
 
 /** Passed down within one call, never kept. */
 const scratch = new BodyChunk();
@@ -74,7 +75,8 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   abstract forward(): void;
   abstract forwardElsewhere(): boolean;
   abstract addCheck(check: BackendCheck): void;
-  abstract awaitChecks(resume: () => void): boolean;
+  abstract addMirror(mirror: QueuedMirror): void;
+  abstract respondForBackend(head: ResponseHead, body?: Buffer): void;
   abstract collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
   abstract tapBody(tap: RequestBodyTap): void;
   /** Called when the client disconnects. */
@@ -120,7 +122,11 @@ export abstract class RespondingExchange extends TimedExchange implements Exchan
   refuse(status: number, detail: string, fields: readonly string[] = NO_FIELDS): void {
     // Error pages and response steps may belong to a lower trust level.
     this.credentials?.seal();
-    const cause = { status, isUnavailable: this.isUnavailable };
+    const cause = {
+      status,
+      isUnavailable: this.isUnavailable,
+      isBlocked: this.checks?.refusal !== undefined,
+    };
     const page: ErrorResponse = isGrpc(this.request)
       ? { head: grpcResponse(status, detail), body: EMPTY }
       : (this.errorPages?.pageFor(cause) ?? gatewayResponse(status, this.#publicCause(status, detail)));

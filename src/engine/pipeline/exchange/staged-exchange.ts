@@ -8,13 +8,14 @@ import { alignWithClient } from './client/resolve-client.js';
 import { PASS, FETCH } from './contracts/response-cache.js';
 import type { BackendEntry, RequestBodyTap, RequestStep, RouteEntry, RuleEntry } from './exchange.js';
 import { FieldList } from './message/fields.js';
-import { PlainRequestHead, PlainResponseHead } from './message/heads.js';
+import { PlainRequestHead, PlainResponseHead, type ResponseHead } from './message/heads.js';
 import { addRequestFields } from './message/own-fields.js';
 import { BodyChunk } from './body/body-chunk.js';
 import { TappedExchange } from './tapped-exchange.js';
 import { CONTINUE, SUSPENDED, type StepOutcome } from './contracts/step-outcome.js';
 import { isLooping, LOOP_DETECTED, readCdnLoop, writeCdnLoop } from './message/cdn-loop.js';
 import { CpuLimitExceeded, cpuMeter } from '../../../shared/util/cpu-meter.js';
+import { type MirrorCopy, MirrorQueue, type QueuedMirror } from './mirror-queue.js';
 
 const RULE_STEPS = 0;
 const BACKEND_STEPS = 1;
@@ -26,12 +27,14 @@ export abstract class StagedExchange extends TappedExchange {
   /** The endpoint that session persistence or a retry prefers. */
   protected preferred: string | undefined = undefined;
   otherBackend: BackendEntry | undefined = undefined;
+  hasProxyPass = false;
   listenerGuards: RuleEntry['guards'] = undefined;
   #stage = RULE_STEPS;
   #step = 0;
   /** A step is running, so the methods that it calls must not advance the exchange re-entrantly. */
   #stepping = false;
   #proceeded = false;
+  #mirrors: MirrorQueue | undefined = undefined;
   #passed: string[] | undefined = undefined;
   /** The setting that `maxBodyBytes` comes from. */
   #bodySetting = 'max_request_body_size_bytes';
@@ -83,6 +86,7 @@ export abstract class StagedExchange extends TappedExchange {
       this.route = found;
       return false;
     }
+    this.#mirrors = undefined;
     this.#enter(found);
     return true;
   }
@@ -148,6 +152,7 @@ export abstract class StagedExchange extends TappedExchange {
   #leaveRule(): void {
     this.#step = 0;
     this.errorPages = undefined;
+    this.hasProxyPass = false;
     this.filterEffects = undefined;
     this.credentials?.leaveRule();
     this.credentials?.showTo('route');
@@ -192,8 +197,43 @@ export abstract class StagedExchange extends TappedExchange {
     else this.checks = new BackendChecks(check);
   }
 
-  awaitChecks(resume: () => void): boolean {
-    return this.awaitChecksOf(this, resume);
+  addMirror(mirror: QueuedMirror): void {
+    (this.#mirrors ??= new MirrorQueue()).add(mirror);
+  }
+
+  respondForBackend(head: ResponseHead, body?: Buffer): void {
+    this.#afterMirrors(() => {
+      this.sendResponse(head, body);
+    });
+  }
+
+  /** Sends the queued mirrors. Only their checks delay `resume`, because a mirror needs the body from its first byte. */
+  #afterMirrors(resume: () => void): void {
+    const copies = this.#mirrors?.copy(this.request) ?? [];
+    this.#mirrors = undefined;
+    const sendAll = (allowed: readonly MirrorCopy[]): void => {
+      if (this.closed || this.responded) return;
+      for (const { head, send } of allowed) send(head);
+      resume();
+    };
+    if (this.checks && copies.length > 0) void this.#checkCopies(this.checks, copies).then(sendAll);
+    else sendAll(copies);
+  }
+
+  async #checkCopies(checks: BackendChecks, copies: readonly MirrorCopy[]): Promise<readonly MirrorCopy[]> {
+    const isWaiting = (): boolean => !this.closed && !this.responded;
+    const own = await this.#readForChecks(checks, isWaiting);
+    if (!(await checks.allowsCopy(own))) return [];
+    const allowed: MirrorCopy[] = [];
+    for (const copy of copies) {
+      const { head: request } = copy;
+      // A stream may not end before its response begins, so it is not read for the sake of a mirror alone.
+      const wouldStall =
+        request.contentLength < 0 && checks.bodyLimit({ ...own, request }) > checks.bodyLimit(own);
+      if (wouldStall || !isWaiting()) continue;
+      if (await checks.allowsCopy(await this.#readForChecks(checks, isWaiting, request))) allowed.push(copy);
+    }
+    return allowed;
   }
 
   /** `client` is the exchange whose request is checked. It differs from this one for a fetch of the cache. */
@@ -216,9 +256,12 @@ export abstract class StagedExchange extends TappedExchange {
     else if (!this.source?.stored && !this.isSent) this.breakOff(detail, 'gateway', status);
   }
 
-  #readForChecks(checks: BackendChecks, isWaiting: () => boolean): Promise<CheckedRequest> {
+  #readForChecks(
+    checks: BackendChecks,
+    isWaiting: () => boolean,
+    request = PlainRequestHead.of(this.request),
+  ): Promise<CheckedRequest> {
     const { originalAuthority, originalPath, client, rule, backend, body } = this;
-    const request = PlainRequestHead.of(this.request);
     const subject = { request, originalAuthority, originalPath, client, rule, backend, isWaiting };
     const limit = checks.bodyLimit(subject);
     return new Promise((resolve) => {
@@ -236,15 +279,25 @@ export abstract class StagedExchange extends TappedExchange {
     });
   }
 
+  #admitAfterMirrors(): void {
+    this.#afterMirrors(() => {
+      if (this.#admitChecked()) this.forward();
+    });
+  }
+
+  /** Returns false if the request must not be forwarded now. */
   #admitChecked(): boolean {
+    if (this.#mirrors) {
+      this.#admitAfterMirrors();
+      return false;
+    }
     return !(this.checks && this.#checksBeforeCache(this.checks)) && this.#admit();
   }
 
   /** The queries of many clients share the fetches of a time series, so one that is refused must not start any. */
   #checksBeforeCache(checks: BackendChecks): boolean {
-    checks.finalize(this.request);
     if (!checks.precedesCache && this.backend?.policy?.provider === undefined) return false;
-    return this.awaitChecks(() => {
+    return this.awaitChecksOf(this, () => {
       if (!this.responded && this.#admit()) this.forward();
     });
   }
@@ -286,12 +339,17 @@ export abstract class StagedExchange extends TappedExchange {
     if (!rule) return false;
     const backend = this.otherBackend ?? this.#backendOf(rule);
     this.backend = backend;
-    if (!backend) this.refuse(500, 'the rule has no backend');
-    else if (backend.refusal) {
-      this.isUnavailable = true;
-      this.refuse(backend.refusal.status, backend.refusal.reason);
-    } else return true;
+    this.#mirrors?.copy(this.request);
+    if (backend && !backend.refusal) return true;
+    this.#refuseWithoutBackend(backend?.refusal);
     return false;
+  }
+
+  #refuseWithoutBackend(refusal: BackendEntry['refusal']): void {
+    this.#afterMirrors(() => {
+      this.isUnavailable = refusal !== undefined;
+      this.refuse(refusal?.status ?? 500, refusal?.reason ?? 'the rule has no backend');
+    });
   }
 
   /** Returns false if the cache responds, or resumes the exchange later. */

@@ -146,7 +146,8 @@ export function compileUrlRewrite({ hostname, path }: UrlRewrite): RequestStep {
     run: (exchange) => {
       const { request, route } = exchange;
       if (hostname !== undefined) setUrlDerivedAuthority(exchange, hostname);
-      if (rewrite) request.path = rewrite(request.path, request.queryStart, route?.matchedPrefix);
+      if (rewrite && exchange.hasProxyPass !== true)
+        request.path = rewrite(request.path, request.queryStart, route?.matchedPrefix);
       return CONTINUE;
     },
   };
@@ -171,7 +172,7 @@ export class Redirect implements RequestStep {
   run(exchange: StepExchange): StepOutcome {
     const fields = new FieldList(['location', this.#location(exchange), 'content-length', '0']);
     const head = new PlainResponseHead(this.#filter.status, fields, 0);
-    exchange.sendResponse(head);
+    exchange.respondForBackend(head);
     return RESPONDED;
   }
 

@@ -3,9 +3,9 @@ import { fairRoom, isWithinFairShare } from '../../../shared/util/fair-share.js'
 import { isUnavailable, type UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { StepExchange } from '../exchange/exchange.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
-import { PlainRequestHead } from '../exchange/message/heads.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
-import type { MirrorChange, MirrorSender } from './mirror.js';
+import type { MirrorSender } from './mirror.js';
 import { MirroredRequest } from './mirrored-request.js';
 import type { Signer } from './signer.js';
 
@@ -31,7 +31,7 @@ export class MirrorClient implements MirrorSender {
     this.#slots = new MirrorSlots(services.descriptors);
   }
 
-  send(exchange: StepExchange, upstream: UpstreamTarget, change?: MirrorChange): void {
+  send(exchange: StepExchange, upstream: UpstreamTarget, head: RequestHead): void {
     if (this.#isMirrored(exchange.cdnLoop)) return;
     const { counters, wheel, signer } = this.#services;
     const namespace = exchange.rule?.namespace ?? '';
@@ -40,8 +40,6 @@ export class MirrorClient implements MirrorSender {
       counters.count('mirrorsDropped', 1);
       return;
     }
-    const head = PlainRequestHead.of(exchange.request);
-    if (change) apply(change, head);
     writeCdnLoop(head.fields, exchange.cdnLoop, MARK + signer.sign('1', PURPOSE));
     const mirrored = new MirroredRequest(wheel, namespace, (isCompleted) => {
       this.#slots.give(namespace, upstream.key);
@@ -58,14 +56,6 @@ export class MirrorClient implements MirrorSender {
     const [token = ''] = cdnLoop.slice(at + MARK.length).split(',', 1);
     return this.#services.signer.verify(token, PURPOSE) !== undefined;
   }
-}
-
-function apply({ authority, path, hasBody }: MirrorChange, head: PlainRequestHead): void {
-  if (authority !== undefined) head.authority = authority;
-  head.path = path;
-  if (hasBody) return;
-  head.contentLength = 0;
-  head.fields.remove('content-length');
 }
 
 const MAX_IN_FLIGHT = 1024;

@@ -1,36 +1,14 @@
 import type { RequestMirror } from '../../../shared/ir/http-filter.js';
 import type { StepExchange, RequestStep } from '../exchange/exchange.js';
-import { CONTINUE, SUSPENDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
+import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { countsOf } from '../exchange/shared-counts.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
+import type { RequestHead } from '../exchange/message/heads.js';
 
 /** Sends mirrored requests and discards their responses. Must neither throw nor delay the exchange. */
 export interface MirrorSender {
-  /** Mirrors the exchange's current head. The body is received through `exchange.tapBody`. */
-  send(exchange: StepExchange, upstream: UpstreamTarget, change?: MirrorChange): void;
-}
-
-/** The changes that apply to a mirrored request. */
-export interface MirrorChange {
-  readonly authority: string | undefined;
-  readonly path: string;
-  readonly hasBody: boolean;
-}
-
-/** The step that mirrors a request. A mirror is a backend too, so it waits for the checks of the exchange. */
-export function mirrorChecked(
-  exchange: StepExchange,
-  sender: MirrorSender,
-  upstream: UpstreamTarget,
-  change?: MirrorChange,
-): StepOutcome {
-  const isWaiting = exchange.awaitChecks(() => {
-    sender.send(exchange, upstream, change);
-    exchange.proceed();
-  });
-  if (isWaiting) return SUSPENDED;
-  sender.send(exchange, upstream, change);
-  return CONTINUE;
+  /** Takes over `head`. The body is received through `exchange.tapBody`. */
+  send(exchange: StepExchange, upstream: UpstreamTarget, head: RequestHead): void;
 }
 
 /**
@@ -54,7 +32,13 @@ export class Mirror implements RequestStep {
   }
 
   run(exchange: StepExchange): StepOutcome {
-    return this.#isChosen() ? mirrorChecked(exchange, this.#sender, this.#upstream) : CONTINUE;
+    if (this.#isChosen())
+      exchange.addMirror({
+        send: (copy) => {
+          this.#sender.send(exchange, this.#upstream, copy);
+        },
+      });
+    return CONTINUE;
   }
 
   #isChosen(): boolean {

@@ -4,12 +4,12 @@ import type { ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { StepExchange } from '../exchange/exchange.js';
-import type { RequestHead } from '../exchange/message/heads.js';
 import { setAuthority, setProxyHeaders } from './header-edits.js';
-import { failingClosed } from './snippet-control.js';
+import { failingClosed, hasLeftLocation } from './snippet-control.js';
 import { type RequestTarget, type Selection, SnippetRun, type SnippetState } from './snippet-state.js';
-import { encodePath, hasDotSegment, toTargetText } from './uri-text.js';
 import type { NginxCalls } from '../../../shared/ir/snippet-controls.js';
+import { encodePath, hasDotSegment, toTargetText, decodeUri } from './uri-text.js';
+import { findLocation } from './find-location.js';
 
 export class ProxyPassControl {
   readonly #control: NginxCalls<string>;
@@ -25,31 +25,77 @@ export class ProxyPassControl {
     const pass = selection?.settings.proxyPass;
     // The Gateway's policy runs first, and the owner of a route must not take over its locations.
     if (!pass || exchange.otherBackend) return CONTINUE;
-    return failingClosed(exchange, () => {
-      const upstream = upstreamOf(pass, this.#control, this.#services);
-      const path = passedTarget(pass, selection.target, selection.state);
-      if (path === undefined) exchange.refuse(400, 'the path leaves the directory of proxy_pass');
-      else if (!upstream) exchange.refuse(503, `the backend ${pass.origin} of a snippet cannot be used`);
-      if (path === undefined || !upstream) return RESPONDED;
-      const authority = passedAuthority(pass, selection);
-      // The rewrites and header changes of the rule are meant for its own backends, so this step comes after them.
-      const address = ({ request }: { readonly request: RequestHead }): StepOutcome => {
-        request.path = path;
-        setProxyHeaders(request, selection.settings.proxyHeaders ?? [], selection.state);
-        if (authority !== undefined) setAuthority(request, authority);
-        return CONTINUE;
-      };
-      exchange.otherBackend = {
-        weight: 1,
-        upstream,
-        refusal: undefined,
-        policy: undefined,
-        requestSteps: [{ run: address }],
-        responseSteps: [],
-      };
-      return CONTINUE;
-    });
+    const upstream = upstreamOf(pass, this.#control, this.#services);
+    if (!upstream) {
+      exchange.refuse(503, `the backend ${pass.origin} of a snippet cannot be used`);
+      return RESPONDED;
+    }
+    exchange.otherBackend = {
+      weight: 1,
+      upstream,
+      refusal: undefined,
+      policy: undefined,
+      requestSteps: [{ run: () => failingClosed(exchange, () => address(pass, selection)) }],
+      responseSteps: [],
+    };
+    return CONTINUE;
   }
+}
+
+/** Runs after every step of the rule, and maps the URL that they have produced. */
+function address(pass: ProxyPass, selection: Selection): StepOutcome {
+  const { state, settings } = selection;
+  const { exchange } = state;
+  const target = followRequest(selection);
+  const path = passedTarget(withRequestUri(pass, target, selection), target, state);
+  if (path === undefined) {
+    exchange.refuse(400, 'the path leaves the directory of proxy_pass');
+    return RESPONDED;
+  }
+  const authority = passedAuthority(pass, selection);
+  exchange.request.path = path;
+  setProxyHeaders(exchange.request, settings.proxyHeaders ?? [], state);
+  if (authority !== undefined) setAuthority(exchange.request, authority);
+  return CONTINUE;
+}
+
+/** Returns the current target, and updates the variables that describe it. */
+function followRequest(selection: Selection): RequestTarget {
+  const { state, server, target } = selection;
+  const { path: text } = state.exchange.request;
+  if (text === target.text) return target;
+  const [path, query] = partsOf(text);
+  const [selectedPath] = partsOf(target.text);
+  const selections = [...state.run.selected.values()];
+  // The rewrite of a route's snippet must not reach other paths of the Gateway's backend.
+  const isForeign = selections.slice(selections.indexOf(selection) + 1).some((one) => one.target.isRewritten);
+  const isMoved = path !== selectedPath && !isForeign && !hasLeftLocation(selection);
+  state.uri = isMoved ? decodeUri(path) : target.uri;
+  state.args = query.slice(1);
+  // Sets the captures of the location again.
+  if (isMoved && !target.isRewritten) findLocation(server, state);
+  return { ...target, uri: state.uri, args: state.args, text: (isMoved ? path : selectedPath) + query };
+}
+
+/** `$request_uri` ignores the snippet's own rewrites, as in nginx, but must not undo the changes of other steps. */
+function withRequestUri(pass: ProxyPass, { text }: RequestTarget, { state }: Selection): ProxyPass {
+  if (!pass.target) return pass;
+  const { originalPath } = state.exchange;
+  const received = partsOf(originalPath);
+  const own = [state.ownPath, state.ownQuery];
+  const uri = partsOf(text)
+    .map((part, index) => (part === own[index] ? received[index] : part))
+    .join('');
+  const target = pass.target.map((part) =>
+    typeof part !== 'string' && part.variable === 'request_uri' ? uri : part,
+  );
+  return { ...pass, target };
+}
+
+/** The query includes its `?`. */
+function partsOf(target: string): readonly [path: string, query: string] {
+  const at = target.indexOf('?');
+  return at < 0 ? [target, ''] : [target.slice(0, at), target.slice(at)];
 }
 
 export function upstreamOf(

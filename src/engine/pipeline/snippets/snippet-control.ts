@@ -23,7 +23,13 @@ import { editResponse } from './edit-response.js';
 import { findLocation } from './find-location.js';
 import { editHeaders, noteUrlDerivedHost, setAuthority, setProxyHeaders } from './header-edits.js';
 import { sendReply } from './send-reply.js';
-import { type SelectedServer, SnippetFailure, SnippetRun, SnippetState } from './snippet-state.js';
+import {
+  type SelectedServer,
+  SnippetFailure,
+  SnippetRun,
+  SnippetState,
+  type Selection,
+} from './snippet-state.js';
 import { StatementRunner } from './statement-runner.js';
 import { encodePath, hasDotSegment, toHeaderText, toTargetText } from './uri-text.js';
 import { CpuLimitExceeded } from '../../../shared/util/cpu-meter.js';
@@ -73,14 +79,7 @@ export class SnippetControl {
 
   guardsNewPath(exchange: StepExchange): boolean {
     const selected = SnippetRun.of(exchange).selected.get(this.#control.key);
-    if (!selected) return false;
-    const { server, state, target } = selected;
-    // A state of its own keeps the captures of the selected location.
-    const probe = new SnippetState(state.run, state.namespace, state.level);
-    probe.uri = target.uri;
-    const allowed = findLocation(server, probe);
-    probe.readTarget();
-    return findLocation(server, probe) !== allowed;
+    return selected !== undefined && hasLeftLocation(selected);
   }
 
   respond(exchange: StepExchange, head: ResponseHead): void {
@@ -145,7 +144,7 @@ export class SnippetControl {
   }
 
   #run(block: Block, server: SelectedServer, state: SnippetState): StatementRunner {
-    const { uri, args, exchange } = state;
+    const { uri, args } = state;
     const runner = new StatementRunner(block, state).run();
     runner.settings = server.complete(runner.settings);
     const select = (): void => {
@@ -157,10 +156,7 @@ export class SnippetControl {
       runner.reply = { status: 400 };
     if (runner.reply) sendReply(runner.reply, runner.settings, state);
     else if ((state.uri !== uri || state.args !== args) && !this.#control.keepsPath) {
-      const { request } = exchange;
-      const path = state.uri === uri ? request.path.slice(0, request.queryStart) : encodePath(state.uri);
-      request.path = state.args === '' ? path : `${path}?${toTargetText(state.args)}`;
-      state.target = request.path;
+      writeTarget(state, uri, args);
       select();
     }
     return runner;
@@ -185,6 +181,7 @@ export class SnippetControl {
     if (!isAllowed(settings, exchange)) return refuse(state, 403, ADDRESS_DENIED);
     if (!isProxied && !settings.proxyPass)
       return refuse(state, 404, 'the location of a snippet has no backend');
+    if (settings.proxyPass) exchange.hasProxyPass = true;
     const { fields } = exchange.request;
     state.requestFields = fields;
     if (settings.inputHeaders) editHeaders(fields, settings.inputHeaders, state);
@@ -216,6 +213,26 @@ export class ProxyHeaderControl {
       return CONTINUE;
     });
   }
+}
+
+/** Applies the changes that statements have made to the former `uri` and `args`. */
+function writeTarget(state: SnippetState, uri: string, args: string): void {
+  const { request } = state.exchange;
+  const path = state.uri === uri ? request.path.slice(0, request.queryStart) : encodePath(state.uri);
+  const query = state.args === '' ? '' : `?${toTargetText(state.args)}`;
+  if (state.uri !== uri) state.ownPath = path;
+  if (state.args !== args) state.ownQuery = query;
+  state.target = request.path = path + query;
+}
+
+/** Whether the current path belongs to another location than the selected one. */
+export function hasLeftLocation({ server, state, target }: Selection): boolean {
+  // A state of its own keeps the captures of the selected location.
+  const probe = new SnippetState(state.run, state.namespace, state.level);
+  probe.uri = target.uri;
+  const allowed = findLocation(server, probe);
+  probe.readTarget();
+  return findLocation(server, probe) !== allowed;
 }
 
 /** An `internal` location is open only to the rewrites of its own namespace, or of the Gateway's or listener's owner. */

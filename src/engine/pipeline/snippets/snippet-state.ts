@@ -127,6 +127,9 @@ export class SnippetState implements VariableSources {
   args = '';
   /** The request target that `uri` and `args` stand for. */
   target = '';
+  /** The path, and the query with its `?`, that the statements have written. Undefined if they have not changed it. */
+  ownPath: string | undefined = undefined;
+  ownQuery: string | undefined = undefined;
   requestFields: Fields;
   isAdmitted = false;
   response: VariableSources['response'] = undefined;

@@ -9,6 +9,8 @@ export interface PageCause {
   readonly status: number;
   /** No backend could be reached. */
   readonly isUnavailable: boolean;
+  /** A check has refused the request, so no service may get its URL or headers. */
+  readonly isBlocked?: boolean;
 }
 
 /** A service that provides error pages. */

@@ -3,6 +3,7 @@ import { FieldList } from '../../../../../src/engine/pipeline/exchange/message/f
 import {
   PlainResponseHead,
   type RequestHead,
+  PlainRequestHead,
 } from '../../../../../src/engine/pipeline/exchange/message/heads.js';
 import { BodyChunk } from '../../../../../src/engine/pipeline/exchange/body/body-chunk.js';
 import type {
@@ -95,6 +96,10 @@ describe('MirrorClient', () => {
     pass(60_000);
   });
 
+  function send(exchange: FakeExchange, target: UpstreamTarget): void {
+    client.send(exchange, target, PlainRequestHead.of(exchange.request));
+  }
+
   function pass(ms: number): void {
     now += ms;
     wheel.advance();
@@ -105,7 +110,7 @@ describe('MirrorClient', () => {
     const before = copies.length;
     const exchange = new FakeExchange();
     exchange.rule = routeEntryOf('', { namespace }).rule;
-    for (let i = 0; i < requests; i++) client.send(exchange, { ...upstream, key });
+    for (let i = 0; i < requests; i++) send(exchange, { ...upstream, key });
     return copies.length - before;
   }
 
@@ -121,13 +126,13 @@ describe('MirrorClient', () => {
       headers: { via: '1.1 trickster-gateway' },
     });
     exchange.request.contentLength = -1;
-    client.send(exchange, upstream);
+    send(exchange, upstream);
     return { exchange, copy: copies[0]! };
   }
 
   it('copies head, path and query, and throws the response away', () => {
     const exchange = new FakeExchange({ target: '/a?b=1', headers: { via: '1.1 trickster-gateway' } });
-    client.send(exchange, upstream);
+    send(exchange, upstream);
     const [copy] = copies;
     expect(copy?.head.path).to.equal('/a?b=1');
     expect(copy?.head.fields.getAll('via'), 'added once').to.deep.equal(['1.1 trickster-gateway']);
@@ -167,7 +172,7 @@ describe('MirrorClient', () => {
     copies = [];
     posted().copy.handler.onUpstreamFailure({ kind: 'connect', detail: 'ECONNREFUSED' });
     unavailable = true;
-    client.send(new FakeExchange(), upstream);
+    send(new FakeExchange(), upstream);
     expect(counted).to.deep.equal({ mirrorsDropped: 4 });
   });
 
@@ -203,9 +208,9 @@ describe('MirrorClient', () => {
   it('never mirrors a mirrored request, but does not believe a forged mark', () => {
     const exchange = new FakeExchange();
     exchange.cdnLoop = 'trickster-gateway; mirror=1.forged';
-    client.send(exchange, upstream);
+    send(exchange, upstream);
     exchange.cdnLoop = `${copies[0]!.head.fields.get('cdn-loop')!}, trickster-gateway`;
-    client.send(exchange, upstream);
+    send(exchange, upstream);
     expect(copies).to.have.length(1);
   });
 });
