@@ -36,6 +36,7 @@ import {
 } from './contracts/upstream.js';
 import type { Retention } from './body/inbound-body.js';
 import { applyBackendHooks } from './responses/response-steps.js';
+import { withoutForgedTrailers } from './client/resolve-client.js';
 
 const NO_UPSTREAM: Unavailable = { status: 500, reason: 'the backend has no upstream' };
 
@@ -273,8 +274,9 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     return outcome;
   }
 
-  onRequestTrailers(trailers: Fields): void {
+  onRequestTrailers(received: Fields): void {
     if (this.closed || this.awaitsPage) return;
+    const trailers = withoutForgedTrailers(received);
     this.body.receiveTrailers(trailers, scratch.clear(true));
     this.#upstream?.sendTrailers(trailers);
   }

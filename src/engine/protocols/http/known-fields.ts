@@ -72,7 +72,7 @@ const SINGLE: readonly (readonly [string, number])[] = [
  * The headers that describe the origin of a request. `x-real-ip` and similar ones are included, because a
  * client must not be able to set them for a backend that trusts them.
  */
-export const FORWARDED_NAMES: ReadonlySet<string> = new Set([
+const FORWARDED_NAMES: ReadonlySet<string> = new Set([
   'forwarded',
   'x-forwarded-for',
   'x-forwarded-proto',
@@ -81,6 +81,31 @@ export const FORWARDED_NAMES: ReadonlySet<string> = new Set([
   'x-forwarded-server',
   'x-real-ip',
 ]);
+
+/** The other headers in which proxies vouch for a client, above all for its certificate (RFC 9440 section 2.4). */
+const PROXY_CLAIM = /^(?:x-forwarded-|(?:x-)?ssl-client-|(?:x-)?client-cert(?:-chain)?$|x-ssl-cert$)/;
+
+/** Whether a header is a claim of a proxy, other than those from which the client is resolved. */
+export function isProxyClaim(name: string): boolean {
+  return PROXY_CLAIM.test(name.replaceAll('_', '-')) && !FORWARDED_NAMES.has(name);
+}
+
+/** The one decision which request headers a peer must not supply. `name` is in lower case. */
+export function isForged(name: string, isTrusted: boolean): boolean {
+  if (!name.includes('_')) return !isTrusted && (FORWARDED_NAMES.has(name) || PROXY_CLAIM.test(name));
+  // Backends that read headers as CGI variables take `x_real_ip` for `x-real-ip`. Proxies write only certificate
+  // headers in that spelling, as Apache does with `SSL_CLIENT_CERT`.
+  const plain = name.replaceAll('_', '-');
+  if (FORWARDED_NAMES.has(plain) || RESULT_NAMES.has(plain) || plain.startsWith('x-forwarded-')) return true;
+  return !isTrusted && PROXY_CLAIM.test(plain);
+}
+
+const CLAIM_STARTS = ['x-fo', 'x-ss', 'x-cl', 'ssl-', 'clie'].map((text) => Buffer.from(text).readInt32LE());
+
+/** Rules out a claim of a proxy by the first four bytes of its name, so that ordinary names never become strings. */
+export function mayBeProxyClaim(view: DataView, start: number, length: number): boolean {
+  return length > 4 && CLAIM_STARTS.includes(view.getInt32(start, true) | 0x20202020);
+}
 
 /**
  * Connection-specific fields (RFC 9110 section 7.6.1), those of the next hop only, and results that only the gateway

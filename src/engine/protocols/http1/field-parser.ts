@@ -104,8 +104,11 @@ export class FieldParser {
       const id = known.knownId(view, nameStart, nameEnd - nameStart);
       if (id !== 0) {
         if (!this.#record(id, buffer, fields)) return -1;
-      } else if ((marks & 2) !== 0 && this.#section === 'request') {
-        this.#dropDisguised(buffer.toString('latin1', nameStart, nameEnd), fields);
+      } else if (
+        this.#section === 'request' &&
+        ((marks & 2) !== 0 || known.mayBeProxyClaim(view, nameStart, nameEnd - nameStart))
+      ) {
+        this.#dropForged(buffer.toString('latin1', nameStart, nameEnd).toLowerCase(), fields);
       }
     }
   }
@@ -235,14 +238,9 @@ export class FieldParser {
     return false;
   }
 
-  /**
-   * Drops `X_Forwarded_For` and the like, because backends that read headers as CGI variables treat `_` as
-   * `-`.
-   */
-  #dropDisguised(name: string, fields: RawFields): void {
-    const plain = name.toLowerCase().replaceAll('_', '-');
-    if (known.RESULT_NAMES.has(plain) || known.FORWARDED_NAMES.has(plain)) fields.dropLast();
-    else fields.recordUnderscored(name.toLowerCase());
+  #dropForged(name: string, fields: RawFields): void {
+    if (known.isForged(name, this.trusted)) fields.dropLast();
+    else if (name.includes('_')) fields.recordUnderscored(name);
   }
 }
 

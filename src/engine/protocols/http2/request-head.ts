@@ -1,7 +1,7 @@
 import { hostnameOf } from '../../pipeline/exchange/message/heads.js';
 import { isAuthority } from '../http/authority.js';
 import { TARGET, TOKEN } from '../http/characters.js';
-import { FORWARDED_NAMES, NEVER_FORWARDED_NAMES, RESULT_NAMES } from '../http/known-fields.js';
+import { NEVER_FORWARDED_NAMES, RESULT_NAMES, isForged } from '../http/known-fields.js';
 import { normalisePath } from '../http/normalise-path.js';
 import { isConnectionSpecific, parseContentLength } from './field-rules.js';
 
@@ -142,13 +142,6 @@ function takeField(draft: Draft, name: string, value: string, trusted: boolean):
   }
   draft.fields.push(name, value);
   return true;
-}
-
-/** Backends that read headers as CGI variables take `x_real_ip` for `x-real-ip`. No proxy writes that spelling. */
-function isForged(name: string, trusted: boolean): boolean {
-  if (!name.includes('_')) return !trusted && FORWARDED_NAMES.has(name);
-  const plain = name.replaceAll('_', '-');
-  return FORWARDED_NAMES.has(plain) || RESULT_NAMES.has(plain);
 }
 
 function finish(draft: Draft, bytes: number): RequestTemplate | number {

@@ -4,6 +4,8 @@ import type { RequestHead } from '../message/heads.js';
 import type { Client } from './client.js';
 import { alignForwardedFields, forwardedClient, type ProxyTrust } from './forwarded-client.js';
 import { TrustedProxies } from './trusted-proxies.js';
+import { isForged, isProxyClaim } from '../../../protocols/http/known-fields.js';
+import type { Fields } from '../message/fields.js';
 
 /** The only place that determines the client. Call it before any step changes the request. */
 export function resolveClient(context: DownstreamContext, request: RequestHead): Client {
@@ -17,13 +19,31 @@ export function resolveClient(context: DownstreamContext, request: RequestHead):
   return context.trusted ? forwardedClient(peer, request.fields, trustOf(context.settings)) : peer;
 }
 
-/** Makes the request agree with its client. The codecs have removed the standard forwarding headers of untrusted peers. */
+/** Makes the request agree with its client. The codecs have removed the forwarding headers of untrusted peers. */
 export function alignWithClient(request: RequestHead, client: Client, context: DownstreamContext): void {
   const { clientAddressHeader } = context.settings;
   if (context.trusted) {
     request.scheme = client.scheme;
     alignForwardedFields(client, request.fields);
+    // A load balancer that only adds a PROXY header passes on the headers of the client that it names.
+    if (context.settings.proxyProtocol && !trustOf(context.settings).proxies.has(context.remoteAddress))
+      removeMatching(request.fields, isProxyClaim);
   } else if (clientAddressHeader !== undefined) request.fields.remove(clientAddressHeader);
+}
+
+/** Some backends merge trailers into the headers, and no proxy describes a client in them. */
+export function withoutForgedTrailers(trailers: Fields): Fields {
+  const kept = trailers.toList();
+  removeMatching(kept, (name) => isForged(name, false));
+  return kept;
+}
+
+function removeMatching(fields: Fields, matches: (name: string) => boolean): void {
+  const names: string[] = [];
+  fields.forEach((name) => {
+    if (matches(name)) names.push(name);
+  });
+  for (const name of names) fields.remove(name);
 }
 
 const trusts = new WeakMap<ListenerSettings, ProxyTrust>();
