@@ -82,10 +82,13 @@ export function impliedHeaders(
     spec: {
       targetRefs: [{ group: GATEWAY_GROUP, kind: 'Gateway', name }],
       backends: NGINX_BACKEND_DEFAULTS,
-      // CGI backends read `X_User` as `X-User`.
-      ...(readFlag(settings['enable-underscores-in-headers'] ?? '') !== true && {
-        nginx: { dropUnderscoreHeaders: true },
-      }),
+      nginx: {
+        matchDecodedPath: true,
+        // CGI backends read `X_User` as `X-User`.
+        ...(readFlag(settings['enable-underscores-in-headers'] ?? '') !== true && {
+          dropUnderscoreHeaders: true,
+        }),
+      },
       requestRewriter: [
         ...Object.entries(HEADERS).map((header) => ['header', 'expand', ...header]),
         // CGI applications read it as the setting HTTP_PROXY (CVE-2016-5385).

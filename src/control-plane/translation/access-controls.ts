@@ -82,7 +82,11 @@ export function guardRules(rules: readonly HttpRule[], guards: Guards): GuardedR
     const selected = selectControls(rule, { classControls, policies, ownerOf, isChallenge, upstreams });
     controls.push(...selected.controls, ...extensions.filter((one) => 'key' in one));
     const nodes = guards.ofRules?.[rule.index]?.filters ?? [];
-    return withSteps(withRuleSettings(rule, policies, optionalTelemetry), nodes, selected);
+    return withSteps(
+      withRuleSettings(withPathDecoding(rule, policies), policies, optionalTelemetry),
+      nodes,
+      selected,
+    );
   });
   return { rules: guarded, controls, requests: upstreams.requests };
 }
@@ -268,6 +272,11 @@ function comesBack({ filters }: Pick<HttpRule, 'filters'>): boolean {
   return filters.some(
     (filter) => filter.type === 'redirect' && !filter.path && filter.hostname === undefined,
   );
+}
+
+function withPathDecoding(rule: HttpRule, policies: readonly TricksterTrafficNode[]): HttpRule {
+  const decodes = policies.flatMap(({ settings }) => settings.nginx?.matchDecodedPath ?? []).at(-1);
+  return decodes === true ? { ...rule, matchesDecodedPath: true } : rule;
 }
 
 type Group = 'compression' | 'redirects' | 'telemetry';

@@ -17,8 +17,8 @@ import {
 } from '../control-definition.js';
 import type { NginxAuth } from './config.js';
 import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
-import { credentialFields, credentialsOf, header } from '../schema-parts.js';
 import type { NginxCalls } from '../../shared/ir/snippet-controls.js';
+import { credentialFields, credentialsOf, header, flag } from '../schema-parts.js';
 
 const MAX_LENGTH = 262_144;
 /** Every Ingress of a host resolves the backends of all its server snippets. */
@@ -70,6 +70,9 @@ const policySchema = Type.Optional(
           description:
             'Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS headers on every response. Defaults to false.',
         }),
+      ),
+      matchDecodedPath: flag(
+        'Whether requests are routed by their decoded path, so that /a%2Fb matches /a/b. The backend gets the original path. Defaults to false.',
       ),
       dropUnderscoreHeaders: Type.Optional(
         Type.Boolean({
@@ -226,7 +229,7 @@ type NginxSpec = Described<typeof policySchema>;
 /** `spec.nginx` with its snippets compiled. */
 export interface NginxSettings
   extends
-    Pick<NginxSpec, 'authRequest' | 'cors' | 'dropUnderscoreHeaders'>,
+    Pick<NginxSpec, 'authRequest' | 'cors' | 'matchDecodedPath' | 'dropUnderscoreHeaders'>,
     Pick<CompiledSnippets, 'servers' | 'patterns' | 'hasAuthRequest'> {
   /** Absent if there is no snippet for the requests themselves. */
   readonly program?: CompiledSnippets['program'];

@@ -63,6 +63,8 @@ export interface HttpRule {
   readonly timeouts: HttpTimeouts;
   readonly retry?: RetryPolicy;
   readonly compression?: Compression;
+  /** It also takes the requests whose path matches once it is decoded, as in nginx. */
+  readonly matchesDecodedPath?: boolean;
   /** Its requests are omitted from the access log. */
   readonly isUnlogged?: boolean;
   readonly sessionPersistence?: SessionPersistence;

@@ -2,6 +2,7 @@ import type { PathModifier } from '../../../shared/ir/http-filter.js';
 import { mergeSlashes } from '../../../shared/formats/http/paths.js';
 import { toPathLiteral, toQueryLiteral } from './literal.js';
 import { trimEnd } from '../../../shared/util/text/cut-text.js';
+import { nginxPathOf } from '../../../shared/formats/http/path-readings.js';
 
 /**
  * Rewrites a path with its query. The replacement is literal. The original query is kept after the replacement's own,
@@ -44,9 +45,9 @@ function replacePrefix(literal: string): PathRewrite {
   return (given, givenQueryStart, matchedPrefix) => {
     // Only prefix matches may have this modifier; anything else stays as it is.
     if (matchedPrefix === undefined) return given;
-    const [target, queryStart] = given.startsWith(matchedPrefix)
+    const [target, queryStart] = isBelow(given, givenQueryStart, matchedPrefix)
       ? [given, givenQueryStart]
-      : withMergedSlashes(given, givenQueryStart);
+      : asMatched(given, givenQueryStart, matchedPrefix);
     // An earlier step may have moved the request out of the prefix.
     if (!isBelow(target, queryStart, matchedPrefix)) return given;
     let rest = matchedPrefix.length;
@@ -63,13 +64,15 @@ function isBelow(target: string, queryStart: number, prefix: string): boolean {
   );
 }
 
-/** A prefix matches regardless of the number of slashes between elements. */
-function withMergedSlashes(
+/** A prefix matches regardless of the number of slashes between elements, and for some rules once it is decoded. */
+function asMatched(
   target: string,
   queryStart: number,
+  prefix: string,
 ): readonly [target: string, queryStart: number] {
   const merged = mergeSlashes(target.slice(0, queryStart));
-  return [merged + target.slice(queryStart), merged.length];
+  const path = isBelow(merged, merged.length, prefix) ? merged : nginxPathOf(merged);
+  return [path + target.slice(queryStart), path.length];
 }
 
 const SLASH = 47;

@@ -45,6 +45,10 @@ export function mayGuard({ accessControls, refusal, backends, filters }: HttpRul
   return accessControls !== undefined || refusal !== undefined || backends.length === 0 || isAuthorized;
 }
 
+export function matchesDecodedPath({ source }: Candidate<unknown>): boolean {
+  return source.rule.matchesDecodedPath === true;
+}
+
 /** A guarded path that is written with other escapes than `decodedPath` leaves also matches in that spelling. */
 export function spellingsOf(match: HttpMatch, rule: HttpRule): readonly HttpMatch[] {
   const { path } = match;

@@ -1,6 +1,6 @@
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { RequestHead } from '../exchange/message/heads.js';
-import { type Candidate, compareCandidates, mayGuard } from './candidate.js';
+import { type Candidate, compareCandidates, mayGuard, matchesDecodedPath } from './candidate.js';
 import { compilePatternSet, type PatternSet } from './pattern.js';
 import { type PrefixSet, PrefixSets } from './prefix-set.js';
 
@@ -16,6 +16,7 @@ export class PathTable<R> {
   /** By position in the prefixes. */
   readonly leaves: readonly Leaf<R>[];
   readonly hasGuards: boolean;
+  readonly mayDecode: boolean;
 
   /** @param fallback is tried when none of the candidates matches */
   constructor(candidates: readonly Candidate<R>[], sets = new PrefixSets(), fallback?: PathTable<R>) {
@@ -36,6 +37,7 @@ export class PathTable<R> {
         }
       : special;
     this.hasGuards = fallback?.hasGuards === true || candidates.some(({ source }) => mayGuard(source.rule));
+    this.mayDecode = fallback?.mayDecode === true || candidates.some(matchesDecodedPath);
     const sorted = [...byPath(prefix)].sort(longestFirst);
     this.prefixes = sets.of(sorted.map(([path]) => path));
     this.leaves = sorted.map(([, leaf]) => leaf);

@@ -5,6 +5,7 @@ import {
 } from '../../../shared/formats/regex/metered-regex.js';
 import type { Captures, PathCaptures } from '../exchange/contracts/path-captures.js';
 import { mergeSlashes } from '../../../shared/formats/http/paths.js';
+import { nginxPathOf } from '../../../shared/formats/http/path-readings.js';
 
 /** A pattern of the Gateway API (RE2, linear time) that has to match the whole text. */
 export interface Pattern {
@@ -32,7 +33,12 @@ export class PathPattern implements PathCaptures {
   capture(text: string): Captures {
     // Compiled on demand, because few rules need it.
     const compiled = (this.#compiled ??= compileWholeText(this.source));
-    return compiled.capture(text) ?? compiled.capture(mergeSlashes(text)) ?? (() => '');
+    return (
+      compiled.capture(text) ??
+      compiled.capture(mergeSlashes(text)) ??
+      compiled.capture(nginxPathOf(text)) ??
+      (() => '')
+    );
   }
 }
 

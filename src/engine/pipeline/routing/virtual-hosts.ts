@@ -1,7 +1,7 @@
 import { mergeSlashes } from '../../../shared/formats/http/paths.js';
-import { readingsOf } from '../../../shared/formats/http/path-readings.js';
+import { readingsOf, nginxPathOf } from '../../../shared/formats/http/path-readings.js';
 import { PlainRequestHead, type RequestHead } from '../exchange/message/heads.js';
-import type { Candidate } from './candidate.js';
+import { type Candidate, matchesDecodedPath } from './candidate.js';
 import { HostTable } from './host-table.js';
 import { type Leaf, matchPrefixes, type PathMatcher } from './path-table.js';
 import type { PrefixSet } from './prefix-set.js';
@@ -85,14 +85,17 @@ export class VirtualHosts<R> {
   /** False if no host has listener filters, so that requests need not look for them. */
   readonly mayFilter: boolean;
   readonly #layout: HostLayout<R>;
+  /** False if no rule matches decoded paths. */
+  readonly #mayDecode: boolean;
 
-  constructor(layout: HostLayout<R>, mayFilter: boolean) {
+  constructor(layout: HostLayout<R>, mayFilter: boolean, mayDecode: boolean) {
+    this.#mayDecode = mayDecode;
     this.mayFilter = mayFilter;
     this.#layout = layout;
   }
 
   static of<R>(tables: readonly VirtualHostTable<R>[]): VirtualHosts<R> {
-    return new VirtualHosts(layOut(tables), tables.some(hasFilters));
+    return new VirtualHosts(layOut(tables), tables.some(hasFilters), tables.some(decodes));
   }
 
   /** Returns a new version in which some hosts are changed, added or removed. */
@@ -100,7 +103,11 @@ export class VirtualHosts<R> {
     const changes = new Map<string, VirtualHostTable<R> | undefined>();
     for (const hostname of left) changes.set(hostname, undefined);
     for (const table of changed) changes.set(table.virtualHost.hostname, table);
-    return new VirtualHosts(updateLayout(this.#layout, changes), this.mayFilter || changed.some(hasFilters));
+    return new VirtualHosts(
+      updateLayout(this.#layout, changes),
+      this.mayFilter || changed.some(hasFilters),
+      this.#mayDecode || changed.some(decodes),
+    );
   }
 
   /** The table of the hostname itself, `''` or `*.suffix` included. */
@@ -127,6 +134,24 @@ export class VirtualHosts<R> {
   match(request: RequestHead): Candidate<R> | undefined {
     const row = this.#layout.rows.find(request.hostname);
     if (row === undefined) return undefined;
+    const found = this.#matchEscaped(row, request);
+    return this.#mayDecode && request.path.includes('%') ? this.#matchDecoded(row, request, found) : found;
+  }
+
+  /** The decoded path decides only between rules that ask for it. A path that is written with escapes keeps its requests. */
+  #matchDecoded(
+    row: number,
+    request: RequestHead,
+    found: Candidate<R> | undefined,
+  ): Candidate<R> | undefined {
+    const path = request.path.slice(0, request.queryStart);
+    if (!path.includes('%')) return found;
+    if (found && (!matchesDecodedPath(found) || found.source.match.path.value.includes('%'))) return found;
+    const decoded = this.#matchAt(row, withPath(request, nginxPathOf(path)));
+    return decoded && matchesDecodedPath(decoded) ? decoded : found;
+  }
+
+  #matchEscaped(row: number, request: RequestHead): Candidate<R> | undefined {
     const found = this.#matchAt(row, request);
     const repeated = request.path.indexOf('//');
     if (repeated < 0 || repeated >= request.queryStart) return found;
@@ -138,7 +163,10 @@ export class VirtualHosts<R> {
   matchReadings(request: RequestHead): readonly Candidate<R>[] {
     const row = this.#layout.rows.find(request.hostname) ?? -1;
     const readings = readingsOf(request.path.slice(0, request.queryStart));
-    return readings.flatMap((path) => this.#matchAt(row, withPath(request, path)) ?? []);
+    const matches = readings.flatMap((path) => this.#matchAt(row, withPath(request, path)) ?? []);
+    // A backend that does not decode takes the path as it is, although it was routed by its decoded form.
+    const escaped = this.#mayDecode ? this.#matchEscaped(row, request) : undefined;
+    return escaped ? [...matches, escaped] : matches;
   }
 
   #matchAt(row: number, request: RequestHead): Candidate<R> | undefined {
@@ -149,6 +177,10 @@ export class VirtualHosts<R> {
     const paths = special.size > 0 ? special.get(row) : undefined;
     return paths ? paths.match(request, prefix) : prefix;
   }
+}
+
+function decodes({ paths }: VirtualHostTable<unknown>): boolean {
+  return paths.mayDecode;
 }
 
 function hasFilters({ filters }: VirtualHostTable<unknown>): boolean {

@@ -48,6 +48,12 @@ export function decodedPath(path: string): string {
   });
 }
 
+/** The path by which nginx selects a location. Characters that a path cannot hold literally stay escaped. */
+export function nginxPathOf(path: string): string {
+  const decoded = path.replace(/%(?:2[146-9a-cf]|3[abd]|40)/gi, (escape) => decodeURIComponent(escape));
+  return resolveDotSegments(mergeSlashes(decoded));
+}
+
 function withoutParameters(path: string): string {
   return path.replace(/;[^/]*/g, '');
 }
