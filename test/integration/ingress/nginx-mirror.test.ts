@@ -15,7 +15,7 @@ describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
   const copies = fixture.service('copies');
   const bare = fixture.service('bare');
   const target = (service: string) => `mirror-target: "http://${service}.shop.svc.cluster.local$request_uri"`;
-  const shop = fixture.ingress('shop', `{${target('copies')}}`);
+  const shop = fixture.ingress('shop', `{${target('copies')}, rewrite-target: /new}`);
   const changed = fixture.ingress(
     'changed',
     `{${target('bare')}, mirror-host: other.test, mirror-request-body: "off"}`,

@@ -143,6 +143,17 @@ describe('ObjectCache: collapsed forwarding', () => {
       expect(harness.pending.length).to.equal(0);
     });
 
+    it('keeps collapsing however many leaders the firewall blocks', () => {
+      const requests = Array.from({ length: 8 }, () => harness.send());
+      for (const blocked of requests.slice(0, 5)) {
+        Object.assign(blocked, { checks: { refusal: { status: 403 } } });
+        harness.pending.shift()!.tap.onAbort();
+        expect(harness.pending).to.have.length(1);
+      }
+      harness.reply({ headers: FRESH, body: 'hello' });
+      expect(requests.slice(5).map(({ body }) => body)).to.deep.equal(['hello', 'hello', 'hello']);
+    });
+
     it('gives up when nobody waits any more', () => {
       const leader = harness.send();
       const { tap } = harness.pending.shift()!;

@@ -20,7 +20,7 @@ export function readMirror(annotations: AnnotationReader, ingress: Ingress): Ing
   const target = annotations.text('mirror-target');
   if (target === undefined) return {};
   const change = { ...(host !== undefined && { host }), ...(withoutBody && { withoutBody }) };
-  const features = copiesTo(target, change, ingress);
+  const features = copiesTo(target, change, ingress, annotations.text('rewrite-target') !== undefined);
   if (features) return features;
   annotations.unsupported(
     'mirror-target',
@@ -29,7 +29,12 @@ export function readMirror(annotations: AnnotationReader, ingress: Ingress): Ing
   return {};
 }
 
-function copiesTo(target: string, change: Change, { metadata }: Ingress): IngressFeatures | undefined {
+function copiesTo(
+  target: string,
+  change: Change,
+  { metadata }: Ingress,
+  isRewritten: boolean,
+): IngressFeatures | undefined {
   const { location, scheme, host = '', port = '80', path = '' } = TARGET.exec(target)?.groups ?? {};
   if (location === undefined) return undefined;
   const base = path.replace(/\/$/, '');
@@ -37,16 +42,22 @@ function copiesTo(target: string, change: Change, { metadata }: Ingress): Ingres
   const [, name, namespace] = SERVICE.exec(host) ?? [];
   if (name === undefined || base !== '') return undefined;
   const isElsewhere = namespace !== metadata.namespace;
-  return toService({ name, port: Number(port), ...(isElsewhere && { namespace }) }, change);
+  // The standard filter mirrors the rewritten path. In another namespace, the grant is for that filter all the same.
+  return toService(
+    { name, port: Number(port), ...(isElsewhere && { namespace }) },
+    change,
+    isRewritten && !isElsewhere,
+  );
 }
 
 /** Uses the standard mirror filter if it can express the annotations. */
 function toService(
   service: { readonly name: string; readonly port: number },
   change: Change,
+  needsClientPath: boolean,
 ): IngressFeatures {
   const backendRef = { group: '', kind: 'Service', ...service };
-  return Object.keys(change).length > 0
+  return needsClientPath || Object.keys(change).length > 0
     ? { mirror: { backendRef, ...change } }
     : { filters: [{ type: 'RequestMirror', requestMirror: { backendRef } }] };
 }
