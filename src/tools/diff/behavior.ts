@@ -177,6 +177,7 @@ export class Behaviors {
       sessionPersistence,
       balancingKey,
       isUnlogged,
+      matchesDecodedPath,
       trustLevels = {},
       ...rest
     } = rule;
@@ -220,6 +221,7 @@ export class Behaviors {
         'backend settings': this.#perBackend(backends, ({ upstream = '' }) => this.#upstream(upstream)),
         // The keys name policies, so only the levels are compared.
         'owners of authentication': this.#settings({ type: Object.values(trustLevels).sort() }),
+        'path matching': this.#settings({ matchesDecodedPath }),
         'access log': this.#settings({ isUnlogged }),
       },
       unexplained: new Map([

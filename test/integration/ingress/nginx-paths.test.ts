@@ -32,6 +32,8 @@ describe('paths and redirects of ingress-nginx', function () {
   );
   const appRoot = fixture.ingress('app-root', 'app-root: /app', { paths: { '/': 'Prefix' } });
   const written = fixture.ingress('written', '{}', { paths: { '/café au lait': 'Prefix' } });
+  const office = fixture.ingress('office', '', { paths: { '/': 'Prefix' } });
+  fixture.ingress('hidden', '', { host: 'office.test', paths: { '/status/metrics': 'Prefix' } });
   const forced = fixture.ingress('forced', 'force-ssl-redirect: true');
   const bad = fixture.ingress(
     'bad',
@@ -50,6 +52,19 @@ describe('paths and redirects of ingress-nginx', function () {
     expect(first?.headers['x-forwarded-prefix']).to.equal('api');
     expect(second?.url).to.equal('/');
     expect(third?.url).to.equal('/a');
+  });
+
+  it('route by the decoded path, and forward the original', async () => {
+    for (const path of ['/status%2Fmetrics', '/status%2f%2Fmetrics/a', '/a%2F..%2Fstatus/metrics'])
+      expect((await office.sendRequest(path)).body, path).to.equal('hidden');
+    const others = ['/status%252Fmetrics', '/group%2Fproject'];
+    for (const path of others) await office.sendRequest(path);
+    expect(office.service.requests.map(({ url }) => url)).to.deep.equal(others);
+  });
+
+  it('rewrite a path that matches only when it is decoded', async () => {
+    await captured.sendRequest('/api%2Fa%20b?c=%2F');
+    expect(captured.service.requests.at(-1)?.url).to.equal('/a%20b?c=%2F');
   });
 
   it('read all paths of a host as regular expressions when one is', async () => {
