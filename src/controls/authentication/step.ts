@@ -20,6 +20,7 @@ import { jwtStep } from './jwt/step.js';
 import { stripSessionCookies } from './oidc/session-cookies.js';
 import { oidcStep } from './oidc/step.js';
 import type { CredentialSource } from '../../engine/pipeline/exchange/client/credentials.js';
+import { PolicyMemory } from './oidc/policy-memory.js';
 
 /** Browsers send login cookies to every host of a cookie domain, also to one that has no route. */
 export const DOMAIN_CREDENTIALS: CredentialSource = { strip: stripSessionCookies };
@@ -81,6 +82,8 @@ export const authenticationStep: ControlStep<Authentication> = {
       .map(stepOf)
       .find((step) => 'createMemory' in step)
       ?.createMemory?.(previous),
+  // Only OpenID Connect has memory. Its cookies are valid again when the policy returns, so its logouts must be too.
+  retainsMemory: (memory) => new PolicyMemory(memory).logoutCount > 0,
 };
 
 export const identityRemovalStep: ControlStep<IdentityRemoval> = {

@@ -69,6 +69,7 @@ export class AccessFixture {
   readonly #services: FixtureService[] = [];
   readonly #protocol: ClientProtocol;
   #gateway: FixtureGateway | undefined;
+  #served: readonly object[] = [];
   #http3: Http3Agent | undefined;
 
   constructor(protocol: ClientProtocol = 'TCP') {
@@ -165,7 +166,8 @@ export class AccessFixture {
     this.#gateway = await FixtureGateway.start(
       (ports) => {
         this.#addGateway(ports);
-        return [...clusterWide, ...this.#objects, ...services].map((one) => stringify(one)).join('---\n');
+        this.#served = [...clusterWide, ...this.#objects, ...services];
+        return toYaml(this.#served);
       },
       {
         listeners: { default: { trusted_proxies: ['127.0.0.1'] } },
@@ -174,6 +176,13 @@ export class AccessFixture {
       },
     );
     if (this.#protocol === 'HTTP/3') this.#http3 = new Http3Agent(this.#gateway.ports.https);
+  }
+
+  /** Serves the objects of the start again, except those of these kinds. The change applies a little later. */
+  serveWithout(kinds: readonly string[]): void {
+    this.#gateway?.replace(
+      toYaml(this.#served.filter((one) => 'kind' in one && !kinds.includes(String(one.kind)))),
+    );
   }
 
   /** See {@link FixtureGateway.moveToThisThread}. Call it before the first request. */
@@ -246,6 +255,8 @@ export class AccessFixture {
     this.#objects.push({ apiVersion, kind, metadata: { name, namespace: 'shop' }, ...content });
   }
 }
+
+const toYaml = (objects: readonly object[]): string => objects.map((one) => stringify(one)).join('---\n');
 
 interface Location {
   readonly host: string;

@@ -1,6 +1,6 @@
 /**
  * What the workers of one replica share for one policy: the replica's identity, the refreshes in progress, and the
- * logouts. The memory outlives edits of the policy and restarts of a worker.
+ * logouts. The memory outlives edits of the policy, its absence, and restarts of a worker.
  */
 import { hash, randomBytes } from 'node:crypto';
 

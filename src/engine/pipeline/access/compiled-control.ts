@@ -68,6 +68,8 @@ export interface ControlStep<C extends AccessControl = AccessControl> {
   compile(control: PlainControl<C>, services: ControlServices, memory: SharedArrayBuffer): CompiledControl;
   /** Runs on the main thread when a control is added or changed. It may keep the `previous` memory. */
   createMemory?(control: PlainControl<C>, previous?: SharedArrayBuffer): SharedArrayBuffer | undefined;
+  /** Whether the memory of a control that is no longer served is kept, as `previous` for its return. */
+  retainsMemory?(memory: SharedArrayBuffer): boolean;
   /** Runs on the main thread when a worker has died with requests in progress. */
   onWorkerLost?(memory: SharedArrayBuffer): void;
 }

@@ -10,6 +10,10 @@ import {
   memoryOfBudget,
   memoryOfCounts,
 } from '../../pipeline/exchange/shared-counts.js';
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+
+/** How many controls that are no longer served keep their memory. The one that left first loses it. */
+const MAX_RETAINED = 256;
 
 /** Memory by the key of the route, access control or Service that counts in it. */
 export type CounterBuffers = readonly (readonly [key: string, memory: SharedArrayBuffer])[];
@@ -21,6 +25,7 @@ export type CounterBuffers = readonly (readonly [key: string, memory: SharedArra
 export class SharedBuffers {
   readonly #ofRoutes = new Map<string, SharedArrayBuffer>();
   readonly #ofControls = new Map<string, SharedArrayBuffer>();
+  readonly #retained = new BoundedMap<SharedArrayBuffer>(MAX_RETAINED);
   /** The retry budgets that each route counts in. A budget lasts as long as any route uses it. */
   readonly #budgetsOfRoutes = new Map<string, CounterBuffers>();
   readonly #steps = new Map<string, ControlStep>();
@@ -70,6 +75,7 @@ export class SharedBuffers {
   /** Called once the revision is served. */
   keep({ routes, accessControls }: ConfigurationDelta, buffers: CounterBuffers): void {
     const created = new Map(buffers);
+    if (accessControls) this.#retain(accessControls, created);
     replace(this.#ofRoutes, routes, created);
     if (routes) this.#keepBudgets(routes, created);
     replace(this.#ofControls, accessControls, created);
@@ -78,8 +84,18 @@ export class SharedBuffers {
       this.#steps.set(control.key, this.#types.stepOf(control));
   }
 
+  /** A control leaves with its last route or its Secret, and may return at any time. */
+  #retain({ upserts, removals }: SectionDelta<Keyed>, created: ReadonlyMap<string, SharedArrayBuffer>): void {
+    for (const key of [...upserts.map((control) => control.key), ...removals]) {
+      const memory = this.#ofControls.get(key);
+      if (created.has(key)) this.#retained.delete(key);
+      else if (memory && this.#steps.get(key)?.retainsMemory?.(memory) === true)
+        this.#retained.set(key, memory);
+    }
+  }
+
   ofControl(key: string): SharedArrayBuffer | undefined {
-    return this.#ofControls.get(key);
+    return this.#ofControls.get(key) ?? this.#retained.get(key);
   }
 
   all(): CounterBuffers {
