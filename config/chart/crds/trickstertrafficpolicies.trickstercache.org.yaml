@@ -255,6 +255,10 @@ spec:
                       description: "Whether CORS filters respond as ingress-nginx does: to every OPTIONS request, and with all CORS
                         headers on every response. Defaults to false."
                       type: boolean
+                    matchDecodedPath:
+                      description: Whether requests are routed by their decoded path, so that /a%2Fb matches /a/b. The backend gets
+                        the original path. Defaults to false.
+                      type: boolean
                     dropUnderscoreHeaders:
                       description: Whether request headers with an underscore in their name are removed. Defaults to false.
                       type: boolean
@@ -1665,7 +1669,7 @@ spec:
                     required:
                       - statuses
                 mirror:
-                  description: Mirrors each allowed request as the client sent it. Mirror responses are discarded.
+                  description: Mirrors each allowed request, with the path that the client sent. Mirror responses are discarded.
                   x-kubernetes-validations:
                     - rule: "[has(self.backendRef), has(self.url)].filter(given, given).size() == 1"
                       message: exactly one of backendRef, url is required

@@ -48,6 +48,7 @@ configuration:
             attempts: 2
             codes: []
             onlyIdempotent: true
+          matchesDecodedPath: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx
@@ -75,6 +76,7 @@ configuration:
             attempts: 2
             codes: []
             onlyIdempotent: true
+          matchesDecodedPath: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx

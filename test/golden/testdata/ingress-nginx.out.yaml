@@ -79,6 +79,7 @@ configuration:
             attempts: 2
             codes: []
             onlyIdempotent: true
+          matchesDecodedPath: true
           accessControls:
             - underscore-headers
             - ip-acl/shop/ingress:closed
@@ -128,6 +129,7 @@ configuration:
             attempts: 2
             codes: []
             onlyIdempotent: true
+          matchesDecodedPath: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx
@@ -152,6 +154,7 @@ configuration:
             attempts: 2
             codes: []
             onlyIdempotent: true
+          matchesDecodedPath: true
           accessControls:
             - underscore-headers
             - rewriter/ingress:/nginx
@@ -180,6 +183,7 @@ configuration:
             attempts: 2
             codes: []
             onlyIdempotent: true
+          matchesDecodedPath: true
           accessControls:
             - underscore-headers
             - ip-acl/shop/ingress:web
@@ -213,6 +217,7 @@ configuration:
             attempts: 2
             codes: []
             onlyIdempotent: true
+          matchesDecodedPath: true
           accessControls:
             - underscore-headers
             - ip-acl/shop/ingress:web
