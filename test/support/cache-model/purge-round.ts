@@ -16,6 +16,7 @@ const HOUR_MS = 3_600_000;
 /** The `dist` directory of an earlier release, which one replica runs at first. Clocks then stay right, and Redis is prompt. */
 const BASELINE = process.env['BASELINE'];
 
+type Signal = 'SIGTERM' | 'SIGKILL';
 type Pair = readonly [PurgeReplica, PurgeReplica];
 
 /** Each body begins with the number of its fetch. */
@@ -33,7 +34,7 @@ class CountingOrigin {
   });
 }
 
-export async function runPurgeRound(seed: number): Promise<void> {
+export async function runPurgeRound(seed: number, isLong: boolean): Promise<void> {
   const origin = new CountingOrigin();
   await once(origin.server.listen(0, '127.0.0.1'), 'listening');
   const redis = await RedisServer.start();
@@ -41,7 +42,7 @@ export async function runPurgeRound(seed: number): Promise<void> {
   const replicas = [await create(), await create()] as const;
   const round = new PurgeRound(new Dice(seed), origin, replicas);
   try {
-    await round.run();
+    await round.run(isLong);
     expect(replicas.flatMap(({ gateway }) => gateway.faults)).to.deep.equal([]);
   } catch (error) {
     throw new Error(`${String(error)}, after:\n${round.steps.join('\n')}`, { cause: error });
@@ -65,17 +66,17 @@ class PurgeRound {
     this.#replicas = replicas;
   }
 
-  /** Every form is used on each tier. Each replica restarts once, and misses a purge meanwhile. */
-  async run(): Promise<void> {
+  /** Uses every form, in a long round on each tier. After each pass, a replica restarts and misses a purge meanwhile. */
+  async run(isLong: boolean): Promise<void> {
     const [first, second] = this.#replicas;
     await Promise.all([first.gateway.start(), second.gateway.start(BASELINE)]);
     await this.#connect([first, second]);
     await this.#connect([second, first]);
     await this.#readAll(100);
-    const plan = ['disk', 'redis'].flatMap((cache) =>
-      purgeFormsOf(PAGES[0]!).map((_, form) => ({ cache, form })),
+    const forms = purgeFormsOf(PAGES[0]!);
+    const plan = forms.flatMap((_, form) =>
+      (isLong ? ['disk', 'redis'] : [this.#dice.pick('disk', 'redis')]).map((cache) => ({ cache, form })),
     );
-    const half = plan.length / 2;
     while (plan.length > 0) {
       const { cache, form } = plan.splice(this.#dice.roll(plan.length), 1)[0]!;
       const page = this.#pageOf(cache);
@@ -85,8 +86,10 @@ class PurgeRound {
         page,
         purgeFormsOf(page)[form]!,
       );
-      if (plan.length % half === 0) await this.#restart(plan.length > 0 ? [first, second] : [second, first]);
-      await this.#readAll(plan.length % half === 0 ? 100 : 40);
+      if (plan.length === forms.length)
+        await this.#restart([first, second], this.#dice.pick<Signal>('SIGTERM', 'SIGKILL'));
+      if (plan.length === 0) await this.#restart([second, first], 'SIGTERM');
+      await this.#readAll(plan.length % forms.length === 0 ? 100 : 40);
     }
   }
 
@@ -139,8 +142,7 @@ class PurgeRound {
     return selected;
   }
 
-  async #restart([leaving, staying]: Pair): Promise<void> {
-    const signal = this.#dice.pick<'SIGTERM' | 'SIGKILL'>('SIGTERM', 'SIGTERM', 'SIGKILL');
+  async #restart([leaving, staying]: Pair, signal: Signal): Promise<void> {
     this.#log(leaving, signal);
     await leaving.gateway.stop(signal);
     // A killed process may not have written its latest objects.
