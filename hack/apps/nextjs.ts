@@ -1,12 +1,13 @@
-/** A production build of Next.js with middleware, behind `proxy --cache`. */
+/** Production builds of Next.js with middleware, behind `proxy --cache` and with the recipe of the manual. */
 import assert from 'node:assert/strict';
 import { symlinkSync } from 'node:fs';
 import path from 'node:path';
 
 import { freePort } from '../../test/support/free-port.js';
+import { type Build, checkRollout } from './nextjs-rollout.js';
 import { checkPersonalApi, signIn, startCachedProxy, Visitor } from './support/cached-proxy.js';
 import { installNpm } from './support/packages.js';
-import type { Application } from './support/test-run.js';
+import type { Application, TestRun } from './support/test-run.js';
 
 /** Next.js prerenders both pages and gives them `s-maxage=31536000`, although the middleware guards one. */
 const FILES = {
@@ -14,7 +15,6 @@ const FILES = {
   // The bundler reads only below its root, and the packages are outside the application.
   'next.config.js': `module.exports = { turbopack: { root: '/' }, experimental: { cpus: 1 } };`,
   'app/layout.js': 'export default ({ children }) => <html><body>{children}</body></html>;',
-  'app/page.js': 'export default () => <h1>Welcome</h1>;',
   'app/members/page.js': 'export default () => <h1>Members only</h1>;',
   'pages/api/login.js': `export default ({ query }, response) =>
     response.setHeader('set-cookie', 'user=' + query.user + '; Path=/').status(204).end();`,
@@ -29,17 +29,25 @@ const FILES = {
 
 const HIT = /; hit|; collapsed/;
 
+/** The home page is a client component, so each release has a script of its own. */
+async function startBuild(run: TestRun, release: string): Promise<Build> {
+  const modules = installNpm('next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1');
+  const files = { ...FILES, 'app/page.js': `'use client'; export default () => <h1>${release}</h1>;` };
+  for (const [name, text] of Object.entries(files)) run.directory.write(path.join(release, name), text);
+  const options = { cwd: run.directory.at(release), env: { NEXT_TELEMETRY_DISABLED: '1' } };
+  symlinkSync(modules, path.join(options.cwd, 'node_modules'));
+  const next = path.join(modules, 'next/dist/bin/next');
+  await run.exec(process.execPath, [next, 'build'], options);
+  const port = await freePort();
+  const args = [next, 'start', '-H', '127.0.0.1', '-p', String(port)];
+  return { port, server: await run.start(process.execPath, args, { ...options, port }) };
+}
+
 export const nextjs: Application = {
   name: 'nextjs',
   async test(run) {
-    const modules = installNpm('next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1');
-    for (const [name, text] of Object.entries(FILES)) run.directory.write(name, text);
-    symlinkSync(modules, run.directory.at('node_modules'));
-    const next = path.join(modules, 'next/dist/bin/next');
-    const env = { NEXT_TELEMETRY_DISABLED: '1' };
-    await run.exec(process.execPath, [next, 'build'], { env });
-    const port = await freePort();
-    await run.start(process.execPath, [next, 'start', '-H', '127.0.0.1', '-p', String(port)], { port, env });
+    const first = await startBuild(run, 'release-1');
+    const { port } = first;
     const origin = await startCachedProxy(run, port);
 
     await checkPersonalApi(run, origin);
@@ -71,5 +79,7 @@ export const nextjs: Application = {
       await ann.request('/');
       assert.match((await ann.request('/')).headers.get('cache-status') ?? '', HIT);
     });
+
+    await checkRollout(run, first, await startBuild(run, 'release-2'));
   },
 };
