@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { DEFAULT_INSPECTOR_OPTIONS } from '../../src/controls/waf/inspector/inspectors.js';
 import { loadKoffi } from '../../src/engine/transport/load-koffi.js';
 
-function isInstalled(): boolean {
+export function hasModSecurity(): boolean {
   try {
     loadKoffi().load(DEFAULT_INSPECTOR_OPTIONS.library);
     return existsSync('/usr/share/modsecurity-crs/rules');
@@ -14,7 +14,7 @@ function isInstalled(): boolean {
 
 /** A suite that requires ModSecurity. Without it the suite is skipped with a notice, except in CI, which must have it. */
 export function describeWithModSecurity(title: string, suite: (this: Mocha.Suite) => void): void {
-  if (isInstalled()) describe(title, suite);
+  if (hasModSecurity()) describe(title, suite);
   else if (process.env['CI'] === 'true')
     throw new Error('libmodsecurity3 and modsecurity-crs are not installed');
   else
