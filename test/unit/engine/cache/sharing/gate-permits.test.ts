@@ -206,6 +206,23 @@ describe('the permission to serve', () => {
     ).to.equal(undefined);
   });
 
+  const rollouts = [
+    [['old', 'new'], 200, FRESH, true],
+    [['new'], 200, FRESH, false],
+    [['new'], 200, `${FRESH}, immutable`, true],
+    [['new'], 300, `${FRESH}, immutable`, false],
+    [['old'], 404, FRESH, true],
+    [['old', 'new'], 404, FRESH, false],
+  ] as const;
+  for (const [versions, status, control, isCurrent] of rollouts)
+    it(`is given ${isCurrent ? 'always' : 'only on errors'} for an old ${status} with "${control}" among the versions ${versions.join()}`, () => {
+      const terms = { ...objectOf(headersOf(control)).response.terms, version: 'old' };
+      const plan = { policy: CACHING_POLICY, upstream: { versions } };
+      expect(groundsOf(objectOf(headersOf(control), { status, terms }), { plan })).to.deep.equal(
+        isCurrent ? ALL : ['candidate', 'stale-if-error'],
+      );
+    });
+
   it('extends to a decompressed copy', () => {
     const [stored, decoded] = [
       objectOf(headersOf(FRESH, 'content-encoding', 'gzip')),

@@ -7,9 +7,12 @@ import {
   isMeant,
   isOnHost,
   isPurge,
+  ownerOf,
   type Purge,
+  purgeOfEverything,
   scopeOfTag,
   scopeTag,
+  widened,
 } from '../../../../../src/engine/cache/stores/purge.js';
 
 const EVERYTHING: Purge = { by: 'everything', isSoft: false, atMs: 10 };
@@ -17,6 +20,7 @@ const EVERYTHING: Purge = { by: 'everything', isSoft: false, atMs: 10 };
 describe('a purge', () => {
   const cases: readonly (readonly [covering: Partial<Purge>, sparing: Partial<Purge>])[] = [
     [{ atMs: 10 }, { atMs: 9 }],
+    [{ atMs: 0, isOrdered: true }, { atMs: 0 }],
     [{ namespace: 'shop' }, { namespace: 'sho' }],
     [{ scope: 'shop/pages' }, { scope: 'news' }],
     [{ pattern: '^/news' }, { pattern: 'a.test' }],
@@ -74,6 +78,30 @@ describe('a purge', () => {
 
   it("tells the tag of a scope from a backend's tag", () => {
     expect([scopeTag('shop/pages'), 'policy'].map(scopeOfTag)).to.deep.equal(['shop/pages', undefined]);
+  });
+
+  it('stays within its namespace and policy when it is widened', () => {
+    const limited: Purge = {
+      ...EVERYTHING,
+      namespace: 'shop',
+      scope: 'shop/pages',
+      isOrdered: true,
+      position: '1',
+    };
+    for (const purge of [EVERYTHING, limited])
+      expect(widened({ ...purge, by: 'tag', value: 'news', pattern: 'a' })).to.deep.equal(purge);
+  });
+
+  it('that replaces unknown ones is hard and ignores clocks', () => {
+    expect(purgeOfEverything(10)).to.deep.equal({ ...EVERYTHING, isOrdered: true });
+  });
+
+  it('belongs to its namespace, or to that of its policy', () => {
+    expect([{ namespace: 'blog' }, { scope: 'shop/pages' }, {}].map(ownerOf)).to.deep.equal([
+      'blog',
+      'shop',
+      '',
+    ]);
   });
 
   it('that is soft ends a lifetime, and never extends one', () => {
