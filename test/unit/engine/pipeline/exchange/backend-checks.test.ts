@@ -18,8 +18,8 @@ function blocking(path: string, changes: Partial<BackendCheck> = {}): BackendChe
   };
 }
 
-function requestFor(target: string): CheckedRequest {
-  return Object.assign(new FakeExchange({ target }), {
+function requestFor(target: string, rest = {}): CheckedRequest {
+  return Object.assign(new FakeExchange({ target, ...rest }), {
     body: Buffer.alloc(0),
     isWholeBody: true,
     isWaiting: () => true,
@@ -37,23 +37,41 @@ describe('BackendChecks', () => {
     }
   });
 
-  it('run again if the path is rewritten after they have passed for a mirror', async () => {
+  it('refuse a rewritten request although they have passed for a mirror', async () => {
     const checks = new BackendChecks(blocking('/admin'));
-    await (checks.outcome = checks.run(requestFor('/')));
-    checks.finalize(requestFor('/').request);
-    expect(checks.isPassed).to.equal(true);
-    checks.finalize(requestFor('/admin').request);
-    expect(checks).to.include({ isPassed: false, outcome: undefined });
+    expect(await checks.allowsCopy(requestFor('/'))).to.equal(true);
+    await checks.run(requestFor('/admin'));
+    expect(checks).to.include({ isPassed: false, refusal: REFUSAL });
   });
 
-  it('run again if a new check is added', async () => {
-    const first = blocking('/a');
-    const checks = new BackendChecks(first);
+  it("refuse a mirror's request without refusing the client's", async () => {
+    const checks = new BackendChecks(blocking('/admin'));
+    expect(await checks.allowsCopy(requestFor('/admin'))).to.equal(false);
     await checks.run(requestFor('/'));
-    checks.add(first);
-    expect(checks.isPassed).to.equal(true);
-    checks.add(blocking('/b'));
-    expect(checks.isPassed).to.equal(false);
+    expect(checks).to.include({ isPassed: true, refusal: undefined });
+  });
+
+  it('reuse a result only for a request that differs in nothing but CDN-Loop', async () => {
+    const checked: CheckedRequest[] = [];
+    const check = blocking('', {
+      run: (request) => {
+        checked.push(request);
+        return Promise.resolve({});
+      },
+    });
+    const checks = new BackendChecks(check);
+    checks.add(check);
+    const distinct = [
+      {},
+      { method: 'POST' },
+      { authority: 'b.test' },
+      { headers: { a: 'bc' } },
+      { headers: { ab: 'c' } },
+    ];
+    for (const request of distinct) await checks.allowsCopy(requestFor('/', request));
+    expect(checked).to.have.length(distinct.length);
+    await checks.run(requestFor('/', { headers: { 'cdn-loop': 'edge' } }));
+    expect(checked).to.have.length(distinct.length);
   });
 
   it('meet the needs of the strictest check', () => {
