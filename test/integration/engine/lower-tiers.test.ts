@@ -145,6 +145,27 @@ describeWithRedis('Redis below memory', () => {
       }
     });
 
+    it('evicts responses, but never the list of purges', async () => {
+      location = bench();
+      const tier = await start();
+      await tier.store('page', 'page');
+      await tier.purge({ by: 'tag', value: 'x', isSoft: false, atMs: Date.now() });
+      const client = new Redis(server?.port ?? 0, '127.0.0.1');
+      try {
+        const lists = await client.keys('*:purges');
+        expect(lists).not.to.deep.equal([]);
+        await client.config('SET', 'maxmemory-policy', 'volatile-lru');
+        await client.config('SET', 'maxmemory', '1');
+        await until(async () => (await client.info('keyspace')).includes('expires=0'));
+        expect(await tier.host.backing.read({ key: 'page', uri: 'http://a.test/page' })).to.equal(undefined);
+        expect(await client.exists(lists)).to.equal(lists.length);
+      } finally {
+        await client.config('SET', 'maxmemory', '0');
+        await client.config('SET', 'maxmemory-policy', 'noeviction');
+        client.disconnect();
+      }
+    });
+
     it('gives nothing back that was purged, even without its list of purges', async () => {
       location = bench();
       const first = await start();

@@ -1,0 +1,176 @@
+# The safety promises of the manual: by page, a quotation and (parts of) the titles of the tests that prove it.
+# An empty list marks a sentence that promises nothing about access, privacy or the integrity of data.
+concepts/api-outages.md:
+  has never succeeded: []
+concepts/authentication.md:
+  Authentication fails closed:
+    - denies every client while the service is gone
+    - denies when the service is gone
+concepts/caching.md:
+  own error responses are never stored:
+    - stores no truncated body
+    - never stores its own error response
+  Only responses to GET are stored:
+    - never stores the response to a POST
+  No request header changes that:
+    - is not served on a request's say-so
+  a date does not tell users apart:
+    - is not confirmed by a date if it may be personal
+  Errors and temporary redirects without a lifetime are not stored:
+    - that has only an ETag
+  never removes or replaces a header that a signature covers:
+    - covers, on a miss and with a stale copy
+  two versions are never mixed:
+    - never mixes two versions
+  is never stored or collapsed:
+    - are neither stored nor waited for if their content type is a stream
+  never waits for another request:
+    - are not waited for by a client that requests events
+concepts/namespaces.md:
+  never to a public host:
+    - never takes the plain URL of a Service for a public host
+  keeps a hostname when another adds it:
+    - "invariant 16: keeps a hostname"
+concepts/policies.md:
+  Restrictions fail closed:
+    - a policy with a misspelled access control fails closed
+    - closes what a faulty policy would guard
+  An empty annotation fails closed:
+    - fails closed if it names no policy
+  a passthrough Ingress fails closed:
+    - keeps requests from a canary
+    - keeps TLS connections from being passed through
+concepts/request-handling.md:
+  a derived path matches a rule that fails closed:
+    - never reach a decoding backend, or come from the cache, without passing the guard
+  The result is never empty: []
+  508, which is never retried:
+    - ends with 508 after five passes
+    - never retries a 508
+concepts/time-series.md:
+  The newest points are never stored:
+    - is no promise for points that may still change
+  passed through and never stored:
+    - never keeps a response that is not whole
+    - never stores errors, warnings
+  Never list a header: []
+  is never sent twice: []
+concepts/timeouts-and-retries.md:
+  Never retried:
+    - never retries a POST that the backend may have processed
+  never returns to a failed endpoint: []
+  never moves a request to another zone: []
+getting-started/standalone.md:
+  the gateway does not start:
+    - stop the start if they may hide a restriction
+  keeps serving the last valid version:
+    - keeps serving through a broken edit
+  Conflicts never depend on when a file was added:
+    - gives the same objects as a restart
+guides/advise.md:
+  What is never suggested:
+    - suggests nothing where responses differ between clients
+    - suggests nothing that an inherited policy would make unsafe
+guides/backend-tls.md:
+  never falls back to cleartext:
+    - sends nothing in clear text
+    - the CA of a backend follows its ConfigMap, and is not done without
+guides/caching.md:
+  parameters that never change the response: []
+guides/compression.md:
+  are never compressed: []
+guides/concurrency-limit.md:
+  they never wait: []
+guides/filters.md:
+  added on delivery, so it is never stored:
+    - chooses a backend, also one with weight 0
+  A private response stays private:
+    - cannot share a private response
+  it also protects cached files:
+    - checks a signature before the cache
+guides/jwt.md:
+  have never been fetched: []
+guides/kubectl-plugin.md:
+  The tail never shows:
+    - masks every form of a parameter value
+    - "invariant 9: no secret appears"
+guides/nextjs.md:
+  POST requests are never repeated:
+    - also a cached one, but no POST
+guides/oidc.md:
+  backends never see the cookies:
+    - hides the cookies from the backend
+guides/persistent-cache.md:
+  never the gateway's list of purges:
+    - evicts responses, but never the list of purges
+guides/rate-limits.md:
+  never wait for Redis: []
+guides/registry.md:
+  its digest and never changes: []
+  private images are never shared:
+    - to a request with a header in bypass
+guides/runbook.md:
+  should never block the others:
+    - one bad object never stops another
+  never elects a leader:
+    - read-only never leads
+guides/tls.md:
+  invalid option fails closed:
+    - serves no listener or backend with an unknown or invalid TLS option
+guides/tracing.md:
+  spans that never reached it: []
+guides/troubleshooting.md:
+  Rules that fail closed: []
+  unsupported field or value and fails closed:
+    - responds with 500 and never falls through
+  which is never updated: []
+guides/waf.md:
+  Values of requests are never shown:
+    - the field and an exclusion, but no value
+  the policy fails closed:
+    - fails closed if a rule is not allowed
+  a blocked request never fills the cache:
+    - a blocked request stores nothing
+guides/xbackend.md:
+  never presented to an XBackend:
+    - never gives an XBackend the Gateway's client certificate
+metrics.md:
+  Hosts and paths are never labels:
+    - never uses a host or path as a label
+migrate/other-gateways.md:
+  Access policies fail closed:
+    - 'get 500: ${route}'
+reference/conditions.md:
+  could allow more than its author intended:
+    - responds with 500 where a match or a filter has a field of a newer API
+reference/filters.md:
+  A call fails if it rejects a promise:
+    - fails a call that rejects a promise
+  Other requests and other filters never see them:
+    - keeps state apart for overlapping requests
+  never reaches the entries of another route:
+    - neither reads nor fills the entries of another rule
+  See credentials:
+    - but not the password
+    - does not see what an authenticator sends to the client
+  Forge an identity:
+    - cannot set their headers
+  Move a request around a guard:
+    - changes the path, but not to one that another rule guards
+  Get the entries of its earlier version:
+    - gets no cached response of its earlier source or secret
+  Reach another filter:
+    - shares nothing between filters
+  A failed call fails its request:
+    - fails one request closed in each function and at each limit
+  a client with a slow input cannot close the route:
+    - still serves its ordinary calls
+reference/ingress-nginx-annotations.md:
+  the Ingress fails closed:
+    - fail closed where an access restriction is not supported
+reference/ingress-nginx-snippets.md:
+  A request can never choose the host:
+    - never lets a request choose the host of proxy_pass
+reference/limits.md:
+  is invalid and fails closed:
+    - fail the newest rules of the namespace closed
