@@ -124,7 +124,7 @@ export interface Snapshot extends Pointers {
 export class QuickJs {
   /** The script has asked for more than {@link MAX_HEAP_BYTES}. */
   isExhausted = false;
-  readonly #host: Host;
+  #host: Host;
   readonly #memory: Memory;
   readonly #native: Native;
   readonly #runtime: number;
@@ -166,6 +166,20 @@ export class QuickJs {
     // Otherwise every copy would get the same numbers from Math.random.
     randomFillSync(this.#bytes, snapshot.context + RANDOM_STATE, 8);
     return snapshot;
+  }
+
+  /**
+   * Makes an idle interpreter that began as a copy of `snapshot` a new copy, for another host. Returns false if it has grown,
+   * because memory never shrinks.
+   */
+  reset(host: Host, snapshot: Snapshot): boolean {
+    if (this.heapBytes !== snapshot.heap.length) return false;
+    this.#host = host;
+    this.#isInterrupted = false;
+    // The stack grows downwards from the heap, and may still hold parts of secrets.
+    this.#bytes.fill(0, HEAP_START - 2 * MAX_STACK_BYTES, HEAP_START);
+    this.#restore(snapshot);
+    return true;
   }
 
   snapshot(): Snapshot {

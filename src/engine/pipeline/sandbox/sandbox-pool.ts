@@ -31,7 +31,8 @@ export class SandboxPool {
       const [oldest] = [...this.#loaded]
         .filter(([, { namespace }]) => namespace === owner)
         .reduce((a, b) => (a[1].lastUse < b[1].lastUse ? a : b));
-      this.remove(oldest);
+      oldest.evict();
+      this.#loaded.delete(oldest);
     }
   }
 

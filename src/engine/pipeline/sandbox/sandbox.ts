@@ -49,6 +49,9 @@ const PENDING = 'code after await or in then would never run; a filter must be s
 
 let base: { readonly snapshot: Snapshot; readonly api: Handle } | undefined;
 
+/** The interpreter that was evicted last. V8 counts each new one with its 5 MiB of stack, and soon collects garbage. */
+let spare: QuickJs | undefined;
+
 /** Every filter starts from a copy of one interpreter, because compiling the API costs more than loading most filters. */
 function baseInterpreter(): NonNullable<typeof base> {
   if (base) return base;
@@ -92,6 +95,12 @@ export class Sandbox implements Host {
     this.#interpreter = undefined;
   }
 
+  /** Unloads the filter between two calls, and leaves its interpreter to the next filter that is loaded. */
+  evict(): void {
+    spare = this.#interpreter;
+    this.unload();
+  }
+
   /** Runs the top level of the filter. */
   load(): FilterFailure | undefined {
     const failure = this.#load(true);
@@ -107,7 +116,8 @@ export class Sandbox implements Host {
     this.hooks.length = 0;
     try {
       const { snapshot, api } = baseInterpreter();
-      const interpreter = new QuickJs(this, snapshot);
+      const interpreter = spare?.reset(this, snapshot) === true ? spare : new QuickJs(this, snapshot);
+      spare = undefined;
       this.#interpreter = interpreter;
       if (trapsRejections) interpreter.trapRejections();
       const bind = interpreter.call(api, interpreter.newHostFunction());

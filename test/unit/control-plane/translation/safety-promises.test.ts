@@ -60,6 +60,5 @@ describe('a translation', () => {
       withPolicy({ nginx: { serverSnippets: [{ snippet: `location / { set $to ${value}; proxy_pass http://$to; }` }] } }).statusOf('TricksterTrafficPolicy shop/web');
     expect(statusWith('app.shop.svc')).to.contain('Accepted').and.not.contain('proxy_pass');
     expect(statusWith('$http_x_to')).to.contain('proxy_pass');
-console.log(statusWith('$http_x_to'));
   });
 });

@@ -158,6 +158,14 @@ describe('Sandbox', function () {
     expect(valueOf('((all) => ((async () => all.push(1))(), all))([])')).to.deep.equal([1]);
   });
 
+  it('leaves nothing of an evicted filter to the next one', () => {
+    const evicted = sandboxOf('Object.prototype.leak = globalThis.leak = secrets.key;');
+    expect(withoutTimeLimit(() => run(evicted))).to.equal(undefined);
+    evicted.evict();
+    expect(valueOf('[typeof leak, typeof {}.leak]')).to.deep.equal(['undefined', 'undefined']);
+    expect(withoutTimeLimit(() => run(evicted))).to.equal(undefined);
+  });
+
   it('gives each interpreter its own random numbers', () => {
     expect(valueOf('Math.random()')).not.to.equal(valueOf('Math.random()'));
   });
