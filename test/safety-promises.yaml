@@ -30,7 +30,7 @@ concepts/namespaces.md:
   never to a public host:
     - never takes the plain URL of a Service for a public host
   keeps a hostname when another adds it:
-    - "invariant 16: keeps a hostname"
+    - 'invariant 16: keeps a hostname'
 concepts/policies.md:
   Restrictions fail closed:
     - a policy with a misspelled access control fails closed
@@ -93,7 +93,7 @@ guides/jwt.md:
 guides/kubectl-plugin.md:
   The tail never shows:
     - masks every form of a parameter value
-    - "invariant 9: no secret appears"
+    - 'invariant 9: no secret appears'
 guides/nextjs.md:
   POST requests are never repeated:
     - also a cached one, but no POST

@@ -4,6 +4,7 @@ import { existsIn, EMPTY_CLUSTER } from '../../control-plane/apis/cluster-snapsh
 import { type Kind, KINDS } from '../../control-plane/apis/kinds.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import { FileSource } from '../../control-plane/files/file-source.js';
+import { NO_FILES } from '../../control-plane/files/fold-files.js';
 import { lostRestrictions } from '../../control-plane/files/lost-restrictions.js';
 import { watchMissingParents } from '../../control-plane/files/missing-parents.js';
 import { DEFAULT_TIMING, type WatchTiming } from '../../control-plane/files/watch-files.js';
@@ -66,7 +67,7 @@ export function connectFiles({
 }
 
 async function checkFiles(source: FileSource): Promise<void> {
-  const problems = lostRestrictions(await firstValueFrom(source.state$));
+  const problems = lostRestrictions(await firstValueFrom(source.state$, { defaultValue: NO_FILES }));
   if (problems.length === 0) return;
   const advice =
     'The gateway does not start, because these files may restrict access. Correct or remove them, or serve the rest with --allow-invalid-files.';

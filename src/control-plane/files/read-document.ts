@@ -10,7 +10,7 @@ import type { FileProblem } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { type ParsedDocument, parseDocuments } from './parse-document.js';
-import { emptyRestrictions, objectRestricts, textMayRestrict } from './restrictions.js';
+import { emptyRestrictions, hasUnclearTarget, objectRestricts, textMayRestrict } from './restrictions.js';
 import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
@@ -198,7 +198,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     addFaulty(names, description, builder);
     const object = closingPolicy(whole);
     if (object) builder.objects.push({ key: keyOf(object), object, standsIn: true, lineOf });
-    else markLost();
+    if (!object || hasUnclearTarget(raw, parsed.problems)) markLost();
     return;
   }
   for (const problem of emptyRestrictions(raw))

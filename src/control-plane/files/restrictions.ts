@@ -11,7 +11,7 @@ import type { RawObject } from './identify.js';
 const RESTRICTING_KINDS = Object.entries(ACCESS_ROLES).flatMap(([kind, role]) =>
   role === 'restricts' || role === 'exposes' ? [kind] : [],
 );
-const ACCESS_ANNOTATION = /\/.*(auth-|source-range|required-policies|modsecurity|snippet|limit-)/;
+const ACCESS_ANNOTATION = /auth-|source-range|required-policies|modsecurity|snippet|limit-/;
 const REQUIRED_POLICIES = 'trickstercache.org/required-policies';
 
 /** Whether a document that cannot be parsed may hold a restriction. A manifest may, unless its kind shows otherwise. */
@@ -40,6 +40,17 @@ export function objectRestricts(raw: RawObject): boolean {
     someField(spec, (field) => field === 'externalAuth' || field === 'extensionRef') ||
     (kind === 'Ingress' && Object.keys(annotationsOf(raw)).some((name) => ACCESS_ANNOTATION.test(name)))
   );
+}
+
+/** The substitute of an invalid policy cannot close a target whose name or kind is invalid, unless only the kind's case is. */
+export function hasUnclearTarget({ spec }: RawObject, problems: readonly FieldProblem[]): boolean {
+  const refs = isRecord(spec) ? spec['targetRefs'] : undefined;
+  return problems.some(({ path }) => {
+    const index = /^spec\.targetRefs\[(\d+)\]\.kind$/.exec(path)?.[1];
+    const ref: unknown = index !== undefined && Array.isArray(refs) ? refs[Number(index)] : undefined;
+    if (!isRecord(ref)) return /^spec\.target(Refs|Selectors)\[\d+\](\.kind|\.name)?$/.test(path);
+    return !RESTRICTING_KINDS.some((kind) => kind.toLowerCase() === String(ref['kind']).toLowerCase());
+  });
 }
 
 export function hasAccessControl(spec: object): boolean {

@@ -81,6 +81,7 @@ describe('mistakes in files', () => {
     'a misspelled kind': ACL.replace('Traffic', 'Trafic'),
     'a wrong version': ACL.replace('v1alpha1', 'v1'),
     'misspelled targets': ACL.replace('targetRefs', 'targets'),
+    'a misspelled kind of target': ACL.replace('HTTPRoute', 'HTTPRoutes'),
     'truncated JSON': '{"apiVersion": "v1", "kind": "List", "items": [',
     'an invalid route that a policy protects': `${ACL}---\n${route('shop', 'hostname: a')}`,
     'an invalid route with ExternalAuth': route('shop').replace('RequestRedirect', 'ExternalAuth'),

@@ -7,19 +7,28 @@ describe('a running gateway', () => {
   const fixture = new AccessFixture();
   const received: string[] = [];
   const countOf = (url: string): number => received.filter((one) => one === url).length;
-  const send = (name: string, path: string, rest: Partial<FixtureRequest> = {}) => fixture.send({ host: `${name}.test`, path, ...rest });
+  const send = (name: string, path: string, rest: Partial<FixtureRequest> = {}) =>
+    fixture.send({ host: `${name}.test`, path, ...rest });
 
   before(async () => {
     fixture.service('app', ({ url = '', headers, socket }, response) => {
       received.push(url);
       if (headers['x-fault'] === 'reset') socket.destroy();
       else if (headers['x-fault'] !== 'hang')
-        response.writeHead(Number(headers['x-status'] ?? 200), { 'cache-control': 'public, max-age=600', connection: 'close' }).end();
+        response
+          .writeHead(Number(headers['x-status'] ?? 200), {
+            'cache-control': 'public, max-age=600',
+            connection: 'close',
+          })
+          .end();
     });
     fixture.route('retry', [{ retry: { attempts: 2, codes: [500, 508] } }]);
     fixture.route('timeout', [{ retry: { attempts: 2 }, timeouts: { backendRequest: '1s' } }]);
     fixture.route('cache');
-    fixture.cache('cache', { bypass: { headers: ['Authorization'] }, freshness: { statusTTLs: { 502: '10m', 503: '10m' } } });
+    fixture.cache('cache', {
+      bypass: { headers: ['Authorization'] },
+      freshness: { statusTTLs: { 502: '10m', 503: '10m' } },
+    });
     await fixture.start();
   });
 
@@ -30,13 +39,18 @@ describe('a running gateway', () => {
     await send('retry', '/get', reset);
     await send('retry', '/post', { ...reset, method: 'POST', body: 'a' });
     expect([countOf('/get'), countOf('/post')]).to.deep.equal([3, 1]);
-    const { status } = await send('timeout', '/hang', { headers: { 'x-fault': 'hang' }, method: 'POST', body: 'a' });
+    const { status } = await send('timeout', '/hang', {
+      headers: { 'x-fault': 'hang' },
+      method: 'POST',
+      body: 'a',
+    });
     expect(status).to.equal(504);
     expect(countOf('/hang')).to.be.at.most(1);
   });
 
   it('never retries a 508', async () => {
-    for (const status of ['500', '508']) await send('retry', `/${status}`, { headers: { 'x-status': status } });
+    for (const status of ['500', '508'])
+      await send('retry', `/${status}`, { headers: { 'x-status': status } });
     expect([countOf('/500'), countOf('/508')]).to.deep.equal([3, 1]);
   });
 
@@ -46,7 +60,10 @@ describe('a running gateway', () => {
   });
 
   it('never stores the response to a POST, or to a request with a header in bypass', async () => {
-    const requests = { '/form': { method: 'POST', body: 'a' }, '/image': { headers: { authorization: 'Bearer a' } } };
+    const requests = {
+      '/form': { method: 'POST', body: 'a' },
+      '/image': { headers: { authorization: 'Bearer a' } },
+    };
     for (const [path, first] of Object.entries(requests)) {
       for (const request of [first, {}, {}]) await send('cache', path, request);
       expect(countOf(path), path).to.equal(2);
@@ -57,6 +74,8 @@ describe('a running gateway', () => {
     await send('cache', '/confidential');
     await send('confidential', '/');
     const metrics = await (await fetch(`http://127.0.0.1:${fixture.metricsPort}/metrics`)).text();
-    expect(metrics).to.contain('requests_total{').and.not.match(/confidential|cache\.test/);
+    expect(metrics)
+      .to.contain('requests_total{')
+      .and.not.match(/confidential|cache\.test/);
   });
 });

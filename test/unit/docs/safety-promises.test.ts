@@ -20,18 +20,25 @@ describe('the safety promises of the manual', () => {
 
   it('name tests that exist', () => {
     const sources = globSync('test/{unit,integration}/**/*.test.ts').map(read).join('\n');
-    const titles = Array.from(sources.matchAll(/\b(?:it|describe)\(\s*(['"`])(.*?)\1,/g), ([, , title = '']) => title);
+    const titles = Array.from(
+      sources.matchAll(/\b(?:it|describe)\(\s*(['"`])(.*?)\1,/g),
+      ([, , title = '']) => title,
+    );
     const named = Object.values(pages).flatMap((promises) => Object.values(promises).flat());
-    expect(named.filter((name) => !titles.some((title) => title.includes(name))), `update ${INVENTORY}`).to.deep.equal([]);
+    expect(
+      named.filter((name) => !titles.some((title) => title.includes(name))),
+      `update ${INVENTORY}`,
+    ).to.deep.equal([]);
   });
 
   it('include every "never" and "fails closed" of the concepts and guides', () => {
-    const unlisted = globSync('{concepts,getting-started,guides,migrate}/*.md', { cwd: 'docs' }).flatMap((page) =>
-      read(`docs/${page}`)
-        .split(/\. |[|\n]/)
-        .filter((sentence) => PROMISE.test(sentence))
-        .filter((sentence) => !Object.keys(pages[page] ?? {}).some((quote) => sentence.includes(quote)))
-        .map((sentence) => `${page}: ${sentence}`),
+    const unlisted = globSync('{concepts,getting-started,guides,migrate}/*.md', { cwd: 'docs' }).flatMap(
+      (page) =>
+        read(`docs/${page}`)
+          .split(/\. |[|\n]/)
+          .filter((sentence) => PROMISE.test(sentence))
+          .filter((sentence) => !Object.keys(pages[page] ?? {}).some((quote) => sentence.includes(quote)))
+          .map((sentence) => `${page}: ${sentence}`),
     );
     expect(unlisted, `add them to ${INVENTORY}`).to.deep.equal([]);
   });

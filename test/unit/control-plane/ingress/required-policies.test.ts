@@ -60,7 +60,9 @@ describe('the annotation required-policies', () => {
   it('fails closed if it names no policy', () => {
     for (const value of ['', ' ', ',']) {
       const { translation } = translate(...ingress('web', { 'trickstercache.org/required-policies': value }));
-      expect([...translation.configuration.accessControls].find(({ type }) => type === 'ip-acl')).to.deep.include({
+      expect(
+        [...translation.configuration.accessControls].find(({ type }) => type === 'ip-acl'),
+      ).to.deep.include({
         allow: [],
         default: 'deny',
         status: 503,

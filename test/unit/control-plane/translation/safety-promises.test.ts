@@ -2,7 +2,14 @@
 import { expect } from 'chai';
 
 import { selfSigned } from '../../../support/certificates.js';
-import { gatewayManifest, manifest, OUR_CLASS, routeManifest, trafficPolicyManifest, TranslatedManifests } from '../../../support/translation/manifests.js';
+import {
+  gatewayManifest,
+  manifest,
+  OUR_CLASS,
+  routeManifest,
+  trafficPolicyManifest,
+  TranslatedManifests,
+} from '../../../support/translation/manifests.js';
 
 describe('a translation', () => {
   const { certificate, privateKey } = selfSigned(['shop.test']);
@@ -17,22 +24,44 @@ describe('a translation', () => {
   const app = { name: 'app', port: 80 };
   const validation = { hostname: 'api.test', wellKnownCACertificates: 'System' };
   const backendTls = (options = {}) =>
-    manifest('BackendTLSPolicy', 'shop/app', { targetRefs: [{ group: '', kind: 'Service', name: 'app' }], validation, options });
-  const translate = (gateway: Record<string, unknown>, backend: object, ...more: readonly Record<string, unknown>[]) =>
+    manifest('BackendTLSPolicy', 'shop/app', {
+      targetRefs: [{ group: '', kind: 'Service', name: 'app' }],
+      validation,
+      options,
+    });
+  const translate = (
+    gateway: Record<string, unknown>,
+    backend: object,
+    ...more: readonly Record<string, unknown>[]
+  ) =>
     new TranslatedManifests([
       ...[OUR_CLASS, secret, service, gatewayManifest('shop/web', gateway), ...more],
       routeManifest('shop/web', 'shop.test', ['shop/web'], { rules: [{ backendRefs: [backend] }] }),
     ]);
   const upstreamsOf = ({ translation }: TranslatedManifests) => [...translation.configuration.upstreams];
   const withPolicy = (spec: object) =>
-    translate({}, app, trafficPolicyManifest('shop/web', { targetRefs: [{ kind: 'HTTPRoute', name: 'web' }], ...spec }));
+    translate(
+      {},
+      app,
+      trafficPolicyManifest('shop/web', { targetRefs: [{ kind: 'HTTPRoute', name: 'web' }], ...spec }),
+    );
 
   it('serves no listener or backend with an unknown or invalid TLS option', () => {
-    for (const [name, value, isServed] of [['min-version', '1.3', true], ['min-version', '9', false], ['min-verison', '1.3', false]] as const) {
+    for (const [name, value, isServed] of [
+      ['min-version', '1.3', true],
+      ['min-version', '9', false],
+      ['min-verison', '1.3', false],
+    ] as const) {
       const options = { [`trickstercache.org/${name}`]: value };
-      const listeners = [{ name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }], options } }];
-      expect(translate({ listeners }, app).serverOf('https://shop.test/')).to.equal(isServed ? 'shop/web' : 'none');
-      expect(upstreamsOf(translate({}, app, backendTls(options))).some(({ refusal }) => !refusal)).to.equal(isServed);
+      const listeners = [
+        { name: 'https', port: 443, protocol: 'HTTPS', tls: { certificateRefs: [{ name: 'tls' }], options } },
+      ];
+      expect(translate({ listeners }, app).serverOf('https://shop.test/')).to.equal(
+        isServed ? 'shop/web' : 'none',
+      );
+      expect(upstreamsOf(translate({}, app, backendTls(options))).some(({ refusal }) => !refusal)).to.equal(
+        isServed,
+      );
     }
   });
 
@@ -45,19 +74,29 @@ describe('a translation', () => {
       port: { number: 443 },
       tls: { mode: 'ServerOnly', validation },
     });
-    expect(JSON.stringify(upstreamsOf(translate(gateway, app, backendTls())))).to.contain('clientCertificate');
-    expect(JSON.stringify(upstreamsOf(translate(gateway, { group, kind: 'XBackend', name: 'api' }, backend)))).to.contain('api.test').and.not.contain('clientCertificate');
+    expect(JSON.stringify(upstreamsOf(translate(gateway, app, backendTls())))).to.contain(
+      'clientCertificate',
+    );
+    expect(JSON.stringify(upstreamsOf(translate(gateway, { group, kind: 'XBackend', name: 'api' }, backend))))
+      .to.contain('api.test')
+      .and.not.contain('clientCertificate');
   });
 
   it('never takes the plain URL of a Service for a public host', () => {
-    const translated = withPolicy({ authentication: { service: { url: 'http://app.shop.svc.example.test/check' } } });
+    const translated = withPolicy({
+      authentication: { service: { url: 'http://app.shop.svc.example.test/check' } },
+    });
     expect(translated.serverOf('http://shop.test/')).to.equal('shop/web');
-    expect(upstreamsOf(translated).flatMap(({ endpoints }) => endpoints.map(({ address }) => address))).to.deep.equal(['app.shop.svc']);
+    expect(
+      upstreamsOf(translated).flatMap(({ endpoints }) => endpoints.map(({ address }) => address)),
+    ).to.deep.equal(['app.shop.svc']);
   });
 
   it('never lets a request choose the host of proxy_pass', () => {
     const statusWith = (value: string): string =>
-      withPolicy({ nginx: { serverSnippets: [{ snippet: `location / { set $to ${value}; proxy_pass http://$to; }` }] } }).statusOf('TricksterTrafficPolicy shop/web');
+      withPolicy({
+        nginx: { serverSnippets: [{ snippet: `location / { set $to ${value}; proxy_pass http://$to; }` }] },
+      }).statusOf('TricksterTrafficPolicy shop/web');
     expect(statusWith('app.shop.svc')).to.contain('Accepted').and.not.contain('proxy_pass');
     expect(statusWith('$http_x_to')).to.contain('proxy_pass');
   });
