@@ -125,6 +125,9 @@ guides/troubleshooting.md:
     - responds with 500 and never falls through
   which is never updated: []
 guides/waf.md:
+  A mirror never changes the verdict:
+    - keeps the exclusion of a rewritten path
+    - refuse a mirror's request without refusing the client's
   Values of requests are never shown:
     - the field and an exclusion, but no value
   the policy fails closed:
