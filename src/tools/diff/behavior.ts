@@ -188,7 +188,6 @@ export class Behaviors {
     const backends = own ? [] : rule.backends.filter(({ weight }) => weight > 0 || hasFilter);
     const policyOf = ({ policy = rule.policy }: WeightedBackend): { readonly handler?: string } =>
       this.#policy(policy);
-    const others = controls.filter(({ protects }) => !protects);
     return {
       ...(own ?? targetOf(backends.filter(({ weight }) => weight > 0))),
       guards: [
@@ -213,7 +212,7 @@ export class Behaviors {
             backendFilters: backend.filters.flatMap(withoutPathAndGuard),
           })),
         ]),
-        'traffic policy': mergedSettings(others),
+        'traffic policy': mergedSettings(controls.filter(({ protects }) => !protects)),
         timeouts: this.#settings(timeouts),
         retries: new Map([...this.#settings({ ...retry }), ...this.#perBackend(backends, budgetOf)]),
         compression: this.#settings({ ...compression }),

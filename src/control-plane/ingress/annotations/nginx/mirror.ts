@@ -42,21 +42,18 @@ function copiesTo(
   const [, name, namespace] = SERVICE.exec(host) ?? [];
   if (name === undefined || base !== '') return undefined;
   const isElsewhere = namespace !== metadata.namespace;
-  // The standard filter mirrors the rewritten path. In another namespace, the grant is for that filter all the same.
-  return toService(
-    { name, port: Number(port), ...(isElsewhere && { namespace }) },
-    change,
-    isRewritten && !isElsewhere,
-  );
+  return toService({ name, port: Number(port), ...(isElsewhere && { namespace }) }, change, isRewritten);
 }
 
 /** Uses the standard mirror filter if it can express the annotations. */
 function toService(
   service: { readonly name: string; readonly port: number },
   change: Change,
-  needsClientPath: boolean,
+  isRewritten: boolean,
 ): IngressFeatures {
   const backendRef = { group: '', kind: 'Service', ...service };
+  // The standard filter mirrors the rewritten path. Another namespace has granted only that filter, though.
+  const needsClientPath = isRewritten && !('namespace' in service);
   return needsClientPath || Object.keys(change).length > 0
     ? { mirror: { backendRef, ...change } }
     : { filters: [{ type: 'RequestMirror', requestMirror: { backendRef } }] };
