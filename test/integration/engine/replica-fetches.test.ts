@@ -22,6 +22,9 @@ const NOTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: false
 
 const endOf = (last: string | undefined): number => Number(last ?? Infinity) + 1;
 
+/** Each sends the rest of a slice. */
+const unfinished: (() => void)[] = [];
+
 function respond({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
   const { pathname, searchParams } = new URL(url, 'http://a.test');
   const lifetime = `max-age=600${url.includes('behind') ? ', stale-while-revalidate=600' : ''}`;
@@ -41,7 +44,10 @@ function respond({ url = '', headers }: IncomingMessage, response: ServerRespons
   else {
     const part = FILM.slice(Number(first), endOf(last));
     const range = `bytes ${first}-${Number(first) + part.length - 1}/${FILM.length}`;
-    response.writeHead(206, { ...cacheable, 'content-range': range }).end(part);
+    response.writeHead(206, { ...cacheable, 'content-range': range }).write(part.slice(0, 100));
+    const end = (): void => void response.end(part.slice(100));
+    if (url.includes('slow')) unfinished.push(end);
+    else end();
   }
 }
 
@@ -115,11 +121,13 @@ describeWithRedis('replicas that share Redis', function () {
   }
 
   async function expire(path: string): Promise<void> {
-    for (const { pool } of [a, b])
-      await pool.purge({ ...NOTHING, prefixes: [`http://a.test${path}`], soft: true });
-    // A response from the millisecond of a purge counts as purged.
-    const purgedAtMs = Date.now();
-    await until(() => Date.now() > purgedAtMs + 50);
+    const marker = `/${randomUUID()}`;
+    await b.sendRequest(marker);
+    for (const each of [path, marker])
+      await a.pool.purge({ ...NOTHING, prefixes: [`http://a.test${each}`], soft: true });
+    // Purges arrive in order. One that arrived during the next fetch would discard its response.
+    const headers = { 'cache-control': 'only-if-cached' };
+    await until(async () => (await b.sendRequest(marker, { headers })).status !== 200);
   }
 
   before(async () => {
@@ -175,6 +183,17 @@ describeWithRedis('replicas that share Redis', function () {
       expect(fetches).to.equal(1);
     });
   }
+
+  it('wait for a first slice that is still arriving', async () => {
+    const request = { headers: { range: 'bytes=0-9' } };
+    await a.sendRequest('/slow-film', request);
+    await resetPolls();
+    const waiting = b.requestAll(6, '/slow-film', request);
+    await until(() => polls > 5 || fetches > 1);
+    for (const end of unfinished.splice(0)) end();
+    expect((await waiting).map(({ body }) => body)).to.deep.equal(Array(6).fill('0123456789'));
+    expect(fetches).to.equal(1);
+  });
 
   it('fetch a further slice once, and the further steps of a series', async () => {
     await b.sendRequest('/longer-film', { headers: { range: 'bytes=0-9' } });

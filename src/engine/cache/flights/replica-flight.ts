@@ -54,3 +54,14 @@ export function awaitReplicas(
   });
   return claiming !== undefined;
 }
+
+/** Makes other replicas wait for a flight whose response is already arriving. */
+export function announceToReplicas({ store }: CacheRequest, flight: Flight, uri: string): void {
+  const address = { key: flight.key.text, uri };
+  const claiming = store.below?.claim(address, () => Promise.resolve(false));
+  flight.endReplicaFetch = (isUncacheable) => {
+    void claiming?.then((end) => {
+      if (end !== 'found') end(isUncacheable);
+    });
+  };
+}

@@ -93,10 +93,11 @@ export class RangeTap extends FetchTap {
     const { fetch } = this;
     const { request, reason, isBackground, since } = fetch;
     const slices = new StoredSlices(request, whole);
+    // A request that finds the description must also find the fetch of its first slice.
+    const span = this.#host.open(fetch, exchange, slices, part);
     if (!slices.isOneSlice) slices.describe(since);
     else if (!isReusable(whole, request.plan.policy)) fetch.endFlight(ALONE);
     this.services.flights.recordStored(request);
-    const span = this.#host.open(fetch, exchange, slices, part);
     const miss = { status: 'kmiss', cacheStatus: `fwd=${reason}; fwd-status=206; stored` } as const;
     const outcome = { ...(this.#terms.outcome ?? miss), ownFields: this.#ownFields(arrival, whole) };
     // Another version has arrived, so the stored slices that the client was to get are of no use.

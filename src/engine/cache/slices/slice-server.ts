@@ -19,6 +19,7 @@ import type { RangeFetcher } from '../fetch/backend-fetches.js';
 import { Fetch, type FetchServices } from '../fetch/fetch.js';
 import type { SharedWork } from '../flights/collapsed-forwarding.js';
 import { STORED } from '../flights/flight-table.js';
+import { announceToReplicas } from '../flights/replica-flight.js';
 import { conditionalResponse, rangesOf } from '../hits/conditional-response.js';
 import { HitHeads } from '../hits/hit-heads.js';
 import type { HitOutcome } from '../hits/hit.js';
@@ -160,7 +161,9 @@ export class SliceServer implements RangeFetcher, SliceHost {
     const { request, permit, slices, conditions } = reading;
     const { exchange } = request;
     const [missing] = this.#missingOf(reading);
-    const isWanted = missing && permit.grounds !== 'stale-if-error' && !request.terms.onlyIfCached;
+    // Another thread may have stored the slices just now.
+    if (!missing) return this.#respond(reading, undefined, false);
+    const isWanted = permit.grounds !== 'stale-if-error' && !request.terms.onlyIfCached;
     if (!isWanted || this.#wantedOf(reading).length > 1 || !this.#mayFetch(request)) return false;
     restoreConditions(exchange.request.fields, conditions);
     const hasAdvanced = (): boolean => this.#missingOf(reading)[0]?.first !== missing.first;
@@ -223,7 +226,10 @@ export class SliceServer implements RangeFetcher, SliceHost {
     const { flights } = this.#services;
     const before = fetch.flight?.key.text === key.text ? undefined : fetch.takeFlight();
     const flight = fetch.flight ?? (flights.of(key) ? undefined : flights.begin(fetch.request, key));
-    if (flight?.isLedHere === true && flight !== fetch.flight) fetch.lead(flight);
+    if (flight?.isLedHere === true && flight !== fetch.flight) {
+      fetch.lead(flight);
+      announceToReplicas(fetch.request, flight, slices.whole.uri);
+    }
     queueMicrotask(() => {
       before?.end(STORED);
       fetch.flight?.serveWaiting();
