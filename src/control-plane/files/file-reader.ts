@@ -1,12 +1,4 @@
-import {
-  lstatSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  statSync,
-  type Dirent,
-  type Stats,
-} from 'node:fs';
+import { readdirSync, readFileSync, type Dirent } from 'node:fs';
 import { basename, dirname, extname, join, normalize, resolve, sep } from 'node:path';
 
 import { messageOf } from '../../shared/util/errors.js';
@@ -15,6 +7,7 @@ import { doAtOnce, type Steps } from '../../shared/util/async/steps.js';
 import { updateMap, toAmendable } from '../../shared/util/collections/versioned-map.js';
 import { decodeText } from './decode-text.js';
 import { joinDocuments, unreadableFile, type FileReading, type LocatedDocument } from './file-reading.js';
+import { entryOf, isNotFound, linkErrorOf, realPathOf, statOf } from './file-status.js';
 import { readDocument, type DocumentReading } from './read-document.js';
 import { splitDocuments } from './split-documents.js';
 
@@ -250,7 +243,7 @@ export class FileReader {
       else if (isOurs(name)) {
         walk.files.push(path);
         walk.hasLinks ||= entry.isSymbolicLink();
-      }
+      } else checkDirectoryLink(entry, path, walk);
     }
   }
 
@@ -259,7 +252,8 @@ export class FileReader {
     if (this.#isPauseDue(EFFORT.file)) yield;
     const known = this.#known.get(file);
     const stats = statOf(file);
-    if (!stats?.isFile()) return undefined;
+    if (!stats) return this.#brokenLink(file);
+    if (!stats.isFile()) return undefined;
     const stamp = [stats.mtimeMs, stats.ctimeMs, stats.size, stats.ino].join(' ');
     if (known?.stamp === stamp && !isHinted && known.leavingSince === undefined) return known;
     try {
@@ -270,8 +264,20 @@ export class FileReader {
     }
   }
 
+  /** A link whose target is missing, such as a volume that is not mounted, is no deleted file. */
+  #brokenLink(file: string): KnownFile | undefined {
+    const error = linkErrorOf(file);
+    return error === undefined ? undefined : this.#unreadable(file, error);
+  }
+
   #unreadable(path: string, error: unknown): KnownFile {
-    const reading = unreadableFile(path, `cannot be read: ${messageOf(error)}`, { mayRestrict: true });
+    // Nothing shows that a dangling link without the name of a manifest has led to manifests.
+    const isDoubtful = path.endsWith(sep) && isNotFound(error);
+    const reading = unreadableFile(
+      path,
+      `cannot be read: ${messageOf(error)}`,
+      isDoubtful ? { severity: 'warning' } : { mayRestrict: true },
+    );
     return { ...NOTHING_KNOWN, reading: shareStructure(this.#known.get(path)?.reading, reading) };
   }
 
@@ -359,31 +365,12 @@ function isSame(a: readonly LocatedDocument[], b: readonly LocatedDocument[]): b
   );
 }
 
-/** Returns the stats of a link's target, or undefined if it is missing or inaccessible. */
-function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
-}
-
-/** Returns the stats of the link itself, or undefined if it is missing. */
-function entryOf(path: string): Stats | undefined {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
-}
-
-/** Undefined for a directory that has gone meanwhile. */
-function realPathOf(directory: string): string | undefined {
-  try {
-    return realpathSync(directory);
-  } catch {
-    return undefined;
-  }
+/** A link that cannot be followed may lead to a directory. */
+function checkDirectoryLink(entry: Dirent, path: string, walk: Walk): void {
+  const error = entry.isSymbolicLink() && ['', '.d'].includes(extname(path)) ? linkErrorOf(path) : undefined;
+  if (error === undefined) return;
+  walk.unlisted.set(join(path, sep), error);
+  walk.hasLinks = true;
 }
 
 /** Returns an empty list for a missing or unreadable directory. */
@@ -395,8 +382,4 @@ function entriesOf(directory: string, { unlisted }: Walk): readonly Dirent[] {
     if (!isNotFound(error)) unlisted.set(join(directory, sep), error);
     return [];
   }
-}
-
-function isNotFound(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ENOTDIR');
 }

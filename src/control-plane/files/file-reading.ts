@@ -26,7 +26,7 @@ export interface LocatedDocument {
 export function unreadableFile(
   file: string,
   message: string,
-  known: Pick<FileProblem, 'mayRestrict'> = {},
+  known: Partial<Pick<FileProblem, 'mayRestrict' | 'severity'>> = {},
 ): FileReading {
   const problem: FileProblem = { severity: 'error', file, path: '', message, ...known };
   return { objects: [], faulty: [], unclear: true, foreign: [], problems: [problem], leaving: false };

@@ -28,15 +28,20 @@ export function identify(raw: RawObject): Identity {
 
   const group = groupOf(apiVersion);
   const ofGroup = KINDS.filter((description) => description.group === group);
-  if (ofGroup.length === 0) return foreignGroup(group, kind);
-
-  const description = ofGroup.find((candidate) => candidate.kind === kind);
-  if (!description) return unknownKind(group, kind, ofGroup);
+  const description = ofGroup.find((candidate) => candidate.kind === kind) ?? inWrongGroup(group, kind);
+  if (!description)
+    return ofGroup.length === 0 ? foreignGroup(group, kind) : unknownKind(group, kind, ofGroup);
 
   const versions = apiVersions(description);
   if (versions.includes(apiVersion)) return { description };
   const message = `must be ${versions.join(' or ')} for ${kind}, not ${apiVersion}`;
   return { problem: { path: 'apiVersion', message }, meant: [description] };
+}
+
+/** No other API has the Trickster kinds, and no other API lacks a group. */
+function inWrongGroup(group: string, kind: string): KindDescription | undefined {
+  const isOurs = group === '' || kind.startsWith('Trickster') || kind === 'BackendTLSPolicy';
+  return isOurs ? KINDS.find((description) => description.kind === kind) : undefined;
 }
 
 /** `kustomization.yaml` may omit the kind, and the values of a chart have none. */

@@ -10,7 +10,13 @@ import type { FileProblem } from './file-problem.js';
 import { identify, NO_OBJECT, type RawObject } from './identify.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
 import { type ParsedDocument, parseDocuments } from './parse-document.js';
-import { emptyRestrictions, hasUnclearTarget, objectRestricts, textMayRestrict } from './restrictions.js';
+import {
+  emptyRestrictions,
+  hasUnclearTarget,
+  isNamedTarget,
+  objectRestricts,
+  textMayRestrict,
+} from './restrictions.js';
 import { isTemplate, TEMPLATE, TEMPLATE_VALUE } from './templates.js';
 
 /** The contents of a document, valid or not. Line numbers refer to the document. */
@@ -171,8 +177,9 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
     const severity = isTemplate(message) ? 'warning' : 'error';
     builder.problems.push({ severity, line: lineOf(path), object: names, ...problem });
   };
-  const markLost = (): void => {
-    if (objectRestricts(raw)) builder.markRestricting(({ object }) => object === names);
+  const markLost = (meant: readonly KindDescription[] = []): void => {
+    if (objectRestricts(raw, meant.length === 1 ? meant[0]?.kind : undefined))
+      builder.markRestricting(({ object }) => object === names);
   };
   if ('foreign' in identity) {
     builder.foreign.push({
@@ -187,7 +194,7 @@ function readObject(raw: RawObject, lineOf: (path: string) => number, builder: R
   if ('problem' in identity) {
     for (const description of identity.meant) addFaulty(names, description, builder);
     report(identity.problem);
-    markLost();
+    markLost(identity.meant);
     return;
   }
   const { description } = identity;
@@ -311,11 +318,9 @@ function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObje
 /** Returns each target that has a kind and a name. Its other fields may be the reason why the policy is invalid. */
 function usableTargets(given: unknown): readonly object[] {
   const targets: readonly unknown[] = Array.isArray(given) ? given : [given];
-  return targets
-    .filter(isRecord)
-    .flatMap(({ kind, name, sectionName }) =>
-      typeof kind === 'string' && typeof name === 'string'
-        ? [{ kind, name, ...(typeof sectionName === 'string' && { sectionName }) }]
-        : [],
-    );
+  return targets.filter(isNamedTarget).map(({ kind, name, sectionName }) => ({
+    kind,
+    name,
+    ...(typeof sectionName === 'string' && { sectionName }),
+  }));
 }

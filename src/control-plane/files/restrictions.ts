@@ -13,6 +13,17 @@ const RESTRICTING_KINDS = Object.entries(ACCESS_ROLES).flatMap(([kind, role]) =>
 );
 const ACCESS_ANNOTATION = /auth-|source-range|required-policies|modsecurity|snippet|limit-/;
 const REQUIRED_POLICIES = 'trickstercache.org/required-policies';
+const TARGET_FIELDS = ['targetRefs', 'targetSelectors'];
+/** Without these settings of a cache policy, no response is shared more widely. */
+const HARMLESS_CACHE_FIELDS = [
+  ...TARGET_FIELDS,
+  'cacheName',
+  'defaultTTL',
+  'maxTTL',
+  'invalidation',
+  'provider',
+  'resultHeader',
+];
 
 /** Whether a document that cannot be parsed may hold a restriction. A manifest may, unless its kind shows otherwise. */
 export function textMayRestrict(text: string): boolean {
@@ -27,30 +38,89 @@ export function textMayRestrict(text: string): boolean {
   );
 }
 
-/** Whether an invalid object has a restriction of its own. Its kind may be what is wrong. */
-export function objectRestricts(raw: RawObject): boolean {
-  const { kind, spec } = raw;
+/** Whether an invalid object has a restriction of its own. `kind` is the intended one, if the object's own is wrong. */
+export function objectRestricts(raw: RawObject, kind = raw['kind']): boolean {
+  const { spec } = raw;
+  if (kind === 'BackendTLSPolicy' || isPolicyWithoutKind(raw)) return true;
+  if (kind === 'TricksterCachePolicy')
+    return !isRecord(spec) || !Object.entries(spec).every(isHarmlessCacheSetting);
   if (kind === 'TricksterTrafficPolicy') return !isRecord(spec) || Object.keys(spec).some(fieldMayRestrict);
+  return accessAnnotationsOf(raw, kind).length > 0 || (isRecord(spec) && specRestricts(spec, kind));
+}
+
+function isPolicyWithoutKind({ kind, spec }: RawObject): boolean {
+  return typeof kind !== 'string' && isRecord(spec) && TARGET_FIELDS.some((field) => field in spec);
+}
+
+function specRestricts(spec: RawObject, kind: unknown): boolean {
+  const rules = kind === 'HTTPRoute' || kind === 'GRPCRoute' ? spec['rules'] : undefined;
   return (
-    (isRecord(spec) && hasAccessControl(spec)) ||
+    hasAccessControl(spec) ||
     someField(
       spec,
       (field, value) => field === 'type' && (value === 'ExternalAuth' || value === 'ExtensionRef'),
     ) ||
     someField(spec, (field) => field === 'externalAuth' || field === 'extensionRef') ||
-    (kind === 'Ingress' && Object.keys(annotationsOf(raw)).some((name) => ACCESS_ANNOTATION.test(name)))
+    (Array.isArray(rules) && rules.filter(isRecord).some(isBlockingRule))
   );
 }
 
-/** The substitute of an invalid policy cannot close a target whose name or kind is invalid, unless only the kind's case is. */
-export function hasUnclearTarget({ spec }: RawObject, problems: readonly FieldProblem[]): boolean {
-  const refs = isRecord(spec) ? spec['targetRefs'] : undefined;
-  return problems.some(({ path }) => {
-    const index = /^spec\.targetRefs\[(\d+)\]\.kind$/.exec(path)?.[1];
-    const ref: unknown = index !== undefined && Array.isArray(refs) ? refs[Number(index)] : undefined;
-    if (!isRecord(ref)) return /^spec\.target(Refs|Selectors)\[\d+\](\.kind|\.name)?$/.test(path);
-    return !RESTRICTING_KINDS.some((kind) => kind.toLowerCase() === String(ref['kind']).toLowerCase());
+function isHarmlessCacheSetting([field, value]: readonly [string, unknown]): boolean {
+  if (field === 'handler') return String(value).toLowerCase() === 'proxycache';
+  if (field === 'freshness') return isRecord(value) && Object.entries(value).every(isHarmlessCacheSetting);
+  // A lifetime of 0 turns caching off.
+  return (
+    HARMLESS_CACHE_FIELDS.some((one) => one.toLowerCase() === field.toLowerCase()) &&
+    !/^"?0[a-z]*"?$/.test(JSON.stringify(value))
+  );
+}
+
+/** A rule without backends keeps its requests from a broader rule, and a redirect to HTTPS keeps them from clear text. */
+function isBlockingRule(rule: RawObject): boolean {
+  if (someField(rule, (field, value) => field === 'scheme' && value === 'https')) return true;
+  return !someField(rule, (field, value) => {
+    const isEmpty = value === null || (Array.isArray(value) && value.length === 0);
+    return !isEmpty && (field === 'backends' || resembles(field, ['backendRefs', 'requestRedirect']));
   });
+}
+
+export function resembles(name: string, known: readonly string[]): boolean {
+  return known.includes(name) || nearest(name, known) !== undefined;
+}
+
+/** Whether the substitute of an invalid policy may miss one of the intended targets. */
+export function hasUnclearTarget({ metadata, spec }: RawObject, problems: readonly FieldProblem[]): boolean {
+  if (!isRecord(metadata) || !isRecord(spec)) return true;
+  // The substitute takes `targetRef` in place of `targetRefs`.
+  const read = ['targetSelectors', spec['targetRefs'] ? 'targetRefs' : 'targetRef'];
+  const isUnread = (field: string): boolean =>
+    !read.includes(field) && (field.startsWith('target') || resembles(field, TARGET_FIELDS));
+  const hasNamespace = typeof metadata['namespace'] === 'string';
+  return (
+    Object.keys(spec).some(isUnread) ||
+    ![spec['targetRefs'] ?? spec['targetRef'] ?? []].flat().every(isNamedTarget) ||
+    problems.some(
+      ({ path }) =>
+        isTargetProblem(path, spec['targetRefs']) || (!hasNamespace && MISPLACED_NAMESPACE.test(path)),
+    )
+  );
+}
+
+export function isNamedTarget(target: unknown): target is RawObject {
+  return isRecord(target) && typeof target['kind'] === 'string' && typeof target['name'] === 'string';
+}
+
+const MISPLACED_NAMESPACE = /^(metadata\.\w+|(spec\.)?namespace)$/;
+
+/** The substitute still closes a target if only the case of its kind is wrong. */
+function isTargetProblem(path: string, refs: unknown): boolean {
+  const index = /^spec\.targetRefs\[(\d+)\]\.kind$/.exec(path)?.[1];
+  const ref: unknown = index !== undefined && Array.isArray(refs) ? refs[Number(index)] : undefined;
+  if (!isRecord(ref))
+    return /^(target|metadata\.namespace$|spec\.target(Refs|Selectors)\[\d+\](\.(kind|name|namespace|sectionName))?$)/.test(
+      path,
+    );
+  return !RESTRICTING_KINDS.some((kind) => kind.toLowerCase() === String(ref['kind']).toLowerCase());
 }
 
 export function hasAccessControl(spec: object): boolean {
@@ -60,8 +130,7 @@ export function hasAccessControl(spec: object): boolean {
 /** An unknown field may be a misspelled access control, such as `ipAcl`. */
 function fieldMayRestrict(field: string): boolean {
   return (
-    ACCESS_CONTROL_FIELDS.includes(field) ||
-    ![...ROUTE_FIELDS, 'targetRefs', 'targetSelectors', 'backends'].includes(field)
+    ACCESS_CONTROL_FIELDS.includes(field) || ![...ROUTE_FIELDS, ...TARGET_FIELDS, 'backends'].includes(field)
   );
 }
 
@@ -71,9 +140,8 @@ export function emptyRestrictions(raw: RawObject): readonly FieldProblem[] {
   const paths =
     kind === 'TricksterTrafficPolicy' && isRecord(spec)
       ? ACCESS_CONTROL_FIELDS.flatMap((field) => nullPaths(spec[field], `spec.${field}`))
-      : nullPaths(
-          annotationsOf(raw)[REQUIRED_POLICIES],
-          fieldPath('metadata.annotations', REQUIRED_POLICIES),
+      : accessAnnotationsOf(raw, kind).flatMap(([name, value]) =>
+          nullPaths(value, fieldPath('metadata.annotations', name)),
         );
   return paths.map((path) => ({
     path,
@@ -88,6 +156,12 @@ function nullPaths(value: unknown, path: string): readonly string[] {
   return Object.entries(value).flatMap(([name, item]) => nullPaths(item, fieldPath(path, name)));
 }
 
-function annotationsOf({ metadata }: RawObject): RawObject {
-  return isRecord(metadata) && isRecord(metadata['annotations']) ? metadata['annotations'] : {};
+function accessAnnotationsOf(
+  { metadata }: RawObject,
+  kind: unknown,
+): readonly (readonly [string, unknown])[] {
+  const annotations = isRecord(metadata) && isRecord(metadata['annotations']) ? metadata['annotations'] : {};
+  return Object.entries(annotations).filter(([name]) =>
+    kind === 'Ingress' ? ACCESS_ANNOTATION.test(name) : name === REQUIRED_POLICIES,
+  );
 }

@@ -1,4 +1,4 @@
-import { chmodSync, writeFileSync } from 'node:fs';
+import { chmodSync, symlinkSync, writeFileSync } from 'node:fs';
 
 import { expect } from 'chai';
 
@@ -23,6 +23,10 @@ const route = (name: string, more = ''): string =>
   );
 const policy = (settings: string, targets = 'targetRefs: [{kind: HTTPRoute, name: shop}]'): string =>
   `apiVersion: trickstercache.org/v1alpha1\nkind: TricksterTrafficPolicy\nmetadata: {name: office}\nspec:\n  ${targets}\n  ${settings}\n`;
+
+const cachePolicy = (settings: string): string => policy(settings).replace('Traffic', 'Cache');
+const proxyRoute = (name: string, more = ''): string =>
+  object('HTTPRoute', name, `rules: [{backendRefs: [{name: app, port: 80}]}], ${more}`);
 
 const ALLOW = 'ipACL: {allow: [192.0.2.0/24]}';
 const ACL = policy(ALLOW);
@@ -83,7 +87,24 @@ describe('mistakes in files', () => {
     'misspelled targets': ACL.replace('targetRefs', 'targets'),
     'a misspelled kind of target': ACL.replace('HTTPRoute', 'HTTPRoutes'),
     'truncated JSON': '{"apiVersion": "v1", "kind": "List", "items": [',
-    'an invalid route that a policy protects': `${ACL}---\n${route('shop', 'hostname: a')}`,
+    'an invalid route that a policy protects': `${ACL}---\n${proxyRoute('shop', 'hostname: a')}`,
+    'a protected route with a misspelled namespace': `${ACL.replace('office', 'office, namespace: a')}---\n${proxyRoute('shop, namepsace: a')}`,
+    'a protected route with a misspelled kind': `${ACL}---\n${proxyRoute('shop').replace('HTTP', 'Http')}`,
+    'a protected route without a name': `${ACL}---\n${proxyRoute('shop').replace('name: shop', '')}`,
+    'an invalid route without backends': object('HTTPRoute', 'deny', 'rules: [{}], hostname: a'),
+    'an invalid redirect to HTTPS': route('shop', 'hostname: a'),
+    'an invalid cache policy with a bypass': cachePolicy('bypass: {cookies: ["*"]}\n  maxTtl: 1m'),
+    'an invalid cache policy that turns caching off': cachePolicy('handler: proxy\n  maxTtl: 1m'),
+    'an invalid cache policy with a lifetime of 0': cachePolicy('freshness: {maxTtl: 0s}'),
+    'an invalid BackendTLSPolicy': object('BackendTLSPolicy', 'tls', 'validation: {hostName: a}'),
+    'a misspelled BackendTLSPolicy': object('BackendTlsPolicy', 'tls', ''),
+    'a misspelled namespace': ACL.replace('office', 'office, namepsace: shop'),
+    'a misplaced namespace': `${ACL}namespace: shop\n`,
+    'a second target without a name': ACL.replace('shop}', 'shop}, {kind: HTTPRoute, nmae: b}'),
+    'misspelled selectors beside targets': `${ACL}  targetSelector: [{kind: GRPCRoute}]\n`,
+    'no group': ACL.replace('trickstercache.org/', ''),
+    'no version': ACL.replace('/v1alpha1', ''),
+    'a wrong group': ACL.replace('trickstercache.org', 'trickster.io'),
     'an invalid route with ExternalAuth': route('shop').replace('RequestRedirect', 'ExternalAuth'),
   }))
     it(`may hide a restriction with ${name}`, () => {
@@ -105,13 +126,25 @@ describe('mistakes in files', () => {
     }
   });
 
+  it('may hide a restriction behind a dangling link that has the name of a manifest', () => {
+    for (const name of ['policies', 'README.md', '.#a.yaml']) symlinkSync('gone', directory.at(name));
+    expect(lost()).to.equal('');
+    expect(readFiles([directory.path]).problems.map(formatProblem).join()).to.match(
+      /policies.*cannot be read/,
+    );
+    symlinkSync('gone', directory.at('acl.yaml'));
+    expect(lost()).to.contain('acl.yaml: cannot be read');
+  });
+
   it('do not stop the start in backups, unrelated files and policies that fail closed', () => {
     for (const name of ['a.yaml~', 'a.yaml.bak', 'a.yaml.orig', '#a.yaml#', '.#a.yaml', '._a.yaml'])
       directory.write(name, BROKEN);
     directory.write('deployment.yaml', 'apiVersion: apps/v1\nkind: Deployment\nspec: [');
     directory.write('service.yaml', 'apiVersion: v1\nkind: Service\nspec: [');
     directory.write('values.yaml', '# a kind of list\nlist: [');
-    directory.write('route.yaml', route('public', 'hostname: a'));
+    directory.write('route.yaml', proxyRoute('public', 'hostname: a'));
+    directory.write('typo.yaml', proxyRoute('typo').replace('backendRefs', 'backendRef'));
+    directory.write('cache.yaml', cachePolicy('handler: proxycache\n  freshness: {maxTtl: 1m}'));
     directory.write('acl.yaml', ACL.replace('ipACL', 'ipAcl'));
     expect(lost()).to.equal('');
   });
@@ -136,6 +169,11 @@ describe('mistakes in files', () => {
   for (const [text, line, warning] of [
     [policy('ipACL: {allow: null, deny: [192.0.2.1]}'), 6, 'spec.ipACL.allow has no value'],
     [policy(`${ALLOW}\n  waf:`), 7, 'spec.waf has no value'],
+    [
+      'apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: a, annotations: {nginx.ingress.kubernetes.io/whitelist-source-range: null}}\nspec: {defaultBackend: {service: {name: a, port: {number: 80}}}}',
+      3,
+      'has no value',
+    ],
     [policy('ipACL: {}'), 6, 'spec.ipACL allows every client'],
     [policy(''), 4, 'spec has targets but no settings'],
     [
