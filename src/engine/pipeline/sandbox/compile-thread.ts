@@ -9,6 +9,7 @@ import { Sandbox } from './sandbox.js';
 
 function compile(program: FilterProgram): CompiledFilter {
   const code = stripTypeScriptTypes(program.code.replace(/^\uFEFF/, ''));
+  rejectAsync(code);
   if (program.isIncomplete === true) return { code, hooks: [] };
   const sandbox = new Sandbox({ ...program, code }, () => undefined);
   const failure = sandbox.load();
@@ -17,6 +18,20 @@ function compile(program: FilterProgram): CompiledFilter {
   return hooks.length > 0
     ? { code, hooks }
     : { problem: `the filter exports none of ${FILTER_HOOKS.join(', ')}` };
+}
+
+/**
+ * The result of an async check is a promise, which is truthy. Renaming the word breaks the syntax only where it is a
+ * keyword, and not in strings, comments or names.
+ */
+function rejectAsync(code: string): void {
+  const renamed = code.replace(/\basync\b/g, 'as_nc');
+  try {
+    if (renamed !== code) stripTypeScriptTypes(renamed);
+  } catch (error) {
+    if (error instanceof SyntaxError) error.message = 'a function must be synchronous, not async';
+    throw error;
+  }
 }
 
 /** Node gives the position only in the stack: `:LINE`, an excerpt, and carets below the error. */

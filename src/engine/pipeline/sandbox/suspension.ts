@@ -23,7 +23,9 @@ export class Suspension {
   /** The refuels that the next call may use. */
   get maxRefuels(): number {
     if (this.#until !== 0 && performance.now() >= this.#until) this.#until = 0;
-    return this.#until === 0 ? Infinity : this.#allowance;
+    if (this.#until === 0) return Infinity;
+    // Each further suspension halves the allowance, or one success near the time limit would make them all ineffective.
+    return Math.max(MIN_REFUELS, this.#allowance / 2 ** (this.#timeouts - MAX_TIMEOUTS));
   }
 
   succeeded(refuels: number): void {

@@ -6,6 +6,7 @@ import { expect } from 'chai';
 import { FilterCompiler } from '../../../../../src/engine/pipeline/sandbox/filter-compiler.js';
 import { SandboxPool } from '../../../../../src/engine/pipeline/sandbox/sandbox-pool.js';
 import { Sandbox } from '../../../../../src/engine/pipeline/sandbox/sandbox.js';
+import { Suspension } from '../../../../../src/engine/pipeline/sandbox/suspension.js';
 import type { FilterFailure } from '../../../../../src/shared/ir/filter-program.js';
 
 const programOf = (code: string) => ({ code, parameters: { name: 'Zoë' }, secrets: { key: 'top secret' } });
@@ -191,6 +192,25 @@ describe('Sandbox', function () {
     expect(lines.map((line) => line.slice(-3))).to.deep.equal(['1 s', '2 s', '4 s']);
   });
 
+  it('halves the allowance with each suspension, also after slow successes', () => {
+    const suspension = new Suspension();
+    const clock = performance.now.bind(performance);
+    let now = 1;
+    performance.now = () => now;
+    try {
+      for (let i = 0; i < 4; i++) suspension.timedOut();
+      for (const allowance of [320, 160, 80, 40, 20, 10, 10]) {
+        expect(suspension.maxRefuels).to.equal(Infinity);
+        suspension.succeeded(160);
+        const lengthMs = suspension.timedOut() ?? 0;
+        expect(suspension.maxRefuels).to.equal(allowance);
+        now += lengthMs;
+      }
+    } finally {
+      performance.now = clock;
+    }
+  });
+
   it('counts a reloaded filter against the memory limit, and keeps the one that is in use', () => {
     const pool = new SandboxPool();
     const create = () => sandboxOf('globalThis.kept ??= new Uint8Array(3e6);');
@@ -244,6 +264,12 @@ describe('FilterCompiler', function () {
     'JSON.parse(parameters.name);': 'line 1, column 11: SyntaxError',
     'import fs from "node:fs"; fs.x();': "could not load module 'node:fs'",
     'export async function onRequest() {}': 'not async',
+    'export function onRequest() {}\nasync function ok() {}': 'line 2, column',
+    'export function onRequest() { const ok = async () => false; }': 'not async',
+    'export function onRequest() { [].every(async (a) => a); }': 'not async',
+    'export function onRequest() { [].every(async a => a); }': 'not async',
+    'export function onRequest() { return { async ok() {} }; }': 'not async',
+    'export function onRequest() { class A { static async ok() {} } }': 'not async',
     'Promise.reject(); export function onRequest() {}': 'a promise was rejected',
     'export function onReqest() {}': 'the export onReqest is not one of',
     'function onRequest() {}': 'exports none of',
@@ -252,6 +278,12 @@ describe('FilterCompiler', function () {
     it(`rejects ${JSON.stringify(code)}`, () => {
       expect(compile(code)).to.have.property('problem').that.contains(problem);
     });
+
+  it('accepts the word async where it is no keyword', () => {
+    const code =
+      'const async = { async: "async () =>" }; /* async function */ export function onRequest() {}';
+    expect(compile(code)).to.have.property('code', code);
+  });
 
   it('keeps the event loop running while a source stalls the parser', async () => {
     const sources = {
