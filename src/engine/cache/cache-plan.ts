@@ -1,6 +1,8 @@
 import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { ContentCoding } from '../../shared/ir/http.js';
 import { backendNameOf } from '../../shared/ir/upstream.js';
+import { siblingsOf } from '../pipeline/exchange/attempts/version-search.js';
+import type { UpstreamTarget } from '../pipeline/exchange/contracts/upstream.js';
 import type { BackendEntry, RuleEntry } from '../pipeline/exchange/exchange.js';
 import { type ResponseChanges, responseChangesOf } from '../pipeline/filters/policy-response-headers.js';
 import { CacheKeys, type EntryPointOf, keyPart, socketOf } from './keys/cache-keys.js';
@@ -30,6 +32,8 @@ export interface CachePlan {
   readonly owner: string;
   readonly policy: CachePolicy;
   readonly upstream: BackendEntry['upstream'];
+  /** The other upstreams of the rule on which a 404 is tried during rollouts. */
+  readonly siblings: readonly UpstreamTarget[];
   /** Undefined if the configuration file has no cache of that name. Nothing is stored in that case. */
   readonly store: CacheStore | undefined;
   readonly rules: StoringRules;
@@ -79,6 +83,9 @@ export class CachePlans {
       owner,
       policy,
       upstream: backend.upstream,
+      siblings: policy.followsRollouts
+        ? siblingsOf(rule, backend).flatMap(({ upstream }) => upstream ?? [])
+        : [],
       store: stores.get(policy.cacheName),
       rules: { ...policy, negativeTtls },
       responseOperations: responseChangesOf(policy),

@@ -35,9 +35,14 @@ describe('a cache that follows rollouts', function () {
   /** Has pages, and scripts below its version. Both versions have the same ETag, as reproducible builds can. */
   function application(version: string) {
     return ({ url = '', headers }: IncomingMessage, response: ServerResponse): void => {
+      if (url === `/stall/${version}`) return;
+      if (url === `/drain/${version}`) {
+        response.writeHead(503).end();
+        return;
+      }
       const isPage = url.startsWith('/page');
       const status = isPage || url.startsWith(`/${version}/`) ? 200 : 404;
-      const lifetime = isPage ? PAGE : 'max-age=600, immutable';
+      const lifetime = isPage || url.endsWith('.css') ? PAGE : 'max-age=600, immutable';
       response.writeHead(headers['if-none-match'] ? 304 : status, { 'cache-control': lifetime, etag: '"1"' });
       if (headers['x-hold']) held.push(() => response.end(version));
       else if (status === 404 && url.endsWith('unfinished')) response.write('not found');
@@ -137,9 +142,43 @@ describe('a cache that follows rollouts', function () {
   it('keeps pages while pods restart, move or are all gone', async () => {
     const unready = { ready: false };
     const moved = versionSliceOf('app', 'v1', pods.v2.port);
-    for (const slices of [[pod('v1', unready), pod('v2')], [moved], [], [pod('v2', unready)]]) {
+    for (const slices of [[pod('v1', unready)], [moved], [], [pod('v2', unready)]]) {
       await deploy(slices);
       expect((await visitor.sendRequest('/page')).headers['cache-status']).to.match(/hit; ttl=\d+$/);
+    }
+  });
+
+  it('keeps an immutable asset of a version that has left through a reload', async () => {
+    expect(await get('/v1/main', { 'cache-control': 'no-cache' })).not.to.equal('v1 hit');
+    await deploy([pod('v2')]);
+    for (const directive of ['no-cache', 'max-age=0', 'min-fresh=9999'])
+      expect(await get('/v1/main', { 'cache-control': directive })).to.equal('v1 hit');
+  });
+
+  it('does not serve the pages of a version while it has no ready pod', async () => {
+    await get('/page/kept');
+    await deploy([pod('v1', { ready: false }), pod('v2')]);
+    expect(await get('/page')).to.equal('v2 kmiss');
+    await deploy([pod('v1'), pod('v2')]);
+    expect(await get('/page/kept')).to.equal('v1 hit');
+  });
+
+  it('still responds with 404 if a terminating pod responds with 503 or stalls', async () => {
+    await deploy([pod('v1', TERMINATING), pod('v2')]);
+    expect([await get('/drain/v1'), await get('/stall/v1')]).to.deep.equal(['404', '404']);
+  });
+
+  it('caches the files of a canary Service until its version leaves, whatever the version is called', async () => {
+    const backendRefs = [
+      { name: 'app', port: 80, weight: 1_000_000 },
+      { name: 'canary', port: 80 },
+    ];
+    const withCanary = (version: string): Promise<void> =>
+      deploy([pod('v1'), versionSliceOf('canary', version, pods.v2.port)], { backendRefs });
+    expect(await get('/v2/a.css')).to.equal('404');
+    for (const version of ['v1', 'v2']) {
+      await withCanary(version);
+      expect([await get('/v2/a.css'), await get('/v2/a.css')]).to.deep.equal(['v2 kmiss', 'v2 hit']);
     }
   });
 

@@ -91,7 +91,11 @@ export class BalancedUpstream<C extends Connector = EndpointConnector> implement
   update(state: UpstreamState): void {
     const before = this.#state;
     this.#state = state;
-    if (state.upstream.versions?.length) this.versions = state.upstream.versions;
+    const { versions, endpoints } = state.upstream;
+    const ready = versions?.filter((name) =>
+      endpoints.some(({ version, isLeaving }) => version === name && !isLeaving),
+    );
+    if (ready?.length) this.versions = ready;
     // If the protocol or TLS settings changed, existing connections were verified under outdated rules.
     const isOtherTransport =
       state.tls !== before.tls ||

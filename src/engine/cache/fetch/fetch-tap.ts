@@ -17,6 +17,7 @@ import {
   permitOnError,
   unconfirmedHeaders,
 } from '../sharing/gate.js';
+import { responseVersionOf } from '../sharing/response-versions.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { BodyFill } from './body-fill.js';
@@ -85,7 +86,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
       fields,
       tags,
       sent: exchange.request.fields,
-      version: exchange.endpoint?.version,
+      version: responseVersionOf(exchange, request.plan.siblings),
       requestedAtMs,
       receivedAtMs,
     });

@@ -28,6 +28,7 @@ import {
   type SentResponse,
   type StoringRules,
 } from './storability.js';
+import { isOfSibling } from './response-versions.js';
 import { tenantOf } from './tenants.js';
 import { graceMs, isNeverFresh, standsInForError, usabilityOf } from './usability.js';
 import type {
@@ -196,6 +197,7 @@ export interface ServingRequest {
   readonly plan: {
     readonly policy: CachePolicy;
     readonly upstream?: Pick<UpstreamTarget, 'versions'> | undefined;
+    readonly siblings?: readonly Pick<UpstreamTarget, 'key' | 'versions'>[];
   };
 }
 
@@ -217,7 +219,7 @@ export function permitHit(
   if (!isFor(request, stored) || isSuperseded(request, stored.response)) return undefined;
   const usability = usabilityOf(stored.response, {
     nowMs,
-    request: request.terms,
+    request: isIrreplaceable(request, stored.response) ? NO_TERMS : request.terms,
     policy: request.plan.policy,
   });
   if (
@@ -237,10 +239,22 @@ export function isSuperseded({ plan }: Pick<ServingRequest, 'plan'>, response: D
   if (versions === undefined) return false;
   const { status, terms } = response;
   // Another version may have the file.
-  if (status === 404 && versions.length > 1) return true;
-  if (versions.includes(terms.version ?? '')) return false;
+  if (status === 404 && versions.length + (plan.siblings?.length ?? 0) > 1) return true;
+  if (!hasLeft(plan, terms.version)) return false;
   // Pages that are still open need the assets of their version (RFC 8246).
   return status >= 300 || !directivesOf(response).has('immutable');
+}
+
+/** A reload would replace the immutable asset of a version that has left with a 404, for all clients. */
+function isIrreplaceable({ plan, terms }: ServingRequest, response: Description): boolean {
+  // Without a recorded version, the response may be one of the running version.
+  const { version } = response.terms;
+  return terms !== NO_TERMS && version !== undefined && hasLeft(plan, version);
+}
+
+function hasLeft({ upstream, siblings }: ServingRequest['plan'], version = ''): boolean {
+  if (upstream?.versions?.includes(version) !== false) return false;
+  return siblings === undefined || !isOfSibling(siblings, version);
 }
 
 /** A stale response is served while it is revalidated only if this request's revalidation could be stored. */

@@ -20,7 +20,7 @@ import {
   type RetryDecision,
   statusOf,
 } from './attempts/retry-rules.js';
-import { type VersionAttempt, VersionSearch } from './attempts/version-search.js';
+import { TERMINATING_HEAD_MS, type VersionAttempt, VersionSearch } from './attempts/version-search.js';
 import { QueuedExchange } from './queued-exchange.js';
 import { Tunnel } from './tunnel.js';
 import {
@@ -128,9 +128,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     }
     this.endpoint = choice.endpoint;
     this.#reachability = choice.reachability;
-    const now = this.#beginning ? this.startedAt : performance.now();
-    choice.reachability?.requested(now);
-    this.recordAttempt(now);
+    this.#startClock();
     const { body, request: head } = this;
     body.fill(scratch);
     const reuse = this.#failover?.hasReplaced === true ? FRESH : isIdempotent(head.method) ? ANY : CERTAIN;
@@ -144,6 +142,13 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     else body.forget();
     if (body.trailers) upstream.sendTrailers(body.trailers);
     if (!body.done) this.#letFlow();
+  }
+
+  #startClock(): void {
+    const now = this.#beginning ? this.startedAt : performance.now();
+    this.#reachability?.requested(now);
+    this.recordAttempt(now);
+    if (this.#search?.isOnTerminatingPod) this.limitHeadWait(now, TERMINATING_HEAD_MS);
   }
 
   #connectLimitMs(): number | undefined {
@@ -364,14 +369,16 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
     return false;
   }
 
-  #triesOtherVersion(isOver: boolean): boolean {
-    this.#search ??= VersionSearch.begin(this);
-    return this.#tryVersion(this.#search?.afterNotFound(), isOver ? undefined : this.#upstream);
+  #triesOtherVersion(status: number, isOver: boolean): boolean {
+    if (status !== 404 && status < 500) return false;
+    if (status === 404) this.#search ??= VersionSearch.begin(this);
+    const next = status === 404 ? this.#search?.afterNotFound() : this.#search?.afterFailure();
+    return this.#tryVersion(next, isOver ? undefined : this.#upstream);
   }
 
   /** Another version or the rule's retry policy may give a better response, so another attempt follows. */
   #retriesResponse(status: number, isOver: boolean): boolean {
-    if (status === 404 && this.#triesOtherVersion(isOver)) return true;
+    if (this.#triesOtherVersion(status, isOver)) return true;
     const policy = this.rule?.retry;
     if (!policy) return false;
     const hasResponse = { status, method: this.request.method, attempts: this.#failover?.attempt ?? 1 };

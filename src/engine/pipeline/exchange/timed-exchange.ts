@@ -163,6 +163,13 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     this.services.deadlines.arm(deadlines, now);
   }
 
+  /** Shortens the response head timeout of the current attempt. */
+  protected limitHeadWait(now: number, ms: number): void {
+    const deadlines = this.#awaited();
+    deadlines.head = Math.min(deadlines.head || Infinity, now + ms);
+    this.services.deadlines.arm(deadlines, now);
+  }
+
   /** Starts the timeout of the whole request. */
   protected awaitRequest({ requestMs }: RuleEntry): void {
     let ms = requestMs;

@@ -1,11 +1,14 @@
 /** During a rollout, a page of one version names scripts that the other lacks. A 404 is therefore tried on the other versions. */
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { type EndpointConnector, isUnavailable, type Unavailable } from '../contracts/upstream.js';
-import type { BackendEntry, Exchange } from '../exchange.js';
+import type { BackendEntry, Exchange, RuleEntry } from '../exchange.js';
 import { addressOf, isSameEndpoint } from './endpoint-names.js';
 
 /** The attempts on other versions, including those that get no response. */
 const MAX_ATTEMPTS = 3;
+
+/** How long a terminating pod may take to begin its response. */
+export const TERMINATING_HEAD_MS = 2000;
 
 export interface VersionAttempt {
   readonly backend: BackendEntry;
@@ -18,8 +21,9 @@ export class VersionSearch {
   readonly backend: BackendEntry;
   readonly #first: UpstreamEndpoint;
   readonly #exchange: Exchange;
-  /** The versions that have responded with 404. */
-  readonly #lacking = new Set<string | undefined>();
+  /** The versions that have responded with 404. Their names are comparable only within an upstream. */
+  readonly #lacking: { readonly upstream: BackendEntry['upstream']; readonly version: string | undefined }[] =
+    [];
   readonly #tried: UpstreamEndpoint[] = [];
   #hasReturned = false;
 
@@ -44,9 +48,20 @@ export class VersionSearch {
     return this.#tried.length > 0 && !this.#hasReturned;
   }
 
+  get isOnTerminatingPod(): boolean {
+    const { backend, endpoint } = this.#exchange;
+    const endpoints = backend?.upstream?.endpoints ?? [];
+    return (
+      this.isOnOtherVersion &&
+      endpoint !== undefined &&
+      endpoints.some((one) => one.isLeaving && isSameEndpoint(one, endpoint))
+    );
+  }
+
   /** Returns undefined if the 404 is final. */
   afterNotFound(): VersionAttempt | undefined {
-    this.#lacking.add(this.#exchange.endpoint?.version);
+    const { backend, endpoint } = this.#exchange;
+    this.#lacking.push({ upstream: backend?.upstream, version: endpoint?.version });
     return this.#hasReturned ? undefined : this.#next();
   }
 
@@ -71,21 +86,16 @@ export class VersionSearch {
     return undefined;
   }
 
-  /** The other backends of a weighted rule that would have got the same request. */
   #siblings(): readonly BackendEntry[] {
     const { rule, otherBackend, filterEffects } = this.#exchange;
-    const own = this.backend;
-    if (!rule || otherBackend || filterEffects?.backend || !isInterchangeable(own)) return [];
-    return rule.backends.entries.filter(
-      (one) => one !== own && one.weight > 0 && one.policy?.key === own.policy?.key && isInterchangeable(one),
-    );
+    return !rule || otherBackend || filterEffects?.backend ? [] : siblingsOf(rule, this.backend);
   }
 
   #chooseIn({ upstream }: BackendEntry): EndpointConnector | undefined {
     if (!upstream?.endpoints) return undefined;
     const { endpoints } = upstream;
-    const candidates = endpoints.filter((one) => this.#isCandidate(one));
-    const excluded = endpoints.filter((one) => !this.#isCandidate(one));
+    const candidates = endpoints.filter((one) => this.#isCandidate(upstream, one));
+    const excluded = endpoints.filter((one) => !this.#isCandidate(upstream, one));
     // A terminating pod is chosen only by its address. It may be the last one that has the files of its version.
     const preferences = [
       ...(candidates.some(({ isLeaving }) => !isLeaving) ? [undefined] : []),
@@ -97,14 +107,30 @@ export class VersionSearch {
     for (const preferred of preferences) {
       const choice = upstream.choose(preferred, excluded, this.#exchange);
       if (isUnavailable(choice)) return undefined;
-      if (this.#isCandidate(choice.endpoint) && choice.reachability?.isAvoided !== true) return choice;
+      if (this.#isCandidate(upstream, choice.endpoint) && choice.reachability?.isAvoided !== true)
+        return choice;
     }
     return undefined;
   }
 
-  #isCandidate(endpoint: UpstreamEndpoint): boolean {
-    return !this.#lacking.has(endpoint.version) && !this.#tried.some((one) => isSameEndpoint(one, endpoint));
+  #isCandidate(upstream: BackendEntry['upstream'], endpoint: UpstreamEndpoint): boolean {
+    return (
+      !this.#lacking.some((one) => one.upstream === upstream && one.version === endpoint.version) &&
+      !this.#tried.some((one) => isSameEndpoint(one, endpoint))
+    );
   }
+}
+
+/** The other backends of a weighted rule that would have got the same request. */
+export function siblingsOf(rule: RuleEntry, own: BackendEntry): readonly BackendEntry[] {
+  if (!isInterchangeable(own)) return [];
+  return rule.backends.entries.filter(
+    (one) =>
+      one.upstream !== own.upstream &&
+      one.weight > 0 &&
+      one.policy?.key === own.policy?.key &&
+      isInterchangeable(one),
+  );
 }
 
 /** A request that changes its backend would bypass that backend's filters and concurrency limit. */

@@ -167,7 +167,7 @@ export interface UpstreamTarget extends EndpointSource<EndpointConnector> {
   readonly hasQueue?: boolean;
   /** Includes those that are terminating. */
   readonly endpoints?: readonly UpstreamEndpoint[];
-  /** The last `Upstream.versions` that was not empty. Undefined if there has been none. */
+  /** The `Upstream.versions` that have a ready endpoint, or the last ones that had. Undefined if there has been none. */
   readonly versions?: readonly string[] | undefined;
 }
 

@@ -1,0 +1,26 @@
+/** Names the version of a response. Two Services may use the same name, so a sibling's version includes its backend. */
+import { backendNameOf } from '../../../shared/ir/upstream.js';
+import type { UpstreamTarget } from '../../pipeline/exchange/contracts/upstream.js';
+import type { Exchange } from '../../pipeline/exchange/exchange.js';
+
+type Sibling = Pick<UpstreamTarget, 'key' | 'versions'>;
+
+export function responseVersionOf(
+  { backend, endpoint }: Exchange,
+  siblings: readonly Sibling[],
+): string | undefined {
+  const version = endpoint?.version;
+  const upstream = backend?.upstream;
+  return version !== undefined && upstream && siblings.includes(upstream)
+    ? qualify(upstream, version)
+    : version;
+}
+
+/** Whether a sibling has sent the response, and still runs its version. */
+export function isOfSibling(siblings: readonly Sibling[], version: string): boolean {
+  return siblings.some((sibling) => sibling.versions?.some((one) => qualify(sibling, one) === version));
+}
+
+function qualify({ key }: Sibling, version: string): string {
+  return `${version}@${backendNameOf(key)}`;
+}
