@@ -27,7 +27,7 @@ import { wafStep } from './waf/step.js';
 import { PasswordThread } from './authentication/basic/passwords/password-verifier.js';
 import { SharedRefreshes } from './authentication/oidc/shared-refreshes.js';
 import { Inspectors } from './waf/inspector/inspectors.js';
-import { WafReporter } from '../engine/runtime/data-plane/waf-reporter.js';
+import { WafReporter } from './waf/waf-reporter.js';
 import { DEFAULT_TAG_FIELDS } from '../engine/cache/semantics/response-tags.js';
 import { FILTER_FAILED } from '../engine/pipeline/sandbox/failure-report.js';
 import { SandboxPool } from '../engine/pipeline/sandbox/sandbox-pool.js';

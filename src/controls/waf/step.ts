@@ -6,7 +6,7 @@ import type {
   ControlStep,
   PlainControl,
 } from '../../engine/pipeline/access/compiled-control.js';
-import type { WafReporter } from '../../engine/runtime/data-plane/waf-reporter.js';
+import type { WafReporter } from './waf-reporter.js';
 import type {
   BackendCheck,
   CheckedRequest,

@@ -1,9 +1,9 @@
-import type { WafEvent, WafFinding } from '../../../shared/ir/waf-finding.js';
-import type { Logger } from '../../../shared/telemetry/logger.js';
-import { TokenBucket } from '../../../shared/util/async/token-bucket.js';
-import { cutText } from '../../../shared/util/text/cut-text.js';
-import type { CheckSubject } from '../../pipeline/exchange/backend-checks.js';
-import { type MessageBus, Topic } from '../threads/message-bus.js';
+import type { WafEvent, WafFinding } from '../../shared/ir/waf-finding.js';
+import type { Logger } from '../../shared/telemetry/logger.js';
+import { TokenBucket } from '../../shared/util/async/token-bucket.js';
+import { cutText } from '../../shared/util/text/cut-text.js';
+import type { CheckSubject } from '../../engine/pipeline/exchange/backend-checks.js';
+import { type MessageBus, Topic } from '../../engine/runtime/threads/message-bus.js';
 
 /** What the firewalls of one worker have done since its last batch. */
 export interface WafBatch {
