@@ -12,6 +12,7 @@ import { cookieOf } from '../exchange/message/cookies.js';
 import { removeEverySpelling, withHyphens } from '../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
 import { toFieldValue } from '../filters/literal.js';
+import { isForged } from '../../protocols/http/known-fields.js';
 import { normalisePath } from '../../protocols/http/normalise-path.js';
 import { OPERATION, RESPONSE_HEADERS } from './prelude.js';
 import { isPrivate } from '../../cache/sharing/gate.js';
@@ -40,8 +41,8 @@ const FRAMING: ReadonlySet<string> = new Set(
   `connection content-encoding content-length content-range expect host http2-settings keep-alive proxy-connection te
   trailer transfer-encoding upgrade`.split(/\s+/),
 );
-/** These tell the backend who the client is, and detect loops. */
-const FORWARDING = /^(x-forwarded-|x-original-|ssl-client-|(forwarded|x-real-ip|via|cdn-loop)$)/;
+/** These describe the original request and detect loops. A filter also cannot set what an untrusted client cannot. */
+const FORWARDING = /^(x-original-|(via|cdn-loop)$)/;
 
 /** The parts of an exchange that a filter works on. */
 export type FilterSubject = Pick<
@@ -257,6 +258,7 @@ export class FilterCall implements MessageHost {
     const { rule, caller, listenerGuards, context } = this.#subject;
     const spelled = withHyphens(name);
     const isOwned =
+      isForged(spelled, false) ||
       FORWARDING.test(spelled) ||
       spelled === withHyphens(context?.settings.clientAddressHeader ?? '') ||
       [rule?.guards, listenerGuards].some((guards) => guards?.isIdentityHeader(name)) ||

@@ -6,6 +6,7 @@ import { FakeExchange } from '../../../../support/engine/fake-exchange.js';
 
 const RESERVED =
   `SSL-Client-Verify SSL-Client-Subject-DN ssl_client_cert X-Forwarded-For X-Forwarded-Client-Cert
+  Client-Cert Client-Cert-Chain X-Client-Cert X-SSL-Cert X-SSL-Client-DN x_ssl_client_verify
   X-Original-URI Forwarded X-Real-IP Via CDN-Loop X-User x_user`.split(/\s+/);
 
 describe('a filter that changes request headers', () => {
