@@ -5,9 +5,13 @@ import type {
 } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { RequestMirrors } from './config.js';
 
-/** Mirrors the request that the steps of the rule produce. Rewrites are for the rule's backends, so it keeps the client's host and path. */
+/**
+ * Mirrors the request that the steps produce, without what the rule adds for its own backends. That may be a secret,
+ * and the policy may have another owner than the rule.
+ */
 export class RequestMirrorStep implements CompiledControl {
   readonly #control: RequestMirrors;
   readonly #services: ControlServices;
@@ -24,10 +28,12 @@ export class RequestMirrorStep implements CompiledControl {
     const { service, host: authority, hasBody } = this.#control;
     const upstream = this.#services.upstream(service.upstream);
     if (!upstream) return CONTINUE;
+    const shared = exchange.request.fields.toList();
     exchange.addMirror({
       address: (copy) => {
         copy.authority = exchange.originalAuthority;
-        copy.path = (exchange.originalPath.split('?', 1)[0] ?? '') + copy.path.slice(copy.queryStart);
+        copy.path = withRemainingParameters(exchange.originalPath, copy.path.slice(copy.queryStart));
+        keepOnly(copy.fields, shared);
       },
       send: (copy) => {
         copy.authority = authority ?? copy.authority;
@@ -40,6 +46,32 @@ export class RequestMirrorStep implements CompiledControl {
       },
     });
     return CONTINUE;
+  }
+}
+
+/** The received URL, without the query parameters that a step has removed or changed. */
+function withRemainingParameters(received: string, sentQuery: string): string {
+  const at = received.indexOf('?');
+  if (at < 0 || received.slice(at) === sentQuery) return received;
+  // A filter that changes one parameter may encode the others differently.
+  const normalize = (parameter: string): string => new URLSearchParams(parameter).toString();
+  const sent = new Set(sentQuery.slice(1).split('&').map(normalize));
+  const parameters = received.slice(at + 1).split('&');
+  const kept = parameters.filter((parameter) => sent.has(normalize(parameter)));
+  return received.slice(0, at) + (kept.length > 0 ? `?${kept.join('&')}` : '');
+}
+
+function keepOnly(fields: Fields, shared: Fields): void {
+  const lines = new Set<string>();
+  shared.forEach((name, value) => void lines.add(`${name}:${value}`));
+  const changed = new Set<string>();
+  fields.forEach((name, value) => {
+    if (!lines.has(`${name}:${value}`)) changed.add(name);
+  });
+  for (const name of changed) {
+    const kept = fields.getAll(name).filter((value) => lines.has(`${name}:${value}`));
+    fields.remove(name);
+    for (const value of kept) fields.add(name, value);
   }
 }
 

@@ -140,8 +140,17 @@ function withLateControls(filters: readonly RuleStep[], late: readonly RuleContr
   const responders = filters.some(isExternalAuth) ? late.filter(({ role }) => role === 'responder') : [];
   const others = late.filter((control) => !responders.includes(control));
   return filters.some(isTricksterFilter)
-    ? insertAfter(filters, restricts, [...others, ...responders])
+    ? withMirrorsFirst(insertAfter(filters, restricts, [...others, ...responders]))
     : [...others, ...insertAfter(filters, restricts, responders)];
+}
+
+/** A policy's mirror gets no header that is set after its step. The rule's filters may set secrets for its backends. */
+function withMirrorsFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
+  const first = steps.findIndex((step) => step.type === 'request-headers' || isExternalAuth(step));
+  if (first < 0) return steps;
+  const isMirror = (step: RuleStep) => isControl(step) && step.stage === 'dispatch' && !restricts(step);
+  const rest = steps.slice(first);
+  return [...steps.slice(0, first), ...rest.filter(isMirror), ...rest.filter((step) => !isMirror(step))];
 }
 
 function withLimitsSplit(steps: readonly RuleStep[]): readonly RuleStep[] {

@@ -73,6 +73,17 @@ describe('the request that the steps produce', function () {
     const externalAuth = { protocol: 'HTTP', backendRef: { name: 'login', port: 80 }, http: {} };
     fixture.route('denied', [{ filters: [{ type: 'ExternalAuth', externalAuth }] }]);
     fixture.traffic('denied', MIRROR);
+    fixture.filter(
+      'key',
+      `export function onRequest({ url, headers }) { url.searchParams.delete('key'); headers.delete('x-key'); }`,
+    );
+    const extensionRef = { group: 'trickstercache.org', kind: 'TricksterFilter', name: 'key' };
+    fixture.route('secrets', [{ filters: [setting('x-rule'), { type: 'ExtensionRef', extensionRef }] }]);
+    fixture.traffic('secrets', {
+      ...MIRROR,
+      requestRewriter: [['param', 'set', 'added', 'secret']],
+      nginx: { locationSnippet: 'proxy_set_header X-Proxy secret;' },
+    });
     fixture.route('sink', [
       {
         filters: [
@@ -109,10 +120,19 @@ describe('the request that the steps produce', function () {
     });
   }
 
-  it("goes to a policy's mirror, with the client's path and without the headers for one backend", async () => {
+  it("goes to a policy's mirror, with the client's path and without the headers for the backends", async () => {
     expect((await asAnn('/old')).body).to.equal('/new?tenant=ann');
-    const copy = (await copiesUpTo('steps', '/old?tenant=ann')).find(({ url }) => url.startsWith('/old'));
-    expect(copy?.headers).to.include({ 'x-rule': '1' }).and.not.have.property('x-backend');
+    const copy = (await copiesUpTo('steps', '/old')).find(({ url }) => url.startsWith('/old'));
+    expect(copy?.headers).to.be.an('object').and.not.have.any.keys('x-rule', 'x-backend');
+  });
+
+  it("goes to a policy's mirror without the secrets that steps add or remove, in any order", async () => {
+    const headers = { 'x-key': 'secret', 'x-note': 'kept' };
+    expect((await get('secrets', '/?q=a%20b&key=secret', { headers })).body).to.contain('added=secret');
+    const [copy] = await copiesUpTo('secrets', '/?q=a%20b');
+    expect(copy?.headers)
+      .to.include({ 'x-note': 'kept' })
+      .and.not.have.any.keys('x-rule', 'x-key', 'x-proxy');
   });
 
   it('goes to no mirror if a later step denies it', async () => {
