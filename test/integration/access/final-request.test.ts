@@ -98,7 +98,21 @@ describe('the request that the steps produce', function () {
       targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name: 'team' }],
       nginx: { serverSnippets: [{ snippet: locations.join('') }] },
     });
-    fixture.traffic('team', { nginx: { locationSnippet: 'rewrite ^ /plain/admin break;' } });
+    fixture.traffic('team', { nginx: { locationSnippet: 'rewrite ^ /plain/admin?admin=1 break;' } });
+    fixture.listenerSet('owner');
+    fixture.filter(
+      'admin',
+      `export function onRequest({ url }) { url.pathname += '/admin'; url.search = '?admin=1'; }`,
+    );
+    fixture.traffic('owner', {
+      targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'ListenerSet', name: 'owner' }],
+      filters: [{ name: 'key' }],
+      nginx: { serverSnippets: [{ snippet: locations.join('') }] },
+    });
+    fixture.traffic('owner', {
+      filters: [{ name: 'admin' }],
+      requestRewriter: [['param', 'set', 'all', '1']],
+    });
     await fixture.start(1, { defaults: { filters: true } });
   });
 
@@ -118,7 +132,15 @@ describe('the request that the steps produce', function () {
     it(`goes to proxy_pass with the URL "${target}", without the rewrite of a route's snippet`, async () => {
       expect((await get('team', `/${name}/b`)).body).to.equal(path);
     });
+
+    it(`goes to proxy_pass with the URL "${target}", without the changes of a less trusted owner`, async () => {
+      expect((await get('owner', `/${name}/b?q=1&key=2`)).body).to.equal(`${path}?q=1`);
+    });
   }
+
+  it("goes to the route's own backend with the changes of the route", async () => {
+    expect((await get('owner', '/own')).body).to.equal('/own/admin?admin=1&all=1');
+  });
 
   it("goes to a policy's mirror, with the client's path and without the headers for the backends", async () => {
     expect((await asAnn('/old')).body).to.equal('/new?tenant=ann');

@@ -134,8 +134,10 @@ describe('every pair of controls and filters', function () {
     ];
     return effects.flatMap(([effect, holds]) => {
       const isExcepted = EXCEPTIONS.some(
-        ({ adding, undoes, of }) =>
-          undoes === effect && of.includes(name) && adding.some((one) => pair.names.includes(one)),
+        ({ adding, undoes, of, needsTrust }) =>
+          undoes === effect &&
+          of.includes(name) &&
+          adding.some((one) => (needsTrust ? pair.host === one : pair.names.includes(one))),
       );
       return holds === isExcepted
         ? `${label}: the ${effect} ${holds ? 'needs no exception' : 'is undone'}`

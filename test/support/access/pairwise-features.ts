@@ -209,6 +209,8 @@ interface Exception {
   readonly adding: readonly FeatureName[];
   readonly undoes: Effect;
   readonly of: readonly FeatureName[];
+  /** It applies only if the added feature has the more trusted owner. */
+  readonly needsTrust?: boolean;
   readonly reason: string;
 }
 
@@ -237,5 +239,12 @@ export const EXCEPTIONS: readonly Exception[] = [
     undoes: 'request',
     of: ['rewrite'],
     reason: "A URLRewrite is meant for the rule's own backends, and not for that of proxy_pass.",
+  },
+  {
+    adding: ['snippet-backend'],
+    undoes: 'request',
+    of: ['filter', 'extension-ref', 'rewriter'],
+    needsTrust: true,
+    reason: "A route must not choose the URL for a more trusted owner's backend.",
   },
 ];

@@ -20,7 +20,7 @@ import type { RequestStep, RuleEntry } from '../exchange/exchange.js';
 import { withHyphens } from '../exchange/message/field-spellings.js';
 import { type CompiledFilters, compileFilters, type FilterServices } from '../filters/compile-filters.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
-import { claimForListener, claimForRule, concealing, SEAL, showingTo } from './trust-steps.js';
+import { claimForListener, claimForRule, concealing, keepingUrlOf, SEAL, showingTo } from './trust-steps.js';
 import type { PendingIdentity } from '../exchange/client/credentials.js';
 
 export type CompiledSteps = CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
@@ -96,7 +96,9 @@ class StepCompiler {
   #compileControl(step: RuleControl, position: number): readonly RequestStep[] {
     const { steps } = this.#rule;
     const slot = this.#slots.slotOf(step.key);
-    const compiled = step.counts ? this.#limitStep(slot, step.counts === 'identified') : slot;
+    const compiled = step.counts
+      ? this.#limitStep(slot, step.counts === 'identified')
+      : keepingUrlOf(this.#routersAbove(step), slot);
     const later = steps.slice(position + 1);
     const isUnsealed = later.some(({ type }) => type === 'seal');
     // A limit shows nobody the credentials, so it only needs protection from a header that is still to be removed.
@@ -106,6 +108,12 @@ class StepCompiler {
     return isConcealed
       ? concealing(compiled, this.#pendingIdentity(steps.slice(0, position), later))
       : [compiled];
+  }
+
+  #routersAbove({ owner }: RuleControl): readonly ControlSlot[] {
+    return controlsOf(this.#rule.steps)
+      .filter((one) => one.role === 'router' && TRUST_LEVELS.indexOf(one.owner) > TRUST_LEVELS.indexOf(owner))
+      .map(({ key }) => this.#slots.slotOf(key));
   }
 
   #limitStep(slot: ControlSlot, isIdentified: boolean): RequestStep {

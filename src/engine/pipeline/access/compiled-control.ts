@@ -23,6 +23,8 @@ export interface CompiledControl {
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
   /** Whether it has allowed the request for a path that it treats differently from the current one. */
   guardsNewPath?(exchange: StepExchange): boolean;
+  /** Whether it sends the request to a backend of its own. Less trusted steps then cannot change the URL. */
+  ownsBackend?(exchange: StepExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
   admit(exchange: StepExchange): StepOutcome;
   /**

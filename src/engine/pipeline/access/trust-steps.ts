@@ -72,6 +72,24 @@ const REVEAL: RequestStep = {
   },
 };
 
+/**
+ * Discards the step's change of the URL if one of the `trusted` controls sends the request to its own backend. That
+ * control has checked the URL, and may add credentials for a backend to which the step's owner has no access.
+ */
+export function keepingUrlOf(trusted: readonly ControlSlot[], step: RequestStep): RequestStep {
+  if (trusted.length === 0) return step;
+  return {
+    run: (exchange) => {
+      if (exchange.hasProxyPass !== true || !trusted.some(({ control }) => control?.ownsBackend?.(exchange)))
+        return step.run(exchange);
+      const { path } = exchange.request;
+      const outcome = step.run(exchange);
+      if (outcome === CONTINUE && !exchange.closed) exchange.request.path = path;
+      return outcome;
+    },
+  };
+}
+
 export function showingTo(level: TrustLevel): RequestStep {
   return {
     run: ({ credentials }) => {

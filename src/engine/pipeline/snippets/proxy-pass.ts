@@ -63,11 +63,10 @@ function address(pass: ProxyPass, selection: Selection): StepOutcome {
 function followRequest(selection: Selection): RequestTarget {
   const { state, server, target } = selection;
   const { path: text } = state.exchange.request;
-  if (text === target.text) return target;
   const [path, query] = partsOf(text);
   const [selectedPath] = partsOf(target.text);
   const selections = [...state.run.selected.values()];
-  // The rewrite of a route's snippet must not reach other paths of the Gateway's backend.
+  // The rewrite of another policy's snippet is meant for the rule's backends.
   const isForeign = selections.slice(selections.indexOf(selection) + 1).some((one) => one.target.isRewritten);
   const isMoved = path !== selectedPath && !isForeign && !hasLeftLocation(selection);
   state.uri = isMoved ? decodeUri(path) : target.uri;

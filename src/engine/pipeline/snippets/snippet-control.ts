@@ -82,6 +82,10 @@ export class SnippetControl {
     return selected !== undefined && hasLeftLocation(selected);
   }
 
+  ownsBackend(exchange: StepExchange): boolean {
+    return SnippetRun.of(exchange).selected.get(this.#control.key)?.settings.proxyPass !== undefined;
+  }
+
   respond(exchange: StepExchange, head: ResponseHead): void {
     const run = SnippetRun.of(exchange);
     const { key, program } = this.#control;
