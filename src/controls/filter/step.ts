@@ -13,7 +13,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { RuleEntry, StepExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
 import { isDenied } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
@@ -142,34 +142,35 @@ class Filter implements CompiledControl {
   }
 
   #checkUrls(exchange: StepExchange, before: string, keyUrl: string | undefined): StepFailure | undefined {
-    const { request } = exchange;
-    const sent = request.path;
-    const failure = sent === before ? undefined : this.#checkGuards(exchange, 'URL');
+    const sent = exchange.request.path;
+    const failure = sent === before ? undefined : this.#checkGuards(exchange, before, sent, 'URL');
     if (failure || keyUrl === undefined || keyUrl === sent) return failure;
-    // Guards are matched against the request, and the key's URL selects a response as a request for it would.
-    request.path = keyUrl;
-    try {
-      return this.#checkGuards(exchange, 'URL of the cache key');
-    } finally {
-      request.path = sent;
-    }
+    // The key's URL selects a response as a request for it would.
+    return this.#checkGuards(exchange, before, keyUrl, 'URL of the cache key');
   }
 
   /** The request stays with its rule, so a new URL must not be one that has other guards. */
-  #checkGuards(exchange: StepExchange, what: string): StepFailure | undefined {
-    const guard = this.#skippedGuard(exchange);
+  #checkGuards(exchange: StepExchange, before: string, after: string, what: string): StepFailure | undefined {
+    const guard = this.#skippedGuard(exchange, before, after);
     if (guard === undefined) return undefined;
     const message = `onRequest changed the ${what} to one that ${guard} guards`;
     return this.#fail({ reason: 'Exception', message });
   }
 
-  #skippedGuard(exchange: StepExchange): string | undefined {
-    const passed = exchange.rule?.guards?.names ?? [];
-    const other = exchange.matchingRule();
-    if (other?.guards?.names.some((name) => !passed.includes(name)) === true)
-      return `rule ${other.index} of ${other.route.split('@', 1).join()}`;
-    const isOtherLocation = passed.some((name) => this.#controlOf(name)?.guardsNewPath?.(exchange));
-    return isOtherLocation ? 'another location of a snippet' : undefined;
+  #skippedGuard(exchange: StepExchange, before: string, after: string): string | undefined {
+    const { originalPath, rule } = exchange;
+    const path = pathOf(after);
+    const isMoved = path !== pathOf(before);
+    // After a rewrite, a rule that matches on the query is found only with the client's path.
+    const other =
+      ruleWithNewGuards(exchange, before, after) ??
+      (isMoved || path === pathOf(originalPath)
+        ? undefined
+        : ruleWithNewGuards(exchange, originalPath, pathOf(originalPath) + after.slice(path.length)));
+    if (other) return `rule ${other.index} of ${other.route.split('@', 1).join()}`;
+    const isOtherLocation = () =>
+      rule?.guards?.names.some((name) => this.#controlOf(name)?.guardsNewPath?.(exchange));
+    return isMoved && withUrl(exchange, after, isOtherLocation) ? 'another location of a snippet' : undefined;
   }
 
   #fail(failure: Pick<FilterFailureReport, 'reason' | 'message'>): StepFailure {
@@ -200,6 +201,33 @@ class Filter implements CompiledControl {
     if (second !== this.#logSecond) [this.#logSecond, this.#logLines] = [second, 0];
     if (++this.#logLines <= LOG_LINES_PER_SECOND) this.#services.log(this.#id, level, message);
   };
+}
+
+/** An earlier rewrite may have produced a URL of another rule. The filter is not what skips the guards of that rule. */
+function ruleWithNewGuards(exchange: StepExchange, before: string, after: string): RuleEntry | undefined {
+  const ruleOf = (url: string) => withUrl(exchange, url, () => exchange.matchingRule());
+  const passed = exchange.rule?.guards?.names ?? [];
+  const other = ruleOf(after);
+  if (other?.guards?.names.some((name) => !passed.includes(name)) !== true) return undefined;
+  const isRewritten =
+    pathOf(before) !== pathOf(exchange.originalPath) ||
+    exchange.request.authority !== exchange.originalAuthority;
+  return isRewritten && ruleOf(before) === other ? undefined : other;
+}
+
+/** Guards are matched against the request, so it has the URL while `read` runs. */
+function withUrl<T>({ request }: StepExchange, url: string, read: () => T): T {
+  const sent = request.path;
+  request.path = url;
+  try {
+    return read();
+  } finally {
+    request.path = sent;
+  }
+}
+
+function pathOf(url: string): string {
+  return url.split('?', 1).join();
 }
 
 export const filterStep: ControlStep<FilterControl> = {

@@ -123,10 +123,16 @@ export function orderSteps({
   const access = staged.filter((control) => isBefore(control, 'filter'));
   const filters = orderFilters(listed);
   const own = filters.filter((step) => rankOf(step) >= LISTED);
+  // A policy's TricksterFilter checks the request before the rule changes it.
+  const [unmodified, modified] = splitAt(own, isRequestModifier);
   const steps: RuleStep[] = [
     ...access,
     ...withLateControls(
-      [...borrowed, ...insertAfter(own, isExternalAuth, staged.filter(isTricksterFilter))],
+      [
+        ...borrowed,
+        ...insertAfter(unmodified, isExternalAuth, staged.filter(isTricksterFilter)),
+        ...modified,
+      ],
       staged.filter((control) => !isBefore(control, 'dispatch')),
     ),
   ];
@@ -139,28 +145,42 @@ export function orderSteps({
 function withLateControls(filters: readonly RuleStep[], late: readonly RuleControl[]): readonly RuleStep[] {
   const responders = filters.some(isExternalAuth) ? late.filter(({ role }) => role === 'responder') : [];
   const others = late.filter((control) => !responders.includes(control));
-  return filters.some(isTricksterFilter)
-    ? withMirrorsFirst(insertAfter(filters, restricts, [...others, ...responders]))
-    : [...others, ...insertAfter(filters, restricts, responders)];
+  if (!filters.some(isTricksterFilter)) return [...others, ...insertAfter(filters, restricts, responders)];
+  const lastFilter = filters.findLastIndex(isTricksterFilter);
+  const [head, tail] = splitAt(
+    filters,
+    (step, index) => step.type === 'rewrite' || (isRequestModifier(step) && index > lastFilter),
+  );
+  if (!tail.some(restricts))
+    return withMirrorsFirst(insertAfter(filters, restricts, [...others, ...responders]));
+  return withMirrorsFirst([
+    ...head,
+    ...late.filter(({ role }) => role !== 'responder'),
+    ...insertAfter(
+      tail,
+      restricts,
+      late.filter(({ role }) => role === 'responder'),
+    ),
+  ]);
 }
 
 /** A policy's mirror gets no header that is set after its step. The rule's filters may set secrets for its backends. */
 function withMirrorsFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
-  const first = steps.findIndex((step) => step.type === 'request-headers' || isExternalAuth(step));
-  if (first < 0) return steps;
+  const [head, rest] = splitAt(steps, (step) => step.type === 'request-headers');
   const isMirror = (step: RuleStep) => isControl(step) && step.stage === 'dispatch' && !restricts(step);
-  const rest = steps.slice(first);
-  return [...steps.slice(0, first), ...rest.filter(isMirror), ...rest.filter((step) => !isMirror(step))];
+  return [...head, ...rest.filter(isMirror), ...rest.filter((step) => !isMirror(step))];
 }
 
 function withLimitsSplit(steps: readonly RuleStep[]): readonly RuleStep[] {
   if (!steps.some(authenticates)) return steps;
   const limits = steps.filter(isControl).filter(({ role }) => role === 'limit');
-  return insertAfter(
+  const identified = limits.map((limit): RuleStep => ({ ...limit, counts: 'identified' }));
+  const identifies = (step: RuleStep) => step.type === 'seal' || isExternalAuth(step);
+  // A modifier could change the key, so only a limit that needs a later ExternalAuth counts after it.
+  return splitAt(
     steps.map((step) => (isControl(step) && limits.includes(step) ? { ...step, counts: 'anonymous' } : step)),
-    (step) => step.type === 'seal' || isExternalAuth(step),
-    limits.map((limit) => ({ ...limit, counts: 'identified' })),
-  );
+    isRequestModifier,
+  ).flatMap((part) => (part.some(identifies) ? insertAfter(part, identifies, identified) : part));
 }
 
 /**
@@ -186,6 +206,15 @@ function mustFollow(step: RuleStep, trusted: TrustLevel): boolean {
   if (!isControl(step)) return step.type !== 'seal' && trusted !== 'route';
   const isLessTrusted = TRUST_LEVELS.indexOf(step.owner) < TRUST_LEVELS.indexOf(trusted);
   return isLessTrusted && !isBefore(step, 'access') && step.isSelfContained !== true;
+}
+
+/** The second part begins with the first step that matches. */
+function splitAt(
+  steps: readonly RuleStep[],
+  matches: (step: RuleStep, index: number) => boolean,
+): readonly [readonly RuleStep[], readonly RuleStep[]] {
+  const index = steps.findIndex(matches);
+  return index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index)];
 }
 
 /** Inserts at the start if no step matches. */

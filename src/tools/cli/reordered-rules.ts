@@ -31,7 +31,7 @@ export function reorderedRules(
     );
     for (const [index, steps] of lists.filter(([, list]) => isReordered(list))) {
       const path = object.kind === 'Ingress' ? 'spec' : `spec.rules[${index}]`;
-      const message = `runs its steps in another order than before 0.5.0: ${stepTitles(steps, titles).join(' → ')}${adviceOn(steps)}`;
+      const message = `runs its steps in another order than before 0.5.0: ${stepTitles(steps, titles).join(' → ')}${adviceOn(steps)}${mirrorsRewrite(steps) ? '. The mirror now gets the rewritten URL' : ''}`;
       const location = { file: found.file, line: lineOf(found, path), object: problemNameOf(object), path };
       notes.set([id, path, message].join(), { severity: 'note', ...location, message });
     }
@@ -41,8 +41,13 @@ export function reorderedRules(
 
 function isReordered(steps: readonly RuleStep[]): boolean {
   if (steps.some((step) => isControl(step) && step.isAdvanced === true && step.role !== 'limit')) return true;
+  if (mirrorsRewrite(steps)) return true;
   const ranks = steps.flatMap((step) => formerRankOf(step) ?? []);
   return ranks.some((rank, index) => rank < (ranks[index - 1] ?? 0));
+}
+
+function mirrorsRewrite(steps: readonly RuleStep[]): boolean {
+  return steps.some(({ type }) => type === 'mirror') && steps.some(({ type }) => type === 'rewrite');
 }
 
 function formerRankOf(step: RuleStep): number | undefined {

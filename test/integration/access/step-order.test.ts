@@ -27,12 +27,12 @@ const at = (value: string) => ({ matches: [{ path: { value } }] });
 
 const KEY_FILTER = `export function onRequest(request) {
   const { headers } = request;
-  const all = new Map(headers);
+  if (headers.has('x-list')) return new Response(JSON.stringify([...headers]));
   if (headers.get('x-key') !== 'secret') return new Response('', { status: 403 });
   headers.delete('x-key');
-  headers.append('x-seen', [all.get('x-user'), all.get('authorization')].join());
-  if (all.get('x-read') === 'user') headers.set('x-name', request.user?.name ?? '');
-  if (all.get('x-read') === 'header') headers.set('x-name', headers.get('x-user') ?? '');
+  headers.append('x-seen', 'once');
+  if (headers.get('x-read') === 'user') headers.set('x-name', request.user?.name ?? '');
+  if (headers.get('x-read') === 'header') headers.set('x-name', headers.get('x-user') ?? '');
   if (headers.has('x-sign')) headers.set('authorization', 'Bearer backend');
 }`;
 
@@ -66,7 +66,7 @@ describe('the order of the steps of a rule', function () {
     fixture.filter('key', KEY_FILTER);
     fixture.filter(
       'copy',
-      `export function onRequest({ headers }) { headers.set('x-copy', [headers.get('x-role'), new Map(headers).get('x-user')].join()); }`,
+      `export function onRequest({ headers }) { return new Response([headers.get('x-role'), new Map(headers).get('x-user')].join()); }`,
     );
     fixture.filter('move', `export function onRequest({ url }) { url.pathname = '/admin'; }`);
     fixture.gatewayTraffic({ filters: [{ name: 'key' }] });
@@ -112,8 +112,7 @@ describe('the order of the steps of a rule', function () {
     });
 
     it('a TricksterFilter sees earlier modifiers, and no identity that is still to be verified', async () => {
-      await send('script', { 'x-user': 'bob' });
-      expect(app).to.include({ 'x-copy': 'admin,', 'x-user': 'ann' });
+      expect((await send('script', { 'x-user': 'bob' })).body).to.equal('admin,');
     });
 
     it('neither an escaped path nor a changed URL avoids the modifier in front of ExternalAuth', async () => {
@@ -143,8 +142,12 @@ describe('the order of the steps of a rule', function () {
 
     for (const path of ['/', '/old'])
       it(`sees neither the password nor a forged user of a later login, and its edits apply once: ${path}`, async () => {
+        const listed = await send('both', { ...passwordOf('ann'), 'x-user': 'bob', 'x-list': '1' }, path);
+        expect(listed.body)
+          .to.contain('x-key')
+          .and.not.match(/x-user|authorization/);
         await send('both', { ...passwordOf('ann'), 'x-user': 'bob', 'x-sign': '1' }, path);
-        expect(app).to.include({ 'x-seen': ',', 'x-user': 'ann', authorization: 'Bearer backend' });
+        expect(app).to.include({ 'x-seen': 'once', 'x-user': 'ann', authorization: 'Bearer backend' });
         expect(app).not.to.have.property('x-key');
       });
   });

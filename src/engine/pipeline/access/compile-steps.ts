@@ -20,7 +20,15 @@ import type { RequestStep, RuleEntry } from '../exchange/exchange.js';
 import { withHyphens } from '../exchange/message/field-spellings.js';
 import { type CompiledFilters, compileFilters, type FilterServices } from '../filters/compile-filters.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
-import { claimForListener, claimForRule, concealing, keepingUrlOf, SEAL, showingTo } from './trust-steps.js';
+import {
+  claimForListener,
+  claimForRule,
+  concealing,
+  keepingUrlOf,
+  repeatingFilters,
+  SEAL,
+  showingTo,
+} from './trust-steps.js';
 import type { PendingIdentity } from '../exchange/client/credentials.js';
 
 export type CompiledSteps = CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
@@ -96,10 +104,18 @@ class StepCompiler {
   #compileControl(step: RuleControl, position: number): readonly RequestStep[] {
     const { steps } = this.#rule;
     const slot = this.#slots.slotOf(step.key);
-    const compiled = step.counts
-      ? this.#limitStep(slot, step.counts === 'identified')
-      : keepingUrlOf(this.#routersAbove(step), slot);
     const later = steps.slice(position + 1);
+    const compiled = step.counts
+      ? this.#limitStep(slot, step.counts === 'identified', later)
+      : keepingUrlOf(this.#routersAbove(step), slot);
+    if (step.role === 'router') {
+      const filters = steps
+        .slice(0, position)
+        .flatMap((one, index) =>
+          isControl(one) && isTricksterFilter(one) ? this.#compileControl(one, index) : [],
+        );
+      return [repeatingFilters(filters, compiled)];
+    }
     const isUnsealed = later.some(({ type }) => type === 'seal');
     // A limit shows nobody the credentials, so it only needs protection from a header that is still to be removed.
     const isConcealed = isTricksterFilter(step)
@@ -116,14 +132,16 @@ class StepCompiler {
       .map(({ key }) => this.#slots.slotOf(key));
   }
 
-  #limitStep(slot: ControlSlot, isIdentified: boolean): RequestStep {
-    // A gRPC service may set any header.
+  /** Of two steps for identified requests, the first that knows the key counts. */
+  #limitStep(slot: ControlSlot, isIdentified: boolean, later: readonly RuleStep[]): RequestStep {
     const isIdentityHeader = (name: string): boolean =>
-      setsHeader(this.#authenticators, name) ||
-      this.#authorizations.some((filter) => filter.protocol === 'grpc' || listsHeader(filter, name));
+      setsHeader(this.#authenticators, name) || maySetHeader(this.#authorizations, name);
+    const pending = isIdentified ? this.#authorizationsIn(later) : [];
+    const isPending = (name: string): boolean => maySetHeader(pending, name);
+    const needs = (test: (name: string) => boolean): boolean => slot.control?.needsIdentity?.(test) ?? false;
     return {
       run: (exchange) =>
-        (slot.control?.needsIdentity?.(isIdentityHeader) ?? false) === isIdentified
+        needs(isIdentityHeader) === isIdentified && !(pending.length > 0 && needs(isPending))
           ? slot.run(exchange)
           : CONTINUE,
     };
@@ -163,6 +181,11 @@ class StepCompiler {
 
 function setsHeader(authenticators: readonly ControlSlot[], name: string): boolean {
   return authenticators.some(({ control }) => control?.identityFields?.has(name));
+}
+
+/** A gRPC service may set any header. */
+function maySetHeader(authorizations: readonly ExternalAuth[], name: string): boolean {
+  return authorizations.some((filter) => filter.protocol === 'grpc' || listsHeader(filter, name));
 }
 
 export function listsHeader({ allowedResponseHeaders: names }: ExternalAuth, name: string): boolean {

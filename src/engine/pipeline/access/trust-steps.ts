@@ -1,6 +1,11 @@
 /** Runs the controls of a rule at their trust levels, so that none has to check what it may see. */
 import { TRUST_LEVELS, type TrustLevel } from '../../../shared/ir/request-order.js';
-import { Credentials, type CredentialSource, type PendingIdentity } from '../exchange/client/credentials.js';
+import {
+  Credentials,
+  type CredentialSource,
+  type PendingIdentity,
+  READ_TOO_EARLY,
+} from '../exchange/client/credentials.js';
 import { CONTINUE, RESPONDED } from '../exchange/contracts/step-outcome.js';
 import type { StepExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
@@ -64,7 +69,7 @@ const REVEAL: RequestStep = {
   run: (exchange) => {
     // Its verdict or its cache key would be that of an anonymous request, for every user.
     if (exchange.credentials?.isReadTooEarly === true) {
-      exchange.refuse(500, 'a TricksterFilter reads the identity of an authentication that runs after it');
+      exchange.refuse(500, READ_TOO_EARLY);
       return RESPONDED;
     }
     exchange.credentials?.reveal();
@@ -86,6 +91,27 @@ export function keepingUrlOf(trusted: readonly ControlSlot[], step: RequestStep)
       const outcome = step.run(exchange);
       if (outcome === CONTINUE && !exchange.closed) exchange.request.path = path;
       return outcome;
+    },
+  };
+}
+
+/**
+ * Runs a snippet that follows TricksterFilters. Its locations are written for the path without their changes, and they
+ * must check the URL that it produces. So they run again unless the URL is the one that they have seen.
+ */
+export function repeatingFilters(filters: readonly RequestStep[], snippet: RequestStep): RequestStep {
+  if (filters.length === 0) return snippet;
+  return {
+    run: (exchange) => {
+      const { request, credentials } = exchange;
+      const filtered = request.path;
+      credentials?.undoPathEdits();
+      const isMoved = request.path !== filtered;
+      const outcome = snippet.run(exchange);
+      if (outcome !== CONTINUE || (!isMoved && request.path === filtered)) return outcome;
+      credentials?.undoEdits();
+      exchange.filterEffects = undefined;
+      return filters.every((step) => step.run(exchange) === CONTINUE) ? CONTINUE : RESPONDED;
     },
   };
 }

@@ -233,7 +233,7 @@ export class FilterCall implements MessageHost {
     const { request } = this.#subject;
     const { fields } = request;
     if (operation === OPERATION.get) return name === 'host' ? request.authority : this.#readHeader(name);
-    if (operation === OPERATION.list) return listOf(fields);
+    if (operation === OPERATION.list) return this.#listHeaders();
     const problem =
       this.#onlyIn('onRequest') ?? this.#fieldProblem(name, value) ?? this.#identityProblem(name);
     if (problem !== undefined) return problem;
@@ -248,7 +248,13 @@ export class FilterCall implements MessageHost {
     return undefined;
   }
 
+  #listHeaders(): string {
+    this.#subject.credentials?.noteRead();
+    return listOf(this.#subject.request.fields);
+  }
+
   #readHeader(name: string): string | undefined {
+    this.#subject.credentials?.noteRead(name);
     const value = valueOf(this.#subject.request.fields, name);
     if (value === undefined) this.#subject.credentials?.noteAbsent(name);
     return value;

@@ -15,6 +15,13 @@ describe('validate', () => {
       { filters: filters.toReversed(), backendRefs: [backendRef] },
       { filters, backendRefs: [backendRef] },
       { backendRefs: [{ ...backendRef, filters }] },
+      {
+        filters: [
+          { type: 'RequestMirror', requestMirror: { backendRef } },
+          { type: 'URLRewrite', urlRewrite: { hostname: 'new.test' } },
+        ],
+        backendRefs: [backendRef],
+      },
     ].map((rule, index) => ({ ...rule, matches: [{ path: { value: `/${index}` } }] }));
     const route = {
       apiVersion: 'gateway.networking.k8s.io/v1',
@@ -30,6 +37,7 @@ describe('validate', () => {
       notes.map((line) => /spec\.rules\[\d\]/.exec(line)?.[0]),
       text,
     ).to.deep.equal(['spec.rules[1]', 'spec.rules[2]']);
+    expect(text).to.match(/rules\[3\].*The mirror now gets the rewritten URL/);
     for (const line of notes) expect(line).to.contain(': note: ');
   }).timeout(30_000);
 });

@@ -9,6 +9,13 @@ import { cookiePairsOf } from '../message/cookies.js';
 import type { Fields } from '../message/fields.js';
 import type { RequestHead } from '../message/heads.js';
 
+export const READ_TOO_EARLY = 'a TricksterFilter reads the identity of an authentication that runs after it';
+
+const ALL_HEADERS = ':all';
+/** A step that reads more names, or a longer one, counts as having read all headers. */
+const MAX_READS = 256;
+const MAX_NAME_LENGTH = 256;
+
 /** Where an authenticator finds its credentials. */
 export interface CredentialSource {
   /** Removes the credentials from a request. If absent, every step and the backend receive them. */
@@ -62,6 +69,7 @@ export class Credentials {
   readonly #temporary: CredentialSource[] = [];
   #level: TrustLevel = 'route';
   #withheld: Withheld | undefined = undefined;
+  #reads: Set<string> | undefined = undefined;
   #isSealed = false;
   #concealed: Concealment | undefined = undefined;
   /** What concealed steps have put in the place of credentials, such as `Authorization` for the backend. */
@@ -92,14 +100,28 @@ export class Credentials {
 
   /** Called when the request moves on to another rule. The authenticators of the route no longer concern it. */
   leaveRule(): void {
-    if (this.#edits) {
-      // The same filters guard the next rule, and need the key again that they have checked and removed.
-      this.showTo('operator');
-      for (const [before, after] of this.#edits) undo(this.#exchange.request, before, after);
-      this.#edits = this.#replacements = undefined;
-    }
+    this.undoEdits();
     for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
     for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
+  }
+
+  /** For concealed filters that run again. They need the key again that they have checked and removed. */
+  undoEdits(): void {
+    this.#reads = undefined;
+    if (!this.#edits) return;
+    const level = this.#level;
+    this.showTo('operator');
+    for (const [before, after] of this.#edits) undo(this.#exchange.request, before, after);
+    this.#edits = this.#replacements = undefined;
+    this.showTo(level);
+  }
+
+  /** Restores the path from before the concealed filters. The query stays, because they may have removed a key from it. */
+  undoPathEdits(): void {
+    const { request } = this.#exchange;
+    const first = this.#edits?.at(-1)?.[0];
+    const target = first ? pathOf(first.path) + request.path.slice(request.queryStart) : request.path;
+    if (target !== request.path) request.path = target;
   }
 
   /** Leaves in the request exactly the credentials of this level and the lower ones. */
@@ -150,6 +172,29 @@ export class Credentials {
   /** Called when a step finds no such header, or without one, no user. */
   noteAbsent(header?: string): void {
     if (this.#concealed?.pending.comesLater(header) === true) this.#concealed.isReadTooEarly = true;
+  }
+
+  /** Called when a step reads a header, or without one, all headers. */
+  noteRead(header = ALL_HEADERS): void {
+    if (this.#concealed?.pending.comesLater() !== true) return;
+    const reads = (this.#reads ??= new Set());
+    reads.add(reads.size < MAX_READS && header.length <= MAX_NAME_LENGTH ? header : ALL_HEADERS);
+  }
+
+  /** Whether a step has listed the headers before an authenticator could add its own. */
+  get isListedTooEarly(): boolean {
+    return this.#reads?.has(ALL_HEADERS) === true;
+  }
+
+  /** The current values of the headers that steps have read before an authenticator, for comparison. */
+  earlyReads(): string {
+    const reads = this.#reads;
+    if (!reads) return '';
+    const lines: string[] = [];
+    this.#exchange.request.fields.forEach((name, value) => {
+      if (reads.has(name) || reads.has(ALL_HEADERS)) lines.push(`${name}:${value}`);
+    });
+    return lines.sort().join('\n');
   }
 
   /** Whether the concealed step has taken a caller for anonymous who is not yet authenticated. */
@@ -212,7 +257,7 @@ function snapshotOf({ fields, path }: RequestHead): Snapshot {
   return { fields: fields.toList(), path };
 }
 
-/** Reverts the headers that a step has changed, and puts back the query parameters that it has removed. */
+/** Reverts the headers and query parameters that a step has changed. */
 function undo(request: RequestHead, before: Snapshot, after: Snapshot): void {
   const names = new Set<string>();
   for (const { fields } of [before, after]) fields.forEach((name) => void names.add(name));
@@ -221,6 +266,11 @@ function undo(request: RequestHead, before: Snapshot, after: Snapshot): void {
     if (values.join('\n') === after.fields.getAll(name).join('\n')) continue;
     request.fields.remove(name);
     for (const value of values) request.fields.add(name, value);
+  }
+  const added = difference(after, before).parameters;
+  if (added.length > 0) {
+    const kept = missing(parametersOf(request.path), added);
+    request.path = pathOf(request.path) + (kept.length > 0 ? `?${kept.join('&')}` : '');
   }
   restore(request, { ...difference(before, after), headers: [], cookies: [] });
 }
@@ -253,6 +303,10 @@ function missing(before: readonly string[], after: readonly string[]): readonly 
 
 function cookiesOf(fields: Fields): readonly string[] {
   return cookiePairsOf(fields.getAll('cookie'));
+}
+
+function pathOf(target: string): string {
+  return target.split('?', 1).join();
 }
 
 function parametersOf(path: string): readonly string[] {
