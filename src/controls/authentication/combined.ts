@@ -1,5 +1,5 @@
 import { type Caller, joinCallers } from '../../engine/pipeline/exchange/client/caller.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import {
   type Admission,
@@ -33,7 +33,7 @@ export class Combined implements Authenticator {
     this.identityFields = IdentityFields.joined(ways.map(({ identityFields }) => identityFields));
   }
 
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
     return this.#from(0, exchange, []);
   }
 
@@ -41,7 +41,7 @@ export class Combined implements Authenticator {
     for (const way of this.#ways) way.close?.();
   }
 
-  #from(first: number, exchange: StepExchange, before: readonly Verdict[]): Verdict | Promise<Verdict> {
+  #from(first: number, exchange: AuthExchange, before: readonly Verdict[]): Verdict | Promise<Verdict> {
     const verdicts = [...before];
     for (let index = first; index < this.#ways.length; index++) {
       const verdict = this.#ways[index]?.authenticate(exchange);

@@ -1,6 +1,6 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { AddressGuard } from '../ip-acl/step.js';
 import { authRequestStep } from './auth-request/step.js';
 import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
@@ -40,7 +40,7 @@ class IdentityRemover implements CompiledControl {
   }
 
   /** Runs after the rule's other authenticators, which may read these headers as credentials or set them. */
-  release({ request, caller }: StepExchange): void {
+  release({ request, caller }: AuthExchange): void {
     const { fields } = request;
     this.identityFields.removeFrom(fields);
     const identity = caller?.identity ?? [];

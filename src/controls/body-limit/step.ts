@@ -4,7 +4,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { BodyLimit } from './config.js';
 
 /** Rejects oversized bodies: immediately if the length is known, and otherwise once the limit is exceeded. */
@@ -17,7 +17,7 @@ export class BodyGuard implements CompiledControl {
     this.#setting = setting;
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: LimitExchange): StepOutcome {
     return exchange.limitBody(this.#maxBytes, this.#setting) ? CONTINUE : RESPONDED;
   }
 }

@@ -1,6 +1,6 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { RESPONDED, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { MirrorExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../engine/pipeline/exchange/message/fields.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import type { DirectResponse } from './config.js';
@@ -15,7 +15,7 @@ export class DirectResponseStep implements CompiledControl {
     this.#body = Buffer.from(control.body);
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: MirrorExchange): StepOutcome {
     const { status, contentType } = this.#control;
     const { length } = this.#body;
     const fields = new FieldList([

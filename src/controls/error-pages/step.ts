@@ -1,6 +1,6 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { PipelineExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { ErrorPages, type GivenPage } from '../../engine/pipeline/exchange/responses/error-pages.js';
 import type { ErrorPageSet } from './config.js';
 import { ErrorPageService, type PageServices } from './error-page-service.js';
@@ -23,7 +23,7 @@ export class ErrorPageStep implements CompiledControl {
     this.#pages = new ErrorPages(this.#given);
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: PipelineExchange): StepOutcome {
     const above = exchange.errorPages;
     if (above !== this.#above) {
       this.#above = above;

@@ -13,7 +13,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { RuleEntry, StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { RuleEntry, FilterExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { PlainResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { isGrpc } from '../../engine/pipeline/exchange/responses/grpc-response.js';
 import { isDenied } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
@@ -66,7 +66,7 @@ class Filter implements CompiledControl {
    * The exchanges that get an error from this filter, which does not pass through it again. A failure on a backend's
    * response is not among them, because the cache may serve a stale response instead.
    */
-  readonly #failed = new WeakSet<StepExchange>();
+  readonly #failed = new WeakSet<FilterExchange>();
   #reportedAt = -Infinity;
   #logSecond = 0;
   #logLines = 0;
@@ -84,7 +84,7 @@ class Filter implements CompiledControl {
     compiledModule();
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: FilterExchange): StepOutcome {
     const { hooks } = this.#control;
     if (hooks[0] === 'onResponse') return CONTINUE;
     addToCacheKey(exchange, this.#version);
@@ -103,7 +103,7 @@ class Filter implements CompiledControl {
     return RESPONDED;
   }
 
-  respond(exchange: StepExchange, head: FilterResponse): void {
+  respond(exchange: FilterExchange, head: FilterResponse): void {
     const { hooks } = this.#control;
     // The lifetime that `setTtl` gives such a response is for this cache, which knows the caller, and not for a CDN.
     if (
@@ -123,7 +123,7 @@ class Filter implements CompiledControl {
     this.#services.pool.remove(this.#sandbox);
   }
 
-  readonly #onBackendResponse = (exchange: StepExchange, head: FilterResponse): StepFailure | undefined => {
+  readonly #onBackendResponse = (exchange: FilterExchange, head: FilterResponse): StepFailure | undefined => {
     const tagField = exchange.backend?.policy?.tagHeaders?.[0] ?? this.#services.tagField;
     return this.#run(
       'onBackendResponse',
@@ -132,7 +132,7 @@ class Filter implements CompiledControl {
     );
   };
 
-  #run(hook: FilterHook, call: FilterCall, exchange: StepExchange): StepFailure | undefined {
+  #run(hook: FilterHook, call: FilterCall, exchange: FilterExchange): StepFailure | undefined {
     if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
     call.filter = this.#id;
     const failure = this.#sandbox.run(hook, call, exchange);
@@ -141,7 +141,7 @@ class Filter implements CompiledControl {
     return failure && this.#fail(failure);
   }
 
-  #checkUrls(exchange: StepExchange, before: string, keyUrl: string | undefined): StepFailure | undefined {
+  #checkUrls(exchange: FilterExchange, before: string, keyUrl: string | undefined): StepFailure | undefined {
     const sent = exchange.request.path;
     const failure = sent === before ? undefined : this.#checkGuards(exchange, before, sent, 'URL');
     if (failure || keyUrl === undefined || keyUrl === sent) return failure;
@@ -150,14 +150,19 @@ class Filter implements CompiledControl {
   }
 
   /** The request stays with its rule, so a new URL must not be one that has other guards. */
-  #checkGuards(exchange: StepExchange, before: string, after: string, what: string): StepFailure | undefined {
+  #checkGuards(
+    exchange: FilterExchange,
+    before: string,
+    after: string,
+    what: string,
+  ): StepFailure | undefined {
     const guard = this.#skippedGuard(exchange, before, after);
     if (guard === undefined) return undefined;
     const message = `onRequest changed the ${what} to one that ${guard} guards`;
     return this.#fail({ reason: 'Exception', message });
   }
 
-  #skippedGuard(exchange: StepExchange, before: string, after: string): string | undefined {
+  #skippedGuard(exchange: FilterExchange, before: string, after: string): string | undefined {
     const { originalPath, rule } = exchange;
     const path = pathOf(after);
     const isMoved = path !== pathOf(before);
@@ -184,7 +189,7 @@ class Filter implements CompiledControl {
     return new StepFailure(failure.reason === 'Exception' ? 500 : 503, detail);
   }
 
-  #send(exchange: StepExchange, { status, fields }: FilterResponse, text: string): void {
+  #send(exchange: FilterExchange, { status, fields }: FilterResponse, text: string): void {
     if (status >= 400 && isGrpc(exchange.request)) {
       exchange.refuse(status, 'a filter denies the request');
       return;
@@ -204,7 +209,7 @@ class Filter implements CompiledControl {
 }
 
 /** An earlier rewrite may have produced a URL of another rule. The filter is not what skips the guards of that rule. */
-function ruleWithNewGuards(exchange: StepExchange, before: string, after: string): RuleEntry | undefined {
+function ruleWithNewGuards(exchange: FilterExchange, before: string, after: string): RuleEntry | undefined {
   const ruleOf = (url: string) => withUrl(exchange, url, () => exchange.matchingRule());
   const passed = exchange.rule?.guards?.names ?? [];
   const other = ruleOf(after);
@@ -216,7 +221,7 @@ function ruleWithNewGuards(exchange: StepExchange, before: string, after: string
 }
 
 /** Guards are matched against the request, so it has the URL while `read` runs. */
-function withUrl<T>({ request }: StepExchange, url: string, read: () => T): T {
+function withUrl<T>({ request }: FilterExchange, url: string, read: () => T): T {
   const sent = request.path;
   request.path = url;
   try {

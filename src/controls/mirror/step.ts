@@ -4,7 +4,7 @@ import type {
   ControlStep,
 } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { MirrorExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { Fields } from '../../engine/pipeline/exchange/message/fields.js';
 import type { RequestMirrors } from './config.js';
 
@@ -24,7 +24,7 @@ export class RequestMirrorStep implements CompiledControl {
     this.#base = control.service.path.replace(/\/$/, '');
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: MirrorExchange): StepOutcome {
     const { service, host: authority, hasBody } = this.#control;
     const upstream = this.#services.upstream(service.upstream);
     if (!upstream) return CONTINUE;

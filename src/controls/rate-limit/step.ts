@@ -4,7 +4,7 @@ import {
   RESPONDED,
   type StepOutcome,
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { cookieOf } from '../../engine/pipeline/exchange/message/cookies.js';
 import { FieldBlock } from '../../engine/pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
@@ -58,11 +58,11 @@ export class RateGuard implements CompiledControl {
     return this.#isByCaller || this.#keyHeaders.some(isIdentityHeader);
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: LimitExchange): StepOutcome {
     return exchange.isFirstPass(this.#limit.key) ? this.#count(exchange) : CONTINUE;
   }
 
-  #count(exchange: StepExchange): StepOutcome {
+  #count(exchange: LimitExchange): StepOutcome {
     if (this.#excepted && this.#excepted.find(exchange.client.address) > 0) return CONTINUE;
     const { requests, windowMs, connections } = this.#limit;
     const position = this.#now() / windowMs;
@@ -81,7 +81,7 @@ export class RateGuard implements CompiledControl {
     return connections > 0 ? this.#enter(exchange, at) : CONTINUE;
   }
 
-  respond(exchange: StepExchange, head: ResponseHead): void {
+  respond(exchange: LimitExchange, head: ResponseHead): void {
     if (exchange.rateLimit === '') return;
     head.fields.addBlock(this.#policyField);
     if (exchange.rateLimit === PUBLISHED) return;
@@ -89,7 +89,7 @@ export class RateGuard implements CompiledControl {
     exchange.rateLimit = PUBLISHED;
   }
 
-  #find(exchange: StepExchange, window: number): number {
+  #find(exchange: LimitExchange, window: number): number {
     const table = this.#table;
     table.startKey();
     for (const keyOf of this.#keys) table.addToKey(keyOf(exchange));
@@ -97,7 +97,7 @@ export class RateGuard implements CompiledControl {
   }
 
   /** With several limits, each adds an element to the list. */
-  #record(exchange: StepExchange, left: number, seconds: number): void {
+  #record(exchange: LimitExchange, left: number, seconds: number): void {
     if (seconds !== this.#endSeconds) {
       this.#endSeconds = seconds;
       this.#end = `;t=${String(seconds)}`;
@@ -115,7 +115,7 @@ export class RateGuard implements CompiledControl {
     return current > most ? 2 - share - most / current : 1 - share - (most - current) / previous;
   }
 
-  #enter(exchange: StepExchange, at: number): StepOutcome {
+  #enter(exchange: LimitExchange, at: number): StepOutcome {
     const table = this.#table;
     const { epoch } = table;
     if (table.enter(at) > this.#limit.connections) {
@@ -128,7 +128,7 @@ export class RateGuard implements CompiledControl {
     return CONTINUE;
   }
 
-  #refuse(exchange: StepExchange, seconds: number): StepOutcome {
+  #refuse(exchange: LimitExchange, seconds: number): StepOutcome {
     const wait = String(Math.max(1, seconds));
     const fields = ['retry-after', wait];
     // The 429 describes this limit only, not the earlier ones that passed.
@@ -156,7 +156,7 @@ export const rateLimitStep: ControlStep<RateLimit> = {
 };
 
 /** Extracts the rate limit key of a request, or `''` if the request lacks it. */
-type RequestKey = (exchange: StepExchange) => string;
+type RequestKey = (exchange: LimitExchange) => string;
 
 /** Compiles one of `REQUEST_KEYS`. */
 function compileRequestKey(text: string): RequestKey {
@@ -186,7 +186,7 @@ function compileRequestKey(text: string): RequestKey {
 }
 
 /** Callers without the value are counted by address: one counter for all of them would let any of them block the rest. */
-function orAddress(valueOf: (exchange: StepExchange) => string | undefined): RequestKey {
+function orAddress(valueOf: (exchange: LimitExchange) => string | undefined): RequestKey {
   return (exchange) => {
     const value = valueOf(exchange) ?? '';
     return value === '' ? clientNetwork(exchange) : `=${value}`;
@@ -199,7 +199,7 @@ function headerKey(name: string): RequestKey {
 }
 
 /** A subscriber controls 64 bits of an IPv6 address (RFC 6177), and must not be able to pose as unlimited clients. */
-function clientNetwork(exchange: StepExchange): string {
+function clientNetwork(exchange: LimitExchange): string {
   const address = exchange.client.address;
   return address.includes(':') ? firstGroups(address) : address;
 }

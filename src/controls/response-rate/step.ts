@@ -1,6 +1,6 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import type { ResponseRate } from './config.js';
 
 /** Limits the bandwidth of responses. It denies no request. */
@@ -11,7 +11,7 @@ export class ResponsePacer implements CompiledControl {
     this.#rate = rate;
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: LimitExchange): StepOutcome {
     exchange.limitPace(this.#rate);
     return CONTINUE;
   }

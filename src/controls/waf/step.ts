@@ -14,7 +14,7 @@ import type {
   CheckSubject,
 } from '../../engine/pipeline/exchange/backend-checks.js';
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { hostnameOf } from '../../engine/pipeline/exchange/message/heads.js';
 import { newRequestId } from '../../engine/pipeline/exchange/message/request-id.js';
 import type { WafFinding } from '../../shared/ir/waf-finding.js';
@@ -72,7 +72,7 @@ class Firewall implements CompiledControl, BackendCheck {
     });
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: LimitExchange): StepOutcome {
     exchange.addCheck(this);
     return CONTINUE;
   }

@@ -4,7 +4,7 @@ import { BodyChunk } from '../../engine/pipeline/exchange/body/body-chunk.js';
 import { DetachedStream } from '../../engine/pipeline/exchange/body/detached-stream.js';
 import type { DownstreamContext } from '../../engine/pipeline/exchange/contracts/downstream.js';
 import { RESPONDED } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
-import type { RequestStep, RuleEntry, StepExchange } from '../../engine/pipeline/exchange/exchange.js';
+import type { RequestStep, RuleEntry, SnippetExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { HttpExchange } from '../../engine/pipeline/exchange/http-exchange.js';
 import { PlainRequestHead, type RequestHead } from '../../engine/pipeline/exchange/message/heads.js';
 import type { RoutingTables } from '../../engine/pipeline/routing/routing-tables.js';
@@ -127,7 +127,7 @@ function snippetStepsOf({ accessControls = [] }: HttpRule, controls: Controls): 
 function passedBackends(
   { accessControls = [] }: HttpRule,
   controls: Controls,
-  exchange: StepExchange,
+  exchange: SnippetExchange,
 ): readonly WeightedBackend[] {
   return accessControls
     .map((key) => controls.get(key))

@@ -1,4 +1,4 @@
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 
 export interface SignIn {
   /**
@@ -15,7 +15,7 @@ export interface SignIn {
  * Whether the request is a page navigation. Images and script calls cannot sign in. Browsers mark them
  * (https://www.w3.org/TR/fetch-metadata/), which keeps them from starting the sign-in repeatedly.
  */
-export function isNavigation({ request }: StepExchange): boolean {
+export function isNavigation({ request }: AuthExchange): boolean {
   const mode = request.fields.get('sec-fetch-mode');
   if (mode === undefined || mode === 'navigate') return true;
   // A service worker that passes options to `fetch` turns the mode of a navigation into `same-origin`.
@@ -23,7 +23,7 @@ export function isNavigation({ request }: StepExchange): boolean {
 }
 
 /** The redirect location for a client that must sign in. */
-export function signInLocation({ url, parameter }: SignIn, exchange: StepExchange): string {
+export function signInLocation({ url, parameter }: SignIn, exchange: AuthExchange): string {
   const { scheme, authority } = exchange.client;
   const back = encoded(`${scheme}://${authority}${exchange.originalPath}`);
   const values = new Map([

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 
 import type { ServiceResponse } from '../../../engine/pipeline/exchange/attempts/service-call.js';
 import type { UpstreamTarget } from '../../../engine/pipeline/exchange/contracts/upstream.js';
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { SnippetExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { cookieOf } from '../../../engine/pipeline/exchange/message/cookies.js';
 import { withHyphens } from '../../../engine/pipeline/exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../../engine/pipeline/exchange/message/fields.js';
@@ -107,7 +107,7 @@ export class ServiceAuthenticator implements Authenticator {
     this.strip = options.credentials && stripperOf(options.credentials, this.identityFields);
   }
 
-  async authenticate(exchange: StepExchange): Promise<Verdict> {
+  async authenticate(exchange: SnippetExchange): Promise<Verdict> {
     const { snippet, key } = this.#options;
     const run = snippet && new AuthSnippetRun(snippet, key, exchange);
     const outcome =
@@ -117,7 +117,10 @@ export class ServiceAuthenticator implements Authenticator {
     return this.#evaluate(outcome, exchange, run);
   }
 
-  #responseFor(exchange: StepExchange, run: AuthSnippetRun | undefined): AuthOutcome | Promise<AuthOutcome> {
+  #responseFor(
+    exchange: SnippetExchange,
+    run: AuthSnippetRun | undefined,
+  ): AuthOutcome | Promise<AuthOutcome> {
     const { memory, now } = this.#options;
     if (!memory) return this.#callService(exchange, run);
     const key = requestKey(memory.key, exchange);
@@ -151,7 +154,7 @@ export class ServiceAuthenticator implements Authenticator {
     return learnt;
   }
 
-  #callService(exchange: StepExchange, run: AuthSnippetRun | undefined): Promise<AuthOutcome> {
+  #callService(exchange: SnippetExchange, run: AuthSnippetRun | undefined): Promise<AuthOutcome> {
     const { upstream, wheel, timeoutMs } = this.#options;
     const needsBody = (status: number): boolean => status >= 300 && status < 500;
     const head = this.#queryAbout(exchange);
@@ -159,7 +162,7 @@ export class ServiceAuthenticator implements Authenticator {
     return callAuthService(exchange, { upstream: upstream(), wheel, timeoutMs, head, needsBody });
   }
 
-  #queryAbout(exchange: StepExchange): PlainRequestHead {
+  #queryAbout(exchange: SnippetExchange): PlainRequestHead {
     const { request } = exchange;
     const { authority, method, path, scheme } = this.#options;
     const fields = this.#fieldsAbout(exchange);
@@ -172,7 +175,7 @@ export class ServiceAuthenticator implements Authenticator {
     });
   }
 
-  #fieldsAbout(exchange: StepExchange): FieldList {
+  #fieldsAbout(exchange: SnippetExchange): FieldList {
     const { setHeaders } = this.#options;
     const allowed = this.#requestHeaders;
     const { request, client } = exchange;
@@ -204,7 +207,7 @@ export class ServiceAuthenticator implements Authenticator {
     return name !== 'authorization' && name !== 'cookie' && this.#responseFields.has(name);
   }
 
-  #evaluate(outcome: AuthOutcome, exchange: StepExchange, run: AuthSnippetRun | undefined): Verdict {
+  #evaluate(outcome: AuthOutcome, exchange: SnippetExchange, run: AuthSnippetRun | undefined): Verdict {
     const { failOpen, signIn } = this.#options;
     const { status } = outcome;
     if (!('fields' in outcome) || status >= 500 || status < 200) {
@@ -284,11 +287,11 @@ interface RequestPart {
 }
 
 /** Returns the same key for all requests that have these parts in common. The key reveals nothing about them. */
-function requestKey(parts: readonly RequestPart[], exchange: StepExchange): string {
+function requestKey(parts: readonly RequestPart[], exchange: SnippetExchange): string {
   return hash('sha256', JSON.stringify(parts.map((part) => valueOf(part, exchange))), 'base64');
 }
 
-function valueOf({ type, name }: RequestPart, { request, client, originalPath }: StepExchange): unknown {
+function valueOf({ type, name }: RequestPart, { request, client, originalPath }: SnippetExchange): unknown {
   switch (type) {
     case 'address':
       return client.address;

@@ -1,6 +1,6 @@
 import { hash, randomBytes } from 'node:crypto';
 
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { passwordFormatOf } from '../../../shared/formats/credentials/htpasswd.js';
 import {
@@ -40,7 +40,7 @@ export interface BasicOptions {
 
 interface PendingVerdict {
   readonly verdict: Promise<Verdict>;
-  readonly exchanges: StepExchange[];
+  readonly exchanges: AuthExchange[];
 }
 
 /** User and password (RFC 7617). An unknown user takes as long as a known one with a wrong password. */
@@ -75,7 +75,7 @@ export class BasicAuthenticator implements Authenticator {
     this.#denial = denial(401, 'invalid username or password', ...(prompt ? [challenge] : []));
   }
 
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
     const given = onlyValue(exchange.request.fields, 'authorization');
     if (given === undefined) return this.#denial;
     // Neither the credentials nor a hash that could be brute-forced on another machine stays in memory.
@@ -88,7 +88,7 @@ export class BasicAuthenticator implements Authenticator {
     return pending?.verdict ?? this.#find(given, key, exchange);
   }
 
-  #find(given: string, key: string, exchange: StepExchange): Verdict | Promise<Verdict> {
+  #find(given: string, key: string, exchange: AuthExchange): Verdict | Promise<Verdict> {
     const credentials = credentialsOf(given);
     if (!credentials) return this.#denial;
     const { user, password } = credentials;

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 
 import type { DownstreamContext } from '../../../engine/pipeline/exchange/contracts/downstream.js';
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { FieldList } from '../../../engine/pipeline/exchange/message/fields.js';
 import { compilePattern, type Pattern } from '../../../engine/pipeline/routing/pattern.js';
 import { alternativeNamesOf } from '../../../engine/transport/tls/identity.js';
@@ -62,7 +62,7 @@ export class ClientCertificateAuthenticator implements Authenticator {
     this.identityFields = new IdentityFields(options.headers.map(({ header }) => header));
   }
 
-  authenticate({ context }: StepExchange): Verdict {
+  authenticate({ context }: AuthExchange): Verdict {
     let verdict = this.#verdicts.get(context);
     if (!verdict) {
       verdict = this.#evaluate(context);

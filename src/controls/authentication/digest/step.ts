@@ -1,6 +1,6 @@
 import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { Signer } from '../../../engine/pipeline/filters/signer.js';
 import { normalisePath } from '../../../engine/protocols/http/normalise-path.js';
@@ -81,7 +81,7 @@ export class DigestAuthenticator implements Authenticator {
     if (given('realm') === this.#options.realm) this.strip(request);
   };
 
-  authenticate({ request, originalMethod, originalPath }: StepExchange): Verdict {
+  authenticate({ request, originalMethod, originalPath }: AuthExchange): Verdict {
     const { users, nonces } = this.#options;
     const given = parametersOf(onlyValue(request.fields, 'authorization') ?? '');
     const user = Buffer.from(given('username'), 'latin1').toString();

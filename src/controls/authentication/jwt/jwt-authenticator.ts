@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
 
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { cookieOf, withoutCookie } from '../../../engine/pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
@@ -87,7 +87,7 @@ export class JwtAuthenticator implements Authenticator {
     this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];
   }
 
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
     const { request } = exchange;
     const { now, places } = this.#options;
     this.#refreshKeys();

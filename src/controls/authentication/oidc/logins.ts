@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { hostnameOf } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { LoginProof } from './provider.js';
 import { isInDomain, type OwnCookies, type SessionCookies } from './session-cookies.js';
@@ -43,7 +43,7 @@ export class Logins {
 
   /** All logins of a browser share one cookie, so unfinished ones do not pile up. */
   begin(
-    exchange: StepExchange,
+    exchange: AuthExchange,
     own: OwnCookies,
   ): { readonly proof: LoginProof; readonly cookies: readonly string[] } {
     const { cookies, sealer, now } = this.#options;
@@ -83,19 +83,19 @@ export class Logins {
   }
 
   /** For a login that someone else may have begun, with any `Host`. The callback must not become an open redirect. */
-  safeReturnUrlOf({ returnUrl }: Login, { client }: StepExchange): string {
+  safeReturnUrlOf({ returnUrl }: Login, { client }: AuthExchange): string {
     const host = hostnameOf(URL.parse(returnUrl)?.host ?? '');
     const isOwn = host === hostnameOf(client.authority) || isInDomain(host, this.#options.cookieDomain);
     return isOwn ? returnUrl : '/';
   }
 
-  #redirectUriOf({ client }: StepExchange): string {
+  #redirectUriOf({ client }: AuthExchange): string {
     const { redirectUrl } = this.#options;
     return redirectUrl.startsWith('/') ? originOf(client) + redirectUrl : redirectUrl;
   }
 
   /** Absolute, so that a path such as `//other.example` stays a path, and only to a host that gets the session cookie. */
-  #returnUrlOf({ client, originalPath }: StepExchange, redirectUri: string): string {
+  #returnUrlOf({ client, originalPath }: AuthExchange, redirectUri: string): string {
     const callback = new URL(redirectUri);
     const host = hostnameOf(client.authority);
     if (host !== callback.hostname && !isInDomain(host, this.#options.cookieDomain))
@@ -106,7 +106,7 @@ export class Logins {
 }
 
 /** Behind a second proxy, `X-Forwarded-Port` is often 80 although the scheme is https, so neither default port is added. */
-function originOf({ scheme, authority, port, isPortForwarded }: StepExchange['client']): string {
+function originOf({ scheme, authority, port, isPortForwarded }: AuthExchange['client']): string {
   const addsPort = isPortForwarded === true && port !== 80 && port !== 443 && !/:\d+$/.test(authority);
   return `${scheme}://${authority}${addsPort ? `:${port}` : ''}`;
 }

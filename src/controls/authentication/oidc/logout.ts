@@ -1,5 +1,5 @@
 /** Logout by the user (OpenID Connect RP-Initiated Logout) and by the provider (Back-Channel Logout). */
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import type { Denial } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 import { claimOf, exactClaimsOf } from '../jwt/claims.js';
 import type { OidcPolicies, OidcPolicy } from './oidc-policy.js';
@@ -11,7 +11,7 @@ const MAX_LOGOUT_REQUEST_BYTES = 16 * 1024;
 
 /** Ends the browser's sessions of all the policies, then its session at the provider of the first that had one. */
 export async function logOut(
-  exchange: StepExchange,
+  exchange: AuthExchange,
   policies: readonly [OidcPolicy, ...OidcPolicy[]],
 ): Promise<Denial> {
   const visitOf = (policy: OidcPolicy) => {
@@ -48,7 +48,7 @@ export async function logOut(
  * A provider has one logout URL per client, so the token goes to every policy of that client that enables back-channel
  * logout. Each policy verifies the token with the keys of its own provider.
  */
-export async function backChannelLogout(exchange: StepExchange, policies: OidcPolicies): Promise<Denial> {
+export async function backChannelLogout(exchange: AuthExchange, policies: OidcPolicies): Promise<Denial> {
   const token = await logoutTokenOf(exchange);
   if (token === undefined) return page(400, 'Send a POST request with the form parameter logout_token.');
   const results = await Promise.all(
@@ -66,7 +66,7 @@ export async function backChannelLogout(exchange: StepExchange, policies: OidcPo
   return page(400, results[0]?.message ?? 'The logout token is malformed, or for another issuer or client.');
 }
 
-async function logoutTokenOf(exchange: StepExchange): Promise<string | undefined> {
+async function logoutTokenOf(exchange: AuthExchange): Promise<string | undefined> {
   const { method, contentLength } = exchange.request;
   if (method !== 'POST' || contentLength === 0 || contentLength > MAX_LOGOUT_REQUEST_BYTES) return undefined;
   const form = await new Promise<string | undefined>((resolve) => {

@@ -1,4 +1,4 @@
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import { isNavigation } from '../auth-request/sign-in.js';
 import {
@@ -28,7 +28,7 @@ export class OidcAuthenticator implements Authenticator {
     this.identityFields = new IdentityFields(policy.claimHeaders.map(({ header }) => header));
   }
 
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
     const { callbackPath, logoutPath, backChannelLogoutPath, cookies, sessions } = this.#policy;
     const path = exchange.request.path.slice(0, exchange.request.queryStart);
     if (path === callbackPath) return this.#callback(exchange).then(final);
@@ -53,7 +53,7 @@ export class OidcAuthenticator implements Authenticator {
   /** This policy, then the others that use the same path and have cookies in the request. */
   #sharing(
     path: 'callbackPath' | 'logoutPath',
-    { request }: StepExchange,
+    { request }: AuthExchange,
   ): readonly [OidcPolicy, ...OidcPolicy[]] {
     const own = this.#policy;
     const others = [...policyIdsOf(request)].flatMap((id) => this.#policies.get(id) ?? []);
@@ -90,7 +90,7 @@ export class OidcAuthenticator implements Authenticator {
     );
   }
 
-  #callback(exchange: StepExchange): Promise<Denial> {
+  #callback(exchange: AuthExchange): Promise<Denial> {
     const { path, queryStart } = exchange.request;
     // The access log must not contain the authorization code.
     exchange.redactUrl(() => path.slice(0, queryStart));
@@ -144,7 +144,7 @@ function unknownLogin(): Denial {
 }
 
 /** Scripts, WebSockets and API clients cannot follow a login, and a redirect would lose the body of a POST. */
-function canSignIn(exchange: StepExchange): boolean {
+function canSignIn(exchange: AuthExchange): boolean {
   const { method, fields, upgrade } = exchange.request;
   if ((method !== 'GET' && method !== 'HEAD') || upgrade !== '' || !isNavigation(exchange)) return false;
   // Browsers send Sec-Fetch-Mode only to secure origins.

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { removeCookies } from '../../../engine/pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
 
@@ -48,7 +48,7 @@ export class SessionCookies {
     this.#logoutPath = logoutPath;
   }
 
-  read(exchange: StepExchange): OwnCookies {
+  read(exchange: AuthExchange): OwnCookies {
     const unprefixed = new Map<string, string>();
     const current = this.usesHostPrefix(exchange) ? new Map<string, string>() : unprefixed;
     for (const line of exchange.request.fields.getAll('cookie'))
@@ -65,22 +65,22 @@ export class SessionCookies {
   }
 
   /** The prefix requires `Secure` and forbids `Domain`. */
-  usesHostPrefix({ client }: StepExchange): boolean {
+  usesHostPrefix({ client }: AuthExchange): boolean {
     return client.scheme === 'https' && this.#domain === '';
   }
 
   /** Returns a `Set-Cookie` value. */
-  write(exchange: StepExchange, name: string, value: string, lifetimeMs: number): string {
+  write(exchange: AuthExchange, name: string, value: string, lifetimeMs: number): string {
     const prefix = this.usesHostPrefix(exchange) ? this.#hostPrefix : this.#prefix;
     return this.#format(exchange, `${prefix}${name}=${value}; Path=/`, lifetimeMs);
   }
 
-  remove(exchange: StepExchange, names: Iterable<string>): readonly string[] {
+  remove(exchange: AuthExchange, names: Iterable<string>): readonly string[] {
     return Array.from(names, (name) => this.write(exchange, name, '', 0));
   }
 
   /** Removes the cookies that the request carries, except the one named `kept`. */
-  removeAll(exchange: StepExchange, { current, unprefixed }: OwnCookies, kept: string): readonly string[] {
+  removeAll(exchange: AuthExchange, { current, unprefixed }: OwnCookies, kept: string): readonly string[] {
     const prefixed = current === unprefixed ? [] : [...current.keys()];
     return [
       ...this.remove(
@@ -95,7 +95,7 @@ export class SessionCookies {
 
   /** Also removes the chunks that a longer session, or one without the `__Host-` prefix, has left. */
   writeSession(
-    exchange: StepExchange,
+    exchange: AuthExchange,
     own: OwnCookies,
     sealed: string,
     lifetimeMs: number,
@@ -112,19 +112,19 @@ export class SessionCookies {
   }
 
   /** Stores the ID token for `id_token_hint`. Browsers send these cookies to the logout path only. */
-  writeHint(exchange: StepExchange, sealed: string, lifetimeMs: number): readonly string[] {
+  writeHint(exchange: AuthExchange, sealed: string, lifetimeMs: number): readonly string[] {
     return chunksOf(sealed).map((chunk, index) =>
       this.#writeUnprefixed(exchange, `${HINT}${index}`, chunk, lifetimeMs),
     );
   }
 
-  #writeUnprefixed(exchange: StepExchange, name: string, value: string, lifetimeMs: number): string {
+  #writeUnprefixed(exchange: AuthExchange, name: string, value: string, lifetimeMs: number): string {
     const path = name.startsWith(HINT) ? this.#logoutPath : '/';
     return this.#format(exchange, `${this.#prefix}${name}=${value}; Path=${path}`, lifetimeMs);
   }
 
   /** `SameSite=Lax`, because the provider's redirect is a cross-site navigation. */
-  #format({ client }: StepExchange, cookie: string, lifetimeMs: number): string {
+  #format({ client }: AuthExchange, cookie: string, lifetimeMs: number): string {
     const maxAge = Math.max(0, Math.ceil(lifetimeMs / 1000));
     const secure = client.scheme === 'https' ? '; Secure' : '';
     return `${cookie}${this.#domain}; Max-Age=${maxAge}; HttpOnly; SameSite=Lax${secure}`;

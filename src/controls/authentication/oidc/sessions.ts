@@ -1,7 +1,7 @@
 import type { JWTPayload } from 'jose';
 
 import { messageOf } from '../../../shared/util/errors.js';
-import type { StepExchange } from '../../../engine/pipeline/exchange/exchange.js';
+import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
 import { hostnameOf } from '../../../engine/pipeline/exchange/message/heads.js';
 import type { Admission } from '../../../engine/pipeline/exchange/authentication/authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
@@ -69,7 +69,7 @@ export interface OpenSession {
 
 /** A request and the policy's cookies in it. */
 export interface SessionRequest {
-  readonly exchange: StepExchange;
+  readonly exchange: AuthExchange;
   readonly own: OwnCookies;
 }
 
@@ -132,7 +132,7 @@ export class Sessions {
   }
 
   /** Returns the cookie that ends a session in the browser, even if a slow response sets its cookies again. */
-  logoutCookieOf(exchange: StepExchange, { session }: OpenSession): string {
+  logoutCookieOf(exchange: AuthExchange, { session }: OpenSession): string {
     const { cookies, now } = this.#options;
     return cookies.write(exchange, LOGOUT_COOKIE, String(session.createdAtMs), session.endsAtMs - now());
   }
@@ -242,7 +242,7 @@ export class Sessions {
   }
 
   /** `Host` is checked too, because it selects the route, and some load balancers pass on a client's `X-Forwarded-Host`. */
-  #isForHost({ host, isHostRewritten }: Session, { client, originalAuthority }: StepExchange): boolean {
+  #isForHost({ host, isHostRewritten }: Session, { client, originalAuthority }: AuthExchange): boolean {
     if (host === undefined) return true;
     const isOwn = (authority: string): boolean => {
       if (authority === host) return true;
@@ -313,7 +313,7 @@ export class Sessions {
   }
 }
 
-function bindingOf({ client, originalAuthority }: StepExchange): HostBinding {
+function bindingOf({ client, originalAuthority }: AuthExchange): HostBinding {
   const host = hostnameOf(client.authority);
   return { host, isHostRewritten: host === hostnameOf(originalAuthority) ? undefined : true };
 }

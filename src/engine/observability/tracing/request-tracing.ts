@@ -3,7 +3,7 @@ import type { Span } from '../../../shared/telemetry/tracing/span.js';
 import { newSpanId, newTraceId } from '../../../shared/telemetry/tracing/trace-ids.js';
 import { CONTINUE } from '../../pipeline/exchange/contracts/step-outcome.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
-import type { StepExchange, RequestStep } from '../../pipeline/exchange/exchange.js';
+import type { PipelineExchange, RequestStep } from '../../pipeline/exchange/exchange.js';
 import type { TraceContext } from '../../pipeline/exchange/message/trace-context.js';
 import { type MessageBus, Topic } from '../../runtime/threads/message-bus.js';
 import { type CollectorServices, PolicyCollector } from './policy-collector.js';
@@ -165,7 +165,7 @@ export function formatTraceParent(
 function beginTrace(
   tracer: string,
   parent: TraceParent | undefined,
-  { route, request }: StepExchange,
+  { route, request }: PipelineExchange,
 ): TraceContext {
   const state = request.fields.getAll('tracestate').join();
   return {
@@ -181,7 +181,10 @@ function beginTrace(
 }
 
 /** An exact match has neither prefix nor pattern: its path is that of the request. */
-function matchedPathOf(route: StepExchange['route'], { path, queryStart }: StepExchange['request']): string {
+function matchedPathOf(
+  route: PipelineExchange['route'],
+  { path, queryStart }: PipelineExchange['request'],
+): string {
   const matched = route?.matchedPrefix ?? route?.pattern?.source ?? path.slice(0, queryStart);
   return matched === '' ? '/' : matched;
 }

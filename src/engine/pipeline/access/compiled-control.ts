@@ -3,7 +3,7 @@ import type { AccessControl } from '../../../shared/ir/access-control.js';
 import type { Revealed } from '../../../shared/util/revealed.js';
 import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { PipelineExchange, StepExchange } from '../exchange/exchange.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { Signer } from '../filters/signer.js';
@@ -24,16 +24,16 @@ export interface CompiledControl {
   /** Whether it has allowed the request for a path that it treats differently from the current one. */
   guardsNewPath?(exchange: StepExchange): boolean;
   /** Whether it sends the request to a backend of its own. Less trusted steps then cannot change the URL. */
-  ownsBackend?(exchange: StepExchange): boolean;
+  ownsBackend?(exchange: PipelineExchange): boolean;
   /** Allows the request, responds to it, or suspends it until an external check completes. */
-  admit(exchange: StepExchange): StepOutcome;
+  admit(exchange: PipelineExchange): StepOutcome;
   /**
    * Called once all controls have allowed the request. Removes data that the control needed and the backend must not
    * see.
    */
-  release?(exchange: StepExchange): void;
+  release?(exchange: PipelineExchange): void;
   /** Changes the response to an allowed request. */
-  respond?(exchange: StepExchange, head: ResponseHead): void;
+  respond?(exchange: PipelineExchange, head: ResponseHead): void;
   /** Called when the control is no longer used. */
   close?(): void;
 }

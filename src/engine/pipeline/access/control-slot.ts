@@ -1,4 +1,4 @@
-import type { RequestStep, ResponseStep, StepExchange } from '../exchange/exchange.js';
+import type { RequestStep, ResponseStep, PipelineExchange } from '../exchange/exchange.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { CompiledControl, ControlTypes } from './compiled-control.js';
@@ -13,12 +13,12 @@ export interface ControlSlots extends Pick<ControlTypes, 'domainCredentials'> {
 /** Rules reference this slot instead of a control, so that the control can be replaced. An empty slot fails closed. */
 export class ControlSlot implements RequestStep {
   readonly responseStep: ResponseStep = {
-    run: (exchange: StepExchange, head: ResponseHead) => {
+    run: (exchange: PipelineExchange, head: ResponseHead) => {
       this.#control?.respond?.(exchange, head);
     },
   };
   readonly releaseStep: RequestStep = {
-    run: (exchange: StepExchange) => {
+    run: (exchange: PipelineExchange) => {
       this.#control?.release?.(exchange);
       return CONTINUE;
     },
@@ -39,7 +39,7 @@ export class ControlSlot implements RequestStep {
     this.#control = control;
   }
 
-  run(exchange: StepExchange): StepOutcome {
+  run(exchange: PipelineExchange): StepOutcome {
     if (this.#control) return this.#control.admit(exchange);
     exchange.refuse(500, `access control ${this.key} is invalid`);
     return RESPONDED;

@@ -7,7 +7,7 @@ import {
   READ_TOO_EARLY,
 } from '../exchange/client/credentials.js';
 import { CONTINUE, RESPONDED } from '../exchange/contracts/step-outcome.js';
-import type { StepExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
+import type { PipelineExchange, RequestStep, RuleEntry } from '../exchange/exchange.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 
 interface RuleTrust {
@@ -24,7 +24,7 @@ export function claimForRule(
   { trustLevels, authenticators, skipped }: RuleTrust,
 ): RuleEntry['claimCredentials'] {
   if (authenticators.length + skipped.length === 0) return undefined;
-  const claim = (exchange: StepExchange, key: string, source: CredentialSource | undefined): void => {
+  const claim = (exchange: PipelineExchange, key: string, source: CredentialSource | undefined): void => {
     if (source)
       (exchange.credentials ??= new Credentials(exchange)).claim(source, trustLevels[key] ?? 'route');
   };

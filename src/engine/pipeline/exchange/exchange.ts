@@ -33,7 +33,7 @@ import type { ErrorPages } from './responses/error-pages.js';
 import type { QueuedMirror } from './mirror-queue.js';
 
 /**
- * What a step may use of an exchange: the two requests, decisions for the later stages, and the ways to continue or to
+ * What every step may use of an exchange: the two requests, decisions for the later stages, and the ways to
  * respond. A step cannot reach a backend, a streamed response or the client's connection.
  */
 export interface StepExchange extends ReceivedRequest, CpuAccount {
@@ -46,37 +46,32 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
   readonly closed: boolean;
   /** `CDN-Loop` as it was received; `''` if there was none. See `writeCdnLoop`. */
   readonly cdnLoop: string;
-  /** Those of the listener's filters, once the request has passed them. */
-  readonly listenerGuards?: RuleGuards | undefined;
+  readonly caller: Caller | undefined;
+  readonly credentials: Credentials | undefined;
   readonly endpoint: ExchangeRecord['endpoint'];
-  readonly cacheResult: string;
 
-  /** Set by the step that authenticates the request. */
-  caller: Caller | undefined;
-  /** Undefined unless an authenticator of the rule has credentials to withhold. */
-  credentials: Credentials | undefined;
-  /** `Set-Cookie` values by the step that issued them. See `addSessionCookies`. */
-  sessionCookies: Map<object, readonly string[]> | undefined;
   /** Set by filters, and by snippets that have cache directives. */
   cacheDirectives?: CacheDirectives | undefined;
   /** The `Host` that steps have derived from nothing but the configuration and the URL. Any other is part of cache keys. */
   urlDerivedAuthority?: string | undefined;
-  /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
-  otherBackend?: BackendEntry | undefined;
-  /** The request was repeated on another version after a 404. Its session stays where it is. */
-  readonly isOnOtherVersion?: boolean;
   /** A snippet has selected a location with `proxy_pass`. The rule's path rewrites are for its own backends, and are skipped. */
   hasProxyPass?: boolean;
-  /** Set by TricksterFilters. */
-  filterEffects: FilterEffects<StepExchange, BackendEntry> | undefined;
-  trace: TraceContext | undefined;
+
+  /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
+  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
+  /**
+   * Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` is only logged.
+   * `fields` (name, value, …) are added to the response.
+   */
+  refuse(status: number, detail: string, fields?: readonly string[]): void;
+  /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
+  drop(detail: string): void;
+}
+
+/** For steps that limit or inspect requests. */
+export interface LimitExchange extends StepExchange {
   /** The remaining quota of the request's rate limits, as the value of `RateLimit`. */
   rateLimit: string;
-  /** Pages for errors that the client gets; set before anything can refuse the request. */
-  errorPages: ErrorPages | undefined;
-
-  /** Removes a secret from the URL that logs, cache keys and services get. It is the only change to the received request. */
-  redactUrl(redact: (url: string) => string): void;
   /**
    * Lowers the body limit, and never raises it. Returns false if the body is too large and the request was
    * rejected. The body may still exceed the limit later. The error names `setting`.
@@ -87,6 +82,59 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
    * starts.
    */
   limitPace(pace: ResponsePace): void;
+  /** True only the first time for each key, so that a step counts a request once although a rewrite runs it again. */
+  isFirstPass(key: string): boolean;
+  /** Calls back once, when the exchange is over, however it ends. */
+  atEnd(callback: () => void): void;
+  /** No backend receives the request, a copy of it or a fetch on its behalf before the check has passed. */
+  addCheck(check: BackendCheck): void;
+}
+
+/** For mirrors, and for steps that respond in place of a backend. */
+export interface MirrorExchange extends StepExchange {
+  /** The mirror gets a copy of the request once every step and check has allowed it. */
+  addMirror(mirror: QueuedMirror): void;
+  /**
+   * Passes every chunk of the request body to the tap, from the first byte. Call it before the first attempt.
+   */
+  tapBody(tap: RequestBodyTap): void;
+  /** Like `sendResponse`, for an allowed request that needs no backend. Its mirrors still get it. */
+  respondForBackend(head: ResponseHead, body?: Buffer): void;
+}
+
+/** For authenticators. They are the only steps that may suspend a request or set its caller. */
+export interface AuthExchange extends StepExchange {
+  /** Set by the step that authenticates the request. */
+  caller: Caller | undefined;
+  /** `Set-Cookie` values by the step that issued them. See `addSessionCookies`. */
+  sessionCookies: Map<object, readonly string[]> | undefined;
+  /** Removes a secret from the URL that logs, cache keys and services get. It is the only change to the received request. */
+  redactUrl(redact: (url: string) => string): void;
+  /**
+   * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
+   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
+   * budget is used up; `requestBytes` is within the limit then. Only while suspended.
+   */
+  collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
+  /** Continues after a step returned `SUSPENDED`. */
+  proceed(): void;
+}
+
+/** For TricksterFilters. */
+export interface FilterExchange extends StepExchange {
+  /** Those of the listener's filters, once the request has passed them. */
+  readonly listenerGuards?: RuleGuards | undefined;
+  /** Set by TricksterFilters. */
+  filterEffects: FilterEffects<FilterExchange, BackendEntry> | undefined;
+  /** The rule that the request would match as it is now. The exchange stays with its own. */
+  matchingRule(): RuleEntry | undefined;
+}
+
+/** For nginx snippets, which include `auth_request`. */
+export interface SnippetExchange extends AuthExchange {
+  readonly cacheResult: string;
+  /** Set by a step of the rule to replace the rule's backends for this request, as `proxy_pass` does. */
+  otherBackend?: BackendEntry | undefined;
   /** Passes the body through a filter, before compression. For response steps; responses of the gateway stay as they are. */
   filterBody(filter: BodyFilter): void;
   /**
@@ -94,44 +142,22 @@ export interface StepExchange extends ReceivedRequest, CpuAccount {
    * new rule has taken over from its first step, and the calling step must return `RESPONDED`.
    */
   reroute(): boolean;
-  /** The rule that the request would match as it is now. The exchange stays with its own. */
-  matchingRule(): RuleEntry | undefined;
-  /** True only the first time for each key, so that a step counts a request once although a rewrite runs it again. */
-  isFirstPass(key: string): boolean;
-  /** No backend receives the request, a copy of it or a fetch on its behalf before the check has passed. */
-  addCheck(check: BackendCheck): void;
-  /** The mirror gets a copy of the request once every step and check has allowed it. */
-  addMirror(mirror: QueuedMirror): void;
-  /** Calls back once, when the exchange is over, however it ends. */
-  atEnd(callback: () => void): void;
-  /**
-   * Collects the request body, at most `limit` bytes, then calls back once with it, or with undefined when it is
-   * larger (the first `limit` bytes and the rest are still forwarded) or the client left. It is also undefined when the memory
-   * budget is used up; `requestBytes` is within the limit then. Only while suspended.
-   */
-  collectBody(limit: number, done: (body: Buffer | undefined) => void): void;
-  /**
-   * Passes every chunk of the request body to the tap, from the first byte. Call it before the first attempt.
-   */
-  tapBody(tap: RequestBodyTap): void;
+}
 
-  /** Continues after a step returned `SUSPENDED`. */
-  proceed(): void;
-  /** Sends a response that the gateway generates, through the rule's response steps. They cannot make an error cacheable. */
-  sendResponse(head: ResponseHead, body?: Buffer, isError?: boolean): void;
-  /** Like `sendResponse`, for an allowed request that needs no backend. Its mirrors still get it. */
-  respondForBackend(head: ResponseHead, body?: Buffer): void;
-  /**
-   * Sends the gateway's own small, uniform error, as gRPC trailers for a gRPC request. `detail` is only logged.
-   * `fields` (name, value, …) are added to the response.
-   */
-  refuse(status: number, detail: string, fields?: readonly string[]): void;
-  /** Ends the request without a response, and with it the connection or stream. `detail` is logged only. */
-  drop(detail: string): void;
+/** What the pipeline passes to steps. Each step declares only the role that it needs. */
+export interface PipelineExchange extends LimitExchange, MirrorExchange, FilterExchange, SnippetExchange {
+  caller: Caller | undefined;
+  /** Undefined unless an authenticator of the rule has credentials to withhold. */
+  credentials: Credentials | undefined;
+  /** The request was repeated on another version after a 404. Its session stays where it is. */
+  readonly isOnOtherVersion?: boolean;
+  trace: TraceContext | undefined;
+  /** Pages for errors that the client gets; set before anything can refuse the request. */
+  errorPages: ErrorPages | undefined;
 }
 
 /** What the caches may use in addition: the fetch from the backend, and streamed responses. */
-export interface Exchange extends StepExchange, Omit<ExchangeRecord, keyof StepExchange> {
+export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof PipelineExchange> {
   /** The client has not accepted the last write yet. */
   readonly isHeldUp: boolean;
   /** Set by the cache. */
@@ -238,7 +264,7 @@ export interface RuleEntry extends RuleInfo {
   /** If set, this response is sent regardless of the other fields. */
   readonly refusal: Refusal | undefined;
   /** Runs first of all, and tells `exchange.credentials` what the rule's authenticators read. */
-  readonly claimCredentials?: ((exchange: StepExchange) => void) | undefined;
+  readonly claimCredentials?: ((exchange: PipelineExchange) => void) | undefined;
   /** Undefined if nothing protects the rule. */
   readonly guards?: RuleGuards | undefined;
   /** In order; empty for a plain rule. */
@@ -289,14 +315,14 @@ export interface BackendChoice {
  * Changes `exchange.request`, responds, or suspends. Created once per rule, so it keeps no per-request state.
  */
 export interface RequestStep {
-  run(exchange: StepExchange): StepOutcome;
+  run(exchange: PipelineExchange): StepOutcome;
 }
 
 /** Changes the head of a response from a backend, the cache or the gateway itself, 101 included. */
 export interface ResponseStep {
   /** The step is skipped for responses that the gateway generates. */
   readonly isForBackends?: boolean;
-  run(exchange: StepExchange, head: ResponseHead): void;
+  run(exchange: PipelineExchange, head: ResponseHead): void;
 }
 
 /** Session persistence (GEP-1619). */

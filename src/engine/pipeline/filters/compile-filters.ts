@@ -17,7 +17,7 @@ import type {
 import { toExactLength } from '../../../shared/util/collections/collections.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
+import type { MirrorExchange, StepExchange, RequestStep, ResponseStep } from '../exchange/exchange.js';
 import { FieldBlock, FieldList } from '../exchange/message/fields.js';
 import { hostnameOf, PlainResponseHead } from '../exchange/message/heads.js';
 import { setUrlDerivedAuthority } from '../exchange/sent-authority.js';
@@ -169,7 +169,7 @@ export class Redirect implements RequestStep {
     this.#fragment = filter.path ? fragmentOf(filter.path) : '';
   }
 
-  run(exchange: StepExchange): StepOutcome {
+  run(exchange: MirrorExchange): StepOutcome {
     const fields = new FieldList(['location', this.#location(exchange), 'content-length', '0']);
     const head = new PlainResponseHead(this.#filter.status, fields, 0);
     exchange.respondForBackend(head);

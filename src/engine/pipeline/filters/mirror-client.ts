@@ -1,7 +1,7 @@
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
 import { fairRoom, isWithinFairShare } from '../../../shared/util/fair-share.js';
 import { isUnavailable, type UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { MirrorExchange } from '../exchange/exchange.js';
 import { writeCdnLoop } from '../exchange/message/cdn-loop.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import type { TimerWheel } from '../../runtime/time/timer-wheel.js';
@@ -31,7 +31,7 @@ export class MirrorClient implements MirrorSender {
     this.#slots = new MirrorSlots(services.descriptors);
   }
 
-  send(exchange: StepExchange, upstream: UpstreamTarget, head: RequestHead): void {
+  send(exchange: MirrorExchange, upstream: UpstreamTarget, head: RequestHead): void {
     if (this.#isMirrored(exchange.cdnLoop)) return;
     const { counters, wheel, signer } = this.#services;
     const namespace = exchange.rule?.namespace ?? '';

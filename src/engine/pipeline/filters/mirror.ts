@@ -1,5 +1,5 @@
 import type { RequestMirror } from '../../../shared/ir/http-filter.js';
-import type { StepExchange, RequestStep } from '../exchange/exchange.js';
+import type { MirrorExchange, RequestStep } from '../exchange/exchange.js';
 import { CONTINUE, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import { countsOf } from '../exchange/shared-counts.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
@@ -8,7 +8,7 @@ import type { RequestHead } from '../exchange/message/heads.js';
 /** Sends mirrored requests and discards their responses. Must neither throw nor delay the exchange. */
 export interface MirrorSender {
   /** Takes over `head`. The body is received through `exchange.tapBody`. */
-  send(exchange: StepExchange, upstream: UpstreamTarget, head: RequestHead): void;
+  send(exchange: MirrorExchange, upstream: UpstreamTarget, head: RequestHead): void;
 }
 
 /**
@@ -31,7 +31,7 @@ export class Mirror implements RequestStep {
     this.#sender = sender;
   }
 
-  run(exchange: StepExchange): StepOutcome {
+  run(exchange: MirrorExchange): StepOutcome {
     if (this.#isChosen())
       exchange.addMirror({
         send: (copy) => {

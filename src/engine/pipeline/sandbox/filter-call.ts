@@ -7,7 +7,7 @@ import { backendNameOf } from '../../../shared/ir/upstream.js';
 import { hasOwnKey } from '../../cache/sharing/requester.js';
 import { directivesOf } from '../exchange/contracts/cache-directives.js';
 import { isIdentified } from '../exchange/exchange-record.js';
-import type { BackendEntry, StepExchange } from '../exchange/exchange.js';
+import type { BackendEntry, FilterExchange } from '../exchange/exchange.js';
 import { cookieOf } from '../exchange/message/cookies.js';
 import { removeEverySpelling, withHyphens } from '../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../exchange/message/fields.js';
@@ -46,14 +46,14 @@ const FORWARDING = /^(x-original-|(via|cdn-loop)$)/;
 
 /** The parts of an exchange that a filter works on. */
 export type FilterSubject = Pick<
-  StepExchange,
+  FilterExchange,
   'request' | 'originalPath' | 'caller' | 'cacheDirectives' | 'filterEffects' | 'listenerGuards' | 'cpuMs'
 > & {
-  readonly context?: Pick<StepExchange['context'], 'settings'>;
-  readonly credentials?: StepExchange['credentials'];
-  readonly client: Pick<StepExchange['client'], 'address' | 'scheme' | 'authority'>;
+  readonly context?: Pick<FilterExchange['context'], 'settings'>;
+  readonly credentials?: FilterExchange['credentials'];
+  readonly client: Pick<FilterExchange['client'], 'address' | 'scheme' | 'authority'>;
   readonly rule:
-    | (Pick<NonNullable<StepExchange['rule']>, 'guards'> & {
+    | (Pick<NonNullable<FilterExchange['rule']>, 'guards'> & {
         readonly backends: { readonly entries: readonly BackendEntry[] };
       })
     | undefined;
@@ -65,7 +65,7 @@ export interface FilterResponse {
   readonly fields: Fields;
 }
 
-export function effectsOf(subject: FilterSubject): NonNullable<StepExchange['filterEffects']> {
+export function effectsOf(subject: FilterSubject): NonNullable<FilterExchange['filterEffects']> {
   return (subject.filterEffects ??= {
     backend: undefined,
     cache: directivesOf(subject),

@@ -4,7 +4,7 @@ import type { Block, BlockSettings, DenialPage } from '../../../shared/ir/snippe
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';
 import type { ControlServices } from '../access/compiled-control.js';
 import type { ServiceResponse } from '../exchange/attempts/service-call.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { SnippetExchange } from '../exchange/exchange.js';
 import { FieldList } from '../exchange/message/fields.js';
 import { PlainRequestHead } from '../exchange/message/heads.js';
 import { isAboutContent, isForwardable } from '../filters/external-auth/forwardable-fields.js';
@@ -48,7 +48,7 @@ export class SnippetAuthenticator implements Authenticator {
     this.strip = control.credentials && stripperOf(control.credentials, this.identityFields);
   }
 
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: SnippetExchange): Verdict | Promise<Verdict> {
     const selection = SnippetRun.of(exchange).selected.get(this.#control.snippets);
     if (!selection) return ANONYMOUS;
     const path = selection.settings.authRequest ?? '';
@@ -184,7 +184,11 @@ function locate(location: string, { state, server }: Selection): Block | undefin
 }
 
 /** `/public%2F..%2Fadmin` looks exempt, but a decoding backend serves `/admin`. The service decides about such a path. */
-function decides({ status }: Reply, { proxyPass }: BlockSettings, { originalPath }: StepExchange): boolean {
+function decides(
+  { status }: Reply,
+  { proxyPass }: BlockSettings,
+  { originalPath }: SnippetExchange,
+): boolean {
   return status >= 300 || !proxyPass || !hidesParentSegment(originalPath.split('?', 1)[0] ?? '');
 }
 

@@ -1,6 +1,6 @@
 import { hidesParentSegment } from '../../../shared/formats/http/path-readings.js';
 import type { Block, BlockSettings } from '../../../shared/ir/snippet.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { SnippetExchange } from '../exchange/exchange.js';
 import type { RequestHead } from '../exchange/message/heads.js';
 import { editHeaders, setProxyHeaders, isEditable } from './header-edits.js';
 import { SnippetRun, type SnippetState, type Selection } from './snippet-state.js';
@@ -18,7 +18,7 @@ export class AuthSnippetRun {
   readonly #selection: Selection | undefined;
 
   /** @param key the key of the authentication control */
-  constructor(block: Block, key: string, exchange: StepExchange) {
+  constructor(block: Block, key: string, exchange: SnippetExchange) {
     const state = SnippetRun.of(exchange).stateOf(key);
     const { uri, args } = state;
     const { reply, settings } = cpuMeter.run(exchange, () => new StatementRunner(block, state).run());

@@ -3,7 +3,7 @@ import type { ProxyPass } from '../../../shared/ir/snippet.js';
 import type { ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { SnippetExchange } from '../exchange/exchange.js';
 import { setAuthority, setProxyHeaders } from './header-edits.js';
 import { failingClosed, hasLeftLocation } from './snippet-control.js';
 import { type RequestTarget, type Selection, SnippetRun, type SnippetState } from './snippet-state.js';
@@ -20,7 +20,7 @@ export class ProxyPassControl {
     this.#services = services;
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: SnippetExchange): StepOutcome {
     const selection = SnippetRun.of(exchange).selected.get(this.#control.snippets);
     const pass = selection?.settings.proxyPass;
     // The Gateway's policy runs first, and the owner of a route must not take over its locations.

@@ -8,7 +8,7 @@ import { parseHttpDate } from '../../cache/semantics/http-date.js';
 import type { ArrivedResponse } from '../../cache/semantics/lifetime.js';
 import { restrictionOf } from '../../cache/sharing/gate.js';
 import { directivesOf, type SnippetStoring } from '../exchange/contracts/cache-directives.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { SnippetExchange } from '../exchange/exchange.js';
 import type { SnippetState } from './snippet-state.js';
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';
 
@@ -24,7 +24,7 @@ const misses = new Map<string, number>();
 const MAX_COUNTED_KEYS = 8192;
 
 /** Call it after access control, because a key may use the variables of `auth_request_set`. */
-export function directCache(exchange: StepExchange, selected: Iterable<SelectedBlock>): void {
+export function directCache(exchange: SnippetExchange, selected: Iterable<SelectedBlock>): void {
   const blocks = [...selected].filter(
     ({ settings: one }) =>
       one.cacheZone ?? one.cacheKey ?? one.cacheBypass ?? one.noCache ?? one.isCacheDisabled,

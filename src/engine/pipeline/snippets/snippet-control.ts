@@ -16,7 +16,7 @@ import {
 import { messageOf } from '../../../shared/util/errors.js';
 import type { CompiledControl, ControlServices } from '../access/compiled-control.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { SnippetExchange } from '../exchange/exchange.js';
 import { hostnameOf, type ResponseHead } from '../exchange/message/heads.js';
 import { allowsAddress } from './address-rules.js';
 import { editResponse } from './edit-response.js';
@@ -68,7 +68,7 @@ export class SnippetControl {
     this.#controlOf = controlOf;
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: SnippetExchange): StepOutcome {
     return failingClosed(exchange, () => {
       const state = SnippetRun.of(exchange).stateOf(this.#control.key);
       const server = this.#serverOf(state);
@@ -77,16 +77,16 @@ export class SnippetControl {
     });
   }
 
-  guardsNewPath(exchange: StepExchange): boolean {
+  guardsNewPath(exchange: SnippetExchange): boolean {
     const selected = SnippetRun.of(exchange).selected.get(this.#control.key);
     return selected !== undefined && hasLeftLocation(selected);
   }
 
-  ownsBackend(exchange: StepExchange): boolean {
+  ownsBackend(exchange: SnippetExchange): boolean {
     return SnippetRun.of(exchange).selected.get(this.#control.key)?.settings.proxyPass !== undefined;
   }
 
-  respond(exchange: StepExchange, head: ResponseHead): void {
+  respond(exchange: SnippetExchange, head: ResponseHead): void {
     const run = SnippetRun.of(exchange);
     const { key, program } = this.#control;
     // Nothing is selected if an earlier control has refused the request.
@@ -196,7 +196,7 @@ export class SnippetControl {
 
 /** Applies `proxy_set_header` of the locations that {@link SnippetControl} has selected. */
 export class ProxyHeaderControl {
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: SnippetExchange): StepOutcome {
     return failingClosed(exchange, () => {
       const { states, selected } = SnippetRun.of(exchange);
       const { request } = exchange;
@@ -244,7 +244,7 @@ function isRewrittenFor({ run: { rewriter }, namespace }: SnippetState): boolean
   return rewriter === ANY_NAMESPACE || rewriter === namespace;
 }
 
-function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client }: StepExchange): boolean {
+function isAllowed({ addresses, methodLimit }: BlockSettings, { request, client }: SnippetExchange): boolean {
   const rules =
     methodLimit && !methodLimit.methods.includes(request.method) ? methodLimit.addresses : addresses;
   return !rules || allowsAddress(rules, client.address);
@@ -255,7 +255,7 @@ function refuse({ exchange }: SnippetState, status: number, detail: string): Ste
   return RESPONDED;
 }
 
-export function failingClosed(exchange: StepExchange, run: () => StepOutcome): StepOutcome {
+export function failingClosed(exchange: SnippetExchange, run: () => StepOutcome): StepOutcome {
   try {
     return run();
   } catch (error) {

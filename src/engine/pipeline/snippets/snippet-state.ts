@@ -15,7 +15,7 @@ import {
   type VariableMap,
 } from '../../../shared/ir/snippet.js';
 import { cpuMeter } from '../../../shared/util/cpu-meter.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { SnippetExchange } from '../exchange/exchange.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { allowsAddress } from './address-rules.js';
 import { decodeUri } from './uri-text.js';
@@ -59,13 +59,13 @@ export interface RequestTarget {
   readonly isRewritten: boolean;
 }
 
-const runs = new WeakMap<StepExchange, SnippetRun>();
+const runs = new WeakMap<SnippetExchange, SnippetRun>();
 /** A compiled pattern lives as long as the part of the program that has it. */
 const searches = new WeakMap<object, Search>();
 
 /** What the snippets of one request have in common, whoever owns them. It survives a `rewrite` that leads to another rule. */
 export class SnippetRun {
-  readonly exchange: StepExchange;
+  readonly exchange: SnippetExchange;
   readonly authority: string;
   /** How often a rewritten path was routed again. */
   reroutes = 0;
@@ -76,12 +76,12 @@ export class SnippetRun {
   readonly states: SnippetState[] = [];
   #compiled = 0;
 
-  private constructor(exchange: StepExchange) {
+  private constructor(exchange: SnippetExchange) {
     this.exchange = exchange;
     this.authority = exchange.request.authority;
   }
 
-  static of(exchange: StepExchange): SnippetRun {
+  static of(exchange: SnippetExchange): SnippetRun {
     let run = runs.get(exchange);
     if (!run) {
       run = new SnippetRun(exchange);
@@ -119,7 +119,7 @@ export class SnippetRun {
 /** The variables of one request. Each namespace and trust level has its own, so that no owner reads or sets another's. */
 export class SnippetState implements VariableSources {
   readonly run: SnippetRun;
-  readonly exchange: StepExchange;
+  readonly exchange: SnippetExchange;
   readonly authority: string;
   readonly namespace: string;
   readonly level: TrustLevel;

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../../shared/ir/snippet.js';
-import type { StepExchange } from '../exchange/exchange.js';
+import type { SnippetExchange } from '../exchange/exchange.js';
 import { cookiePairsOf } from '../exchange/message/cookies.js';
 import type { Fields } from '../exchange/message/fields.js';
 import { hostnameOf } from '../exchange/message/heads.js';
@@ -11,7 +11,7 @@ import { newRequestId } from '../exchange/message/request-id.js';
 
 /** What the variables are read from. */
 export interface VariableSources {
-  readonly exchange: StepExchange;
+  readonly exchange: SnippetExchange;
   /** The `Host` header by which the request was routed. */
   readonly authority: string;
   /** The decoded path, after rewrites. */
@@ -156,12 +156,12 @@ function cookieIn(lines: readonly string[], name: string): string | undefined {
 }
 
 /** A header that an authenticator has written, never one that the client has sent. */
-function identityHeader({ caller }: StepExchange, name: string): string | undefined {
+function identityHeader({ caller }: SnippetExchange, name: string): string | undefined {
   return caller?.identity.find((_, index, flat) => index % 2 === 1 && flat[index - 1] === name);
 }
 
 /** A port requests certificates on behalf of all its hosts, so one counts only where `auth-tls-secret` has checked it. */
-function certificateOf(exchange: StepExchange): X509Certificate | undefined {
+function certificateOf(exchange: SnippetExchange): X509Certificate | undefined {
   const raw = exchange.context.clientCertificate?.raw;
   return raw && identityHeader(exchange, 'ssl-client-verify') !== undefined
     ? new X509Certificate(raw)
@@ -174,6 +174,6 @@ function claimedUser({ requestFields }: VariableSources): string | undefined {
 }
 
 /** The parts of an upstream key: `Service`, namespace, name, port. */
-function serviceOf({ backend, rule }: StepExchange): readonly string[] {
+function serviceOf({ backend, rule }: SnippetExchange): readonly string[] {
   return (backend ?? rule?.backends.entries[0])?.upstream?.key.split('/') ?? [];
 }

@@ -1,6 +1,6 @@
 import { messageOf } from '../../../../shared/util/errors.js';
 import { joinCallers } from '../client/caller.js';
-import type { StepExchange } from '../exchange.js';
+import type { AuthExchange, StepExchange } from '../exchange.js';
 import { FieldList, type Fields } from '../message/fields.js';
 import { isGrpc } from '../responses/grpc-response.js';
 import { type ResponseHead, PlainResponseHead } from '../message/heads.js';
@@ -17,7 +17,7 @@ export class AuthenticationGuard {
   readonly credentials: CredentialSource | undefined;
   readonly #authenticator: Authenticator;
   readonly #isObserver: boolean;
-  readonly #responseEdits = new WeakMap<StepExchange, (fields: Fields) => void>();
+  readonly #responseEdits = new WeakMap<AuthExchange, (fields: Fields) => void>();
 
   /** An observer identifies the caller but denies no request. */
   constructor(authenticator: Authenticator, isObserver = false) {
@@ -27,7 +27,7 @@ export class AuthenticationGuard {
     this.#isObserver = isObserver;
   }
 
-  admit(exchange: StepExchange): StepOutcome {
+  admit(exchange: AuthExchange): StepOutcome {
     const verdict = this.#authenticator.authenticate(exchange);
     if (!(verdict instanceof Promise)) return this.#settle(exchange, verdict) ? CONTINUE : RESPONDED;
     verdict
@@ -44,7 +44,7 @@ export class AuthenticationGuard {
     return SUSPENDED;
   }
 
-  respond(exchange: StepExchange, head: ResponseHead): void {
+  respond(exchange: AuthExchange, head: ResponseHead): void {
     this.#responseEdits.get(exchange)?.(head.fields);
   }
 
@@ -53,7 +53,7 @@ export class AuthenticationGuard {
   }
 
   /** Returns whether the request may continue. */
-  #settle(exchange: StepExchange, verdict: Verdict): boolean {
+  #settle(exchange: AuthExchange, verdict: Verdict): boolean {
     if (!verdict.allowed && !this.#isObserver) {
       refuse(exchange, verdict);
       return false;
@@ -64,7 +64,7 @@ export class AuthenticationGuard {
   }
 
   /** Some services name their headers only in the verdict, when an earlier filter has already trusted the client's. */
-  #accept(exchange: StepExchange, admission: Admission): boolean {
+  #accept(exchange: AuthExchange, admission: Admission): boolean {
     const { credentials } = exchange;
     const read = admission.editRequest && credentials?.earlyReads();
     this.#introduce(exchange, admission);
@@ -75,7 +75,7 @@ export class AuthenticationGuard {
     return !isReadTooEarly;
   }
 
-  #introduce(exchange: StepExchange, admission: Admission): void {
+  #introduce(exchange: AuthExchange, admission: Admission): void {
     const { identity, response = NOTHING, editRequest, editResponse } = admission;
     const { fields } = exchange.request;
     if (editRequest) editRequest(fields);
@@ -105,7 +105,7 @@ function addAll(fields: Pick<FieldList, 'add'>, flat: readonly string[]): void {
 }
 
 function refuse(
-  exchange: StepExchange,
+  exchange: AuthExchange,
   { status, detail, challenges, response: reply, suitsGrpc = false }: Denial,
 ): void {
   // A gRPC client can neither sign in nor read a non-gRPC response.
@@ -128,7 +128,7 @@ export function isDenied(exchange: StepExchange): boolean {
 }
 
 /** Sends the service's response to a request that it denied. */
-function deny(exchange: StepExchange, status: number, given: FieldList, body: Buffer): void {
+function deny(exchange: AuthExchange, status: number, given: FieldList, body: Buffer): void {
   const fields = given.toList();
   denied.add(exchange);
   addSessionCookies(exchange, given, fields.getAll('set-cookie'));

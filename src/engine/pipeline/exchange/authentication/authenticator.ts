@@ -1,7 +1,7 @@
 /** The contract of every authenticator: the methods of a policy, ExternalAuth filters and `auth_request` of snippets. */
 import type { Caller } from '../client/caller.js';
 import type { CredentialSource } from '../client/credentials.js';
-import type { StepExchange } from '../exchange.js';
+import type { AuthExchange } from '../exchange.js';
 import type { FieldList, Fields } from '../message/fields.js';
 import type { IdentityFields } from '../message/identity-fields.js';
 
@@ -15,7 +15,7 @@ export interface Authenticator extends CredentialSource {
   /**
    * Does not modify the request. Returns a promise only if the verdict is not known at once. A rejection fails closed.
    */
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict>;
+  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict>;
   /** Called when the authenticator is no longer used. */
   close?(): void;
 }

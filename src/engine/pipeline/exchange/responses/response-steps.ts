@@ -1,11 +1,11 @@
-import type { StepExchange, BackendEntry, ResponseStep, RuleEntry } from '../exchange.js';
+import type { AuthExchange, PipelineExchange, BackendEntry, ResponseStep, RuleEntry } from '../exchange.js';
 import type { ResponseHead } from '../message/heads.js';
 import { CpuLimitExceeded, cpuMeter } from '../../../../shared/util/cpu-meter.js';
 import type { Fields } from '../message/fields.js';
 import { StepFailure } from '../contracts/filter-effects.js';
 
 /** An exchange that has been routed. */
-interface RoutedExchange extends StepExchange {
+interface RoutedExchange extends PipelineExchange {
   readonly rule: RuleEntry | undefined;
   readonly backend: BackendEntry | undefined;
 }
@@ -31,7 +31,7 @@ export function applyResponseSteps(exchange: RoutedExchange, head: ResponseHead)
 }
 
 /** Runs `onBackendResponse` of the request's filters. */
-export function applyBackendHooks(exchange: StepExchange, head: ResponseHead): StepFailure | undefined {
+export function applyBackendHooks(exchange: PipelineExchange, head: ResponseHead): StepFailure | undefined {
   for (const hook of exchange.filterEffects?.backendHooks ?? []) {
     const failure = hook(exchange, head);
     if (failure) return failure;
@@ -76,7 +76,7 @@ function protectHeaders(fields: Fields): readonly (readonly [name: string, value
 /** Steps may change any header except those that frame the message. */
 function run(
   steps: readonly ResponseStep[],
-  exchange: StepExchange,
+  exchange: PipelineExchange,
   head: ResponseHead,
 ): StepFailure | undefined {
   if (steps.length === 0) return undefined;
@@ -104,7 +104,7 @@ function restoreLength({ contentLength, fields }: ResponseHead): void {
  * Has the response set the cookies of a login. They are written after the last response step, so no step can read or
  * change them, and the response leaves as private. A later call with the same `issuer` replaces its cookies.
  */
-export function addSessionCookies(exchange: StepExchange, issuer: object, cookies: readonly string[]): void {
+export function addSessionCookies(exchange: AuthExchange, issuer: object, cookies: readonly string[]): void {
   if (cookies.length > 0) (exchange.sessionCookies ??= new Map()).set(issuer, cookies);
 }
 

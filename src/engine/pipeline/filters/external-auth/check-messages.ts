@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { StepExchange } from '../../exchange/exchange.js';
+import type { AuthExchange } from '../../exchange/exchange.js';
 import { lastOf, ProtoWriter, readMessage, type ProtoField } from './protobuf.js';
 import { shortVersion } from '../../exchange/message/short-version.js';
 
@@ -36,7 +36,7 @@ export interface Denial {
 
 /** Encodes a `service.auth.v3.CheckRequest` for a request, with the headers that may be forwarded. */
 export function encodeCheckRequest(
-  exchange: StepExchange,
+  exchange: AuthExchange,
   headers: Iterable<readonly [string, string]>,
   body: Buffer | undefined,
 ): Buffer {

@@ -1,4 +1,4 @@
-import type { StepExchange } from '../../exchange/exchange.js';
+import type { AuthExchange } from '../../exchange/exchange.js';
 import { CLIENT_LEFT, type Verdict } from '../../exchange/authentication/authenticator.js';
 import { failed } from './authorization-outcome.js';
 
@@ -11,7 +11,7 @@ const NO_MEMORY = failed({ status: 503, detail: 'the memory budget is used up' }
  * of what the backend gets.
  */
 export function checkWithBody(
-  exchange: StepExchange,
+  exchange: AuthExchange,
   limit: number,
   callService: (body: Buffer | undefined) => Promise<Verdict>,
 ): Verdict | Promise<Verdict> {

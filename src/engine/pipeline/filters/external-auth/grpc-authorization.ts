@@ -1,7 +1,7 @@
 import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
 import type { UpstreamEndpoint } from '../../../../shared/ir/upstream.js';
 import { authorityOf } from '../../exchange/attempts/endpoint-names.js';
-import type { StepExchange } from '../../exchange/exchange.js';
+import type { AuthExchange } from '../../exchange/exchange.js';
 import { removeEverySpelling } from '../../exchange/message/field-spellings.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead, type ResponseHead } from '../../exchange/message/heads.js';
@@ -55,13 +55,13 @@ export class GrpcAuthorization implements Authenticator {
     this.#requestHeaders = new Set(filter.allowedRequestHeaders.map((name) => name.toLowerCase()));
   }
 
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
     return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
       this.#callService(exchange, body),
     );
   }
 
-  async #callService(exchange: StepExchange, body: Buffer | undefined): Promise<Verdict> {
+  async #callService(exchange: AuthExchange, body: Buffer | undefined): Promise<Verdict> {
     const message = framed(encodeCheckRequest(exchange, this.#allowedHeaders(exchange.request.fields), body));
     const { cdnLoop, rule } = exchange;
     const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, cdnLoop);

@@ -1,5 +1,5 @@
 import type { ExternalAuth } from '../../../../shared/ir/http-filter.js';
-import type { StepExchange } from '../../exchange/exchange.js';
+import type { AuthExchange } from '../../exchange/exchange.js';
 import { FieldList, type Fields } from '../../exchange/message/fields.js';
 import { PlainRequestHead } from '../../exchange/message/heads.js';
 import type { TimerWheel } from '../../../runtime/time/timer-wheel.js';
@@ -29,13 +29,13 @@ export class HttpAuthorization implements Authenticator {
     this.identityFields = new IdentityFields(this.#responseHeaders);
   }
 
-  authenticate(exchange: StepExchange): Verdict | Promise<Verdict> {
+  authenticate(exchange: AuthExchange): Verdict | Promise<Verdict> {
     return checkWithBody(exchange, this.#filter.forwardBodyBytes, (body) =>
       this.#callService(exchange, body),
     );
   }
 
-  async #callService(exchange: StepExchange, body: Buffer | undefined): Promise<Verdict> {
+  async #callService(exchange: AuthExchange, body: Buffer | undefined): Promise<Verdict> {
     const { request } = exchange;
     const head = new PlainRequestHead({
       method: request.method,
