@@ -56,7 +56,8 @@ export function remainingMs(
   { maxTtlMs = Infinity }: Pick<CachePolicy, 'maxTtlMs'>,
   nowMs: number,
 ): number {
-  return Math.min(stored.terms.lifetimeMs, maxTtlMs) - currentAge(stored, nowMs);
+  const remaining = Math.min(stored.terms.lifetimeMs, maxTtlMs) - currentAge(stored, nowMs);
+  return stored.terms.isPurged ? Math.min(0, remaining) : remaining;
 }
 
 /** The first value of a field. */

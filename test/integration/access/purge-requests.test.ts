@@ -61,6 +61,7 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
   for (const [line, headers, expected] of [
     ['PURGE /news/1', { 'x-purge-method': 'default' }, ['/news/1']],
     ['PURGE /news/12?page=2&utm_source=a', {}, ['/news/12?page=2']],
+    ['PURGE /news/1', { 'x-datadog-tags': '_dd.p.dm=-1', 'surrogate-capability': 'a=ESI/1.0' }, ['/news/1']],
     ['PURGE /news/*', {}, NEWS],
     ['PURGE /.*', { 'x-purge-method': 'regex' }, OWN],
     ['PURGE /news/.*', { 'x-purge-method': 'regex' }, NEWS],
@@ -89,6 +90,14 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
   it('refuses other clients, a wrong token, and an address that no trusted proxy has reported', async () => {
     for (const headers of [{}, { 'x-purge-token': hash('sha256', 'secret') }, { 'x-forwarded-for': CMS }])
       expect(await purge('PURGE /', headers, true)).to.deep.include({ status: 403, missed: [] });
+  });
+
+  it('refuses a PURGE with a selector that it does not read', async () => {
+    for (const name of ['x-url', 'surrogate-keys', 'x-surrogate-key', 'ykey-purge', 'key', 'x-purge-all'])
+      expect(await purge('PURGE /', { [name]: 'a', 'x-forwarded-for': CMS }), name).to.deep.include({
+        status: 400,
+        missed: [],
+      });
   });
 
   it('purges nothing for a request that it does not understand', async () => {

@@ -266,6 +266,34 @@ describeWithRedis('a Redis that fails and comes back', function () {
     expect(bodies).to.deep.equal([undefined, 'old', undefined]);
   });
 
+  it('keeps the other records when more patterns are retired than the history holds', async () => {
+    const running = await redis();
+    const options = { ...at(running.port), writeTimeoutMs: 30_000 };
+    const first = await connected(options);
+    const [uri, namespace] = ['http://a.test/page', 'cms'];
+    const variants = Array.from({ length: 10 }, (_, i) => `variant ${i}`);
+    for (const key of variants) await first.store(key, key, { uri, namespace });
+    for (const key of ['post-3-', 'post-750-']) await first.store(key, 'old', { namespace });
+    const ban = (pattern: string) =>
+      first.purge({ ...purgeOf({ by: 'everything' }), pattern, namespace, isOrdered: true });
+    for (let done = 0; done < 800; done += 200) {
+      await Promise.all(Array.from({ length: 200 }, (_, i) => ban(`post-${done + i}-`)));
+      await until(async () => (await command(running, 'EXISTS', 'test:1:default:sweep')) === 0);
+    }
+    const second = await connected(options);
+    for (const key of variants) expect(await second.host.loadFromTier({ key, uri }), key).to.equal(true);
+    for (const key of ['post-3-', 'post-750-']) expect(await second.loadFromTier(key)).to.equal(undefined);
+  });
+
+  it('keeps the other records after an earlier release has purged many long URLs', async () => {
+    const options = { ...at((await redis()).port), writeTimeoutMs: 30_000 };
+    const first = await connected(options);
+    await first.store('kept', 'old');
+    const paths = Array.from({ length: 510 }, (_, i) => `${'a'.repeat(200)}${i}${'b'.repeat(400)}`);
+    await Promise.all(paths.map((path) => first.purge(byUrl(path))));
+    expect(await (await connected(options)).loadFromTier('kept')).to.equal('old');
+  });
+
   it("can evict a URL's variants one by one, and loses them all in a purge", async () => {
     const running = await redis();
     const [first, second] = [await connected(at(running.port)), await connected(at(running.port))];

@@ -33,7 +33,6 @@ export interface PurgeForm extends SiteRequest {
   readonly parameters?: Record<string, string>;
   /** It selects the pages that agree with the given one in all of these. */
   readonly same: readonly (keyof Page)[];
-  readonly isSoft?: true;
 }
 
 export function purgeFormsOf({ namespace, host, folder, path, tag }: Page): readonly PurgeForm[] {
@@ -44,8 +43,8 @@ export function purgeFormsOf({ namespace, host, folder, path, tag }: Page): read
     { method: 'PURGE', path: `${folder}.*`, same: ['host', 'folder'] },
     { method: 'BAN', headers: { 'x-url': `(${tag}|none)$` }, same: ['host', 'tag'] },
     { method: 'BAN', headers: { 'cache-tags': tag }, same: ['host', 'tag'] },
-    { method: 'PURGE', headers: { 'xkey-softpurge': tag }, same: ['host', 'tag'], isSoft: true },
-    { method: 'PURGE', headers: { 'fastly-soft-purge': '1' }, same: ['host', 'path'], isSoft: true },
+    { method: 'PURGE', headers: { 'xkey-softpurge': tag }, same: ['host', 'tag'] },
+    { method: 'PURGE', headers: { 'fastly-soft-purge': '1' }, same: ['host', 'path'] },
     { parameters: { url: `http://${host}${path}` }, same: ['host', 'path'] },
     { parameters: { prefix: `http://${host}${folder}` }, same: ['host', 'folder'] },
     { parameters: { host }, same: ['host'] },

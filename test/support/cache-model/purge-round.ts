@@ -121,10 +121,6 @@ class PurgeRound {
     other.endLag();
     await this.#awaitDelivery([sender, other]);
     for (const each of selected) await this.#expectNothingPurged(other, each);
-    // A soft purge ends a lifetime, which is measured with the clock, so the page is replaced before that steps back.
-    if (form.isSoft)
-      for (const each of selected)
-        await Promise.all(this.#replicas.map((replica) => this.#read(replica, each)));
   }
 
   async #purge([sender, other]: Pair, page: Page, form: PurgeForm): Promise<readonly Page[]> {
@@ -148,7 +144,7 @@ class PurgeRound {
     // A killed process may not have written its latest objects.
     if (signal === 'SIGKILL') for (const { stored } of this.#replicas) stored.clear();
     const page = this.#pageOf('redis');
-    const forms = purgeFormsOf(page).filter(({ isSoft }) => !isSoft);
+    const forms = purgeFormsOf(page);
     await this.#purge([staying, leaving], page, forms[this.#dice.roll(forms.length)]!);
     await leaving.gateway.start();
     await this.#connect([staying, leaving]);

@@ -6,7 +6,7 @@ import { cacheKeyOf } from '../../../src/engine/cache/stores/cache-key.js';
 import { createStoreMemory } from '../../../src/engine/cache/stores/shared/create-store-memory.js';
 import { SharedStore } from '../../../src/engine/cache/stores/shared/shared-store.js';
 import type { Purge, PurgeTarget } from '../../../src/engine/cache/stores/purge.js';
-import type { StoredResponse } from '../../../src/engine/cache/stored-response.js';
+import { remainingMs, type StoredResponse } from '../../../src/engine/cache/stored-response.js';
 import { encodeRecord } from '../../../src/engine/cache/tiers/record.js';
 import type { BackingEvents, TierBacking } from '../../../src/engine/cache/tiers/tier-backing.js';
 import { TierHost } from '../../../src/engine/cache/tiers/tier-host.js';
@@ -215,6 +215,26 @@ export function describeLowerTier(name: string, bench: () => TierBench): void {
       const second = await another(first);
       expect(await second.loadFromTier('k')).to.equal('body');
       expect(found(second.memory, 'k')[0]?.terms.lifetimeMs).to.be.within(5_000, 10_000);
+    });
+
+    it('keeps a URL stale after a soft purge, also if the clock is set back', async () => {
+      const first = await start();
+      const { uri, arrivedAtMs } = await first.store('k', 'body', { arrivedAtMs: Date.now() - 100 });
+      await first.purge({ by: 'uri', value: uri, isSoft: true, atMs: Date.now(), isOrdered: true });
+      const second = await another(first);
+      expect(await second.loadFromTier('k')).to.equal('body');
+      for (const { memory } of [first, second])
+        expect(found(memory, 'k').map((each) => remainingMs(each, {}, arrivedAtMs))).to.deep.equal([0]);
+    });
+
+    it('purges a URL only in the namespace of the purge', async () => {
+      const first = await start();
+      const { uri } = await first.store('k', 'shop', { namespace: 'shop' });
+      await first.store('other', 'cms', { uri, namespace: 'cms' });
+      await first.purge({ by: 'uri', value: uri, namespace: 'cms', isSoft: false, atMs: 0, isOrdered: true });
+      const second = await another(first);
+      expect(await second.loadFromTier('k')).to.equal('shop');
+      expect(await second.host.loadFromTier({ key: 'other', uri })).to.equal(false);
     });
 
     it('never takes torn records, or those of another format, for what it has stored', async () => {

@@ -24,9 +24,13 @@ const PATTERN_HEADERS = ['x-url', 'x-ban-url'];
 const SOFT_HEADERS = ['fastly-soft-purge', 'xkey-softpurge'];
 /** The values of {@link METHOD_HEADERS} that plugins send. */
 const METHODS = ['default', 'exact', 'regex', 'tags'];
-/** The names of headers with which plugins select what to purge. */
-const SELECTOR =
-  /-(?:tags?|pattern|regex|expression)$|^(?:x-)?(?:purge|ban|invalidate)-(?:keys?|url|path|prefix)$/;
+/** The names of headers with which plugins select what to purge. Tracers add others, such as `X-Datadog-Tags`. */
+const SELECTORS = [
+  /^x-tags?$|-(?:pattern|regex|expression)$/,
+  /(?:^|-)(?:cache|purge|ban|invalidat\w+|surrogate|magento|varnish)-(?:.*-)?tags?$/,
+  /^(?:x-)?(?:purge|ban|invalidate|surrogate)-(?:keys?|urls?|path|prefix|all)$/,
+  /^(?:x-)?[xy]key(?:-|$)|^key$|^x-url$/,
+];
 const MAX_TAGS = 1024;
 const MAX_PATTERN_LENGTH = 1024;
 
@@ -62,7 +66,7 @@ function unknownSelectorOf(
   let unknown: string | undefined;
   fields.forEach((name) => {
     const isRead = method === 'BAN' && PATTERN_HEADERS.includes(name);
-    if (!isRead && SELECTOR.test(name)) unknown ??= `the header ${name}`;
+    if (!isRead && SELECTORS.some((selector) => selector.test(name))) unknown ??= `the header ${name}`;
   });
   return unknown;
 }

@@ -36,7 +36,7 @@ export function methodTap(exchange: Exchange, plan: CachePlan, now: () => number
     // Another namespace may serve the URL that a filter has chosen.
     const { namespace, keys } = plan;
     plan.store
-      .purge({ by: 'uri', value: keys.normalUri(chosen), isSoft: false, atMs, namespace })
+      .purge({ by: 'uri', value: keys.normalUri(chosen), isSoft: false, atMs, namespace, isOrdered: true })
       .catch(ignore);
   });
 }

@@ -32,6 +32,8 @@ export interface ResponseTerms {
   readonly isCookieless: boolean;
   /** The version of the application that sent the body, if the policy follows rollouts and the version is known. */
   readonly version?: string;
+  /** A soft purge has ended the lifetime, so the response is stale even if the clock is set back. */
+  readonly isPurged?: true;
 }
 
 /** The permission to store a response. */

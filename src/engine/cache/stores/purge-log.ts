@@ -1,20 +1,22 @@
 import { fnv1a } from '../../../shared/util/hash.js';
 import { copyBytes } from '../../transport/copy-bytes.js';
 import type { Cells } from './cells.js';
-import { matches, type Purge, type PurgeSubject, scopeOfTag } from './purge.js';
+import { matches, ownerOf, ownersOf, type Purge, type PurgeSubject, scopeOfTag } from './purge.js';
 
 const MOMENT = 0;
 /** The offset in the ring after the newest entry. */
 const RING_END = 1;
 const SLOTS_AT = 2;
-const SLOTS = 2048;
+const SLOTS = 1536;
+/** URLs are many, so namespaces and policies have slots of their own. Only their names are negative. */
+const OWNER_SLOTS = 512;
 
 /** The cells of a slot: the name that was purged last, the moment of that purge, and that of the last purge of another name. */
 const NAME = 0;
 const LAST = 1;
 const OTHER = 2;
 const CELLS = 3;
-export const PURGE_LOG_CELLS = SLOTS_AT + SLOTS * CELLS;
+export const PURGE_LOG_CELLS = SLOTS_AT + (SLOTS + OWNER_SLOTS) * CELLS;
 
 /** Each entry of the ring is a purge as JSON, followed by its length, its moment and the hash of its name. */
 const TRAILER_BYTES = 12;
@@ -49,18 +51,28 @@ export class PurgeLog {
     const cells = this.#cells;
     const moment = cells.get(MOMENT) + 1;
     const name = nameOf(purge);
+    this.#mark(name, moment);
+    if (purge.by === 'uri') this.#mark(hashOf(`urls ${ownerOf(purge)}`), moment);
+    this.#append(purge, moment, name);
+    cells.store(MOMENT, moment);
+  }
+
+  #mark(name: number, moment: number): void {
+    const cells = this.#cells;
     const at = positionOf(name);
     if (cells.get(at + NAME) !== name) cells.set(at + OTHER, cells.get(at + LAST));
     cells.set(at + NAME, name);
     cells.set(at + LAST, moment);
-    this.#append(purge, moment, name);
-    cells.store(MOMENT, moment);
   }
 
   /** Must not run concurrently with `record`. */
   hasPurged(response: PurgeSubject, since: number): boolean {
     if (this.#cells.get(MOMENT) === since) return false;
-    const names = namesOf(response).filter((name) => this.#mayHavePurged(name, since));
+    const isRecent = (name: number): boolean => this.#mayHavePurged(name, since);
+    const names = namesOf(response).filter(isRecent);
+    const url = hashOfUrl(response.uri);
+    if (isRecent(url) && ownersOf(response).some((owner) => isRecent(hashOf(`urls ${owner}`))))
+      names.push(url);
     return names.length > 0 && this.#ringMatches(response, names, since);
   }
 
@@ -124,20 +136,24 @@ const ALL_NAMESPACES = hashOf('*');
 
 /** The narrowest name that everything has which the purge can match. */
 function nameOf(purge: Purge): number {
-  if (purge.by === 'uri') return hashOf(purge.value);
+  if (purge.by === 'uri') return hashOfUrl(purge.value);
   if (purge.scope !== undefined) return hashOf(`policy ${purge.scope}`);
   return purge.namespace === undefined ? ALL_NAMESPACES : hashOf(`namespace ${purge.namespace}`);
 }
 
-function namesOf({ uri, namespace, tags }: PurgeSubject): readonly number[] {
+function namesOf({ namespace, tags }: PurgeSubject): readonly number[] {
   const scopes = tags.flatMap((tag) => scopeOfTag(tag) ?? []).map((scope) => hashOf(`policy ${scope}`));
-  return [hashOf(uri), hashOf(`namespace ${namespace}`), ALL_NAMESPACES, ...scopes];
+  return [hashOf(`namespace ${namespace}`), ALL_NAMESPACES, ...scopes];
 }
 
 function hashOf(name: string): number {
-  return fnv1a(name) | 0;
+  return fnv1a(name) | (1 << 31);
+}
+
+function hashOfUrl(uri: string): number {
+  return fnv1a(uri) >>> 1;
 }
 
 function positionOf(name: number): number {
-  return SLOTS_AT + ((name >>> 0) % SLOTS) * CELLS;
+  return SLOTS_AT + (name < 0 ? SLOTS + (-name % OWNER_SLOTS) : name % SLOTS) * CELLS;
 }

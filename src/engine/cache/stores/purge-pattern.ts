@@ -11,26 +11,27 @@ const MAX_STEPS = 40_000;
 const MAX_COMPILED = 512;
 const MAX_LITERALS = 32_768;
 
-const compiled = new BoundedMap<WholeTextRegex | string>(MAX_COMPILED);
+/** Each pattern's expression, or what is wrong with it. */
+export type CompiledPatterns = BoundedMap<WholeTextRegex | string>;
+
+const recent: CompiledPatterns = new BoundedMap(MAX_COMPILED);
 const literals = new BoundedMap<string>(MAX_LITERALS);
 
 /** Text that every match contains, or `''`. Most bans start with a path, so most URLs are ruled out without the expression. */
 export function literalOf(pattern: string): string {
   let literal = literals.get(pattern);
   if (literal !== undefined) return literal;
-  const [, start = '', next = ''] = /^\^?(?:\.\*)?([\w/%,=&~-]*)(.?)/s.exec(pattern) ?? [];
-  // A quantifier makes the last character optional. It may also follow a group or an escape that matches nothing.
-  literal = pattern.includes('|')
-    ? ''
-    : next === '' || next === '.' || next === '$'
-      ? start
-      : start.slice(0, -1);
+  const [, escaped = '', rest = ''] =
+    /^\^?(?:\.\*)?((?:[\w/%,=&~-]|\\[-/.?=:+&,%~])*)(.{0,2})/s.exec(pattern) ?? [];
+  const start = pattern.includes('|') ? '' : escaped.replaceAll('\\', '');
+  // A quantifier makes the last character optional. It may also follow flags or an escape that matches nothing.
+  literal = /^(?:$|[.$[]|\([^?])/.test(rest) ? start : start.slice(0, -1);
   literals.set(pattern, literal);
   return literal;
 }
 
 /** Returns the expression, or what is wrong with it. */
-function compile(pattern: string): WholeTextRegex | string {
+function compile(pattern: string, compiled = recent): WholeTextRegex | string {
   let result = compiled.get(pattern);
   if (result !== undefined) return result;
   try {
@@ -51,9 +52,9 @@ export function patternProblem(pattern: string): string | undefined {
 }
 
 /** If in doubt, a URI matches: purging too much costs a fetch, and purging too little serves outdated content. */
-export function matchesPattern(pattern: string, uri: string): boolean {
+export function matchesPattern(pattern: string, uri: string, compiled?: CompiledPatterns): boolean {
   if (!uri.includes(literalOf(pattern))) return false;
-  const regex = compile(pattern);
+  const regex = compile(pattern, compiled);
   const target = uri.slice(uri.indexOf('/', uri.indexOf('://') + 3));
   if (typeof regex === 'string' || regex.size * target.length > MAX_STEPS) return true;
   // Each URL has its own account, because the CPU limit of the request must not interrupt a purge.

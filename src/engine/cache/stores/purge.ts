@@ -1,6 +1,6 @@
 import { isRecord } from '../../../shared/util/is-record.js';
 import { currentAge, type StoredResponse } from '../stored-response.js';
-import { matchesPattern } from './purge-pattern.js';
+import { type CompiledPatterns, matchesPattern } from './purge-pattern.js';
 
 /** A request to remove stored responses. */
 export type Purge = {
@@ -12,6 +12,10 @@ export type Purge = {
   readonly position?: string;
   /** The second tier may keep responses with a validator, but they are not served before the backend confirms them. */
   readonly revalidates?: true;
+  /** Redis has not deleted the records of this purge by URL, so it stays in the history like a purge by tag. */
+  readonly keepsRecords?: true;
+  /** This prefix stands for a purge by URL whose records Redis has deleted. */
+  readonly isLongUrl?: true;
   /** A soft purge only marks responses as stale, so they are validated before or while they are served. */
   readonly isSoft: boolean;
   /** Restricts the purge to responses fetched by routes of this namespace. If absent, all namespaces are covered. */
@@ -50,6 +54,12 @@ export function ownerOf({ namespace, scope }: Pick<Purge, 'namespace' | 'scope'>
   return namespace ?? scope?.split('/', 1)[0] ?? '';
 }
 
+/** The owners of the purges that can select a response. */
+export function ownersOf({ namespace, tags }: PurgeSubject): readonly string[] {
+  const scopes = tags.flatMap((tag) => scopeOfTag(tag) ?? []);
+  return [...new Set(['', namespace, ...scopes.map((scope) => ownerOf({ scope }))])];
+}
+
 /** An ordered purge of all namespaces, for when the actual purges are unknown. */
 export function purgeOfEverything(atMs: number): Purge {
   return { by: 'everything', isSoft: false, atMs, isOrdered: true };
@@ -74,11 +84,13 @@ export function isMeant(response: Purgeable, purge: Purge): boolean {
 }
 
 /** Whether the purge selects the response, whenever that arrived. */
-export function matches(response: PurgeSubject, purge: Purge): boolean {
+export function matches(response: PurgeSubject, purge: Purge, compiled?: CompiledPatterns): boolean {
   const { uri, tags, namespace } = response;
   if (purge.namespace !== undefined && purge.namespace !== namespace) return false;
   if (purge.scope !== undefined && !tags.includes(scopeTag(purge.scope))) return false;
-  return isTarget(response, purge) && (purge.pattern === undefined || matchesPattern(purge.pattern, uri));
+  return (
+    isTarget(response, purge) && (purge.pattern === undefined || matchesPattern(purge.pattern, uri, compiled))
+  );
 }
 
 function isTarget({ uri, tags }: PurgeSubject, purge: PurgeTarget): boolean {
@@ -109,11 +121,12 @@ export function isPurge(given: unknown): given is Purge {
   );
 }
 
-/** Returns the response with its lifetime ended at `atMs` by a soft purge, or undefined if it had already expired. */
+/** Returns the response with its lifetime ended at `atMs` by a soft purge, or undefined if that changes nothing. */
 export function expiredAt(response: StoredResponse, atMs: number): StoredResponse | undefined {
   const { terms } = response;
-  const lifetimeMs = currentAge(response, atMs);
-  return terms.lifetimeMs > lifetimeMs ? { ...response, terms: { ...terms, lifetimeMs } } : undefined;
+  const lifetimeMs = Math.min(terms.lifetimeMs, currentAge(response, atMs));
+  if (lifetimeMs === terms.lifetimeMs && (terms.isPurged || lifetimeMs <= 0)) return undefined;
+  return { ...response, terms: { ...terms, lifetimeMs, isPurged: true } };
 }
 
 /** `host` is in lower case. If it includes a port, only that port matches. */

@@ -1,16 +1,17 @@
+import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { StoredResponse } from '../stored-response.js';
 import { ObjectSets } from '../stores/object-sets.js';
-import { literalOf } from '../stores/purge-pattern.js';
+import { type CompiledPatterns, literalOf } from '../stores/purge-pattern.js';
 import {
   expiredAt,
   matches,
   ownerOf,
+  ownersOf,
   type Purge,
   type PurgeSubject,
-  scopeOfTag,
   widened,
 } from '../stores/purge.js';
-import { logOf, precedes, URL_LOG } from './log-position.js';
+import { logOf, precedes } from './log-position.js';
 
 /** For each namespace, and for purges by URL. */
 export const MAX_PURGES = 20_000;
@@ -22,6 +23,8 @@ const MAX_ALIKE = 500;
 const MAX_INDEXED_LENGTH = 160;
 /** A URL with more slashes is compared with the whole history. */
 const MAX_SLASHES = 64;
+/** A worker needs a pattern once, but a tier needs those of several histories for every lookup. */
+const compiled: CompiledPatterns = new BoundedMap(10 * MAX_ALIKE);
 
 /**
  * The purges of a second tier. Every record is checked against them when it is loaded, so a tier needs no index by tag or
@@ -72,25 +75,21 @@ export class PurgeList {
   apply(response: StoredResponse, nowMs: number): StoredResponse | undefined {
     let left: StoredResponse | undefined = response;
     for (const purge of this.#candidates(response))
-      if (left && precedes(response, purge) && matches(response, purge)) left = purged(left, purge, nowMs);
+      if (left && precedes(response, purge) && matches(response, purge, compiled))
+        left = purged(left, purge, nowMs);
     return left;
   }
 
   /** Whether any purge selects the response, whichever came first. */
   selects(response: PurgeSubject): boolean {
-    return this.#candidates(response).some((purge) => matches(response, purge));
+    return this.#candidates(response).some((purge) => matches(response, purge, compiled));
   }
 
   #candidates(response: PurgeSubject): readonly Purge[] {
     const found: Purge[] = [];
     this.#urls.collect(response, found);
     if (this.#histories.size === 0) return found;
-    const owners = new Set(['', response.namespace]);
-    for (const tag of response.tags) {
-      const scope = scopeOfTag(tag);
-      if (scope !== undefined) owners.add(ownerOf({ scope }));
-    }
-    for (const owner of owners) this.#histories.get(owner)?.collect(response, found);
+    for (const owner of ownersOf(response)) this.#histories.get(owner)?.collect(response, found);
     return found;
   }
 
@@ -180,7 +179,7 @@ class History {
 }
 
 /** Something that every response has which the purge selects. A `path` begins at any slash of the URL. */
-function indexKeyOf(purge: Purge): readonly [kind: Purge['by'] | 'path', text: string] {
+export function indexKeyOf(purge: Purge): readonly [kind: Purge['by'] | 'path', text: string] {
   const literal = purge.pattern === undefined ? '' : literalOf(purge.pattern);
   const slash = literal.indexOf('/');
   if (slash >= 0) return ['path', literal.slice(slash, slash + MAX_INDEXED_LENGTH)];
@@ -194,9 +193,8 @@ function hostnameOf(text: string): string {
   return end < 0 ? text : text.slice(0, end);
 }
 
-/** Redis records a long URL as a prefix. */
 function isByUrl(purge: Purge): boolean {
-  return purge.by === 'uri' || logOf(purge) === URL_LOG;
+  return (purge.by === 'uri' && !purge.keepsRecords) || purge.isLongUrl === true;
 }
 
 /** One purge that covers what two of the same name cover. */

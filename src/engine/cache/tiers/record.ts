@@ -40,6 +40,17 @@ export function decodeRecord(key: string, record: Buffer): StoredRecord | undefi
   return { response: responseOf(description), body: record.subarray(bodyAt) };
 }
 
+/** Reads the description without the key, and so without verifying it. It must not be served. */
+export function peekRecord(record: Buffer): StoredResponse | undefined {
+  try {
+    if (record.readUInt32LE() !== RECORD_VERSION) return undefined;
+    const bodyAt = DESCRIPTION_AT + record.readUInt32LE(LENGTH_AT);
+    return responseOf(JSON.parse(record.toString('utf8', DESCRIPTION_AT, bodyAt)) as Description);
+  } catch {
+    return undefined;
+  }
+}
+
 function checksumOf(key: string, record: Buffer): number {
   return crc32(record.subarray(LENGTH_AT), crc32(key));
 }

@@ -1,3 +1,4 @@
+import type { StoredResponse } from '../stored-response.js';
 import type { Purge } from '../stores/purge.js';
 import type { FileHost, FileHostOptions } from './files/file-host.js';
 import type { TierAddress } from './lower-tier.js';
@@ -24,14 +25,15 @@ export interface TierBacking {
   readonly positions: readonly string[];
   /** Brings `positions` up to date, if it can. Never rejects. Absent if they are always current. */
   catchUp?(): Promise<void>;
+  /** Gives a record the later position up to which it has been checked in the background, if any. Never rejects. */
+  advance?(response: StoredResponse): Promise<StoredResponse>;
   /** Resolves with undefined if there is no record. */
   read(address: TierAddress): Promise<Buffer | undefined>;
   write(address: TierAddress, record: TierRecord): Promise<void>;
   remove(address: TierAddress): Promise<void>;
   /**
    * Stores a purge for later readers of these records, and publishes it to current ones. A purge by `uri`
-   * deletes everything under that URI at once, including objects that the purge would spare, which costs
-   * hits.
+   * is usually applied to the records at once instead.
    */
   purge(purge: Purge): Promise<void>;
   close(): Promise<void>;
@@ -54,6 +56,8 @@ export interface BackingEvents {
   readonly reset?: () => void;
   /** Purges of other replicas were missed and cannot be recovered, so nothing in memory can be trusted. */
   readonly missedPurges?: () => void;
+  /** Whether a known purge removes or changes a record. */
+  readonly covers?: (response: StoredResponse) => boolean;
   /** Whether the object under the key has had hits in memory. Such objects are in use, so they are not evicted first. */
   readonly isInMemory: (key: string) => boolean;
 }

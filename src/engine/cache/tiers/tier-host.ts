@@ -78,7 +78,8 @@ export class TierHost {
         this.#purges.add(purge);
         if (!mayBeInMemory) return;
         this.#purgeMemory(purge);
-        if (purge.by === 'uri') this.#removeLateWrites(purge.value).catch(() => undefined);
+        if (purge.by === 'uri' && !purge.keepsRecords)
+          this.#removeLateWrites(purge.value).catch(() => undefined);
       },
       recorded: (purge, isLast) => {
         this.#purges.end(purge, isLast);
@@ -89,6 +90,7 @@ export class TierHost {
       missedPurges: () => {
         this.#purgeMemory(purgeOfEverything(now()));
       },
+      covers: (response) => this.#purges.covers(response),
       isInMemory: (key) => memory.peek(cacheKeyOf(key)).some((object) => memory.hitsOf(object) > 0),
     });
     this.#files = this.backing.hostFiles?.({ memory, keep: (address) => this.keep(address) });
@@ -139,8 +141,8 @@ export class TierHost {
     const since = this.#memory.moment;
     if (!(await this.#arrivals.complete())) return false;
     const found = await this.#read(address);
-    const response = found && this.#purges.applyToRecord(found.response);
-    if (!response) return false;
+    const response = found && (await this.#applyPurges(found.response));
+    if (!found || !response) return false;
     const key = cacheKeyOf(address.key);
     const [known] = this.#memory.peek(key);
     if (known && !replaces(address, response, known.response)) return false;
@@ -193,6 +195,12 @@ export class TierHost {
     await this.backing.close();
   }
 
+  async #applyPurges(response: StoredResponse): Promise<StoredResponse | undefined> {
+    const left = this.#purges.applyToRecord(response);
+    if (left === response || !this.backing.advance) return left;
+    return this.#purges.applyToRecord(await this.backing.advance(response));
+  }
+
   #purgeMemory(purge: Purge): void {
     this.#purges.trackScan(purge, this.#memory.purge({ ...purge, atMs: this.#now(), isOrdered: true }));
   }
@@ -205,7 +213,7 @@ export class TierHost {
     for (const key of this.#recentKeys.get(uri) ?? []) {
       const bytes = await this.backing.read({ key, uri });
       const response = bytes && decodeRecord(key, bytes)?.response;
-      if (response && this.#purges.applyToRecord(response) !== response) await this.#drop({ key, uri });
+      if (response && this.#purges.covers(response)) await this.#drop({ key, uri });
     }
   }
 

@@ -58,7 +58,10 @@ export class TierPurges {
 
   /** Whether a record with these positions would count as older than a purge that is already known. */
   wouldCover(response: StoredResponse, positions: readonly string[]): boolean {
-    const record = { ...response, positions };
+    return this.covers({ ...response, positions });
+  }
+
+  covers(record: StoredResponse): boolean {
     return this.applyToRecord(record) !== record;
   }
 

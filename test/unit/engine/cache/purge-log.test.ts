@@ -48,6 +48,14 @@ describe('PurgeLog', () => {
       );
     });
 
+  it("keeps one namespace's purges by URL from the fetches of another", () => {
+    const log = logOf(2_048);
+    for (let i = 0; i < 20_000; i++)
+      log.record({ by: 'uri', value: `http://a.test/x/${i}`, scope: 'cms/p', isSoft: false, atMs: 0 });
+    expect(log.hasPurged({ uri: uris[0]!, tags: [], namespace: 'shop' }, 0)).to.equal(false);
+    expect(log.hasPurged({ uri: uris[0]!, tags: [scopeTag('cms/p')], namespace: 'cms' }, 0)).to.equal(true);
+  });
+
   it("keeps one namespace's flood of purges from the fetches of another", () => {
     const log = logOf(2_048);
     for (let i = 0; i < 20_000; i++)
@@ -59,7 +67,7 @@ describe('PurgeLog', () => {
 
 describe('the pattern of a purge', () => {
   it('matches like a regular expression, although most URLs are ruled out by its start', () => {
-    const atom = fc.constantFrom('/', 'a', 'b', '-', '.', '[ab]', '(?:ab)', '\\.');
+    const atom = fc.constantFrom('/', 'a', 'b', '-', '.', '[ab]', '(?:ab)', '(a)', '\\/', '\\-', '\\.');
     const pattern = fc
       .tuple(
         fc.constantFrom('', '^', '.*'),
@@ -79,6 +87,18 @@ describe('the pattern of a purge', () => {
 });
 
 describe('a write', () => {
+  it('invalidates the URL that a filter has chosen although the clock was set back', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({ path: '/page' }, { headers: { 'cache-control': 'max-age=600' }, body: 'old' });
+    harness.nowMs -= 60_000;
+    const admit = harness.cache.admit.bind(harness.cache);
+    const filterEffects = { cache: { keyUrl: { target: '/page' } } };
+    harness.cache.admit = (exchange) => admit(Object.assign(exchange, { filterEffects }));
+    harness.sendRequest({ method: 'PUT', path: '/page?x=1' });
+    harness.cache.admit = admit;
+    expect(harness.send({ path: '/page' }).ended).to.equal(false);
+  });
+
   it('invalidates although the clock was set back', () => {
     const harness = new CacheHarness();
     harness.sendRequest({}, { headers: { 'cache-control': 'max-age=600' }, body: 'old' });

@@ -50,6 +50,7 @@ const WRITABLE = 8;
 const ANONYMOUS = 16;
 const COOKIELESS = 32;
 const VERSIONED = 64;
+const PURGED = 128;
 
 /** The length of what follows a name and a value in a field line. */
 const SEPARATOR_LENGTH = 2;
@@ -150,6 +151,7 @@ function writeNumbers(floats: Float64Array, at: number, response: StoredResponse
     (terms.negative ? NEGATIVE : 0) |
     (terms.isAnonymous ? ANONYMOUS : 0) |
     (terms.isCookieless ? COOKIELESS : 0) |
+    (terms.isPurged ? PURGED : 0) |
     (terms.version === undefined ? 0 : VERSIONED) |
     (areWritable(response.fields) ? WRITABLE : 0);
   floats[at + FIELDS] = response.fields.length;
@@ -248,7 +250,8 @@ export class DescriptionReader {
       staleWhileRevalidateMs: this.#optionalNumber(WHILE_REVALIDATE),
       staleIfErrorMs: this.#optionalNumber(IF_ERROR),
     });
-    return version === undefined ? terms : { ...terms, version };
+    const versioned = version === undefined ? terms : { ...terms, version };
+    return (flags & PURGED) === 0 ? versioned : { ...versioned, isPurged: true };
   }
 
   #selectors(): readonly Selector[] {

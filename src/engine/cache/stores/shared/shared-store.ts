@@ -354,7 +354,7 @@ function purgeSlots(
     const facts = new DescriptionReader(memory, slot).facts();
     if (!isMeant(facts, purge)) continue;
     if (!purge.isSoft) index.remove(slot);
-    else if (facts.freshUntilMs <= purge.atMs || !expire(memory, index, { slot, atMs: purge.atMs })) continue;
+    else if (!expire(memory, index, { slot, atMs: purge.atMs }) || facts.freshUntilMs <= purge.atMs) continue;
     purged++;
   }
   return purged;

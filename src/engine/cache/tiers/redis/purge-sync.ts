@@ -16,6 +16,7 @@ import { PurgeChannel } from './purge-channel.js';
 import { type PurgeMessage, TIER_ONLY } from './purge-message.js';
 import { type Entry, PurgeStream } from './purge-stream.js';
 import { digestOf, type RedisKeys } from './redis-keys.js';
+import type { RedisRecords } from './redis-records.js';
 
 /**
  * Detects that the data in Redis has moved to another server process. After a restart or a failover, the latest writes may be
@@ -64,6 +65,7 @@ interface PurgeSyncOptions {
   readonly client: RedisClient;
   readonly subscriber: RedisClient;
   readonly keys: RedisKeys;
+  readonly records: Pick<RedisRecords, 'mustKeep'>;
   readonly logger: Logger;
   readonly events: BackingEvents;
   /** How long other replicas may need to reconnect after a restart of Redis, in ms. */
@@ -159,12 +161,21 @@ export class PurgeSync {
    * when Redis is full: connected replicas have the purge then, but replicas that connect later would not.
    */
   async purge(purge: Purge): Promise<{ readonly unrecorded: unknown } | undefined> {
+    const mayKeep = purge.by === 'uri' && purge.value.length <= MAX_URL_LENGTH;
+    if (!mayKeep || !(await this.#options.records.mustKeep(purge.value, purge).catch(() => false)))
+      return this.#send(purge);
+    // Without a stream entry, only the deletion protects replicas that connect later.
+    return (await this.#send({ ...purge, keepsRecords: true })) && this.#send(purge);
+  }
+
+  async #send(purge: Purge): Promise<{ readonly unrecorded: unknown } | undefined> {
     const message = { from: this.#self, serial: this.#serial++, purge };
     const entry = entryOf(message);
     await this.#unlink(entry);
     const result = await this.#record(entry).catch((unrecorded: unknown) => ({ unrecorded }));
     const isRecorded = typeof result === 'string';
-    if (isRecorded && purge.isOrdered) this.#options.events.purged(purgeOf({ id: result, message }), false);
+    if (isRecorded && (purge.isOrdered || purge.keepsRecords))
+      this.#options.events.purged(purgeOf({ id: result, message }), false);
     await this.#channel.publish({ ...message, ...(isRecorded && { id: result }) });
     return isRecorded ? undefined : result;
   }
@@ -323,13 +334,17 @@ function positionAt(log: number, id: string): string {
 }
 
 function purgeOf({ id, message: { digest, purge } }: Entry): Purge {
-  const log = purge.by === 'uri' || digest !== undefined ? URL_LOG : MAIN_LOG;
-  return purge.isOrdered ? { ...purge, position: positionAt(log, id) } : purge;
+  const log = (purge.by === 'uri' && !purge.keepsRecords) || digest !== undefined ? URL_LOG : MAIN_LOG;
+  return {
+    ...purge,
+    ...(purge.isOrdered && { position: positionAt(log, id) }),
+    ...(log === URL_LOG && purge.by === 'prefix' && { isLongUrl: true }),
+  };
 }
 
 /** A message in the form in which it is recorded. */
 function entryOf({ from, serial, purge }: PurgeMessage): PurgeMessage {
-  if (purge.by !== 'uri') return { from, serial, purge };
+  if (purge.by !== 'uri' || purge.keepsRecords) return { from, serial, purge };
   const digest = digestOf(purge.value);
   if (purge.value.length <= MAX_URL_LENGTH) return { from, serial, digest, purge };
   // A slice would keep the whole URL in memory.

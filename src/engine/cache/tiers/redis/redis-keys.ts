@@ -13,6 +13,8 @@ export class RedisKeys {
   readonly server: string;
   /** The hash of the namespaces and policies that have purged. */
   readonly purgeOwners: string;
+  /** The lock of the replica that sweeps the records. */
+  readonly sweep: string;
   readonly #prefix: string;
 
   constructor(keyPrefix: string, cache: string) {
@@ -21,6 +23,19 @@ export class RedisKeys {
     this.urlPurges = `${this.#prefix}:url-purges`;
     this.server = `${this.#prefix}:server`;
     this.purgeOwners = `${this.#prefix}:purge-owners`;
+    this.sweep = `${this.#prefix}:sweep`;
+  }
+
+  /** Whether a key holds the records of a URL, a single record, or none of this cache. */
+  kindOf(key: string): 'url' | 'record' | undefined {
+    const name = key.startsWith(`${this.#prefix}:`) ? key.slice(this.#prefix.length + 1) : '';
+    if (/^[\w-]{22}$/.test(name)) return 'url';
+    return /^(?:record|series):[\w-]{22}$/.test(name) ? 'record' : undefined;
+  }
+
+  /** The position up to which a sweep has found no purge of a record. */
+  checkpoint(record: string): string {
+    return `${this.#prefix}:checkpoint:${digestOf(record)}`;
   }
 
   /** The stream with a copy of one namespace's purges. */

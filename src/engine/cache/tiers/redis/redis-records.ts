@@ -1,9 +1,13 @@
 import { randomBytes } from 'node:crypto';
+import { Cluster } from 'ioredis';
 
 import { BoundedMap } from '../../../../shared/util/collections/bounded-map.js';
 import { messageOf } from '../../../../shared/util/errors.js';
+import type { StoredResponse } from '../../stored-response.js';
+import { isMeant, ownerOf, type Purge } from '../../stores/purge.js';
 import { isSeriesKey } from '../../stores/series-key.js';
 import type { TierAddress } from '../lower-tier.js';
+import { peekRecord } from '../record.js';
 import type { TierRecord } from '../tier-backing.js';
 import type { RedisClient } from './create-client.js';
 import { digestOf, type RedisKeys } from './redis-keys.js';
@@ -15,6 +19,10 @@ const MIN_GENERATION_MS = 7 * 86_400_000;
 /** Enough for a variant index and the usual encodings. Each replica adds a few more before it notices. */
 const MAX_HASH_RECORDS = 8;
 const MAX_FULL_HASHES = 32_768;
+/** Describing a hash transfers its bodies, and earlier releases did not limit its size. */
+const MAX_DESCRIBED_RECORDS = 2 * MAX_HASH_RECORDS;
+const MAX_DESCRIPTION_BYTES = 64 * 1024;
+const SCAN_COUNT = 100;
 
 /**
  * The layout of records in Redis. The objects of a URL are the fields of one hash, so a purge deletes them without knowing their keys.
@@ -70,6 +78,35 @@ export class RedisRecords {
       this.#client.unlink(this.#keyOf(key)),
       isSeriesKey(key) ? undefined : this.#client.hdel(this.#hashOf(uri), digestOf(key)),
     ]);
+  }
+
+  /** Whether deleting the records of a URL would remove more than the purge asks for. */
+  async mustKeep(uri: string, purge: Purge): Promise<boolean> {
+    if (!purge.isSoft && ownerOf(purge) === '') return false;
+    const hash = this.#hashOf(uri);
+    if (purge.isSoft) return (await this.#sizeOf(hash)) > 0;
+    return (await this.describe(hash)).some((response) => !response || !isMeant(response, purge));
+  }
+
+  /** Yields the keys that hold records, a few at a time. */
+  async *scan(): AsyncGenerator<readonly string[]> {
+    for (const server of this.#client instanceof Cluster ? this.#client.nodes('master') : [this.#client]) {
+      let cursor = '0';
+      do {
+        const [next, keys] = await server.scan(cursor, 'COUNT', SCAN_COUNT);
+        cursor = next;
+        yield keys.filter((key) => this.#keys.kindOf(key) !== undefined);
+      } while (cursor !== '0');
+    }
+  }
+
+  /** Describes the records under a Redis key. Undefined stands for unknown ones, such as those of a generation. */
+  async describe(key: string): Promise<readonly (StoredResponse | undefined)[]> {
+    if (this.#keys.kindOf(key) === 'record')
+      return [peekRecord(await this.#client.getrangeBuffer(key, GENERATION_LENGTH, MAX_DESCRIPTION_BYTES))];
+    const size = await this.#sizeOf(key);
+    if (size > MAX_DESCRIBED_RECORDS) return [undefined];
+    return size === 0 ? [] : Object.values(await this.#client.hgetallBuffer(key)).map(peekRecord);
   }
 
   /** An ACL that lists single commands may lack this one. */

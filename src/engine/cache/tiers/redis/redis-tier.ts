@@ -1,6 +1,8 @@
 import type { Logger } from '../../../../shared/telemetry/logger.js';
 import { messageOf } from '../../../../shared/util/errors.js';
+import type { StoredResponse } from '../../stored-response.js';
 import type { Purge } from '../../stores/purge.js';
+import { MAIN_LOG } from '../log-position.js';
 import type { TierAddress } from '../lower-tier.js';
 import { MissedPurges } from '../missed-purges.js';
 import { OutdatedRecords } from '../outdated-records.js';
@@ -11,6 +13,7 @@ import type { RedisOptions } from '../tier-options.js';
 import { createClient, describeEndpoints, dropConnection, type RedisClient } from './create-client.js';
 import { FetchLocks } from './fetch-locks.js';
 import { PurgeSync } from './purge-sync.js';
+import { RecordSweep } from './record-sweep.js';
 import { describeFault, redisFault } from './redis-fault.js';
 import { RedisKeys } from './redis-keys.js';
 import { RedisRecords } from './redis-records.js';
@@ -32,6 +35,7 @@ export class RedisTier implements TierBacking {
   readonly #endpoints: string;
   readonly #records: RedisRecords;
   readonly #sync: PurgeSync;
+  readonly #sweep: RecordSweep;
   readonly #log: ProblemLog;
   readonly #missed = new MissedPurges();
   readonly #outdated = new OutdatedRecords();
@@ -56,12 +60,21 @@ export class RedisTier implements TierBacking {
     });
     this.locks = new FetchLocks(this.#client, keys);
     this.#records = new RedisRecords(this.#client, keys);
+    this.#sweep = this.#createSweep(keys);
     this.#sync = new PurgeSync({
       client: this.#client,
       subscriber: createClient(options),
       keys,
+      records: this.#records,
       logger,
-      events,
+      events: {
+        ...events,
+        purged: (purge, mayBeInMemory) => {
+          events.purged(purge, mayBeInMemory);
+          // The history that a new replica reads has been counted by others.
+          if (this.#sync.isComplete) this.#sweep.count(purge);
+        },
+      },
       reconnectMs: 2 * retry.maxMs + 1_000,
       onSynced: () => {
         this.#log.settle('Redis is in use again', this.#log.is(UNREACHABLE) ? 0 : QUIET_MS);
@@ -91,6 +104,10 @@ export class RedisTier implements TierBacking {
     // A purge that is not known yet may apply to the record.
     if (!this.#sync.isComplete || this.#outdated.has(address)) return undefined;
     return this.#try(() => this.#records.read(address));
+  }
+
+  advance(response: StoredResponse): Promise<StoredResponse> {
+    return this.#try(() => this.#sweep.advance(response)).catch(() => response);
   }
 
   write(address: TierAddress, record: TierRecord): Promise<void> {
@@ -127,6 +144,18 @@ export class RedisTier implements TierBacking {
     this.#sync.close();
     this.#client.disconnect();
     return Promise.resolve();
+  }
+
+  #createSweep(keys: RedisKeys): RecordSweep {
+    return new RecordSweep({
+      client: this.#client,
+      keys,
+      records: this.#records,
+      catchUp: () => this.catchUp(),
+      clearedUpTo: (response) =>
+        this.#events.covers?.(response) === false ? this.positions[MAIN_LOG] : undefined,
+      onError: (error) => this.#fail(error),
+    });
   }
 
   /** After a failure, Redis may hold an older version than clients have seen. It is removed when Redis is back. */

@@ -112,9 +112,10 @@ describe('a purge', () => {
     } as StoredResponse;
     expect(expiredAt(response, 30)).to.deep.equal({
       ...response,
-      terms: { lifetimeMs: 20, mustRevalidate: true },
+      terms: { lifetimeMs: 20, mustRevalidate: true, isPurged: true },
     });
-    expect([expiredAt(response, 60), expiredAt(response, 70)]).to.deep.equal([undefined, undefined]);
+    expect(expiredAt(response, 70)?.terms).to.include({ lifetimeMs: 50, isPurged: true });
+    expect(expiredAt(expiredAt(response, 30)!, 40)).to.equal(undefined);
   });
 });
 

@@ -42,6 +42,19 @@ describe('PurgeList', () => {
     );
   });
 
+  it('tells patterns apart whose paths are escaped', () => {
+    const list = new PurgeList();
+    for (let i = 0; i < 2_000; i++)
+      list.add({
+        by: 'everything',
+        pattern: String.raw`^\/blog\/post\-${i}(\?.*)?$`,
+        isSoft: false,
+        atMs: 9,
+      });
+    const isKept = (path: string) => list.apply(storedOf(path, 0, { arrivedAtMs: 1 }), 10) !== undefined;
+    expect(['blog/post-7?a', 'blog/post-7000'].map(isKept)).to.deep.equal([false, true]);
+  });
+
   it("keeps one namespace's flood of purges from the records of another", () => {
     const list = new PurgeList(3);
     list.add({ by: 'tag', value: 'red', namespace: 'shop', atMs: 1, isSoft: false });
