@@ -1,4 +1,4 @@
-# Permissions in the pods' namespace: the leader Lease, the shared session keys, the record of hostnames,
+# Permissions in the pods' namespace: the leader Lease, the shared session keys, the records of hostnames and purges,
 # discovery of the other replicas, and deletion of Services that were created for a Gateway.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -26,6 +26,10 @@ rules:
     resources: [configmaps]
     resourceNames: [trickster-gateway-hostnames]
     verbs: [get, list, watch, update]
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [trickster-gateway-purges]
+    verbs: [get, patch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]

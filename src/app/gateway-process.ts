@@ -158,7 +158,7 @@ export class GatewayProcess {
     this.#listenerReport = new ListenerReport(this.#logger);
     this.#classKeys = new ClassSessionKeys(this.#logger);
     this.#purges = new CachePurges({
-      purger: container.get(TOKENS.Engine),
+      purger: { purge: (request) => this.#diskCatchUp.purge(request) },
       reports: environment.writers.purges,
       clock: container.get(TOKENS.Clock),
       logger: this.#logger,
@@ -168,6 +168,7 @@ export class GatewayProcess {
       diskCaches: Object.keys(caches).filter((name) => caches[name]?.tier?.provider === 'filesystem'),
       hasReplicas: !isStandalone && kubernetes.publishedService !== undefined,
       cachePurges: this.#purges,
+      times: environment.purgeTimes,
       purger: container.get(TOKENS.Engine),
       logger: this.#logger,
     });
@@ -264,6 +265,7 @@ export class GatewayProcess {
       statuses: () => [...statuses.list(), ...this.#purges.statuses()],
       configurationProblems: () => [...this.#reloadReport.problems, ...controlProblems(this.#options$.value)],
       sourceProblems: () => [...this.#problems, ...describeGaps(this.#gaps.filter(isReported))],
+      purger: this.#diskCatchUp,
       tokens: this.#environment.tokens,
       replicas: this.#environment.replicas,
       sessionKeys: () => this.#sessionKeys,

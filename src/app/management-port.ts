@@ -29,6 +29,7 @@ import { adviceHandlers } from '../tools/management/advice-handlers.js';
 import { defaultCacheBytes } from '../options/default-sizes.js';
 import { processLimits } from '../shared/util/process/process-limits.js';
 import type { Environment } from './environment/environment.js';
+import type { CachePurger } from '../shared/ir/purge-request.js';
 import { PurgeRelay, RELAY_PATH } from './purge-relay.js';
 
 /** The state of the process that the management port shows. */
@@ -39,6 +40,7 @@ export interface ProcessState extends Pick<ManagementView, 'readiness' | 'status
   readonly configurationProblems: () => readonly Problem[];
   /** Of the files, or of the connection to the API server. */
   readonly sourceProblems: () => readonly string[];
+  readonly purger: CachePurger;
   readonly tokens: TokenReviewer | undefined;
   readonly replicas: Environment['replicas'];
   readonly sessionKeys: () => readonly string[];
@@ -91,7 +93,7 @@ export async function openManagementPort(
       ...adviceHandlers(createAdvisor(container, name)),
       ...dashboardFiles(),
     },
-    actions: { '/trickster/purge': purgeAction(engine, container.get(TOKENS.Logger)) },
+    actions: { '/trickster/purge': purgeAction(state.purger, container.get(TOKENS.Logger)) },
     signedActions: relayActions(container, { ...state, name, port: options.port }),
     gate: new TokenGate({
       tokenFile: options.tokenFile,

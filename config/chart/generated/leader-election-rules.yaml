@@ -48,6 +48,15 @@ rules:
       - watch
       - update
   - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    resourceNames:
+      - trickster-gateway-purges
+    verbs:
+      - get
+      - patch
+  - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices

@@ -24,6 +24,7 @@ import type { ClusterAccess, ClusterConnection } from './cluster-access.js';
 import { ClusterWriters } from './cluster-writers.js';
 import type { Environment, ObjectSources } from './environment.js';
 import { RolloutCheck } from './rollout-check.js';
+import { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import { listReplicas } from '../../control-plane/purges/replica-names.js';
 
 /** The cluster mode. Throws ERR_ENVIRONMENT when there is no configuration for a connection. */
@@ -56,6 +57,7 @@ export function connectCluster(connection: ClusterConnection, client = httpClien
         }),
     tokens: { review: (token, namespace) => reviewToken(client, token, namespace) },
     replicas,
+    ...(!options.isReadOnly && { purgeTimes: new PurgeTimes(client, access.hostRecord.namespace) }),
     findMissing: (outcome, isLeading) =>
       // The leader's own statuses are authoritative. A read-only replica could wait forever on a status that
       // is never corrected.

@@ -10,6 +10,7 @@ import type { Leadership } from '../../control-plane/kube/election/leadership.js
 import type { ResourceSource } from '../../control-plane/kube/watch/resource-source.js';
 import type { TokenReviewer } from '../../tools/management/action-gate.js';
 import type { PurgeReports } from '../../control-plane/purges/purge-report.js';
+import type { PurgeTimes } from '../../control-plane/purges/purge-times.js';
 import type { Replica } from '../../control-plane/purges/replica-names.js';
 
 /**
@@ -28,6 +29,8 @@ export interface Environment {
   readonly tokens?: TokenReviewer;
   /** Lists the replicas; undefined if they are unknown. Absent without a cluster. */
   readonly replicas?: () => Promise<readonly Replica[] | undefined>;
+  /** Absent without a cluster, and in a read-only replica. */
+  readonly purgeTimes?: PurgeTimes;
   /** Describes what an outcome shows as not served although it should be. Another replica may serve it. */
   findMissing(outcome: Pick<PassOutcome, 'cluster' | 'statuses'>, isLeading: boolean): readonly string[];
   /** Rejects with ERR_CONFIG_INVALID if the input is unsafe to start with. Absent in a cluster. */

@@ -55,7 +55,9 @@ export class MemoryApi {
     await this.#enter(`PATCH ${path}`, signal);
     const before = this.objects.get(path);
     if (before === undefined) throw refusal(`PATCH ${path}`, 404, { reason: 'NotFound' });
-    return this.put(path, { ...before, ...patch.body });
+    const [old, added] = [before['data'], valueAt(patch.body, 'data')];
+    const merged = isJsonObject(old) && isJsonObject(added) && { data: { ...old, ...added } };
+    return this.put(path, { ...before, ...patch.body, ...merged });
   }
 
   async delete(path: string, { uid }: { uid: string | undefined }, signal?: AbortSignal): Promise<unknown> {

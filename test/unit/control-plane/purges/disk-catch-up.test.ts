@@ -1,9 +1,12 @@
 import { expect } from 'chai';
 
 import { DiskCatchUp } from '../../../../src/control-plane/purges/disk-catch-up.js';
+import { PurgeTimes } from '../../../../src/control-plane/purges/purge-times.js';
 import type { CachePolicy } from '../../../../src/shared/ir/cache-policy.js';
 import type { PurgeRequest } from '../../../../src/shared/ir/purge-request.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
+import { MemoryApi } from '../../../support/kube/memory-api.js';
+import { until } from '../../../support/until.js';
 import { settled } from '../../../support/manual-clock.js';
 import { purgeRequest } from '../../../support/purge-request.js';
 
@@ -14,11 +17,17 @@ describe('DiskCatchUp', () => {
     { cacheName: 'disk' },
   ] as CachePolicy[];
 
-  function start(diskCaches: readonly string[], hasReplicas: boolean, isCaughtUp: boolean) {
+  function start(
+    diskCaches: readonly string[],
+    hasReplicas: boolean,
+    isCaughtUp: boolean,
+    times?: PurgeTimes,
+  ) {
     const requests: PurgeRequest[] = [];
     const catchUp = new DiskCatchUp({
       diskCaches,
       hasReplicas,
+      times,
       cachePurges: { isCaughtUp },
       purger: { purge: (request) => Promise.resolve({ objects: requests.push(request) }) },
       logger: createLogger('silent'),
@@ -36,6 +45,26 @@ describe('DiskCatchUp', () => {
     expect(requests).to.deep.equal([
       purgeRequest({ everything: true, scope: 'shop/cms', revalidatesDisk: true }),
     ]);
+  });
+
+  it('revalidates what is older than the purges of other replicas', async () => {
+    const times = new PurgeTimes(new MemoryApi(), 'system');
+    const beforeMs = Date.now();
+    const other = start(['disk'], true, true, times).catchUp;
+    for (const limits of [{ namespace: 'shop' }, {}, { namespace: 'repeated', atMs: 1 }])
+      await other.purge(purgeRequest({ tags: ['a'], ...limits }));
+    const { catchUp, requests } = start(['disk'], true, true, times);
+    await until(() => catchUp.isDone);
+    expect(requests.slice(1).map(({ namespace }) => namespace)).to.deep.equal(['shop', undefined]);
+    for (const { atMs } of requests.slice(1)) expect(atMs).to.be.within(beforeMs, Date.now());
+  });
+
+  it('revalidates everything if the times of purges cannot be read', async () => {
+    const fail = () => Promise.reject(new Error('unavailable'));
+    const times = new PurgeTimes({ get: fail, create: fail, patch: fail }, 'system');
+    const { catchUp, requests } = start(['disk'], true, true, times);
+    await until(() => catchUp.isDone);
+    expect(requests.at(-1)).to.deep.equal(purgeRequest({ everything: true, revalidatesDisk: true }));
   });
 
   it('only waits for CachePurges without other replicas', () => {
