@@ -25,6 +25,12 @@ const endOf = (last: string | undefined): number => Number(last ?? Infinity) + 1
 /** Each sends the rest of a slice. */
 const unfinished: (() => void)[] = [];
 
+function sendPart(response: ServerResponse, part: string, isSlow: boolean): void {
+  response.write(part.slice(0, 100));
+  if (isSlow) unfinished.push(() => response.end(part.slice(100)));
+  else response.end(part.slice(100));
+}
+
 function respond({ url = '', headers }: IncomingMessage, response: ServerResponse): void {
   const { pathname, searchParams } = new URL(url, 'http://a.test');
   const lifetime = `max-age=600${url.includes('behind') ? ', stale-while-revalidate=600' : ''}`;
@@ -44,10 +50,8 @@ function respond({ url = '', headers }: IncomingMessage, response: ServerRespons
   else {
     const part = FILM.slice(Number(first), endOf(last));
     const range = `bytes ${first}-${Number(first) + part.length - 1}/${FILM.length}`;
-    response.writeHead(206, { ...cacheable, 'content-range': range }).write(part.slice(0, 100));
-    const end = (): void => void response.end(part.slice(100));
-    if (url.includes('slow')) unfinished.push(end);
-    else end();
+    response.writeHead(206, { ...cacheable, 'content-range': range });
+    sendPart(response, part, url.includes('slow'));
   }
 }
 
@@ -87,7 +91,9 @@ describeWithRedis('replicas that share Redis', function () {
   }
 
   async function start(workers: number): Promise<CachingPool> {
-    const pool = new CachingPool({ workers, tier, origin, policy: { provider: 'prometheus' } });
+    // Redis escapes each byte for the monitor. A slice of 1 MiB can block it until replicas stop waiting for locks.
+    const options = { workers, tier, origin, maxObjectSizeBytes: 16 * 1024 };
+    const pool = new CachingPool({ ...options, policy: { provider: 'prometheus' } });
     await pool.start();
     return pool;
   }

@@ -43,6 +43,7 @@ interface CachingPoolOptions {
   readonly origin: RequestListener;
   readonly policy?: Partial<CachePolicy>;
   readonly maxSizeBytes?: number;
+  readonly maxObjectSizeBytes?: number;
   readonly compression?: Compression;
   readonly transport?: 'epoll' | 'handle' | 'net';
   /** The second tier. */
@@ -75,7 +76,7 @@ export class CachingPool {
         caches: {
           default: {
             maxSizeBytes: options.maxSizeBytes ?? 16 * 1024 * 1024,
-            maxObjectSizeBytes: 1024 * 1024,
+            maxObjectSizeBytes: options.maxObjectSizeBytes ?? 1024 * 1024,
             ...(options.tier && { tier: options.tier }),
           },
         },
