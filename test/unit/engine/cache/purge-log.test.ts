@@ -89,14 +89,14 @@ describe('the pattern of a purge', () => {
 describe('a write', () => {
   it('invalidates the URL that a filter has chosen although the clock was set back', () => {
     const harness = new CacheHarness();
-    harness.sendRequest({ path: '/page' }, { headers: { 'cache-control': 'max-age=600' }, body: 'old' });
+    harness.sendRequest({ target: '/page' }, { headers: { 'cache-control': 'max-age=600' }, body: 'old' });
     harness.nowMs -= 60_000;
     const admit = harness.cache.admit.bind(harness.cache);
     const filterEffects = { cache: { keyUrl: { target: '/page' } } };
     harness.cache.admit = (exchange) => admit(Object.assign(exchange, { filterEffects }));
-    harness.sendRequest({ method: 'PUT', path: '/page?x=1' });
+    harness.sendRequest({ method: 'PUT', target: '/page?x=1' });
     harness.cache.admit = admit;
-    expect(harness.send({ path: '/page' }).ended).to.equal(false);
+    expect(harness.send({ target: '/page' }).ended).to.equal(false);
   });
 
   it('invalidates although the clock was set back', () => {
