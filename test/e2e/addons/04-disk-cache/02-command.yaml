@@ -18,6 +18,20 @@ commands:
     timeout: 90
   # The first request to each new pod is a hit, and the origin has served the page only once for each replica.
   - run: request "http://any/page?cc=max-age=3600" --host shop.$CASE.test --at every --response-header 'x-trickster-result=status=hit' --body '"served":[12]\b'
+  # A replica is away during a purge, and the CachePurge is gone when it returns.
+  - run: |
+      kubectl -n trickster-gateway scale statefulset/trickster-gateway --replicas 1
+      kubectl -n trickster-gateway wait --for delete pod/trickster-gateway-1 --timeout=60s
+      echo '{ "apiVersion": "trickstercache.org/v1alpha1", "kind": "CachePurge", "metadata": { "name": "all" },
+        "spec": { "everything": true } }' | k apply -f -
+      k wait --for condition=Complete cachepurge/all --timeout=60s
+      k delete cachepurge/all
+      kubectl -n trickster-gateway scale statefulset/trickster-gateway --replicas 2
+    timeout: 150
+  - run: '[ "$(replicas | wc -l)" = 2 ]'
+    retry: true
+    timeout: 90
+  - run: request "http://any/page?cc=max-age=3600" --host shop.$CASE.test --at every --response-header 'cache-status=fwd='
   # The API server accepts the chart's variant.
   - run: >-
       "$("$REPOSITORY/hack/install-tool.sh" helm3)" template disk "$REPOSITORY/config/chart" --namespace "$NAMESPACE"
