@@ -135,7 +135,14 @@ const pagesByStatus = named(errorPageSection, {
 /** Replaces error responses. */
 export const errorPages = defineControl({
   stage: 'errors',
-  types: { 'error-pages': { title: 'error pages', role: 'edit', protects: () => false } },
+  types: {
+    'error-pages': {
+      title: 'error pages',
+      role: 'edit',
+      isSelfContained: ({ pages }) => pages.every(({ service }) => !service),
+      protects: () => false,
+    },
+  },
   policy: resolvedField({
     field: 'errorPages',
     schema: policySchema,

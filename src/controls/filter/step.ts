@@ -103,6 +103,12 @@ class Filter implements CompiledControl {
     return RESPONDED;
   }
 
+  /** Reports no failure, because the filter may need an identity that only `admit` will have. */
+  edit(exchange: FilterExchange): void {
+    if (this.#control.hooks[0] === 'onRequest' && exchange.cpuMs <= MAX_CPU_MS)
+      this.#call('onRequest', new FilterCall('onRequest', exchange), exchange);
+  }
+
   respond(exchange: FilterExchange, head: FilterResponse): void {
     const { hooks } = this.#control;
     // The lifetime that `setTtl` gives such a response is for this cache, which knows the caller, and not for a CDN.
@@ -134,11 +140,16 @@ class Filter implements CompiledControl {
 
   #run(hook: FilterHook, call: FilterCall, exchange: FilterExchange): StepFailure | undefined {
     if (exchange.cpuMs > MAX_CPU_MS) return new StepFailure(503, CPU_LIMIT_EXCEEDED);
+    const failure = this.#call(hook, call, exchange);
+    return failure && this.#fail(failure);
+  }
+
+  #call(hook: FilterHook, call: FilterCall, exchange: FilterExchange): ReturnType<Sandbox['run']> {
     call.filter = this.#id;
     const failure = this.#sandbox.run(hook, call, exchange);
     call.finish();
     this.#services.pool.update(this.#sandbox, this.#namespace);
-    return failure && this.#fail(failure);
+    return failure;
   }
 
   #checkUrls(exchange: FilterExchange, before: string, keyUrl: string | undefined): StepFailure | undefined {

@@ -28,7 +28,7 @@ export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRu
   for (const path of others.flatMap(pathsOf)) {
     const isMissing = (step: RuleControl | HttpFilter): boolean =>
       step.type === 'control'
-        ? restricts(step) && step.counts !== 'identified' && !keys.has(step.key)
+        ? restricts(step) && step.counts !== 'identified' && !step.precheck && !keys.has(step.key)
         : step.type === 'external-auth' && !filters.includes(step, rule.filters.length);
     if (path.slice(0, path.findLastIndex(isMissing) + 1).some(isRequestModifier)) return undefined;
     for (const step of path.filter(isMissing)) {

@@ -63,6 +63,11 @@ export interface RuleControl {
   /** It runs earlier than its stage says, to precede a step of a less trusted owner. */
   readonly isAdvanced?: boolean;
   /**
+   * An additional, early run of a TricksterFilter. It hides what the filter removes, and with `verdict` it may also deny
+   * or respond. All other edits are left to the filter's regular step, so the guards in between check the client's request.
+   */
+  readonly precheck?: 'verdict' | 'removals';
+  /**
    * A limit by address precedes authentication, to slow down guessing. A limit by identity follows it, because a client
    * can send any identity header. A limit's keys change without its rules, so it has a step for each case.
    */
@@ -73,6 +78,8 @@ export interface RuleFilter {
   readonly type: HttpFilter['type'];
   /** Position in the rule's `filters`. */
   readonly index: number;
+  /** A URLRewrite that keeps the path. */
+  readonly isHostOnly?: boolean;
 }
 
 /** Removes the credentials that the backend must not get. No later step sees them. */
@@ -124,7 +131,7 @@ export function orderSteps({
   const filters = orderFilters(listed);
   const own = filters.filter((step) => rankOf(step) >= LISTED);
   // A policy's TricksterFilter checks the request before the rule changes it.
-  const [unmodified, modified] = splitAt(own, isRequestModifier);
+  const [unmodified, modified] = splitAt(own, (step) => isRequestModifier(step) || isTricksterFilter(step));
   const steps: RuleStep[] = [
     ...access,
     ...withLateControls(
@@ -146,11 +153,7 @@ function withLateControls(filters: readonly RuleStep[], late: readonly RuleContr
   const responders = filters.some(isExternalAuth) ? late.filter(({ role }) => role === 'responder') : [];
   const others = late.filter((control) => !responders.includes(control));
   if (!filters.some(isTricksterFilter)) return [...others, ...insertAfter(filters, restricts, responders)];
-  const lastFilter = filters.findLastIndex(isTricksterFilter);
-  const [head, tail] = splitAt(
-    filters,
-    (step, index) => step.type === 'rewrite' || (isRequestModifier(step) && index > lastFilter),
-  );
+  const [head, tail] = splitAt(filters, rewritesPath);
   if (!tail.some(restricts))
     return withMirrorsFirst(insertAfter(filters, restricts, [...others, ...responders]));
   return withMirrorsFirst([
@@ -194,6 +197,10 @@ function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
       ordered.push(step);
       continue;
     }
+    if (isTricksterFilter(step)) {
+      addFilter(ordered, step);
+      continue;
+    }
     const earliest = step.counts === 'identified' ? ordered.findLastIndex(authenticates) + 1 : 0;
     const position = ordered.findIndex((other, index) => index >= earliest && mustFollow(other, step.owner));
     if (position < 0) ordered.push(step);
@@ -202,16 +209,35 @@ function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
   return ordered;
 }
 
+/** A filter overtakes only other filters. In front of any other step, it gets a precheck. */
+function addFilter(ordered: RuleStep[], filter: RuleControl): void {
+  const follows = (step: RuleStep) => mustFollow(step, filter.owner);
+  const isLower = (step: RuleStep, stage: Stage): step is RuleControl =>
+    isControl(step) && step.stage === stage && isLessTrusted(step, filter.owner);
+  const [earlier] = splitAt(ordered, (step) => isLower(step, 'filter') && !step.precheck);
+  ordered.splice(earlier.length, 0, filter);
+  const [unchecked, checked] = splitAt(earlier, follows);
+  if (checked.length > 0)
+    ordered.splice(unchecked.length, 0, { ...filter, isAdvanced: true, precheck: 'verdict' });
+  // The Service of an error page gets the requests that its owner's built-in checks deny.
+  const check = unchecked.findIndex((step) => isLower(step, 'access'));
+  if (check >= 0 && unchecked.some((step) => isLower(step, 'errors') && step.isSelfContained !== true))
+    ordered.splice(check, 0, { ...filter, isAdvanced: true, precheck: 'removals' });
+}
+
+function isLessTrusted({ owner }: RuleControl, trusted: TrustLevel): boolean {
+  return TRUST_LEVELS.indexOf(owner) < TRUST_LEVELS.indexOf(trusted);
+}
+
 function mustFollow(step: RuleStep, trusted: TrustLevel): boolean {
   if (!isControl(step)) return step.type !== 'seal' && trusted !== 'route';
-  const isLessTrusted = TRUST_LEVELS.indexOf(step.owner) < TRUST_LEVELS.indexOf(trusted);
-  return isLessTrusted && !isBefore(step, 'access') && step.isSelfContained !== true;
+  return isLessTrusted(step, trusted) && !isBefore(step, 'access') && step.isSelfContained !== true;
 }
 
 /** The second part begins with the first step that matches. */
 function splitAt(
   steps: readonly RuleStep[],
-  matches: (step: RuleStep, index: number) => boolean,
+  matches: (step: RuleStep) => boolean,
 ): readonly [readonly RuleStep[], readonly RuleStep[]] {
   const index = steps.findIndex(matches);
   return index < 0 ? [steps, []] : [steps.slice(0, index), steps.slice(index)];
@@ -242,12 +268,19 @@ export function stepsOf(rule: {
   readonly steps?: readonly RuleStep[];
   readonly filters: readonly HttpFilter[];
 }): readonly RuleStep[] {
-  return rule.steps ?? rule.filters.map(({ type }, index) => ({ type, index }));
+  return (
+    rule.steps ??
+    rule.filters.map((filter, index) => ({
+      type: filter.type,
+      index,
+      ...(filter.type === 'rewrite' && filter.hostname !== undefined && !filter.path && { isHostOnly: true }),
+    }))
+  );
 }
 
 /** Each control once. */
 export function controlsOf(steps: readonly RuleStep[]): readonly RuleControl[] {
-  return steps.filter(isControl).filter(({ counts }) => counts !== 'identified');
+  return steps.filter(isControl).filter(({ counts, precheck }) => counts !== 'identified' && !precheck);
 }
 
 export function isControl(step: RuleStep): step is RuleControl {
@@ -267,7 +300,7 @@ export function authenticates(step: RuleStep): boolean {
   return isControl(step) ? step.role === 'authenticator' : isExternalAuth(step);
 }
 
-export function needsCredentials(step: RuleStep): boolean {
+function needsCredentials(step: RuleStep): boolean {
   return isControl(step) && (step.role === 'authenticator' || step.role === 'router');
 }
 
@@ -276,10 +309,14 @@ export function isRequestModifier({ type }: Pick<RuleStep, 'type'>): boolean {
   return type === 'request-headers' || type === 'rewrite';
 }
 
-function isExternalAuth({ type }: RuleStep): boolean {
+export function rewritesPath(step: RuleStep): boolean {
+  return step.type === 'rewrite' && step.isHostOnly !== true;
+}
+
+export function isExternalAuth({ type }: RuleStep): boolean {
   return type === 'external-auth';
 }
 
-function isBefore(control: RuleControl, stage: Stage): boolean {
+export function isBefore(control: RuleControl, stage: Stage): boolean {
   return STAGES.indexOf(control.stage) < STAGES.indexOf(stage);
 }

@@ -9,6 +9,7 @@ import {
   isControl,
   isRequestModifier,
   isTricksterFilter,
+  rewritesPath,
   type RuleStep,
   stepsOf,
 } from '../../shared/ir/request-order.js';
@@ -57,7 +58,19 @@ function formerRankOf(step: RuleStep): number | undefined {
 }
 
 function adviceOn(steps: readonly RuleStep[]): string {
-  return steps.slice(0, steps.findLastIndex(authenticates) + 1).some(isTricksterFilter)
-    ? '. A TricksterFilter precedes an authentication: its own responses need no login, and other requests get 500 if it reads the identity'
-    : '';
+  const early = steps
+    .slice(0, steps.findLastIndex(authenticates) + 1)
+    .filter(isControl)
+    .filter(isTricksterFilter);
+  const checked = steps.slice(0, steps.findLastIndex(isTricksterFilter) + 1);
+  return [
+    early.some(({ precheck }) => precheck !== 'removals') &&
+      '. A TricksterFilter precedes an authentication: its own responses need no login',
+    early.some(({ precheck }) => !precheck) &&
+      ', and other requests get 500 if it reads the identity. To avoid that, list ExternalAuth first',
+    checked.some(rewritesPath) &&
+      ". A TricksterFilter now checks the path after URLRewrite and the rewrites of policies. To check the client's path, list it first",
+  ]
+    .filter(Boolean)
+    .join('');
 }

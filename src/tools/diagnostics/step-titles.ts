@@ -19,7 +19,11 @@ export function stepTitles(
     if (step.type === 'seal') return [];
     if (!isControl(step)) return FILTER_TITLES[step.type];
     const title = titles.get(step.key) ?? step.key;
-    const details = [OWNERS[step.owner], step.counts && COUNTS[step.counts]].filter(Boolean);
+    const details = [
+      OWNERS[step.owner],
+      step.counts && COUNTS[step.counts],
+      step.precheck && 'precheck',
+    ].filter(Boolean);
     return details.length === 0 ? title : `${title} (${details.join(', ')})`;
   });
 }

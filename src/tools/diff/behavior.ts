@@ -237,7 +237,7 @@ export class Behaviors {
           const { name, digest, protects } = this.#control(step.key);
           const isReadOnly = step.role === 'check' || step.role === 'limit';
           const isInert = step.counts === 'identified' || (step.role === 'edit' && step.stage === 'access');
-          return isInert ? [] : [{ name, digest, protects, isReadOnly }];
+          return isInert || step.precheck ? [] : [{ name, digest, protects, isReadOnly }];
         }
         const protects = isAuthorization(step);
         if (!protects && !isRequestModifier(step)) return [];

@@ -87,15 +87,18 @@ a filter of the Gateway and built-in checks of the route:
 a filter of the Gateway and a snippet of the route:
   - filter/shop/one
   - snippets/shop/route-0
+  - filter/shop/one
   - snippet-proxy-headers
 a filter of the Gateway and a service of the route:
   - filter/shop/one
   - authentication/shop/route-1
   - seal
   - ip-acl/shop/route-0
+  - filter/shop/one
 a filter of the Gateway and ExternalAuth:
   - filter/shop/one
   - external-auth
+  - filter/shop/one
 a snippet of the Gateway and a password of the route:
   - authentication/shop/route-0
   - snippets/shop/gateway-0

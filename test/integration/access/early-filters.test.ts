@@ -92,6 +92,11 @@ describe('guards that run before a rewrite or an authentication', function () {
         rateLimits: [{ limit: 1, window: '24h', keys: [`header:x-${key}`] }],
       });
     }
+    const removeKey = { ...REMOVE_USER, requestHeaderModifier: { remove: ['X-Key'] } };
+    for (const [name, filter] of Object.entries({ modified: removeKey, filtered: script('paths') })) {
+      fixture.route(name, [{ filters: [filter, GRPC_AUTH] }]);
+      fixture.traffic(name, { rateLimits: [{ limit: 1, window: '24h', keys: ['header:x-key'] }] });
+    }
     await fixture.start(1, { defaults: { filters: true } });
   });
 
@@ -129,6 +134,13 @@ describe('guards that run before a rewrite or an authentication', function () {
     expect(await get('query', '/api/a')).to.equal('/a?tenant=ann');
     expect(await get('query', '/api/a', { 'x-tenant': 'root' })).to.equal(500);
   });
+
+  for (const name of ['modified', 'filtered'])
+    it(`count by a key that is removed before a gRPC service: ${name}`, async () => {
+      const results = [];
+      for (const key of ['a', 'b', 'a']) results.push(await get(name, '/', { 'x-key': key }));
+      expect(results).to.deep.equal(['/', '/', 429]);
+    });
 
   it('count by a verified header before a modifier changes it, and wait for that of ExternalAuth', async () => {
     const results = [];

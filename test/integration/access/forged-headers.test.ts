@@ -8,6 +8,7 @@ import { describeOverProtocols } from '../../support/client-protocols.js';
 
 const CLAIMS =
   `X-Forwarded-Client-Cert X-Forwarded-Tls-Client-Cert-Info X-Forwarded-Prefix Client-Cert Client-Cert-Chain
+  X-ARR-ClientCert X-Amzn-Mtls-Clientcert X-Client-Certificate X-Client-Verify X-Client-DN
   X-Client-Cert X-SSL-Cert SSL-Client-Verify X-SSL-Client-DN SSL_CLIENT_CERT`.split(/\s+/);
 const ORDINARY = ['X-Format', 'X-Client-Id', 'Client-Certainty'];
 const ALL = [...CLAIMS, 'X_Forwarded_User', ...ORDINARY];

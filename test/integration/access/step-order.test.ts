@@ -133,11 +133,13 @@ describe('the order of the steps of a rule', function () {
       });
 
     for (const read of ['user', 'header'])
-      it(`can read the ${read} of a route's password, and fails closed if the login comes later`, async () => {
+      it(`can read the ${read} of a route's password, and fails closed only before a modifier and ExternalAuth`, async () => {
         const headers = { ...passwordOf('ann'), 'x-read': read };
-        await send('password', headers);
-        expect(app?.['x-name']).to.equal('ann');
-        for (const name of ['both', 'clear']) expect((await send(name, headers)).status).to.equal(500);
+        for (const name of ['password', 'both']) {
+          await send(name, headers);
+          expect(app?.['x-name']).to.equal('ann');
+        }
+        expect((await send('clear', headers)).status).to.equal(500);
       });
 
     for (const path of ['/', '/old'])

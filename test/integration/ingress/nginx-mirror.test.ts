@@ -20,6 +20,11 @@ describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
     'changed',
     `{${target('bare')}, mirror-host: other.test, mirror-request-body: "off"}`,
   );
+  const plain = fixture.service('plain');
+  const signed = fixture.ingress(
+    'signed',
+    `{${target('plain')}, configuration-snippet: "proxy_set_header X-Secret s;"}`,
+  );
   const outside = fixture.ingress('outside', 'mirror-target: http://test.example.com$request_uri');
 
   before(() => fixture.start());
@@ -29,6 +34,12 @@ describeOverProtocols('mirrors of ingress-nginx', function (protocol) {
     expect((await shop.sendRequest('/a?b=c', { method: 'POST', body: 'text' })).body).to.equal('shop');
     await until(() => copies.requests.length > 0);
     expect(copies.requests[0]).to.include({ method: 'POST', url: '/a?b=c' });
+  });
+
+  it('leave out what proxy_set_header sets', async () => {
+    await signed.sendRequest();
+    await until(() => plain.requests.length > 0);
+    expect(plain.requests[0]?.headers).not.to.have.property('x-secret');
   });
 
   it('leave out the body, and name another host', async () => {

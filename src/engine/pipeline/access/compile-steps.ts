@@ -4,9 +4,10 @@ import type { HttpRule } from '../../../shared/ir/http.js';
 import {
   authenticates,
   controlsOf,
+  isBefore,
   isControl,
+  isExternalAuth,
   isTricksterFilter,
-  needsCredentials,
   orderResponseSteps,
   restricts,
   type RuleControl,
@@ -21,14 +22,16 @@ import { withHyphens } from '../exchange/message/field-spellings.js';
 import { type CompiledFilters, compileFilters, type FilterServices } from '../filters/compile-filters.js';
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 import {
-  claimForListener,
-  claimForRule,
-  concealing,
-  keepingUrlOf,
-  repeatingFilters,
-  SEAL,
-  showingTo,
-} from './trust-steps.js';
+  continuing,
+  HIDE_PRECHECKED,
+  keepingEditsOf,
+  prechecking,
+  recording,
+  SHOW_PRECHECKED,
+  withoutHeaderEdits,
+  withoutPolicyEdits,
+} from './edit-steps.js';
+import { claimForListener, claimForRule, concealing, keepingUrlOf, SEAL, showingTo } from './trust-steps.js';
 import type { PendingIdentity } from '../exchange/client/credentials.js';
 
 export type CompiledSteps = CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
@@ -72,7 +75,7 @@ class StepCompiler {
     const lowest = TRUST_LEVELS.find((level) => levels.includes(level)) ?? 'route';
     const requestSteps = steps.flatMap((step, index) => {
       if (step.type === 'seal') return [SEAL, ...authenticators.map(({ releaseStep }) => releaseStep)];
-      if (!isControl(step)) return filters[step.index]?.requestSteps ?? [];
+      if (!isControl(step)) return this.#wrapFilter(step, index, filters[step.index]?.requestSteps ?? []);
       const level = levels[index];
       const compiled = this.#compileControl(step, index);
       return level && level !== (levels[index - 1] ?? lowest) ? [showingTo(level), ...compiled] : compiled;
@@ -101,29 +104,78 @@ class StepCompiler {
     return unsealed.map((step) => (isControl(step) ? (trustLevels[step.key] ?? 'route') : undefined));
   }
 
+  #wrapFilter(step: RuleStep, position: number, compiled: readonly RequestStep[]): readonly RequestStep[] {
+    if (isExternalAuth(step) && this.#rule.steps.slice(0, position).some(isPolicyFilter))
+      return withoutPolicyEdits(compiled);
+    return step.type === 'request-headers'
+      ? compiled.map((one) => this.#recorded(step, position, one))
+      : compiled;
+  }
+
+  /** Records the edits of a step only if a later one has to do without them. */
+  #recorded(step: RuleStep, position: number, compiled: RequestStep): RequestStep {
+    const later = this.#rule.steps.slice(position + 1);
+    if (isPolicyFilter(step) && later.some(isExternalAuth)) return recording(compiled, true);
+    return later.some((one) => isControl(one) && one.counts === 'identified')
+      ? recording(compiled)
+      : compiled;
+  }
+
   #compileControl(step: RuleControl, position: number): readonly RequestStep[] {
-    const { steps } = this.#rule;
+    if (step.precheck) return this.#compilePrecheck(step, position);
+    if (isTricksterFilter(step)) return this.#compileFilter(step, position);
+    const { steps, filters } = this.#rule;
     const slot = this.#slots.slotOf(step.key);
     const later = steps.slice(position + 1);
-    const compiled = step.counts
-      ? this.#limitStep(slot, step.counts === 'identified', later)
-      : keepingUrlOf(this.#routersAbove(step), slot);
-    if (step.role === 'router') {
-      const filters = steps
-        .slice(0, position)
-        .flatMap((one, index) =>
-          isControl(one) && isTricksterFilter(one) ? this.#compileControl(one, index) : [],
-        );
-      return [repeatingFilters(filters, compiled)];
+    if (step.counts) {
+      const limit = this.#limitStep(slot, step.counts === 'identified', later);
+      // A limit shows nobody the credentials, so it only needs protection from a header that is still to be removed.
+      const isConcealed = step.counts === 'identified' && later.some(({ type }) => type === 'seal');
+      return isConcealed ? concealing(limit, this.#pendingIdentity(position)) : [limit];
     }
-    const isUnsealed = later.some(({ type }) => type === 'seal');
-    // A limit shows nobody the credentials, so it only needs protection from a header that is still to be removed.
-    const isConcealed = isTricksterFilter(step)
-      ? isUnsealed || later.some((one) => needsCredentials(one) || authenticates(one))
-      : isUnsealed && step.counts === 'identified';
-    return isConcealed
-      ? concealing(compiled, this.#pendingIdentity(steps.slice(0, position), later))
-      : [compiled];
+    const compiled = keepingUrlOf(this.#routersAbove(step), slot);
+    if (isBefore(step, 'dispatch')) return [compiled];
+    const earlier = steps
+      .slice(0, position)
+      .flatMap((one) => ('index' in one ? (filters[one.index] ?? []) : []));
+    return [earlier.reduce((inner, filter) => keepingEditsOf(filter, inner), compiled)];
+  }
+
+  /** Adjacent prechecks become one step. It repeats the earlier ones, because a filter may depend on their edits. */
+  #compilePrecheck(step: RuleControl, position: number): readonly RequestStep[] {
+    const { steps } = this.#rule;
+    if (isPrecheck(steps[position + 1])) return [];
+    const latest = new Map(
+      steps
+        .slice(0, position + 1)
+        .filter(isPrecheck)
+        .map((one) => [one.key, one]),
+    );
+    const filters = [...latest.values()].map((one) => {
+      const slot = this.#slots.slotOf(one.key);
+      const run =
+        one.precheck === 'verdict' ? slot : continuing((exchange) => slot.control?.edit?.(exchange));
+      return keepingUrlOf(this.#routersAbove(one), run);
+    });
+    // The regular step decides again, with the identity.
+    const pending = { ...this.#pendingIdentity(position), comesLater: () => false };
+    return concealing(this.#recorded(step, position, prechecking(filters)), pending);
+  }
+
+  #compileFilter(step: RuleControl, position: number): readonly RequestStep[] {
+    const { steps } = this.#rule;
+    const prechecked = controlsOf(steps).filter(({ key }) =>
+      steps.some((one) => isPrecheck(one) && one.key === key),
+    );
+    const filter = keepingUrlOf(this.#routersAbove(step), this.#slots.slotOf(step.key));
+    const compiled = this.#recorded(step, position, filter);
+    return [
+      ...(step === prechecked[0] ? [SHOW_PRECHECKED] : []),
+      ...(steps.slice(position).some(authenticates)
+        ? concealing(compiled, this.#pendingIdentity(position))
+        : [compiled]),
+      ...(step === prechecked.at(-1) ? [HIDE_PRECHECKED] : []),
+    ];
   }
 
   #routersAbove({ owner }: RuleControl): readonly ControlSlot[] {
@@ -138,16 +190,19 @@ class StepCompiler {
       setsHeader(this.#authenticators, name) || maySetHeader(this.#authorizations, name);
     const pending = isIdentified ? this.#authorizationsIn(later) : [];
     const isPending = (name: string): boolean => maySetHeader(pending, name);
+    const limit = withoutHeaderEdits(slot);
     const needs = (test: (name: string) => boolean): boolean => slot.control?.needsIdentity?.(test) ?? false;
     return {
       run: (exchange) =>
         needs(isIdentityHeader) === isIdentified && !(pending.length > 0 && needs(isPending))
-          ? slot.run(exchange)
+          ? limit.run(exchange)
           : CONTINUE,
     };
   }
 
-  #pendingIdentity(earlier: readonly RuleStep[], later: readonly RuleStep[]): PendingIdentity {
+  #pendingIdentity(position: number): PendingIdentity {
+    const { steps } = this.#rule;
+    const [earlier, later] = [steps.slice(0, position), steps.slice(position + 1)];
     const [isSetEarlier, isSetLater] = [this.#identityTest(earlier), this.#identityTest(later)];
     return {
       isUnverified: (name) =>
@@ -177,6 +232,14 @@ class StepCompiler {
       .map((step) => ('index' in step ? this.#rule.filters[step.index] : undefined))
       .filter((filter) => filter?.type === 'external-auth');
   }
+}
+
+function isPrecheck(step: RuleStep | undefined): step is RuleControl {
+  return step?.type === 'control' && step.precheck !== undefined;
+}
+
+function isPolicyFilter(step: RuleStep): boolean {
+  return isControl(step) && isTricksterFilter(step) && step.isListed !== true && !step.precheck;
 }
 
 function setsHeader(authenticators: readonly ControlSlot[], name: string): boolean {

@@ -95,27 +95,6 @@ export function keepingUrlOf(trusted: readonly ControlSlot[], step: RequestStep)
   };
 }
 
-/**
- * Runs a snippet that follows TricksterFilters. Its locations are written for the path without their changes, and they
- * must check the URL that it produces. So they run again unless the URL is the one that they have seen.
- */
-export function repeatingFilters(filters: readonly RequestStep[], snippet: RequestStep): RequestStep {
-  if (filters.length === 0) return snippet;
-  return {
-    run: (exchange) => {
-      const { request, credentials } = exchange;
-      const filtered = request.path;
-      credentials?.undoPathEdits();
-      const isMoved = request.path !== filtered;
-      const outcome = snippet.run(exchange);
-      if (outcome !== CONTINUE || (!isMoved && request.path === filtered)) return outcome;
-      credentials?.undoEdits();
-      exchange.filterEffects = undefined;
-      return filters.every((step) => step.run(exchange) === CONTINUE) ? CONTINUE : RESPONDED;
-    },
-  };
-}
-
 export function showingTo(level: TrustLevel): RequestStep {
   return {
     run: ({ credentials }) => {

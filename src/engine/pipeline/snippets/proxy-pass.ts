@@ -1,6 +1,7 @@
 /** `proxy_pass` to a backend other than that of the rule. The request takes the pipeline's usual way to it. */
 import type { ProxyPass } from '../../../shared/ir/snippet.js';
 import type { ControlServices } from '../access/compiled-control.js';
+import { partsOf } from '../exchange/client/request-edits.js';
 import { CONTINUE, RESPONDED, type StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { SnippetExchange } from '../exchange/exchange.js';
@@ -89,12 +90,6 @@ function withRequestUri(pass: ProxyPass, { text }: RequestTarget, { state }: Sel
     typeof part !== 'string' && part.variable === 'request_uri' ? uri : part,
   );
   return { ...pass, target };
-}
-
-/** The query includes its `?`. */
-function partsOf(target: string): readonly [path: string, query: string] {
-  const at = target.indexOf('?');
-  return at < 0 ? [target, ''] : [target.slice(0, at), target.slice(at)];
 }
 
 export function upstreamOf(

@@ -209,6 +209,8 @@ export class ProxyHeaderControl {
         if (scheme !== undefined) request.fields.set('x-forwarded-proto', toHeaderText(scheme));
       }
       for (const { settings, state } of selected.values()) {
+        // Those headers are for that backend alone, so they are set after mirrors have their copy.
+        if (settings.proxyPass) continue;
         const { proxyHeaders = [] } = settings;
         setProxyHeaders(request, proxyHeaders, state);
         noteUrlDerivedHost(proxyHeaders, state);

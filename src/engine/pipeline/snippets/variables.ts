@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../../shared/ir/snippet.js';
+import { isVerifiedHeader } from '../exchange/client/caller.js';
 import type { SnippetExchange } from '../exchange/exchange.js';
 import { cookiePairsOf } from '../exchange/message/cookies.js';
 import type { Fields } from '../exchange/message/fields.js';
@@ -120,10 +121,12 @@ const FAMILIES: Readonly<
       .find((pair) => pair.toLowerCase().startsWith(`${name}=`))
       ?.slice(name.length + 1),
   cookie_: (name, { requestFields }) => cookieIn(requestFields.getAll('cookie'), name),
-  http_: (name, { exchange, authority, requestFields }) => {
+  http_: (name, { exchange, authority, requestFields, isAdmitted }) => {
     if (name === 'host') return authority;
     // nginx compares the name with hyphens replaced, so one that has a hyphen matches no header.
     if (name.includes('-')) return undefined;
+    if (isAdmitted && isIdentity(exchange, name.replaceAll('_', '-')))
+      return headerIn(exchange.request.fields, name);
     return name === 'upgrade' ? exchange.request.upgrade : headerIn(requestFields, name);
   },
   sent_http_: (name, { response }) => response && headerIn(response.sent, name),
@@ -166,6 +169,12 @@ function certificateOf(exchange: SnippetExchange): X509Certificate | undefined {
   return raw && identityHeader(exchange, 'ssl-client-verify') !== undefined
     ? new X509Certificate(raw)
     : undefined;
+}
+
+/** The client's value of such a header must not replace the verified one. Its credentials stay readable, as in nginx. */
+function isIdentity({ caller, rule }: SnippetExchange, name: string): boolean {
+  if (name === 'authorization' || name === 'cookie') return false;
+  return isVerifiedHeader(caller, name) || rule?.guards?.isIdentityHeader(name) === true;
 }
 
 function claimedUser({ requestFields }: VariableSources): string | undefined {

@@ -83,7 +83,8 @@ const FORWARDED_NAMES: ReadonlySet<string> = new Set([
 ]);
 
 /** The other headers in which proxies vouch for a client, above all for its certificate (RFC 9440 section 2.4). */
-const PROXY_CLAIM = /^(?:x-forwarded-|(?:x-)?ssl-client-|(?:x-)?client-cert(?:-chain)?$|x-ssl-cert$)/;
+const PROXY_CLAIM =
+  /^(?:x-forwarded-|(?:x-)?ssl-client-|(?:x-)?client-cert(?:-chain)?$|x-(?:ssl-cert|arr-clientcert|client-(?:certificate|verify|dn))$|x-amzn-mtls-)/;
 
 /** Whether a header is a claim of a proxy, other than those from which the client is resolved. */
 export function isProxyClaim(name: string): boolean {
@@ -100,7 +101,9 @@ export function isForged(name: string, isTrusted: boolean): boolean {
   return !isTrusted && PROXY_CLAIM.test(plain);
 }
 
-const CLAIM_STARTS = ['x-fo', 'x-ss', 'x-cl', 'ssl-', 'clie'].map((text) => Buffer.from(text).readInt32LE());
+const CLAIM_STARTS = ['x-fo', 'x-ss', 'x-cl', 'x-ar', 'x-am', 'ssl-', 'clie'].map((text) =>
+  Buffer.from(text).readInt32LE(),
+);
 
 /** Rules out a claim of a proxy by the first four bytes of its name, so that ordinary names never become strings. */
 export function mayBeProxyClaim(view: DataView, start: number, length: number): boolean {

@@ -14,7 +14,8 @@ import {
 } from '../../../../src/shared/ir/request-order.js';
 
 const CONTROLS: Readonly<Record<string, Pick<RuleControl, 'stage' | 'role' | 'isSelfContained'>>> = {
-  pages: { stage: 'errors', role: 'edit' },
+  pages: { stage: 'errors', role: 'edit', isSelfContained: true },
+  'page-service': { stage: 'errors', role: 'edit' },
   acl: { stage: 'access', role: 'check', isSelfContained: true },
   limit: { stage: 'access', role: 'limit', isSelfContained: true },
   password: { stage: 'access', role: 'authenticator', isSelfContained: true },
@@ -101,17 +102,27 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
   "runs a Gateway's filter before a route's service": [
     'service script@gateway',
     '',
-    'script@gateway! service seal',
+    'script@gateway! service seal script@gateway',
   ],
   "runs a Gateway's filter before ExternalAuth": [
     'script@gateway',
     'external-auth',
-    'script@gateway! external-auth',
+    'script@gateway! external-auth script@gateway',
   ],
   "runs a Gateway's filter after a route's built-in checks": [
     'pages password script@gateway',
     '',
     'pages password seal script@gateway',
+  ],
+  "prechecks before a login whose denials go to the route's Service": [
+    'page-service password script@gateway',
+    '',
+    'page-service script@gateway! password seal script@gateway',
+  ],
+  "runs a policy's filter before a listed one": [
+    'script@gateway',
+    'script external-auth',
+    'script@gateway script external-auth',
   ],
   'advances a guard only past less trusted owners': [
     'snippet@operator snippet@gateway snippet@listener-set acl@gateway',

@@ -20,7 +20,7 @@ export function readMirror(annotations: AnnotationReader, ingress: Ingress): Ing
   const target = annotations.text('mirror-target');
   if (target === undefined) return {};
   const change = { ...(host !== undefined && { host }), ...(withoutBody && { withoutBody }) };
-  const features = copiesTo(target, change, ingress, annotations.text('rewrite-target') !== undefined);
+  const features = copiesTo(target, change, ingress);
   if (features) return features;
   annotations.unsupported(
     'mirror-target',
@@ -29,12 +29,7 @@ export function readMirror(annotations: AnnotationReader, ingress: Ingress): Ing
   return {};
 }
 
-function copiesTo(
-  target: string,
-  change: Change,
-  { metadata }: Ingress,
-  isRewritten: boolean,
-): IngressFeatures | undefined {
+function copiesTo(target: string, change: Change, { metadata }: Ingress): IngressFeatures | undefined {
   const { location, scheme, host = '', port = '80', path = '' } = TARGET.exec(target)?.groups ?? {};
   if (location === undefined) return undefined;
   const base = path.replace(/\/$/, '');
@@ -42,19 +37,16 @@ function copiesTo(
   const [, name, namespace] = SERVICE.exec(host) ?? [];
   if (name === undefined || base !== '') return undefined;
   const isElsewhere = namespace !== metadata.namespace;
-  return toService({ name, port: Number(port), ...(isElsewhere && { namespace }) }, change, isRewritten);
+  return toService({ name, port: Number(port), ...(isElsewhere && { namespace }) }, change);
 }
 
-/** Uses the standard mirror filter if it can express the annotations. */
 function toService(
   service: { readonly name: string; readonly port: number },
   change: Change,
-  isRewritten: boolean,
 ): IngressFeatures {
   const backendRef = { group: '', kind: 'Service', ...service };
-  // The standard filter mirrors the rewritten path. Another namespace has granted only that filter, though.
-  const needsClientPath = isRewritten && !('namespace' in service);
-  return needsClientPath || Object.keys(change).length > 0
+  // The standard filter mirrors the backend's path and headers. Another namespace has granted only that filter, though.
+  return !('namespace' in service) || Object.keys(change).length > 0
     ? { mirror: { backendRef, ...change } }
     : { filters: [{ type: 'RequestMirror', requestMirror: { backendRef } }] };
 }

@@ -35,3 +35,8 @@ function jointPrincipal(authenticated: readonly Caller[]): string | undefined {
   if (principals.length < 2) return principals[0];
   return principals.includes('') ? '' : JSON.stringify(principals);
 }
+
+/** Whether an authenticator has set this header. `name` is in lower case. */
+export function isVerifiedHeader(caller: Caller | undefined, name: string): boolean {
+  return caller?.identity.some((text, index) => index % 2 === 0 && text === name) === true;
+}

@@ -5,9 +5,8 @@
  * are moved out of the request, and they are put back for a step that may see them.
  */
 import { TRUST_LEVELS, type TrustLevel } from '../../../../shared/ir/request-order.js';
-import { cookiePairsOf } from '../message/cookies.js';
-import type { Fields } from '../message/fields.js';
 import type { RequestHead } from '../message/heads.js';
+import { difference, type Edit, restore, type Snapshot, snapshotOf, type Withheld } from './request-edits.js';
 
 export const READ_TOO_EARLY = 'a TricksterFilter reads the identity of an authentication that runs after it';
 
@@ -35,13 +34,6 @@ interface CredentialHolder {
   redactUrl(redact: (url: string) => string): void;
 }
 
-/** The parts of a request that are moved out of it. */
-interface Withheld {
-  readonly headers: readonly (readonly [name: string, value: string])[];
-  readonly cookies: readonly string[];
-  readonly parameters: readonly string[];
-}
-
 /** What the authenticators after a step have yet to decide. */
 export interface PendingIdentity {
   /** Whether an identity header may still have the client's value. */
@@ -52,17 +44,18 @@ export interface PendingIdentity {
 
 interface Concealment {
   readonly level: TrustLevel;
-  readonly before: Snapshot;
   readonly parts: Withheld;
   readonly pending: PendingIdentity;
   isReadTooEarly: boolean;
 }
 
-type Snapshot = Pick<RequestHead, 'fields' | 'path'>;
-
 const rankOf = (level: TrustLevel): number => TRUST_LEVELS.indexOf(level);
 
 export class Credentials {
+  /** What prechecks have removed, until the filters' regular steps have run. */
+  prechecked: Withheld | undefined = undefined;
+  /** The edits that a later guard of the current rule must not see, latest first. */
+  edits: Edit[] | undefined = undefined;
   readonly #exchange: CredentialHolder;
   readonly #sources = new Map<CredentialSource, TrustLevel>();
   /** The sources that count only until the request leaves the current rule. */
@@ -72,10 +65,6 @@ export class Credentials {
   #reads: Set<string> | undefined = undefined;
   #isSealed = false;
   #concealed: Concealment | undefined = undefined;
-  /** What concealed steps have put in the place of credentials, such as `Authorization` for the backend. */
-  #replacements: Withheld | undefined = undefined;
-  /** The request before and after each concealed step of the current rule, latest first. */
-  #edits: (readonly [before: Snapshot, after: Snapshot])[] | undefined = undefined;
 
   constructor(exchange: CredentialHolder) {
     this.#exchange = exchange;
@@ -100,28 +89,11 @@ export class Credentials {
 
   /** Called when the request moves on to another rule. The authenticators of the route no longer concern it. */
   leaveRule(): void {
-    this.undoEdits();
+    // The filters run again, and need the key that they have removed.
+    if (this.prechecked) restore(this.#exchange.request, this.prechecked);
+    this.prechecked = this.edits = this.#reads = undefined;
     for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
     for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
-  }
-
-  /** For concealed filters that run again. They need the key again that they have checked and removed. */
-  undoEdits(): void {
-    this.#reads = undefined;
-    if (!this.#edits) return;
-    const level = this.#level;
-    this.showTo('operator');
-    for (const [before, after] of this.#edits) undo(this.#exchange.request, before, after);
-    this.#edits = this.#replacements = undefined;
-    this.showTo(level);
-  }
-
-  /** Restores the path from before the concealed filters. The query stays, because they may have removed a key from it. */
-  undoPathEdits(): void {
-    const { request } = this.#exchange;
-    const first = this.#edits?.at(-1)?.[0];
-    const target = first ? pathOf(first.path) + request.path.slice(request.queryStart) : request.path;
-    if (target !== request.path) request.path = target;
   }
 
   /** Leaves in the request exactly the credentials of this level and the lower ones. */
@@ -165,8 +137,7 @@ export class Credentials {
     before.fields.forEach((name) => {
       if (pending.isUnverified(name)) request.fields.remove(name);
     });
-    this.#concealed = { level, before, parts: difference(before, request), pending, isReadTooEarly: false };
-    this.#applyReplacements();
+    this.#concealed = { level, parts: difference(before, request), pending, isReadTooEarly: false };
   }
 
   /** Called when a step finds no such header, or without one, no user. */
@@ -205,18 +176,9 @@ export class Credentials {
   reveal(): void {
     if (!this.#concealed) return;
     const { request } = this.#exchange;
-    const { level, before, parts } = this.#concealed;
+    const { level, parts } = this.#concealed;
     this.#concealed = undefined;
-    if (this.#isSealed) {
-      restore(request, parts);
-      return;
-    }
-    const edited = snapshotOf(request);
-    this.#stripAll();
-    for (const [name] of parts.headers) request.fields.remove(name);
-    this.#replacements = difference(edited, request);
     restore(request, parts);
-    (this.#edits ??= []).unshift([before, snapshotOf(request)]);
     this.showTo(level);
   }
 
@@ -227,16 +189,10 @@ export class Credentials {
     this.#level = 'route';
     this.#withheld = undefined;
     this.#stripAll();
-    this.#applyReplacements();
   }
 
   #stripAll(): void {
     for (const source of this.#sources.keys()) this.#strip(source);
-  }
-
-  #applyReplacements(): void {
-    if (this.#replacements) restore(this.#exchange.request, this.#replacements);
-    this.#replacements = undefined;
   }
 
   /** Removes every token from the URL as the client sent it, also those that the backend receives. */
@@ -251,65 +207,4 @@ export class Credentials {
     strip(exchange.request);
     if (hideInUrl) exchange.redactUrl(hideInUrl);
   }
-}
-
-function snapshotOf({ fields, path }: RequestHead): Snapshot {
-  return { fields: fields.toList(), path };
-}
-
-/** Reverts the headers and query parameters that a step has changed. */
-function undo(request: RequestHead, before: Snapshot, after: Snapshot): void {
-  const names = new Set<string>();
-  for (const { fields } of [before, after]) fields.forEach((name) => void names.add(name));
-  for (const name of names) {
-    const values = before.fields.getAll(name);
-    if (values.join('\n') === after.fields.getAll(name).join('\n')) continue;
-    request.fields.remove(name);
-    for (const value of values) request.fields.add(name, value);
-  }
-  const added = difference(after, before).parameters;
-  if (added.length > 0) {
-    const kept = missing(parametersOf(request.path), added);
-    request.path = pathOf(request.path) + (kept.length > 0 ? `?${kept.join('&')}` : '');
-  }
-  restore(request, { ...difference(before, after), headers: [], cookies: [] });
-}
-
-function difference(before: Snapshot, after: Snapshot): Withheld {
-  const headers: [string, string][] = [];
-  before.fields.forEach((name, value) => {
-    if (name !== 'cookie' && !after.fields.has(name)) headers.push([name, value]);
-  });
-  return {
-    headers,
-    cookies: missing(cookiesOf(before.fields), cookiesOf(after.fields)),
-    parameters:
-      before.path === after.path ? [] : missing(parametersOf(before.path), parametersOf(after.path)),
-  };
-}
-
-/** A header that a step has set in the meantime stays. */
-function restore(request: RequestHead, { headers, cookies, parameters }: Withheld): void {
-  const { fields, path } = request;
-  for (const [name, value] of headers.filter(([one]) => !fields.has(one))) fields.add(name, value);
-  if (cookies.length > 0) fields.set('cookie', [...cookiesOf(fields), ...cookies].join('; '));
-  if (parameters.length > 0) request.path = `${path}${path.includes('?') ? '&' : '?'}${parameters.join('&')}`;
-}
-
-function missing(before: readonly string[], after: readonly string[]): readonly string[] {
-  const kept = new Set(after);
-  return before.filter((one) => !kept.has(one));
-}
-
-function cookiesOf(fields: Fields): readonly string[] {
-  return cookiePairsOf(fields.getAll('cookie'));
-}
-
-function pathOf(target: string): string {
-  return target.split('?', 1).join();
-}
-
-function parametersOf(path: string): readonly string[] {
-  const at = path.indexOf('?');
-  return at < 0 ? [] : path.slice(at + 1).split('&');
 }

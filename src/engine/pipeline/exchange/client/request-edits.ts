@@ -1,0 +1,118 @@
+/** Compares states of a request, and takes the differences out of it or puts them back. */
+import { cookiePairsOf } from '../message/cookies.js';
+import type { Fields } from '../message/fields.js';
+import type { RequestHead } from '../message/heads.js';
+
+/** The request before and after a step. */
+export interface Edit {
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+  readonly isOfPolicy: boolean;
+}
+
+/** The parts of a request that are moved out of it. */
+export interface Withheld {
+  readonly headers: readonly (readonly [name: string, value: string])[];
+  readonly cookies: readonly string[];
+  readonly parameters: readonly string[];
+}
+
+export type Snapshot = Pick<RequestHead, 'fields' | 'path'>;
+
+export function snapshotOf({ fields, path }: RequestHead): Snapshot {
+  return { fields: fields.toList(), path };
+}
+
+export function difference(before: Snapshot, after: Snapshot): Withheld {
+  const headers: [string, string][] = [];
+  before.fields.forEach((name, value) => {
+    if (name !== 'cookie' && !after.fields.has(name)) headers.push([name, value]);
+  });
+  return {
+    headers,
+    cookies: missing(cookiesOf(before.fields), cookiesOf(after.fields)),
+    parameters:
+      before.path === after.path ? [] : missing(parametersOf(before.path), parametersOf(after.path)),
+  };
+}
+
+/** A header that a step has set in the meantime stays. */
+export function restore(request: RequestHead, { headers, cookies, parameters }: Withheld): void {
+  const { fields, path } = request;
+  for (const [name, value] of headers.filter(([one]) => !fields.has(one))) fields.add(name, value);
+  if (cookies.length > 0) fields.set('cookie', [...cookiesOf(fields), ...cookies].join('; '));
+  if (parameters.length > 0) request.path = `${path}${path.includes('?') ? '&' : '?'}${parameters.join('&')}`;
+}
+
+function missing(before: readonly string[], after: readonly string[]): readonly string[] {
+  const kept = new Set(after);
+  return before.filter((one) => !kept.has(one));
+}
+
+function cookiesOf(fields: Fields): readonly string[] {
+  return cookiePairsOf(fields.getAll('cookie'));
+}
+
+function pathOf(target: string): string {
+  return target.split('?', 1).join();
+}
+
+function parametersOf(path: string): readonly string[] {
+  const at = path.indexOf('?');
+  return at < 0 ? [] : path.slice(at + 1).split('&');
+}
+
+/** The query includes its `?`. */
+export function partsOf(target: string): readonly [path: string, query: string] {
+  const path = pathOf(target);
+  return [path, target.slice(path.length)];
+}
+
+/** Like {@link difference}, without the cookies and parameters that only have a new value. */
+export function removals(before: Snapshot, after: Snapshot): Withheld {
+  const { headers, cookies, parameters } = difference(before, after);
+  const nameOf = (pair: string) => new URLSearchParams(pair).keys().next().value;
+  const without = (pairs: readonly string[], kept: readonly string[]) => {
+    const names = new Set(kept.map(nameOf));
+    return pairs.filter((pair) => !names.has(nameOf(pair)));
+  };
+  return {
+    headers,
+    cookies: without(cookies, cookiesOf(after.fields)),
+    parameters: without(parameters, parametersOf(after.path)),
+  };
+}
+
+/** The opposite of {@link restore}. */
+export function withhold(request: RequestHead, { headers, cookies, parameters }: Withheld): void {
+  const { fields, path } = request;
+  for (const [name, value] of headers) if (fields.getAll(name).includes(value)) fields.remove(name);
+  if (cookies.length > 0) {
+    const kept = missing(cookiesOf(fields), cookies);
+    if (kept.length > 0) fields.set('cookie', kept.join('; '));
+    else fields.remove('cookie');
+  }
+  if (parameters.length === 0) return;
+  const query = missing(parametersOf(path), parameters).join('&');
+  request.path = pathOf(path) + (query === '' ? '' : `?${query}`);
+}
+
+export function hasSameValues(a: Fields, b: Fields, name: string): boolean {
+  return a.has(name) === b.has(name) && a.getAll(name).join('\n') === b.getAll(name).join('\n');
+}
+
+export function changedHeaders(before: Fields, after: Fields): readonly string[] {
+  const names = new Set<string>();
+  for (const fields of [before, after]) fields.forEach((name) => void names.add(name));
+  return [...names].filter((name) => !hasSameValues(before, after, name));
+}
+
+/** The values that this replaces were temporary, so the cache does not learn of them. */
+export function copyHeaders(from: Fields, to: Fields, names: readonly string[]): void {
+  for (const name of names) {
+    const removed = [...to.removedValues(name)];
+    to.remove(name);
+    to.setRemovedValues(name, removed);
+    for (const value of from.getAll(name)) to.add(name, value);
+  }
+}
