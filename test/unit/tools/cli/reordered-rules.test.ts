@@ -22,6 +22,17 @@ describe('validate', () => {
         ],
         backendRefs: [backendRef],
       },
+      {
+        filters: [
+          { type: 'URLRewrite', urlRewrite: { path: { type: 'ReplaceFullPath', replaceFullPath: '/' } } },
+          {
+            type: 'ExtensionRef',
+            extensionRef: { group: 'trickstercache.org', kind: 'TricksterFilter', name: 'web' },
+          },
+          filters[1],
+        ],
+        backendRefs: [backendRef],
+      },
     ].map((rule, index) => ({ ...rule, matches: [{ path: { value: `/${index}` } }] }));
     const route = {
       apiVersion: 'gateway.networking.k8s.io/v1',
@@ -29,8 +40,14 @@ describe('validate', () => {
       metadata: { name: 'web', namespace: 'shop' },
       spec: { parentRefs: [{ name: 'edge' }], rules },
     };
+    const script = {
+      apiVersion: 'trickstercache.org/v1alpha1',
+      kind: 'TricksterFilter',
+      metadata: route.metadata,
+      spec: { source: 'export function onRequest() {}' },
+    };
     const { text } = validateCommand(['-'], {
-      standardInput: Buffer.from(yamlOf([route])),
+      standardInput: Buffer.from(yamlOf([route, script])),
     });
     const notes = text.split('\n').filter((line) => line.endsWith('RequestHeaderModifier → ExternalAuth'));
     expect(
@@ -38,6 +55,7 @@ describe('validate', () => {
       text,
     ).to.deep.equal(['spec.rules[1]', 'spec.rules[2]']);
     expect(text).to.match(/rules\[3\].*The mirror now gets the rewritten URL/);
+    expect(text).to.match(/rules\[4\].*list ExternalAuth first.*checks the path after URLRewrite/);
     for (const line of notes) expect(line).to.contain(': note: ');
   }).timeout(30_000);
 });

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { continuing, prechecking } from '../../../../../../src/engine/pipeline/access/edit-steps.js';
 import {
   Credentials,
   type CredentialSource,
@@ -27,7 +28,10 @@ const HIDDEN = { path: '/?page=1', accept: '*/*', cookie: 'theme=dark' };
 function setUp({ path, ...headers }: Record<string, string> & { path: string } = SHOWN) {
   const exchange = new FakeExchange({ target: path, headers });
   const seen = () => ({ path: exchange.request.path, ...fieldsOf(exchange.request.fields) });
-  return { exchange, seen, credentials: new Credentials(exchange) };
+  const credentials = new Credentials(exchange);
+  const precheck = (edit: () => void) =>
+    prechecking([continuing(edit)]).run(Object.assign(exchange, { credentials }));
+  return { exchange, seen, credentials, precheck };
 }
 
 describe('Credentials', () => {
@@ -141,16 +145,15 @@ describe('Credentials around a step that precedes an authenticator', () => {
   });
 
   it("reach the authenticator unchanged, and the step's own reach later steps and the backend", () => {
-    const { credentials, seen, request } = concealed();
+    const { credentials, seen, request, precheck } = concealed();
     const edited = { ...HIDDEN, authorization: 'own' };
-    request.fields.set('authorization', 'own');
+    precheck(() => {
+      request.fields.set('authorization', 'own');
+    });
     credentials.reveal();
     expect(seen()).to.deep.equal(SHOWN);
-    credentials.conceal(pending);
-    expect(seen()).to.deep.equal(edited);
-    credentials.reveal();
     credentials.seal();
-    expect(seen()).to.deep.equal(edited);
+    request.fields.set('authorization', 'own');
     request.fields.set('x-user', 'ann');
     credentials.conceal(pending);
     expect(seen()).to.deep.equal(edited);
@@ -159,23 +162,27 @@ describe('Credentials around a step that precedes an authenticator', () => {
   });
 
   it('cannot be supplied by the step for a client that has none', () => {
-    const { credentials, seen, exchange } = setUp(HIDDEN);
+    const { credentials, seen, exchange, precheck } = setUp(HIDDEN);
     credentials.claim(SOURCE, 'route');
     credentials.conceal(pending);
-    exchange.request.fields.set('authorization', 'own');
+    precheck(() => {
+      exchange.request.fields.set('authorization', 'own');
+    });
     credentials.reveal();
     expect(seen()).to.deep.equal(HIDDEN);
   });
 
   it('are not displaced by a value of the step that the authenticator would leave', () => {
-    const { credentials, seen, exchange } = setUp();
+    const { credentials, seen, exchange, precheck } = setUp();
     const strip: CredentialSource['strip'] = ({ fields }) => {
       if (fields.get('authorization') === 'secret') fields.remove('authorization');
     };
     credentials.claim({ strip }, 'gateway');
     credentials.showTo('route');
     credentials.conceal(pending);
-    exchange.request.fields.set('authorization', 'own');
+    precheck(() => {
+      exchange.request.fields.set('authorization', 'own');
+    });
     credentials.reveal();
     expect(credentials.lend(seen)).to.deep.equal(SHOWN);
   });
@@ -192,10 +199,12 @@ describe('Credentials around a step that precedes an authenticator', () => {
   });
 
   it("return in the next rule with what the step has removed, and keep other steps' edits", () => {
-    const { credentials, seen, request } = concealed();
-    request.fields.remove('accept');
-    request.fields.set('x-checked', 'yes');
-    request.path = '/';
+    const { credentials, seen, request, precheck } = concealed();
+    precheck(() => {
+      request.fields.remove('accept');
+      request.fields.set('x-checked', 'yes');
+      request.path = '/';
+    });
     credentials.reveal();
     request.fields.set('cookie', 'later=1');
     credentials.leaveRule();
