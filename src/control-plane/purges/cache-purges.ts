@@ -18,6 +18,7 @@ import { WorkQueue } from '../kube/queue/work-queue.js';
 import type { HeldStatus } from '../status/status-store.js';
 import type { PurgeReports, ReplicaResult } from './purge-report.js';
 import { evaluate, timeOf, withLine, withVerdict } from './purge-status.js';
+import { UnrecordedPurgeError } from './unrecorded-purge-error.js';
 
 interface CachePurgesOptions {
   readonly purger: CachePurger;
@@ -45,6 +46,7 @@ export class CachePurges {
   /** Those that were begun. */
   #known: ReadonlySet<string> = new Set();
   readonly #untried = new Set<string>();
+  readonly #unrecorded = new WeakMap<CachePurge, UnrecordedPurgeError>();
   #configuration: ProxyConfiguration | undefined;
 
   constructor(options: CachePurgesOptions) {
@@ -104,13 +106,15 @@ export class CachePurges {
       return { result: 'Refused', message };
     }
     try {
-      const { objects } = await purger.purge({ ...request, ...(atMs !== undefined && { atMs }) });
+      const { objects } = await (this.#unrecorded.get(purge)?.retry() ??
+        purger.purge({ ...request, ...(atMs !== undefined && { atMs }) }));
       logger.info(
         { by: `CachePurge ${keyOf(purge)}`, purged: describePurge(request), objects },
         'cache purged',
       );
       return { result: 'Purged', objects };
     } catch (error) {
+      if (error instanceof UnrecordedPurgeError) this.#unrecorded.set(purge, error);
       logger.warn({ purge: keyOf(purge), problem: messageOf(error) }, 'cache purge failed');
       return { result: 'Failed', message: messageOf(error) };
     }

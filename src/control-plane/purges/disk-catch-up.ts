@@ -4,6 +4,7 @@ import type { Logger } from '../../shared/telemetry/logger.js';
 import { messageOf } from '../../shared/util/errors.js';
 import type { CachePurges } from './cache-purges.js';
 import type { PurgeTimes } from './purge-times.js';
+import { UnrecordedPurgeError } from './unrecorded-purge-error.js';
 
 interface DiskCatchUpOptions {
   /** The names of the caches with a disk tier. */
@@ -40,11 +41,18 @@ export class DiskCatchUp implements CachePurger {
 
   /** Purges, and records that for the replicas that are down. */
   async purge(request: PurgeRequest): Promise<PurgeResult> {
-    const { purger, times, diskCaches, hasReplicas } = this.#options;
+    const { purger, diskCaches, hasReplicas } = this.#options;
     const result = await purger.purge(request);
     // A request with a time repeats a purge that has finished.
-    if (hasReplicas && diskCaches.length > 0 && request.atMs === undefined)
-      await times?.record({ ...request, atMs: Date.now() });
+    const mustRecord = hasReplicas && diskCaches.length > 0 && request.atMs === undefined;
+    return mustRecord ? this.#record(request, result) : result;
+  }
+
+  async #record(request: PurgeRequest, result: PurgeResult): Promise<PurgeResult> {
+    // A retry writes the current time too, so that it cannot hide a later purge.
+    await this.#options.times?.record({ ...request, atMs: Date.now() }).catch((error: unknown) => {
+      throw new UnrecordedPurgeError(error, () => this.#record(request, result));
+    });
     return result;
   }
 

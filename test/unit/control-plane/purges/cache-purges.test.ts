@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import type { CachePurge } from '../../../../src/control-plane/apis/infra/cache-purge.js';
 import { keyOf } from '../../../../src/control-plane/apis/meta.js';
 import type { PurgeRequest, PurgeResult } from '../../../../src/shared/ir/purge-request.js';
+import { DiskCatchUp } from '../../../../src/control-plane/purges/disk-catch-up.js';
 import { CachePurges } from '../../../../src/control-plane/purges/cache-purges.js';
 import type { ReplicaResult } from '../../../../src/control-plane/purges/purge-report.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
@@ -91,6 +92,36 @@ describe('CachePurges', () => {
     expect(reported[0])
       .to.have.property('message')
       .that.contains('no route in namespace shop serves blog.test');
+  });
+
+  it('are not repeated while their time cannot be recorded', async () => {
+    const [clock, logger] = [new ManualClock(), createLogger('silent')];
+    const reported: string[] = [];
+    let [purged, writes] = [0, 0];
+    const purger = new DiskCatchUp({
+      diskCaches: ['disk'],
+      hasReplicas: true,
+      cachePurges: { isCaughtUp: true },
+      logger,
+      purger: { purge: () => Promise.resolve({ objects: ++purged }) },
+      times: {
+        read: () => Promise.resolve([]),
+        record: () => (++writes < 3 ? Promise.reject(new Error('unavailable')) : Promise.resolve()),
+      },
+    });
+    new CachePurges({
+      purger,
+      clock,
+      logger,
+      reports: { finishedMs: () => undefined, report: (_, { result }) => reported.push(result) },
+    }).publish({
+      cluster: { CachePurge: new Map([['shop/one', purgeOf('one', { everything: true })]]) },
+      configuration: configurationOf({ shop: ['shop.test'] }),
+    });
+    await settled();
+    await clock.advance(10_000);
+    expect(reported).to.deep.equal(['Failed', 'Failed', 'Purged']);
+    expect(purged).to.equal(1);
   });
 
   it('are tried again after a failure, as long as they are there', async () => {

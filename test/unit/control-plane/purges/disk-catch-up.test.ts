@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 
+import { refusal } from '../../../../src/control-plane/kube/client/kube-api-error.js';
 import { DiskCatchUp } from '../../../../src/control-plane/purges/disk-catch-up.js';
 import { PurgeTimes } from '../../../../src/control-plane/purges/purge-times.js';
 import type { CachePolicy } from '../../../../src/shared/ir/cache-policy.js';
@@ -65,6 +66,21 @@ describe('DiskCatchUp', () => {
     const { catchUp, requests } = start(['disk'], true, true, times);
     await until(() => catchUp.isDone);
     expect(requests.at(-1)).to.deep.equal(purgeRequest({ everything: true, revalidatesDisk: true }));
+  });
+
+  it('fails a purge whose time may not be written, unless it may not be read either', async () => {
+    const refuse = (status: number) => () => Promise.reject(refusal('ConfigMap', status, {}));
+    const purges = [404, 403].map((status) => {
+      const times = new PurgeTimes(
+        { get: refuse(status), patch: refuse(status), create: refuse(403) },
+        'system',
+      );
+      return start(['disk'], true, true, times).catchUp.purge(purgeRequest({ tags: ['a'] }));
+    });
+    expect((await Promise.allSettled(purges)).map(({ status }) => status)).to.deep.equal([
+      'rejected',
+      'fulfilled',
+    ]);
   });
 
   it('only waits for CachePurges without other replicas', () => {
