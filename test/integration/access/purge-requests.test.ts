@@ -93,7 +93,16 @@ describeOverProtocols('PURGE and BAN', function (protocol) {
   });
 
   it('refuses a PURGE with a selector that it does not read', async () => {
-    for (const name of ['x-url', 'surrogate-keys', 'x-surrogate-key', 'ykey-purge', 'key', 'x-purge-all'])
+    for (const name of [
+      'x-url',
+      'surrogate-keys',
+      'x-surrogate-key',
+      'ykey-purge',
+      'key',
+      'x-purge-all',
+      'x-typo3-tags',
+      'x-litespeed-purge',
+    ])
       expect(await purge('PURGE /', { [name]: 'a', 'x-forwarded-for': CMS }), name).to.deep.include({
         status: 400,
         missed: [],

@@ -26,8 +26,9 @@ const SOFT_HEADERS = ['fastly-soft-purge', 'xkey-softpurge'];
 const METHODS = ['default', 'exact', 'regex', 'tags'];
 /** The names of headers with which plugins select what to purge. Tracers add others, such as `X-Datadog-Tags`. */
 const SELECTORS = [
-  /^x-tags?$|-(?:pattern|regex|expression)$/,
-  /(?:^|-)(?:cache|purge|ban|invalidat\w+|surrogate|magento|varnish)-(?:.*-)?tags?$/,
+  /-(?:pattern|regex|expression)$/,
+  /^(?!(?:x-)?(?:datadog|dd|b3|ot|sentry|instana|newrelic|amzn|envoy)-|uberctx-).*-tags?$/,
+  /(?<!^fastly-soft)-purge$/,
   /^(?:x-)?(?:purge|ban|invalidate|surrogate)-(?:keys?|urls?|path|prefix|all)$/,
   /^(?:x-)?[xy]key(?:-|$)|^key$|^x-url$/,
 ];
