@@ -285,6 +285,38 @@ describeWithRedis('a Redis that fails and comes back', function () {
     for (const key of ['post-3-', 'post-750-']) expect(await second.loadFromTier(key)).to.equal(undefined);
   });
 
+  it('counts the distinct purges since the last sweep, also across restarts', async () => {
+    const running = await redis();
+    const options = { ...at(running.port), writeTimeoutMs: 30_000 };
+    const banOnNewReplica = async (length: number, patternOf: (i: number) => string) => {
+      const sender = await connected(options);
+      const ban: Purge = { ...purgeOf({ by: 'everything' }), namespace: 'cms', isOrdered: true };
+      await Promise.all(Array.from({ length }, (_, i) => sender.purge({ ...ban, pattern: patternOf(i) })));
+      await until(async () => (await command(running, 'EXISTS', 'test:1:default:sweep')) === 0);
+      await sender.host.close();
+      return /cmdstat_scan:calls=(\d+)/.exec(String(await command(running, 'INFO', 'commandstats')))?.[1];
+    };
+    expect(await banOnNewReplica(210, () => 'same')).to.equal(undefined);
+    expect(await banOnNewReplica(110, (i) => `first-${i}`)).to.equal(undefined);
+    expect(await banOnNewReplica(110, (i) => `second-${i}`)).to.equal('1');
+    expect(await banOnNewReplica(10, (i) => `third-${i}`)).to.equal('1');
+  });
+
+  it('shows earlier releases a prefix if a purge by URL keeps its records', async () => {
+    const running = await redis();
+    const first = await connected(at(running.port));
+    const listener = new Redis(running.port, '127.0.0.1');
+    cleanups.push(() => listener.quit());
+    await first.store('page', 'old', { namespace: 'cms' });
+    await first.store('page-2', 'old', { namespace: 'shop' });
+    await listener.subscribe('test:1:default:purges');
+    const published = once(listener, 'message');
+    await first.purge({ ...byUrl('page'), namespace: 'shop', isOrdered: true });
+    for (const sent of [await published, await command(running, 'XRANGE', 'test:1:default:purges', '-', '+')])
+      expect(String(sent)).to.contain('"by":"prefix"');
+    expect(await (await connected(at(running.port))).loadFromTier('page-2')).to.equal('old');
+  });
+
   it('keeps the other records after an earlier release has purged many long URLs', async () => {
     const options = { ...at((await redis()).port), writeTimeoutMs: 30_000 };
     const first = await connected(options);

@@ -213,7 +213,8 @@ function purged(response: StoredResponse, purge: Purge, nowMs: number): StoredRe
   return stale.terms.mustRevalidate ? stale : { ...stale, terms: { ...stale.terms, mustRevalidate: true } };
 }
 
-function nameOf(purge: Purge): string {
+/** A history keeps one purge of each name. */
+export function nameOf(purge: Purge): string {
   const { by, namespace, isSoft, scope, pattern, revalidates } = purge;
   const value = purge.by === 'everything' ? null : purge.value;
   return JSON.stringify([by, value, namespace, isSoft, scope, pattern, revalidates, logOf(purge)]);

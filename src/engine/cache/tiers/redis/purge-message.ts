@@ -17,11 +17,24 @@ export interface PurgeMessage {
 /** The sender of a purge that invalidates what Redis holds, but not what replicas hold in memory. */
 export const TIER_ONLY = '';
 
+/**
+ * Releases before 0.5.0 forget a purge by URL, because they assume that its records were deleted. One that keeps them is
+ * therefore written as a prefix, which those releases remember.
+ */
+export function formatMessage(message: PurgeMessage): string {
+  return JSON.stringify(withKeptPurgeBy('prefix', message));
+}
+
+function withKeptPurgeBy(by: 'prefix' | 'uri', message: PurgeMessage): PurgeMessage {
+  const { purge } = message;
+  return purge.keepsRecords && purge.by !== 'everything' ? { ...message, purge: { ...purge, by } } : message;
+}
+
 /** Returns undefined if the text is not a valid message. */
 export function parseMessage(text: string): PurgeMessage | undefined {
   try {
     const message: unknown = JSON.parse(text);
-    return isMessage(message) ? message : undefined;
+    return isMessage(message) ? withKeptPurgeBy('uri', message) : undefined;
   } catch {
     return undefined;
   }

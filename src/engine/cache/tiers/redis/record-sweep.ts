@@ -1,7 +1,7 @@
 import type { StoredResponse } from '../../stored-response.js';
 import { matches, ownerOf, type Purge, widened } from '../../stores/purge.js';
 import { logOf, MAIN_LOG } from '../log-position.js';
-import { indexKeyOf } from '../purge-list.js';
+import { indexKeyOf, nameOf } from '../purge-list.js';
 import type { RedisClient } from './create-client.js';
 import type { RedisKeys } from './redis-keys.js';
 import type { RedisRecords } from './redis-records.js';
@@ -11,6 +11,7 @@ const MIN_PURGES = 10_000;
 const MIN_ALIKE_PATTERNS = 200;
 /** The lock only saves work. It expires if its holder makes no progress for this long. */
 const LOCK_MS = 10_000;
+const RETRY_MS = 60_000;
 
 interface SweepOptions {
   readonly client: RedisClient;
@@ -18,8 +19,9 @@ interface SweepOptions {
   readonly records: RedisRecords;
   /** Resolves when the positions include the purges that were counted. */
   readonly catchUp: () => Promise<void>;
-  /** The current position in the main log, or undefined if a purge may cover the record. */
-  readonly clearedUpTo: (response: StoredResponse) => string | undefined;
+  /** The current position in the main log, or undefined while purges may be unknown. */
+  readonly position: () => string | undefined;
+  readonly mayBePurged: (response: StoredResponse) => boolean;
   readonly onError: (error: unknown) => void;
 }
 
@@ -31,9 +33,9 @@ interface SweepOptions {
 export class RecordSweep {
   readonly #options: SweepOptions;
   readonly #patterns = new Map<string, number>();
-  /** The namespaces and policies that have purged since the last sweep began. */
-  readonly #scopes = new Map<string, Purge>();
-  #purges = 0;
+  /** The latest purges that no sweep is known to have handled, by name, oldest first. */
+  readonly #pending = new Map<string, Purge>();
+  #retryAtMs = 0;
   #isDue = false;
   #isRunning = false;
 
@@ -42,16 +44,16 @@ export class RecordSweep {
   }
 
   count(purge: Purge): void {
-    if (logOf(purge) !== MAIN_LOG || this.#purges >= MIN_PURGES) return;
-    this.#scopes.set(JSON.stringify([purge.namespace, purge.scope]), widened(purge));
-    if (++this.#purges >= MIN_PURGES) this.#isDue = true;
-    if (purge.pattern !== undefined) {
-      const name = [ownerOf(purge), ...indexKeyOf(purge)].join(' ');
-      const alike = (this.#patterns.get(name) ?? 0) + 1;
-      this.#patterns.set(name, alike);
-      if (alike >= MIN_ALIKE_PATTERNS) this.#isDue = true;
-    }
-    if (this.#isDue && !this.#isRunning) void this.#run();
+    const isNeverRetired = purge.by === 'everything' && purge.pattern === undefined;
+    if (logOf(purge) !== MAIN_LOG || isNeverRetired) return;
+    this.#add(purge);
+    this.runIfDue();
+  }
+
+  /** A sweep stays due until a replica has finished it. */
+  runIfDue(): void {
+    if (!this.#isDue || this.#isRunning || performance.now() < this.#retryAtMs) return;
+    if (this.#options.position() !== undefined) void this.#run();
   }
 
   /** Returns the response with the position of its checkpoint, if it has one. */
@@ -62,36 +64,70 @@ export class RecordSweep {
     return position === null ? response : { ...response, positions: positions.with(MAIN_LOG, position) };
   }
 
+  #add(purge: Purge): void {
+    const [pending, name] = [this.#pending, nameOf(purge)];
+    const replaced =
+      pending.get(name) ?? (pending.size < MIN_PURGES ? undefined : pending.values().next().value);
+    if (replaced && !isAfter(purge, replaced.position)) return;
+    if (replaced) pending.delete(nameOf(replaced));
+    pending.set(name, purge);
+    if (pending.size >= MIN_PURGES) this.#isDue = true;
+    if (replaced || purge.pattern === undefined) return;
+    const group = [ownerOf(purge), ...indexKeyOf(purge)].join(' ');
+    const alike = (this.#patterns.get(group) ?? 0) + 1;
+    this.#patterns.set(group, alike);
+    if (alike >= MIN_ALIKE_PATTERNS) this.#isDue = true;
+  }
+
+  #forgetUpTo(position: string): void {
+    const later = [...this.#pending.values()].filter((purge) => isAfter(purge, position));
+    this.#isDue = false;
+    this.#pending.clear();
+    this.#patterns.clear();
+    for (const purge of later) this.#add(purge);
+  }
+
   async #run(): Promise<void> {
+    const { client, keys, onError } = this.#options;
     this.#isRunning = true;
-    while (this.#isDue) {
-      const scopes = [...this.#scopes.values()];
-      this.#isDue = false;
-      this.#purges = 0;
-      this.#patterns.clear();
-      this.#scopes.clear();
-      await this.#sweep(scopes).catch(this.#options.onError);
+    try {
+      if ((await client.set(keys.sweep, 'running', 'PX', LOCK_MS, 'NX')) === null) return;
+      this.#forgetUpTo((await client.get(keys.swept)) ?? '');
+      if (this.#isDue) await this.#sweep();
+      await client.del(keys.sweep);
+    } catch (error) {
+      this.#retryAtMs = performance.now() + RETRY_MS;
+      onError(error);
+    } finally {
+      this.#isRunning = false;
     }
-    this.#isRunning = false;
   }
 
   /** Sends one command at a time, so that lookups do not queue behind it. */
-  async #sweep(scopes: readonly Purge[]): Promise<void> {
-    const { client, keys, records, catchUp } = this.#options;
-    if ((await client.set(keys.sweep, 'running', 'PX', LOCK_MS, 'NX')) === null) return;
+  async #sweep(): Promise<void> {
+    const { client, keys, records, catchUp, position } = this.#options;
     await catchUp();
+    const start = position();
+    if (start === undefined) return;
+    const byScope = new Map<string, Purge>();
+    for (const purge of this.#pending.values())
+      byScope.set(JSON.stringify([purge.namespace, purge.scope]), purge);
+    const scopes = [...byScope.values()].map(widened);
     for await (const page of records.scan()) {
       await client.pexpire(keys.sweep, LOCK_MS);
       for (const key of page) await this.#check(key, scopes);
+      if (position() === undefined) return;
     }
-    await client.del(keys.sweep);
+    await client.set(keys.swept, start);
+    this.#forgetUpTo(start);
   }
 
   async #check(key: string, scopes: readonly Purge[]): Promise<void> {
-    const { client, records, clearedUpTo } = this.#options;
+    const { client, records, mayBePurged } = this.#options;
     for (const response of await records.describe(key)) {
       if (!response?.positions || !scopes.some((scope) => matches(response, scope))) continue;
-      const position = clearedUpTo(await this.advance(response));
+      if (mayBePurged(await this.advance(response))) continue;
+      const position = this.#options.position();
       if (position === undefined) continue;
       const ttlMs = await client.pttl(key);
       if (ttlMs > 0) await client.set(this.#keyOf(response), position, 'PX', ttlMs);
@@ -104,4 +140,8 @@ export class RecordSweep {
       JSON.stringify([uri, tags, namespace, positions, arrivedAtMs, terms]),
     );
   }
+}
+
+function isAfter({ position = '' }: Purge, other = ''): boolean {
+  return position > other;
 }

@@ -15,6 +15,8 @@ export class RedisKeys {
   readonly purgeOwners: string;
   /** The lock of the replica that sweeps the records. */
   readonly sweep: string;
+  /** The position in the main log at which the last finished sweep began. */
+  readonly swept: string;
   readonly #prefix: string;
 
   constructor(keyPrefix: string, cache: string) {
@@ -24,6 +26,7 @@ export class RedisKeys {
     this.server = `${this.#prefix}:server`;
     this.purgeOwners = `${this.#prefix}:purge-owners`;
     this.sweep = `${this.#prefix}:sweep`;
+    this.swept = `${this.#prefix}:swept`;
   }
 
   /** Whether a key holds the records of a URL, a single record, or none of this cache. */

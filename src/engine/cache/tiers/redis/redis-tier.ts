@@ -71,14 +71,14 @@ export class RedisTier implements TierBacking {
         ...events,
         purged: (purge, mayBeInMemory) => {
           events.purged(purge, mayBeInMemory);
-          // The history that a new replica reads has been counted by others.
-          if (this.#sync.isComplete) this.#sweep.count(purge);
+          this.#sweep.count(purge);
         },
       },
       reconnectMs: 2 * retry.maxMs + 1_000,
       onSynced: () => {
         this.#log.settle('Redis is in use again', this.#log.is(UNREACHABLE) ? 0 : QUIET_MS);
         void this.#retryFailed();
+        this.#sweep.runIfDue();
       },
       onError: (error) => {
         // The subscriber may still be connecting, which is no failure.
@@ -152,8 +152,8 @@ export class RedisTier implements TierBacking {
       keys,
       records: this.#records,
       catchUp: () => this.catchUp(),
-      clearedUpTo: (response) =>
-        this.#events.covers?.(response) === false ? this.positions[MAIN_LOG] : undefined,
+      position: () => this.positions[MAIN_LOG],
+      mayBePurged: (response) => this.#events.covers?.(response) !== false,
       onError: (error) => this.#fail(error),
     });
   }
