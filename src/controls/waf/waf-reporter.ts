@@ -3,20 +3,8 @@ import type { Logger } from '../../shared/telemetry/logger.js';
 import { TokenBucket } from '../../shared/util/async/token-bucket.js';
 import { cutText } from '../../shared/util/text/cut-text.js';
 import type { CheckSubject } from '../../engine/pipeline/exchange/backend-checks.js';
-import { type MessageBus, Topic } from '../../engine/runtime/threads/message-bus.js';
-
-/** What the firewalls of one worker have done since its last batch. */
-export interface WafBatch {
-  readonly thread: number;
-  readonly requests: readonly (readonly [policy: string, result: string, count: number])[];
-  /** `field` is the collection without a name, because clients choose the names. */
-  readonly matches: readonly (readonly [policy: string, rule: string, field: string, count: number])[];
-  readonly events: readonly WafEvent[];
-  /** All policies whose rules cannot be loaded now. */
-  readonly problems: ReadonlyMap<string, string>;
-}
-
-export const WAF_BATCHES = new Topic<WafBatch>('firewall batches');
+import { WAF_BATCHES } from '../../engine/runtime/data-plane/waf-batch.js';
+import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
 
 const BATCH_MS = 250;
 const MAX_TEXT_BYTES = 512;

@@ -1,4 +1,4 @@
-import { WAF_BATCHES, type WafBatch } from '../../controls/waf/waf-reporter.js';
+import { WAF_BATCHES, type WafBatch } from '../../engine/runtime/data-plane/waf-batch.js';
 import type { MessageBus } from '../../engine/runtime/threads/message-bus.js';
 import type { WafEvent } from '../../shared/ir/waf-finding.js';
 import type { Metrics } from '../../shared/telemetry/metrics.js';
