@@ -53,6 +53,8 @@ const KEY = 'record';
 const RETRY = { initialMs: 500, maxMs: 60_000 };
 /** Planning, writing and reading the record cost in proportion to its size, so the interval grows with it. */
 const INTERVAL = { minMs: 100, bytesPerMs: 40 };
+/** Many routes can have few hostnames, so the interval is also a multiple of the time that planning took. */
+const PLANNING = { factor: 50, maxMs: 2_000 };
 /** No line is longer. */
 const LINE_BYTES = 2_000;
 
@@ -116,8 +118,10 @@ export class HostRecordWriter {
     const [term, plan] = [this.#term, this.#plan];
     if (!term?.isCurrent() || !plan?.planHostRecord || plan.planHostRecord === this.#done) return undefined;
     if (blocksAll(plan.cluster)) return undefined;
-    const [observed, text] = [hostRecordIn(plan.cluster, this.#options.location), plan.planHostRecord()];
-    const intervalMs = INTERVAL.minMs + text.length / INTERVAL.bytesPerMs;
+    const { clock, location } = this.#options;
+    const startedMs = clock.now();
+    const [observed, text] = [hostRecordIn(plan.cluster, location), plan.planHostRecord()];
+    const intervalMs = intervalAfter(text, clock.now() - startedMs);
     // A write is done once the watch shows it, which causes another plan.
     if (text === observed) this.#done = plan.planHostRecord;
     const isInOrder = text === observed || (await this.#replace(observed, text, term));
@@ -165,4 +169,11 @@ export class HostRecordWriter {
       throw error;
     }
   }
+}
+
+function intervalAfter(record: string, planningMs: number): number {
+  return Math.max(
+    INTERVAL.minMs + record.length / INTERVAL.bytesPerMs,
+    Math.min(planningMs * PLANNING.factor, PLANNING.maxMs),
+  );
 }

@@ -184,6 +184,7 @@ export class HostOwnership {
 
 /** The claims that were granted, given the listeners that kept their hostnames. */
 export function grantedClaims(listeners: SharedListeners, routes: List<ResolvedRoute>): readonly HostUse[] {
+  if (listeners.size === 0) return [];
   const isolation = new Isolation();
   for (const { listener } of listeners.values()) isolation.add(listener);
   const ofRoutes = routes.flatMap(({ route, refusals }) =>
