@@ -1,4 +1,5 @@
 import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/compiled-control.js';
+import type { Snapshot } from '../../engine/pipeline/exchange/client/request-edits.js';
 import {
   CONTINUE,
   RESPONDED,
@@ -6,7 +7,7 @@ import {
 } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { LimitExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { cookieOf } from '../../engine/pipeline/exchange/message/cookies.js';
-import { FieldBlock, type Fields } from '../../engine/pipeline/exchange/message/fields.js';
+import { FieldBlock } from '../../engine/pipeline/exchange/message/fields.js';
 import type { ResponseHead } from '../../engine/pipeline/exchange/message/heads.js';
 import { queryParam } from '../../engine/pipeline/routing/query-string.js';
 import { NetworkTable } from '../../shared/formats/network/network-table.js';
@@ -59,19 +60,19 @@ export class RateGuard implements CompiledControl {
   }
 
   admit(exchange: LimitExchange): StepOutcome {
-    return this.admitBy(exchange, exchange.request.fields);
+    return this.admitBy(exchange, exchange.request);
   }
 
-  admitBy(exchange: LimitExchange, fields: Fields): StepOutcome {
-    return exchange.isFirstPass(this.#limit.key) ? this.#count(exchange, fields) : CONTINUE;
+  admitBy(exchange: LimitExchange, request: Snapshot): StepOutcome {
+    return exchange.isFirstPass(this.#limit.key) ? this.#count(exchange, request) : CONTINUE;
   }
 
-  #count(exchange: LimitExchange, fields: Fields): StepOutcome {
+  #count(exchange: LimitExchange, request: Snapshot): StepOutcome {
     if (this.#excepted && this.#excepted.find(exchange.client.address) > 0) return CONTINUE;
     const { requests, windowMs, connections } = this.#limit;
     const position = this.#now() / windowMs;
     const window = Math.floor(position);
-    const at = this.#find(exchange, fields, window | 0);
+    const at = this.#find(exchange, request, window | 0);
     if (at < 0) return CONTINUE;
     if (requests > 0) {
       const share = position - window;
@@ -93,10 +94,10 @@ export class RateGuard implements CompiledControl {
     exchange.rateLimit = PUBLISHED;
   }
 
-  #find(exchange: LimitExchange, fields: Fields, window: number): number {
+  #find(exchange: LimitExchange, request: Snapshot, window: number): number {
     const table = this.#table;
     table.startKey();
-    for (const keyOf of this.#keys) table.addToKey(keyOf(exchange, fields));
+    for (const keyOf of this.#keys) table.addToKey(keyOf(exchange, request));
     return table.find(window);
   }
 
@@ -160,7 +161,7 @@ export const rateLimitStep: ControlStep<RateLimit> = {
 };
 
 /** Extracts the rate limit key of a request, or `''` if the request lacks it. */
-type RequestKey = (exchange: LimitExchange, fields: Fields) => string;
+type RequestKey = (exchange: LimitExchange, request: Snapshot) => string;
 
 /** Compiles one of `REQUEST_KEYS`. */
 function compileRequestKey(text: string): RequestKey {
@@ -181,9 +182,9 @@ function compileRequestKey(text: string): RequestKey {
     case 'header':
       return headerKey(name.toLowerCase());
     case 'cookie':
-      return (_exchange, fields) => cookieOf(fields.getAll('cookie'), name) ?? '';
+      return (_exchange, { fields }) => cookieOf(fields.getAll('cookie'), name) ?? '';
     case 'query':
-      return ({ request }) => queryParam(request.path, name, request.queryStart + 1) ?? '';
+      return (_exchange, { path }) => queryParam(path, name, path.indexOf('?') + 1 || path.length) ?? '';
     default:
       throw new Error(`a request has no "${text}"`);
   }
@@ -199,7 +200,7 @@ function orAddress(valueOf: (exchange: LimitExchange) => string | undefined): Re
 
 function headerKey(name: string): RequestKey {
   if (name === 'host') return ({ request }) => request.hostname;
-  return (_exchange, fields) => fields.get(name) ?? '';
+  return (_exchange, { fields }) => fields.get(name) ?? '';
 }
 
 /** A subscriber controls 64 bits of an IPv6 address (RFC 6177), and must not be able to pose as unlimited clients. */

@@ -70,6 +70,8 @@ function adviceOn(steps: readonly RuleStep[]): string {
       ', and other requests get 500 if it reads the identity. To avoid that, list ExternalAuth first',
     checked.some(rewritesPath) &&
       ". A TricksterFilter now checks the path after URLRewrite and the rewrites of policies. To check the client's path, list it first",
+    steps.some((step) => isControl(step) && step.precheck === 'verdict') &&
+      ". Less trusted guards cannot deny or clear a value that a precheck deletes, even if the filter passes it on under another name. Move such a check to the filter's policy",
   ]
     .filter(Boolean)
     .join('');

@@ -9,7 +9,7 @@ const AUTH = {
   externalAuth: {
     protocol: 'HTTP',
     ...ref('login'),
-    http: { allowedHeaders: ['X-Key'], allowedResponseHeaders: ['X-User'] },
+    http: { allowedHeaders: ['X-Key', 'X-Role'], allowedResponseHeaders: ['X-User'] },
   },
 };
 const ROLE = {
@@ -41,6 +41,24 @@ const SIGN = `export function onRequest(request) {
   headers.append('x-list', 'filter');
 }`;
 
+/** The header X-Case selects what it does. */
+const CASES = `export function onRequest(request) {
+  const { url, headers } = request, query = url.searchParams;
+  const name = headers.get('x-case');
+  const user = headers.has('x-owner') && (headers.get('x-user') ?? request.user);
+  if (name === 'always' || (name === 'anonymous' && !user) || (name === 'keep' && !user)) {
+    query.delete('owner');
+    headers.delete('x-owner');
+  }
+  if (user && (name === 'always' || name === 'anonymous')) {
+    query.set('owner', user);
+    headers.set('x-owner', user);
+  }
+  if (name === 'role') headers.set('x-role', 'admin');
+  if (name === 'signed' && url.search !== '?key=1&f=a') return new Response('', { status: 403 });
+  if (name === 'query') query.set('q', '1');
+}`;
+
 describe("the edits of a Gateway's filter", function () {
   this.timeout(60_000);
   const fixture = new AccessFixture();
@@ -68,7 +86,18 @@ describe("the edits of a Gateway's filter", function () {
       'paths',
       `export function onRequest({ url }) { if (url.pathname === '/v1/admin') return new Response('', { status: 403 }); }`,
     );
-    fixture.gatewayTraffic({ filters: [{ name: 'sign' }] });
+    fixture.filter('cases', CASES);
+    fixture.filter(
+      'defaults',
+      `export function onRequest({ url, headers }) { url.searchParams.set('n', '10'); headers.set('x-role', 'admin'); }`,
+    );
+    fixture.gatewayTraffic({ filters: [{ name: 'cases' }, { name: 'sign' }] });
+    add('defaults', [{ ...PATHS, extensionRef: { ...PATHS.extensionRef, name: 'defaults' } }, AUTH]);
+    for (const [name, key] of Object.entries({ header: 'header:X-Key', query: 'query:key' }))
+      add(name, [], {
+        rateLimits: [{ limit: 1, window: '24h', keys: [key] }],
+        nginx: { locationSnippet: 'add_header X-A b;' },
+      });
     add('external', [AUTH]);
     add('modifier', [ROLE, AUTH]);
     add('listed', [PATHS, AUTH]);
@@ -112,6 +141,46 @@ describe("the edits of a Gateway's filter", function () {
         'x-list': 'filter',
       });
     });
+
+  for (const [route, name] of [
+    ['external', 'always'],
+    ['external', 'anonymous'],
+    ['pages', 'keep'],
+  ] as const)
+    it(`include a value that the precheck has removed: ${name}`, async () => {
+      await send(route, '/a?owner=ann', { ...passwordOf('ann'), 'x-case': name, 'x-owner': 'ann' });
+      expect(got.get('app')).to.include({ url: '/v1/a?owner=ann', 'x-owner': 'ann' });
+    });
+
+  it('fail closed if they keep a value that ExternalAuth has not seen', async () => {
+    expect(await send('external', '/a?owner=bob', { 'x-case': 'keep', 'x-owner': 'bob' })).to.equal(500);
+  });
+
+  for (const name of ['modifier', 'defaults'])
+    it(`do not hide from ExternalAuth that the rule sets the same value: ${name}`, async () => {
+      await send(name, '/a', { 'x-case': 'role', 'x-role': 'guest' });
+      expect(got.get('login')).to.include({ 'x-role': 'admin' });
+    });
+
+  it('start from the query in its original order', async () => {
+    expect(await send('snippet', '/en/a?key=1&f=a', { 'x-case': 'signed' })).to.equal(200);
+  });
+
+  for (const name of ['header', 'query'])
+    it(`leave a route's rate limit its key: ${name}`, async () => {
+      const statuses = [];
+      for (const key of ['a', 'b', 'a']) statuses.push(await send(name, `/a?key=${key}`, { 'x-key': key }));
+      expect(statuses).to.deep.equal([200, 200, 429]);
+    });
+
+  it('may delete a parameter while another filter adds one before ExternalAuth', async () => {
+    await send('defaults', '/a?key=1');
+    expect(got.get('login')).to.include({ url: '/a?n=10' });
+    expect(got.get('app')).to.include({ url: '/v1/a?n=10' });
+    await send('modifier', '/a?key=1', { 'x-case': 'query' });
+    expect(got.get('login')).to.include({ url: '/a' });
+    expect(got.get('app')).to.include({ url: '/v1/a?q=1' });
+  });
 
   it('fail closed if URLRewrite changes their path before ExternalAuth', async () => {
     expect([await send('twice'), await send('twice', '/v1')]).to.deep.equal([500, 200]);

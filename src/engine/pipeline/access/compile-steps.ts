@@ -23,12 +23,12 @@ import { type CompiledFilters, compileFilters, type FilterServices } from '../fi
 import type { ControlSlot, ControlSlots } from './control-slot.js';
 import {
   continuing,
-  HIDE_PRECHECKED,
   keepingEditsOf,
   prechecking,
   recording,
+  REFUSE_UNCHECKED,
   SHOW_PRECHECKED,
-  withoutHeaderEdits,
+  withoutFilterEdits,
   withoutPolicyEdits,
 } from './edit-steps.js';
 import { claimForListener, claimForRule, concealing, keepingUrlOf, SEAL, showingTo } from './trust-steps.js';
@@ -106,7 +106,7 @@ class StepCompiler {
 
   #wrapFilter(step: RuleStep, position: number, compiled: readonly RequestStep[]): readonly RequestStep[] {
     if (isExternalAuth(step) && this.#rule.steps.slice(0, position).some(isPolicyFilter))
-      return withoutPolicyEdits(compiled);
+      return withoutPolicyEdits(compiled, this.#filtersBefore(position));
     return step.type === 'request-headers'
       ? compiled.map((one) => this.#recorded(step, position, one))
       : compiled;
@@ -122,9 +122,9 @@ class StepCompiler {
   }
 
   #compileControl(step: RuleControl, position: number): readonly RequestStep[] {
-    if (step.precheck) return this.#compilePrecheck(step, position);
+    if (step.precheck) return this.#compilePrecheck(position);
     if (isTricksterFilter(step)) return this.#compileFilter(step, position);
-    const { steps, filters } = this.#rule;
+    const { steps } = this.#rule;
     const slot = this.#slots.slotOf(step.key);
     const later = steps.slice(position + 1);
     if (step.counts) {
@@ -133,16 +133,19 @@ class StepCompiler {
       const isConcealed = step.counts === 'identified' && later.some(({ type }) => type === 'seal');
       return isConcealed ? concealing(limit, this.#pendingIdentity(position)) : [limit];
     }
+    if (step.role === 'limit' && steps.some(isPrecheck)) return [withoutFilterEdits(slot)];
     const compiled = keepingUrlOf(this.#routersAbove(step), slot);
     if (isBefore(step, 'dispatch')) return [compiled];
-    const earlier = steps
-      .slice(0, position)
-      .flatMap((one) => ('index' in one ? (filters[one.index] ?? []) : []));
-    return [earlier.reduce((inner, filter) => keepingEditsOf(filter, inner), compiled)];
+    return [this.#filtersBefore(position).reduce((inner, filter) => keepingEditsOf(filter, inner), compiled)];
+  }
+
+  #filtersBefore(position: number): Rule['filters'] {
+    const { steps, filters } = this.#rule;
+    return steps.slice(0, position).flatMap((one) => ('index' in one ? (filters[one.index] ?? []) : []));
   }
 
   /** Adjacent prechecks become one step. It repeats the earlier ones, because a filter may depend on their edits. */
-  #compilePrecheck(step: RuleControl, position: number): readonly RequestStep[] {
+  #compilePrecheck(position: number): readonly RequestStep[] {
     const { steps } = this.#rule;
     if (isPrecheck(steps[position + 1])) return [];
     const latest = new Map(
@@ -159,7 +162,7 @@ class StepCompiler {
     });
     // The regular step decides again, with the identity.
     const pending = { ...this.#pendingIdentity(position), comesLater: () => false };
-    return concealing(this.#recorded(step, position, prechecking(filters)), pending);
+    return concealing(prechecking(filters), pending);
   }
 
   #compileFilter(step: RuleControl, position: number): readonly RequestStep[] {
@@ -169,12 +172,13 @@ class StepCompiler {
     );
     const filter = keepingUrlOf(this.#routersAbove(step), this.#slots.slotOf(step.key));
     const compiled = this.#recorded(step, position, filter);
+    const hidesFromGuards = steps.some((one) => isPrecheck(one) && one.precheck === 'verdict');
     return [
       ...(step === prechecked[0] ? [SHOW_PRECHECKED] : []),
       ...(steps.slice(position).some(authenticates)
         ? concealing(compiled, this.#pendingIdentity(position))
         : [compiled]),
-      ...(step === prechecked.at(-1) ? [HIDE_PRECHECKED] : []),
+      ...(hidesFromGuards && step === prechecked.at(-1) ? [REFUSE_UNCHECKED] : []),
     ];
   }
 
@@ -190,7 +194,7 @@ class StepCompiler {
       setsHeader(this.#authenticators, name) || maySetHeader(this.#authorizations, name);
     const pending = isIdentified ? this.#authorizationsIn(later) : [];
     const isPending = (name: string): boolean => maySetHeader(pending, name);
-    const limit = withoutHeaderEdits(slot);
+    const limit = withoutFilterEdits(slot);
     const needs = (test: (name: string) => boolean): boolean => slot.control?.needsIdentity?.(test) ?? false;
     return {
       run: (exchange) =>

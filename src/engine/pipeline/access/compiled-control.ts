@@ -4,7 +4,7 @@ import type { Revealed } from '../../../shared/util/revealed.js';
 import type { StepOutcome } from '../exchange/contracts/step-outcome.js';
 import type { UpstreamTarget } from '../exchange/contracts/upstream.js';
 import type { PipelineExchange, StepExchange } from '../exchange/exchange.js';
-import type { Fields } from '../exchange/message/fields.js';
+import type { Snapshot } from '../exchange/client/request-edits.js';
 import type { ResponseHead } from '../exchange/message/heads.js';
 import type { MirrorSender } from '../filters/mirror.js';
 import type { Signer } from '../filters/signer.js';
@@ -22,8 +22,8 @@ export interface CompiledControl {
   readonly credentials?: CredentialSource | undefined;
   /** Whether it reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
-  /** Like `admit`, for a limit that takes its keys from other headers than the current ones. */
-  admitBy?(exchange: PipelineExchange, fields: Fields): StepOutcome;
+  /** Like `admit`, for a limit that takes its keys from an earlier state of the request. */
+  admitBy?(exchange: PipelineExchange, request: Snapshot): StepOutcome;
   /** Edits the request as `admit` would, but never responds. */
   edit?(exchange: PipelineExchange): void;
   /** Whether it has allowed the request for a path that it treats differently from the current one. */

@@ -4,6 +4,7 @@ import { isVerifiedHeader } from '../exchange/client/caller.js';
 import { Credentials } from '../exchange/client/credentials.js';
 import {
   changedHeaders,
+  containsAny,
   copyHeaders,
   type Edit,
   hasSameValues,
@@ -20,6 +21,8 @@ import type { ControlSlot } from './control-slot.js';
 
 const CHANGED_TWICE =
   "a policy's TricksterFilter and another step change the URL before ExternalAuth: list ExternalAuth first";
+const KEPT_UNCHECKED =
+  'a TricksterFilter keeps a value that its precheck has hidden from other guards: attach them at the same level';
 
 const credentialsOf = (exchange: PipelineExchange): Credentials =>
   (exchange.credentials ??= new Credentials(exchange));
@@ -35,13 +38,22 @@ export function continuing(run: (exchange: PipelineExchange) => void): RequestSt
 
 /** Filters need the key again that their precheck has removed. */
 export const SHOW_PRECHECKED = continuing(({ request, credentials }) => {
-  if (credentials?.prechecked) restore(request, credentials.prechecked);
+  if (!credentials?.prechecked) return;
+  restore(request, credentials.prechecked);
+  credentials.unchecked = credentials.prechecked;
 });
 
-/** What the guards have not seen must not reach the backend, even if a filter keeps it in its regular step. */
-export const HIDE_PRECHECKED = continuing(({ request, credentials }) => {
-  if (credentials?.prechecked) withhold(request, credentials.prechecked);
-});
+/** A client's value that the guards have not seen must not reach the backend. Dropping it would change the filter's result. */
+export const REFUSE_UNCHECKED: RequestStep = {
+  run: (exchange) => {
+    const { request, credentials } = exchange;
+    if (!credentials?.unchecked || !containsAny(request, credentials.unchecked)) return CONTINUE;
+    // The Service of an error page gets this request.
+    withhold(request, credentials.unchecked);
+    exchange.refuse(500, KEPT_UNCHECKED);
+    return RESPONDED;
+  },
+};
 
 /** Runs filters for their verdicts and removals. Each sees the edits of those before it. */
 export function prechecking(filters: readonly RequestStep[]): RequestStep {
@@ -54,10 +66,12 @@ export function prechecking(filters: readonly RequestStep[]): RequestStep {
       if (!filters.every((step) => step.run(exchange) === CONTINUE)) return RESPONDED;
       exchange.filterEffects = filterEffects;
       exchange.cacheDirectives = cacheDirectives;
-      credentialsOf(exchange).prechecked = removals(before, request);
+      const removed = removals(before, request);
+      credentialsOf(exchange).prechecked = removed;
       copyHeaders(before.fields, request.fields, changedHeaders(before.fields, request.fields));
       if (request.path !== before.path) request.path = before.path;
-      return HIDE_PRECHECKED.run(exchange);
+      withhold(request, removed);
+      return CONTINUE;
     },
   };
 }
@@ -79,6 +93,7 @@ function comparing(
 
 export function recording(step: RequestStep, isOfPolicy = false): RequestStep {
   return comparing(step, (exchange, before) => {
+    if (isOfPolicy) credentialsOf(exchange).overwritten = new Set();
     (credentialsOf(exchange).edits ??= []).unshift({
       before,
       after: snapshotOf(exchange.request),
@@ -92,9 +107,11 @@ function revertHeaders(
   { request, caller, rule }: PipelineExchange,
   { before, after }: Pick<Edit, 'before' | 'after'>,
   fields = request.fields,
+  kept: readonly string[] = [],
 ): void {
   const names = changedHeaders(before.fields, after.fields).filter(
     (name) =>
+      !kept.includes(name) &&
       hasSameValues(fields, after.fields, name) &&
       !isVerifiedHeader(caller, name) &&
       rule?.guards?.isIdentityHeader(name) !== true,
@@ -102,12 +119,15 @@ function revertHeaders(
   copyHeaders(before.fields, fields, names);
 }
 
-/** Returns false if another step has changed the same part of the URL since. */
+/** Returns false if another step has changed the same part of the URL since. Removals need no reversal. */
 function revertUrl({ request }: PipelineExchange, edit: Edit): boolean {
   const [before, after] = [partsOf(edit.before.path), partsOf(edit.after.path)];
+  const reduced = { fields: edit.before.fields.toList(), path: edit.before.path };
+  withhold(reduced, removals(edit.before, edit.after));
   const parts = partsOf(request.path).map((part, index) => {
     if (before[index] === after[index]) return part;
-    return part === after[index] ? before[index] : undefined;
+    if (part === after[index]) return before[index];
+    return partsOf(reduced.path)[index] === after[index] ? part : undefined;
   });
   if (parts.includes(undefined)) return false;
   request.path = parts.join('');
@@ -115,7 +135,11 @@ function revertUrl({ request }: PipelineExchange, edit: Edit): boolean {
 }
 
 /** ExternalAuth checks the client's token and URL, and not those that a policy's filter has written for the backend. */
-export function withoutPolicyEdits(authorization: readonly RequestStep[]): readonly RequestStep[] {
+export function withoutPolicyEdits(
+  authorization: readonly RequestStep[],
+  earlier: readonly HttpFilter[],
+): readonly RequestStep[] {
+  const modified = earlier.flatMap(replacedHeaders);
   const reversals = new WeakMap<PipelineExchange, Pick<Edit, 'before' | 'after'>>();
   const revert: RequestStep['run'] = (exchange) => {
     const { request, credentials } = exchange;
@@ -125,7 +149,8 @@ export function withoutPolicyEdits(authorization: readonly RequestStep[]): reado
       exchange.refuse(500, CHANGED_TWICE);
       return RESPONDED;
     }
-    for (const edit of edits) revertHeaders(exchange, edit);
+    const kept = [...modified, ...(credentials?.overwritten ?? [])];
+    for (const edit of edits) revertHeaders(exchange, edit, request.fields, kept);
     withhold(request, removals(request, before));
     reversals.set(exchange, { before, after: snapshotOf(request) });
     return CONTINUE;
@@ -139,18 +164,25 @@ export function withoutPolicyEdits(authorization: readonly RequestStep[]): reado
   return [{ run: revert }, ...authorization, reapply];
 }
 
-/** A limit that has waited for an identity counts by the other headers as they were before filters changed them. */
-export function withoutHeaderEdits(limit: ControlSlot): RequestStep {
+/** A limit counts by the headers as they were before filters changed them, and by what prechecks have hidden. */
+export function withoutFilterEdits(limit: ControlSlot): RequestStep {
   return {
     run: (exchange) => {
       const edits = exchange.credentials?.edits;
-      if (!edits || !limit.control?.admitBy) return limit.run(exchange);
+      const prechecked = exchange.credentials?.prechecked;
+      if ((!edits && !prechecked) || !limit.control?.admitBy) return limit.run(exchange);
       // A copy, because the error page of a refusal must not get a removed key.
-      const fields = exchange.request.fields.toList();
-      for (const edit of edits) revertHeaders(exchange, edit, fields);
-      return limit.control.admitBy(exchange, fields);
+      const request = snapshotOf(exchange.request);
+      for (const edit of edits ?? []) revertHeaders(exchange, edit, request.fields);
+      if (prechecked) restore(request, prechecked);
+      return limit.control.admitBy(exchange, request);
     },
   };
+}
+
+function replacedHeaders(filter: HttpFilter): readonly string[] {
+  if (filter.type !== 'request-headers') return [];
+  return [...filter.set.map(({ name }) => name), ...filter.remove].map((name) => name.toLowerCase());
 }
 
 /** A rule's modifier overrides the rewrite of a policy, also if that rewrite has waited for a TricksterFilter. */
@@ -160,9 +192,7 @@ export function keepingEditsOf(modifier: HttpFilter, step: RequestStep): Request
       request.authority = modifier.hostname ?? request.authority;
     });
   if (modifier.type !== 'request-headers') return step;
-  const names = [...modifier.set.map(({ name }) => name), ...modifier.remove].map((name) =>
-    name.toLowerCase(),
-  );
+  const names = replacedHeaders(modifier);
   const added = modifier.add.map(({ name, value }) => [name.toLowerCase(), value] as const);
   return comparing(step, ({ request: { fields } }, before) => {
     copyHeaders(before.fields, fields, names);

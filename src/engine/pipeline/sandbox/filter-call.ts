@@ -243,7 +243,10 @@ export class FilterCall implements MessageHost {
       effects.cache.bypass = 'filter';
       effects.hadAuthorization = true;
     }
-    if (operation !== OPERATION.append) removeEverySpelling(fields, name);
+    if (operation !== OPERATION.append) {
+      removeEverySpelling(fields, name);
+      this.#subject.credentials?.noteWrite(name);
+    }
     if (operation !== OPERATION.delete) fields.add(name, trimmed(value));
     return undefined;
   }
@@ -303,7 +306,10 @@ export class FilterCall implements MessageHost {
   #decide(operation: number, first: string, second: string): string | undefined {
     switch (operation) {
       case OPERATION.setTarget:
-        return this.#setUrl(first, second, (target) => (this.#subject.request.path = target));
+        return this.#setUrl(first, second, (target) => {
+          this.#subject.credentials?.noteUrlWrite(target);
+          this.#subject.request.path = target;
+        });
       case OPERATION.setKeyUrl:
         return this.#setUrl(first, second, (target) => (this.keyUrl = target));
       case OPERATION.setBackend:

@@ -56,6 +56,19 @@ describe('validate', () => {
     ).to.deep.equal(['spec.rules[1]', 'spec.rules[2]']);
     expect(text).to.match(/rules\[3\].*The mirror now gets the rewritten URL/);
     expect(text).to.match(/rules\[4\].*list ExternalAuth first.*checks the path after URLRewrite/);
+    const policy = {
+      ...script,
+      kind: 'TricksterTrafficPolicy',
+      spec: {
+        targetRefs: [{ group: 'gateway.networking.k8s.io', kind: 'Gateway', name: 'edge' }],
+        filters: [{ name: 'web' }],
+      },
+    };
+    const prechecked = validateCommand(['-'], {
+      standardInput: Buffer.from(yamlOf([route, script, policy])),
+    });
+    expect(prechecked.text).to.match(/rules\[0\].*a value that a precheck deletes/);
+    expect(text).not.to.contain('precheck');
     for (const line of notes) expect(line).to.contain(': note: ');
   }).timeout(30_000);
 });

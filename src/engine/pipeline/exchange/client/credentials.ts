@@ -6,7 +6,17 @@
  */
 import { TRUST_LEVELS, type TrustLevel } from '../../../../shared/ir/request-order.js';
 import type { RequestHead } from '../message/heads.js';
-import { difference, type Edit, restore, type Snapshot, snapshotOf, type Withheld } from './request-edits.js';
+import {
+  difference,
+  type Edit,
+  exceptHeader,
+  exceptWritten,
+  restore,
+  type Snapshot,
+  snapshotOf,
+  type Withheld,
+  withhold,
+} from './request-edits.js';
 
 export const READ_TOO_EARLY = 'a TricksterFilter reads the identity of an authentication that runs after it';
 
@@ -54,6 +64,10 @@ const rankOf = (level: TrustLevel): number => TRUST_LEVELS.indexOf(level);
 export class Credentials {
   /** What prechecks have removed, until the filters' regular steps have run. */
   prechecked: Withheld | undefined = undefined;
+  /** During those steps, the part of it that no filter has written again. */
+  unchecked: Withheld | undefined = undefined;
+  /** The headers that the rule's own TricksterFilters have written since those of policies ran. */
+  overwritten: Set<string> | undefined = undefined;
   /** The edits that a later guard of the current rule must not see, latest first. */
   edits: Edit[] | undefined = undefined;
   readonly #exchange: CredentialHolder;
@@ -91,7 +105,7 @@ export class Credentials {
   leaveRule(): void {
     // The filters run again, and need the key that they have removed.
     if (this.prechecked) restore(this.#exchange.request, this.prechecked);
-    this.prechecked = this.edits = this.#reads = undefined;
+    this.prechecked = this.unchecked = this.overwritten = this.edits = this.#reads = undefined;
     for (const source of this.#temporary.splice(0)) this.#sources.delete(source);
     for (const [source, level] of this.#sources) if (level === 'route') this.#sources.delete(source);
   }
@@ -113,14 +127,18 @@ export class Credentials {
     if (before) this.#withheld = difference(before, request);
   }
 
-  /** Shows all credentials until `verify` has its result. Only for built-in verifiers, which pass nothing on. */
+  /** Shows all that is hidden until `verify` has its result. Only for built-in verifiers, which pass nothing on. */
   lend<T>(verify: () => T | Promise<T>): T | Promise<T> {
-    if (!this.#withheld) return verify();
+    const { prechecked } = this;
+    const exchange = this.#exchange;
+    if ((!this.#withheld && !prechecked) || exchange.closed) return verify();
     const level = this.#level;
     const takeBack = (): void => {
+      if (prechecked && !exchange.closed) withhold(exchange.request, prechecked);
       this.showTo(level);
     };
     this.showTo('operator');
+    if (prechecked) restore(exchange.request, prechecked);
     const result = verify();
     if (result instanceof Promise) return result.finally(takeBack);
     takeBack();
@@ -150,6 +168,18 @@ export class Credentials {
     if (this.#concealed?.pending.comesLater() !== true) return;
     const reads = (this.#reads ??= new Set());
     reads.add(reads.size < MAX_READS && header.length <= MAX_NAME_LENGTH ? header : ALL_HEADERS);
+  }
+
+  /** Called when a filter sets or deletes a header. A comparison would miss that if the value is the same. */
+  noteWrite(header: string): void {
+    this.overwritten?.add(header);
+    this.unchecked &&= exceptHeader(this.unchecked, header);
+  }
+
+  /** Called before a filter sets the path and query. */
+  noteUrlWrite(target: string): void {
+    if (this.unchecked && this.unchecked.parameters.length > 0)
+      this.unchecked = exceptWritten(this.unchecked, this.#exchange.request.path, target);
   }
 
   /** Whether a step has listed the headers before an authenticator could add its own. */

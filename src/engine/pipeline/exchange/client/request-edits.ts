@@ -15,6 +15,8 @@ export interface Withheld {
   readonly headers: readonly (readonly [name: string, value: string])[];
   readonly cookies: readonly string[];
   readonly parameters: readonly string[];
+  /** The request that had them. */
+  readonly source: Snapshot;
 }
 
 export type Snapshot = Pick<RequestHead, 'fields' | 'path'>;
@@ -29,6 +31,7 @@ export function difference(before: Snapshot, after: Snapshot): Withheld {
     if (name !== 'cookie' && !after.fields.has(name)) headers.push([name, value]);
   });
   return {
+    source: before,
     headers,
     cookies: missing(cookiesOf(before.fields), cookiesOf(after.fields)),
     parameters:
@@ -37,11 +40,57 @@ export function difference(before: Snapshot, after: Snapshot): Withheld {
 }
 
 /** A header that a step has set in the meantime stays. */
-export function restore(request: RequestHead, { headers, cookies, parameters }: Withheld): void {
+export function restore(request: Snapshot, { headers, cookies, parameters, source }: Withheld): void {
   const { fields, path } = request;
   for (const [name, value] of headers.filter(([one]) => !fields.has(one))) fields.add(name, value);
-  if (cookies.length > 0) fields.set('cookie', [...cookiesOf(fields), ...cookies].join('; '));
-  if (parameters.length > 0) request.path = `${path}${path.includes('?') ? '&' : '?'}${parameters.join('&')}`;
+  if (cookies.length > 0) {
+    const former = cookiesOf(source.fields);
+    const line = reinserted(cookiesOf(fields), cookies, former).join('; ');
+    fields.set('cookie', line === former.join('; ') ? source.fields.getAll('cookie').join('; ') : line);
+  }
+  if (parameters.length > 0)
+    request.path = `${pathOf(path)}?${reinserted(parametersOf(path), parameters, parametersOf(source.path)).join('&')}`;
+}
+
+/** Puts each removed pair in front of the one that followed it, because a signature may cover their order. */
+function reinserted(
+  current: readonly string[],
+  removed: readonly string[],
+  former: readonly string[],
+): readonly string[] {
+  const absent = new Set(missing(removed, current));
+  const lastIndexes = new Map(current.map((pair, index) => [pair, index]));
+  const pairs: string[] = [];
+  const waiting: string[] = [];
+  let next = 0;
+  for (const pair of former) {
+    if (absent.has(pair)) waiting.push(pair);
+    if ((lastIndexes.get(pair) ?? -1) < next) continue;
+    const at = current.indexOf(pair, next);
+    for (const one of [...current.slice(next, at), ...waiting.splice(0), pair]) pairs.push(one);
+    next = at + 1;
+  }
+  return [...pairs, ...current.slice(next), ...waiting];
+}
+
+export function containsAny({ fields, path }: Snapshot, { headers, cookies, parameters }: Withheld): boolean {
+  return (
+    headers.some(([name, value]) => fields.getAll(name).includes(value)) ||
+    missing(cookies, cookiesOf(fields)).length < cookies.length ||
+    missing(parameters, parametersOf(path).filter(Boolean)).length < parameters.length
+  );
+}
+
+export function exceptHeader(parts: Withheld, name: string): Withheld {
+  return name === 'cookie'
+    ? { ...parts, cookies: [] }
+    : { ...parts, headers: parts.headers.filter(([one]) => one !== name) };
+}
+
+/** Leaves out the parameters that a write of the URL has set. If it changed nothing, that may be any of them. */
+export function exceptWritten(parts: Withheld, before: string, after: string): Withheld {
+  const written = missing(parametersOf(after), before === after ? [] : parametersOf(before));
+  return { ...parts, parameters: missing(parts.parameters, written) };
 }
 
 function missing(before: readonly string[], after: readonly string[]): readonly string[] {
@@ -77,6 +126,7 @@ export function removals(before: Snapshot, after: Snapshot): Withheld {
     return pairs.filter((pair) => !names.has(nameOf(pair)));
   };
   return {
+    source: before,
     headers,
     cookies: without(cookies, cookiesOf(after.fields)),
     parameters: without(parameters, parametersOf(after.path)),
@@ -84,7 +134,7 @@ export function removals(before: Snapshot, after: Snapshot): Withheld {
 }
 
 /** The opposite of {@link restore}. */
-export function withhold(request: RequestHead, { headers, cookies, parameters }: Withheld): void {
+export function withhold(request: Snapshot, { headers, cookies, parameters }: Withheld): void {
   const { fields, path } = request;
   for (const [name, value] of headers) if (fields.getAll(name).includes(value)) fields.remove(name);
   if (cookies.length > 0) {

@@ -73,6 +73,19 @@ describe('Credentials', () => {
     ]);
   });
 
+  it('are lent with what a precheck has removed, in its original order and spelling', () => {
+    const sent = { path: '/?a=1&exp=1&a=1&&sig=2&b', authorization: 'secret', cookie: 's=1;t=2' };
+    const { credentials, seen, exchange, precheck } = setUp(sent);
+    precheck(() => {
+      exchange.request.fields.remove('authorization');
+      exchange.request.fields.set('cookie', 't=2');
+      exchange.request.path = '/?a=1&a=1&b';
+    });
+    expect([credentials.lend(seen), seen()]).to.deep.equal([sent, { path: '/?a=1&a=1&b', cookie: 't=2' }]);
+    exchange.request.path = '/x?lang=en&a=1&a=1&b';
+    expect(credentials.lend(seen)).to.have.property('path', '/x?lang=en&a=1&exp=1&a=1&&sig=2&b');
+  });
+
   it('do not replace a header that a step has set', () => {
     const { credentials, seen, exchange } = setUp();
     credentials.claim(SOURCE, 'gateway');
