@@ -48,7 +48,7 @@ spec:
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: {name: invalid, namespace: shop}
-spec: {rules: [{matches: [{headers: [{name: x-key, value: 'canary6  twice'}]}]}]}
+spec: {rules: [{matches: [{headers: [{name: x-key, value: 'canary6  twice'}]}], backendRefs: [{name: shop, port: 80}]}]}
 ---
 apiVersion: trickstercache.org/v1alpha1
 kind: TricksterCachePolicy
