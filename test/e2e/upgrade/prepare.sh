@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the previous release from git history into build/previous-release, with its own dependencies and Node.js.
 set -eu
-commit=b01d2ba536a2069de8e4c5f414c32a6396dfe9ae # 0.4.2
+commit=29377d63e2109e2d9de1ac3beb9fd2f53dd77d69 # 0.5.0
 cd "$(dirname "$0")/../../.."
 out=build/previous-release
 [ "$(cat "$out/commit" 2>/dev/null)" = "$commit" ] && exit 0
