@@ -560,6 +560,13 @@ spec:
                       maxLength: 64
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                       type: string
+                    unknownRange:
+                      description: Whether maxQueryRange admits a query whose time range is missing or cannot be read. Defaults to
+                        Allow.
+                      type: string
+                      enum:
+                        - Allow
+                        - Reject
                     maxPoints:
                       description: Range queries with more steps get 400. Unlimited if 0 or omitted.
                       minimum: 0

@@ -5,6 +5,7 @@
  * backend wrote. If it cannot prove that the result equals the backend's own response, it passes the query to
  * the backend.
  */
+import type { CacheReason } from '../../shared/ir/cache-reasons.js';
 import { COUNTERS_LENGTH, type Counters, QUERIES_REJECTED } from '../../shared/telemetry/engine-counters.js';
 import { CachePlans, type CacheStores } from '../cache/cache-plan.js';
 import { type FlightTable, OWN_TABLE } from '../cache/flights/flight-table.js';
@@ -28,7 +29,9 @@ import { KnownQueries, type KnownQuery } from './query/known-queries.js';
 import type { Provider, Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
 import { ObjectResponder } from './respond/object-responder.js';
-import { exceededLimit } from './query/query-limits.js';
+import { exceededLimit, hasLimits } from './query/query-limits.js';
+import { queryRequestOf } from './query/query-request.js';
+import { measureQuery } from './query/read-query.js';
 import { RangeResponder } from './respond/range-responder.js';
 
 /** The maximum size of a form that is read. A longer query is passed to the backend uncached. */
@@ -52,6 +55,8 @@ type PreliminaryReading = Extract<Reading, { type: 'ahead' }>;
 interface ProviderQuery extends ClientQuery {
   readonly provider: Provider;
 }
+
+type LimitedQuery = Pick<ProviderQuery, 'exchange' | 'plan' | 'provider'>;
 
 export class DeltaCache {
   readonly #plans: CachePlans;
@@ -88,36 +93,61 @@ export class DeltaCache {
     const path = request.path.slice(0, request.queryStart);
     if (!backend || !policy || !route || !provider?.concerns(request.method, path)) return PASS;
     const plan = this.#plans.of(route.rule, backend, policy);
-    if (!plan.store) return PASS;
+    const { store } = plan;
+    if (!store) return PASS;
     const permit = permitQuery(exchange, plan);
-    if (permit === 'authorization') return pass({ exchange, plan }, permit);
-    if (typeof permit === 'string') return passUnchanged({ exchange, plan }, permit);
-    return this.#readQuery({ exchange, plan, store: plan.store, permit, cookies: [], provider });
+    if (typeof permit === 'string') return this.#bypass({ exchange, plan, provider }, permit);
+    const client = { exchange, plan, store, permit, cookies: [], provider };
+    return this.#withBody(client, (body) =>
+      this.#follow(client, this.#known.find(client, body, this.#now()), body),
+    );
   }
 
-  #readQuery(client: ProviderQuery): CacheVerdict {
+  /** The limits of the policy also apply to a request that may not use the cache. */
+  #bypass(client: LimitedQuery, reason: CacheReason): CacheVerdict {
+    const forward = (): CacheVerdict => (reason === 'authorization' ? pass : passUnchanged)(client, reason);
+    if (!hasLimits(client.plan.policy)) return forward();
+    return this.#withBody(client, (body) => this.#enforceLimits(client, undefined, body) ?? forward());
+  }
+
+  #withBody(client: LimitedQuery, next: (body: Buffer | undefined) => CacheVerdict): CacheVerdict {
     const { exchange } = client;
-    if (exchange.request.contentLength === 0) return this.#sendResponse(client, undefined);
+    if (exchange.request.contentLength === 0) return next(undefined);
     exchange.collectBody(MAX_FORM_BYTES, (body) => {
       if (exchange.closed) return;
-      const verdict = body ? this.#sendResponse(client, body) : pass(client, 'form-size');
+      const verdict = body
+        ? next(body)
+        : (this.#enforceLimits(client, undefined, 'unread') ?? pass(client, 'form-size'));
       if (verdict !== TAKEN) exchange.forward();
     });
     return TAKEN;
   }
 
-  #sendResponse(client: ProviderQuery, body: Buffer | undefined): CacheVerdict {
-    return this.#follow(client, this.#known.find(client, body, this.#now()), body);
+  /** Rejects a query that exceeds a limit. Returns undefined for any other. */
+  #enforceLimits(
+    client: LimitedQuery,
+    reading: Reading | undefined,
+    body: Buffer | 'unread' | undefined,
+  ): CacheVerdict | undefined {
+    const { exchange, plan, provider } = client;
+    const problem = exceededLimit(plan.policy, reading, () => {
+      const size = measureQuery(
+        provider,
+        queryRequestOf(exchange, body === 'unread' ? undefined : body, this.#now()),
+      );
+      // The URL alone can show that a request is a write or too long, but not that it is short.
+      return size && body === 'unread' ? { ...size, isUnbounded: true } : size;
+    });
+    if (problem === undefined) return undefined;
+    this.#counters[QUERIES_REJECTED] = (this.#counters[QUERIES_REJECTED] ?? 0) + 1;
+    return refuse(client, problem);
   }
 
-  #follow(client: ProviderQuery, known: KnownQuery, body?: Buffer): CacheVerdict {
+  #follow(client: ProviderQuery, known: KnownQuery, body: Buffer | undefined): CacheVerdict {
     const { reading } = known;
-    const problem = exceededLimit(reading, client.plan.policy);
-    if (problem !== undefined) {
-      this.#counters[QUERIES_REJECTED] = (this.#counters[QUERIES_REJECTED] ?? 0) + 1;
-      return refuse(client, problem);
-    }
-    if (reading.type === 'ahead') return this.#sendPreliminary(client, known, reading);
+    const refused = this.#enforceLimits(client, reading, body);
+    if (refused !== undefined) return refused;
+    if (reading.type === 'ahead') return this.#sendPreliminary(client, known, reading, body);
     if (reading.type === 'object') return this.#objects.sendResponse(client, reading.seriesQuery, body);
     if (reading.type === 'backend') return pass(client, reading.reason);
     return this.#ranges.sendResponse(client, known, reading.seriesQuery);
@@ -127,15 +157,16 @@ export class DeltaCache {
     client: ProviderQuery,
     known: KnownQuery,
     { questions: queries, then }: PreliminaryReading,
+    body: Buffer | undefined,
   ): CacheVerdict {
     const { exchange } = client;
     const requested = queries.map(({ key, query }) => ({ query, identity: identityOf(client, key).key }));
     const remembered = this.#ahead.find(requested);
-    if (remembered) return this.#follow(client, { ...known, reading: then(remembered) });
+    if (remembered) return this.#follow(client, { ...known, reading: then(remembered) }, body);
     this.#ahead.request(client, requested, (responses) => {
       if (exchange.closed) return;
       const verdict = responses
-        ? this.#follow(client, { ...known, reading: then(responses) })
+        ? this.#follow(client, { ...known, reading: then(responses) }, body)
         : pass(client, 'nothing-known');
       if (verdict !== TAKEN) exchange.forward();
     });
@@ -144,7 +175,7 @@ export class DeltaCache {
 }
 
 /** Rejects the query without contacting the backend. */
-function refuse({ exchange, provider }: ProviderQuery, problem: string): CacheVerdict {
+function refuse({ exchange, provider }: LimitedQuery, problem: string): CacheVerdict {
   const description = provider.describeProblem?.(problem) ?? { error: problem };
   const body = Buffer.from(JSON.stringify(description));
   const fields = new FieldList(['content-type', 'application/json', 'content-length', String(body.length)]);

@@ -2,7 +2,7 @@ import type { CachePolicy } from '../../shared/ir/cache-policy.js';
 import type { RequestHead } from '../pipeline/exchange/message/heads.js';
 import type { Reading } from './provider.js';
 import { PROVIDERS } from './providers.js';
-import { readQuery } from './query/read-query.js';
+import { measureQuery, readQuery } from './query/read-query.js';
 import { exceededLimit } from './query/query-limits.js';
 import { isUnsettled, settledBefore } from './store/volatile-window.js';
 
@@ -24,7 +24,7 @@ export function explainQuery(
   const provider = policy.provider && PROVIDERS.get(policy.provider);
   const address = path.slice(0, queryStart);
   if (!provider?.concerns(method, address)) return undefined;
-  const reading = readQuery(provider, {
+  const request = {
     method,
     path: address,
     search: path.slice(queryStart + 1),
@@ -32,8 +32,9 @@ export function explainQuery(
     body: undefined,
     stepAlignment: policy.stepAlignment ?? 'off',
     requestedAtMs,
-  });
-  const problem = exceededLimit(reading, policy);
+  };
+  const reading = readQuery(provider, request);
+  const problem = exceededLimit(policy, reading, () => measureQuery(provider, request));
   if (problem !== undefined) return `refused: ${problem}`;
   const reason = reasonToPass(reading, policy, requestedAtMs);
   if (reason !== undefined) return `not cached: ${describeReason(reason)}`;

@@ -23,6 +23,17 @@ export interface Provider {
    * @throws NotSplittable
    */
   read(request: QueryRequest): Reading;
+  /**
+   * The size of a query, whether or not it can be split. Undefined if the request reads no range of data.
+   * @throws NotSplittable if nothing is known.
+   */
+  sizeOf(request: QueryRequest): QuerySize | undefined;
+  /**
+   * A query that is not split, as one whose whole response identical requests may share. Undefined unless the query
+   * certainly only reads.
+   * @throws NotSplittable
+   */
+  asWhole(request: QueryRequest): WholeQuery | undefined;
 }
 
 export type Reading =
@@ -41,8 +52,6 @@ export type Reading =
       readonly type: 'backend';
       /** A word or hyphenated phrase for Cache-Status. */
       readonly reason: string;
-      /** Checked against the limits of the policy. Undefined if the size cannot be determined. */
-      readonly size?: QuerySize | undefined;
     };
 
 /** A small query whose response stays valid for some minutes. */
@@ -98,11 +107,16 @@ export interface RangeQuery {
   readonly isRewritten?: boolean;
 }
 
-export interface ObjectQuery {
+export interface WholeQuery {
   /** Everything that the response depends on, except the caller. */
   readonly key: string;
   /** The query for operators to read, without credentials. */
   readonly text: string;
+  /** Whether a response with status 200 may be stored, which requires it to be complete and not an error. */
+  isWhole(body: Buffer): boolean;
+}
+
+export interface ObjectQuery extends WholeQuery {
   /** How long a response stays valid. */
   readonly ttlMs: number;
   /**
@@ -110,8 +124,6 @@ export interface ObjectQuery {
    * long as stored points.
    */
   readonly settledAtMs?: number | undefined;
-  /** Whether a response with status 200 may be stored, which requires it to be complete and not an error. */
-  isWhole(body: Buffer): boolean;
 }
 
 export interface SubQuery {

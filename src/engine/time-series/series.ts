@@ -19,5 +19,8 @@ export interface Series {
   readonly points: Buffer;
 }
 
+/** The reason of a rewritten query that returns far more rows than the client's own would. */
+export const ROW_BUDGET = 'row-budget';
+
 /** A response that is sent only to its client and never stored: partial, with warnings, an error, or not understood. */
 export class UncacheableResponse extends Error {}

@@ -31,6 +31,8 @@ export interface CachePolicy {
   /** Range queries that are longer, or have more steps, are rejected. 0 means no limit. */
   readonly maxQueryRangeMs?: number;
   readonly maxQueryPoints?: number;
+  /** With `maxQueryRangeMs`, queries whose range cannot be read are rejected too. */
+  readonly rejectsUnknownRange?: boolean;
   /** Whether the start and end of a range query are aligned to the step. Default: `off`. */
   readonly stepAlignment?: StepAlignment;
   /** Name of a cache of the configuration file. */

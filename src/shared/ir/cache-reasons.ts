@@ -59,6 +59,10 @@ const SERIES_REASONS = {
   'query-not-understood': 'the query uses syntax that the time series cache does not support',
   'query-too-complex': 'the query has more than 10,000 tokens, 32 nested brackets, or a very long number',
   'memory-budget': 'the memory budget was used up; see engine.memory_budget_bytes in the configuration file',
+  'row-budget':
+    'the window has far more rows than the LIMIT of the query; raise the limit or group by fewer columns',
+  'fill-in-expression': 'InfluxDB fills each function before the arithmetic; use fill(null) or fill(none)',
+  'changing-series': 'the cached parts of the window do not determine the whole response',
   'no-buckets': 'the query does not group by a time bucket',
   'no-window': 'the query has no time range',
 } as const;

@@ -39,6 +39,10 @@ export const cachePolicySettings = {
         maxQueryRange: tricksterDuration(
           'Range queries over a longer period get 400. Unlimited if 0s or omitted.',
         ),
+        unknownRange: choice(
+          ['Allow', 'Reject'],
+          'Whether maxQueryRange admits a query whose time range is missing or cannot be read. Defaults to Allow.',
+        ),
         maxPoints: Type.Optional(
           Type.Integer({
             minimum: 0,

@@ -15,6 +15,7 @@ export interface CacheSettings {
   readonly servePartial?: boolean;
   readonly maxQueryRangeMs?: number;
   readonly maxQueryPoints?: number;
+  readonly rejectsUnknownRange?: boolean;
   readonly stepAlignment?: NonNullable<Spec['stepAlignment']>;
   readonly timeoutMs?: number;
   /** Sorted by lower-case name, each once. */

@@ -41,6 +41,11 @@ const TIME_SERIES_FIELDS: readonly SettingField[] = [
     duration((maxQueryRangeMs) => ({ maxQueryRangeMs })),
   ),
   field(
+    'timeSeries.unknownRange',
+    ({ timeSeries }) => timeSeries?.unknownRange,
+    (mode) => ({ rejectsUnknownRange: mode === 'Reject' }),
+  ),
+  field(
     'timeSeries.maxPoints',
     ({ timeSeries }) => timeSeries?.maxPoints,
     (maxQueryPoints) => ({ maxQueryPoints }),

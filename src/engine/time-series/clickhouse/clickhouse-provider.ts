@@ -2,13 +2,14 @@ import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
 import type { Provider, RangeQuery, SubQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import { type SeriesResponse, UncacheableResponse } from '../series.js';
+import { ROW_BUDGET, type SeriesResponse, UncacheableResponse } from '../series.js';
 import { stepAt, type StepGrid, type StepRange, timeOf } from '../step-grid.js';
 import { alignBuckets, type AlignedWindow } from '../store/bucket-ends.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 import { type BucketQuery, readBucketQuery } from './bucket-query.js';
 import { FORMATS } from './formats.js';
 import type { ResponseFormat } from './response-format.js';
+import { sizeOfSql, wholeSql } from './sql-outline.js';
 import { CLICKHOUSE_SQL } from './sql-tokens.js';
 import { rowsOf, seriesOf, STAMP, STAMPED_ROWS } from './stamped-rows.js';
 import type { TimeEnd } from './time-range.js';
@@ -59,6 +60,8 @@ export const CLICKHOUSE: Provider = {
   concerns: (method, path) => (method === 'GET' || method === 'POST') && path.endsWith('/'),
   isTimeless: true,
   read: (request) => ({ type: 'range', seriesQuery: queryOf(request) }),
+  sizeOf: sizeOfSql,
+  asWhole: wholeSql,
 };
 
 /** The supported parameters. Others are settings that may change the contents of a response. */
@@ -96,14 +99,20 @@ function queryOf(request: QueryRequest): RangeQuery {
     hints,
     contentType: format.contentType,
     toSubQuery: (steps) => subQueryFor(request, parameters, queryFor(query, window, steps)),
-    parse: (body) => readResponse(body, format, window),
+    parse: (body) => readResponse(body, format, window, rowBudget(query)),
     compare: () => 0,
     write: (frame, series) => {
-      const rows = rowsOf(series);
+      const rows = rowsOf(series, rowBudget(query));
+      if (!rows) return undefined;
       const { limit } = query;
       return format.write(frame, rows.slice(0, limit), limit === undefined ? undefined : rows.length);
     },
   };
+}
+
+/** The most rows that are fetched or assembled in order to return the first `limit` of them. */
+function rowBudget({ limit = Infinity }: BucketQuery): number {
+  return Math.max(1000, 4 * limit);
 }
 
 /** `toDate(1700000000)`, which dashboards use to select days. */
@@ -142,7 +151,8 @@ function queryFor(
   const conditions = (isWidened ? others : [where]).map((condition) => `(${condition})`);
   if (isRealigned || from > steps.from) conditions.push(`${bucket.column} >= ${dateOf(timeOf(grid, from))}`);
   if (isRealigned || to < steps.to) conditions.push(`${bucket.column} < ${dateOf(timeOf(grid, to + 1))}`);
-  const text = `${selection}, ${seconds[bucket.unit]} AS ${STAMP} FROM ${source} WHERE ${conditions.join(' AND ')} ${grouping}`;
+  const limit = query.limit === undefined ? '' : ` LIMIT ${String(rowBudget(query) + 1)}`;
+  const text = `${selection}, ${seconds[bucket.unit]} AS ${STAMP} FROM ${source} WHERE ${conditions.join(' AND ')} ${grouping}${limit}`;
   return format === undefined ? text : `${text} FORMAT ${format}`;
 }
 
@@ -162,11 +172,17 @@ function subQueryFor(
   return { path: `${path}?${requested.toString()}`, body };
 }
 
-function readResponse(body: Buffer, format: ResponseFormat, { grid }: QueryWindow): SeriesResponse {
+function readResponse(
+  body: Buffer,
+  format: ResponseFormat,
+  { grid }: QueryWindow,
+  budget: number,
+): SeriesResponse {
   const text = body.toString();
   // String columns may contain arbitrary bytes.
   if (!Buffer.from(text).equals(body)) throw new UncacheableResponse('no-text');
   const { frame, rows } = format.read(text);
+  if (rows.length > budget) throw new UncacheableResponse(ROW_BUDGET);
   // Hourly buckets are shifted if the server's time zone is not a whole number of hours from UTC.
   if (rows.some(({ seconds }) => (Number(seconds) * 1000) % grid.stepMs !== 0))
     throw new UncacheableResponse('buckets-of-another-time-zone');

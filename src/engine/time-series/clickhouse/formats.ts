@@ -57,6 +57,8 @@ const COMMAS_WITH_NAMES = commas('present', [`"${STAMP}"`]);
 
 /** The text after the rows. It must contain nothing that summarises all rows, such as totals. */
 const TAIL = /^\n\t\],\n\n\t"rows": (\d+)(?:,\n\n\t"statistics":\n\t\{\n[^{}]*\n\t\})?\n\}\n$/;
+/** Describes the limit of the subquery, and not that of the client's query. */
+const BEFORE_LIMIT = /,\n\n\t"rows_before_limit_at_least": \d+/;
 const DATA = '\n\t"data":\n\t[\n';
 const BETWEEN = ',\n';
 const META = `,\n\t\t{\n\t\t\t"name": "${STAMP}",\n\t\t\t"type": "UInt32"\n\t\t}\n\t],\n`;
@@ -69,12 +71,13 @@ function jsonFormat(rowEnd: string, lastCell: RegExp): ResponseFormat {
       const dataAt = body.indexOf(DATA) + DATA.length;
       const endAt = body.lastIndexOf('\n\t],\n\n\t"rows": ');
       const head = body.slice(0, dataAt);
-      const count = TAIL.exec(body.slice(endAt))?.[1];
+      const tail = body.slice(endAt).replace(BEFORE_LIMIT, '');
+      const count = TAIL.exec(tail)?.[1];
       if (dataAt < DATA.length || endAt < dataAt - 1 || count === undefined || !head.includes(META))
         throw new UncacheableResponse('no-plain-answer');
       const rows = readRows(body.slice(dataAt, endAt), rowEnd, lastCell);
       if (rows.length !== Number(count)) throw new UncacheableResponse('another-number-of-rows');
-      return { frame: { head: head.replace(META, '\n\t],\n'), tail: body.slice(endAt) }, rows };
+      return { frame: { head: head.replace(META, '\n\t],\n'), tail }, rows };
     },
     write: ({ head, tail }, rows, found) => {
       const parts = rows.flatMap((row, index) => (index > 0 ? [Buffer.from(BETWEEN), row] : [row]));

@@ -37,10 +37,12 @@ export function seriesOf(rows: readonly StampedRow[]): readonly Series[] {
   return [{ metric: '', points: Buffer.from(text) }];
 }
 
-/** The rows without their times. */
-export function rowsOf(series: readonly JoinedSeries[]): readonly Buffer[] {
-  return series
-    .flatMap(({ chunks }) => chunks)
-    .flatMap((chunk) => splitPoints(chunk, SEPARATOR))
-    .map((row) => row.subarray(row.indexOf(COLON) + 1));
+/** The rows without their times, or undefined if there are more than `most`. */
+export function rowsOf(series: readonly JoinedSeries[], most: number): readonly Buffer[] | undefined {
+  const rows: Buffer[] = [];
+  for (const chunk of series.flatMap(({ chunks }) => chunks)) {
+    for (const row of splitPoints(chunk, SEPARATOR)) rows.push(row.subarray(row.indexOf(COLON) + 1));
+    if (rows.length > most) return undefined;
+  }
+  return rows;
 }

@@ -1,6 +1,7 @@
 import type { PreliminaryQuery, Provider, RangeQuery, SubQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
+import { sizeOfRender, wholeRender } from './render-outline.js';
 import { readRenderRequest, type RenderRequest } from './render-request.js';
 import {
   compareRenderSeries,
@@ -77,6 +78,8 @@ export const GRAPHITE: Provider = {
       }),
     };
   },
+  sizeOf: sizeOfRender,
+  asWhole: wholeRender,
 };
 
 function queryOf(request: QueryRequest, render: RenderRequest, window: RenderWindow): RangeQuery {

@@ -1,6 +1,6 @@
 import type { QueryRequest } from '../query/database-request.js';
 import { matching, quoted, whitespace } from '../syntax/scanners.js';
-import { NotSplittable, type TokenRules, tokensOf } from '../syntax/statement-tokens.js';
+import { NotSplittable, type Token, type TokenRules, tokensOf } from '../syntax/statement-tokens.js';
 
 /** The parameters of a `render` request. Times are in seconds since 1970. */
 export interface RenderRequest {
@@ -110,5 +110,50 @@ export function looksBack(target: string): boolean {
     .map(({ text }) => text.toLowerCase());
   const unknown = called.find((name) => !LOCAL.has(name) && !OF_NEIGHBOURS.has(name));
   if (unknown !== undefined) throw new NotSplittable(`function-${unknown.slice(0, 40)}`);
+  // Each further such function would need one more point. Calls may be nested or follow each other in a pipe.
+  if (neighbourDepth(tokens) > 1) throw new NotSplittable('function-derivative');
+  requireLocalCallbacks(tokens);
   return called.some((name) => OF_NEIGHBOURS.has(name));
+}
+
+/** The most functions of neighbours that one point passes through. */
+function neighbourDepth(tokens: readonly Token[]): number {
+  const isPiped = tokens.some(({ text }) => text === '|');
+  const open: number[] = [];
+  let most = 0;
+  for (const [index, { text }] of tokens.entries()) {
+    if (text === ')' && !isPiped) open.pop();
+    if (text !== '(') continue;
+    const depth = (open.at(-1) ?? 0) + Number(OF_NEIGHBOURS.has(tokens[index - 1]?.text.toLowerCase() ?? ''));
+    open.push(depth);
+    most = Math.max(most, depth);
+  }
+  return most;
+}
+
+/** The functions that call another by its name, with the position of that name among their string arguments. */
+const CALLBACK_AT: ReadonlyMap<string, number> = new Map([
+  ['groupbynode', -1],
+  ['groupbynodes', 0],
+  ['groupbytags', 0],
+]);
+const AGGREGATIONS = new Set(
+  'average avg avg_zero count current diff last max median min multiply range rangeof stddev sum total'.split(
+    ' ',
+  ),
+);
+
+function requireLocalCallbacks(tokens: readonly Token[]): void {
+  const calls: { readonly at: number | undefined; readonly texts: string[] }[] = [];
+  for (const [index, { type, text }] of tokens.entries()) {
+    if (text === '(')
+      calls.push({ at: CALLBACK_AT.get(tokens[index - 1]?.text.toLowerCase() ?? ''), texts: [] });
+    if (type === 'text') calls.at(-1)?.texts.push(text.slice(1, -1).toLowerCase());
+    const call = text === ')' ? calls.pop() : undefined;
+    if (call?.at !== undefined) requireLocal(call.texts.at(call.at));
+  }
+}
+
+function requireLocal(callback = 'average'): void {
+  if (!AGGREGATIONS.has(callback) && !LOCAL.has(callback)) throw new NotSplittable(`function-${callback}`);
 }

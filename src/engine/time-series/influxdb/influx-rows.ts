@@ -1,6 +1,5 @@
 import { delimitedPoints, splitPoints } from '../store/delimited-points.js';
 import type { PointFormat } from '../provider.js';
-import { UncacheableResponse } from '../series.js';
 import { timeOf, type StepGrid, type StepRange } from '../step-grid.js';
 import { ROW_SEPARATOR } from './influx-response.js';
 import type { TimeText } from './influx-time.js';
@@ -9,7 +8,7 @@ import type { BucketStatement } from './influxql-statement.js';
 const COMMA = 0x2c;
 const NULL = Buffer.from('null');
 /** A row begins with its time, which may be a string. Anything after a comma is a value. */
-const TEXT_CELL = Buffer.from(',"');
+const OTHER_CELLS = [',"', ',true', ',false'].map((start) => Buffer.from(start));
 
 /** Rows `1700000000,1.5,null` whose first value is the time. */
 export function influxPoints(times: TimeText): PointFormat {
@@ -28,13 +27,9 @@ export function emptyCells({ fill, columns }: BucketStatement): readonly string[
   return columns.map((column) => (fill !== 'null' ? String(fill) : column === 'count' ? '0' : 'null'));
 }
 
-/**
- * String columns are filled differently from numeric ones, and the response does not reveal the column types.
- * @throws UncacheableResponse
- */
-export function requireFillable(points: Buffer, empty: readonly string[] | undefined): void {
-  if (empty?.some((cell) => cell !== 'null') && points.includes(TEXT_CELL))
-    throw new UncacheableResponse('texts-among-numbers');
+/** String and boolean columns are filled differently from numeric ones, and only their values reveal the type. */
+export function isFillable(points: Buffer, empty: readonly string[] | undefined): boolean {
+  return !empty?.some((cell) => cell !== 'null') || !OTHER_CELLS.some((cell) => points.includes(cell));
 }
 
 export interface FilledWindow {
@@ -45,13 +40,19 @@ export interface FilledWindow {
   readonly empty: readonly string[];
 }
 
-/** Takes rows that were requested without filling, and adds one for each empty bucket of the window. */
-export function fillRows(chunks: readonly Buffer[], window: FilledWindow): readonly Buffer[] {
+/**
+ * Takes rows that were requested without filling, and adds one for each empty bucket of the window. Returns
+ * undefined if the rows do not show how InfluxDB would fill them.
+ */
+export function fillRows(chunks: readonly Buffer[], window: FilledWindow): readonly Buffer[] | undefined {
   const { grid, steps, times, empty } = window;
+  if (!chunks.every((chunk) => isFillable(chunk, empty))) return undefined;
   const hasGaps = empty.length > 1 && empty.some((cell) => cell !== 'null') && chunks.some(hasNull);
   const found = chunks.flatMap((chunk) => splitPoints(chunk, ROW_SEPARATOR));
   if (!hasGaps && found.length === steps.to - steps.from + 1) return chunks;
-  const { rows, cells } = hasGaps ? fillGaps(found, window) : { rows: found, cells: empty.join(',') };
+  const complete = hasGaps ? fillGaps(found, window) : { rows: found, cells: empty.join(',') };
+  if (!complete) return undefined;
+  const { rows, cells } = complete;
   const filled: Buffer[] = [];
   let next = 0;
   for (let step = steps.from; step <= steps.to; step++) {
@@ -75,13 +76,13 @@ function hasNull(points: Buffer): boolean {
 function fillGaps(
   found: readonly Buffer[],
   { statement, empty }: FilledWindow,
-): { readonly rows: readonly Buffer[]; readonly cells: string } {
+): { readonly rows: readonly Buffer[]; readonly cells: string } | undefined {
   const table = found.map((row) => row.toString().split(','));
+  const isAbsent = empty.map((_, index) => table.every((row) => row[index + 1] === 'null'));
+  // A column without a value may be of any type, or name a field that does not exist.
+  if (statement.fill !== 'null' && isAbsent.includes(true)) return undefined;
   // A series that has nothing to count in the whole window has no counts.
-  const fillings = empty.map((cell, index) => {
-    const isAbsent = statement.fill === 'null' && table.every((row) => row[index + 1] === 'null');
-    return isAbsent ? 'null' : cell;
-  });
+  const fillings = empty.map((cell, index) => (isAbsent[index] === true ? 'null' : cell));
   const rows = table.map(([time = '', ...cells]) =>
     [time, ...cells.map((cell, index) => (cell === 'null' ? (fillings[index] ?? cell) : cell))].join(','),
   );

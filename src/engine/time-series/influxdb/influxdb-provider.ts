@@ -2,14 +2,16 @@ import { compareLabels } from '../prometheus/compare-labels.js';
 import type { JoinedSeries, Provider, RangeQuery, SubQuery } from '../provider.js';
 import type { QueryRequest } from '../query/database-request.js';
 import { alignmentOf, statementHints } from '../query/query-hints.js';
-import type { SeriesFrame } from '../series.js';
+import { type SeriesFrame, UncacheableResponse } from '../series.js';
 import { lengthOf, type StepRange } from '../step-grid.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 import { fluxQueryOf } from './flux/flux-query.js';
+import { sizeOfFlux, wholeFlux } from './flux/flux-outline.js';
 import { readInfluxResponse, ROW_SEPARATOR } from './influx-response.js';
-import { emptyCells, fillRows, influxPoints, requireFillable } from './influx-rows.js';
+import { emptyCells, fillRows, influxPoints, isFillable } from './influx-rows.js';
 import { type TimeText, timeTextOf } from './influx-time.js';
 import { boundsFor, type InfluxWindow, windowOf } from './influx-window.js';
+import { sizeOfInfluxql, wholeInfluxql } from './influxql-outline.js';
 import { type BucketStatement, readStatements } from './influxql-statement.js';
 import { INFLUXQL } from './influxql-tokens.js';
 
@@ -67,6 +69,8 @@ export const INFLUXDB: Provider = {
     type: 'range',
     seriesQuery: isFlux(request.path) ? fluxQueryOf(request) : queryOf(request),
   }),
+  sizeOf: (request) => (isFlux(request.path) ? sizeOfFlux(request) : sizeOfInfluxql(request)),
+  asWhole: (request) => (isFlux(request.path) ? wholeFlux(request) : wholeInfluxql(request)),
 };
 
 /** The supported parameters. Others may select another kind of response. */
@@ -102,7 +106,8 @@ function queryOf(request: QueryRequest): RangeQuery {
     parse: (body) => {
       const response = readInfluxResponse(body, statements.length);
       for (const { metric, points: rows } of response.series)
-        requireFillable(rows, empty[statementOf(metric)]);
+        if (!isFillable(rows, empty[statementOf(metric)]))
+          throw new UncacheableResponse('texts-among-numbers');
       return response;
     },
     compare: compareInfluxSeries,
@@ -171,8 +176,11 @@ function compareInfluxSeries(metric: string, other: string): number {
 function writeInfluxResponse(
   { tail }: SeriesFrame,
   series: readonly JoinedSeries[],
-  { statements, rowsOf }: { statements: number; rowsOf: (series: JoinedSeries) => readonly Buffer[] },
-): readonly Buffer[] {
+  {
+    statements,
+    rowsOf,
+  }: { statements: number; rowsOf: (series: JoinedSeries) => readonly Buffer[] | undefined },
+): readonly Buffer[] | undefined {
   const parts: Buffer[] = [Buffer.from('{"results":[')];
   const byStatement = Map.groupBy(series, ({ metric }) => statementOf(metric));
   for (let statement = 0; statement < statements; statement++) {
@@ -181,8 +189,9 @@ function writeInfluxResponse(
     for (const [index, one] of own.entries()) {
       const head = one.metric.slice(one.metric.indexOf('{'));
       parts.push(Buffer.from(`${index > 0 ? ',' : ',"series":['}${head},"values":[[`));
-      for (const [at, chunk] of rowsOf(one).entries())
-        parts.push(...(at > 0 ? [ROW_SEPARATOR, chunk] : [chunk]));
+      const rows = rowsOf(one);
+      if (!rows) return undefined;
+      for (const [at, chunk] of rows.entries()) parts.push(...(at > 0 ? [ROW_SEPARATOR, chunk] : [chunk]));
       parts.push(Buffer.from(']]}'));
     }
     parts.push(Buffer.from(own.length > 0 ? ']}' : '}'));

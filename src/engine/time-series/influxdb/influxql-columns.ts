@@ -1,4 +1,5 @@
 import { NotSplittable, type TokenReader } from '../syntax/statement-tokens.js';
+import type { Fill } from './influxql-grouping.js';
 
 /** The kind of a SELECT column, which determines its value for an empty bucket. */
 export type InfluxColumn =
@@ -6,6 +7,8 @@ export type InfluxColumn =
   | 'count'
   /** One function. */
   | 'value'
+  /** One function, multiplied or divided by positive numbers. It yields 0 if the function does. */
+  | 'scaled'
   /** Arithmetic on functions, and functions that may have no result even with data. These yield null. */
   | 'computed';
 
@@ -26,13 +29,26 @@ export function readColumns(reader: TokenReader): readonly InfluxColumn[] {
 }
 
 function readExpression(reader: TokenReader): InfluxColumn {
-  const parts = [readOperand(reader)];
-  while (OPERATORS.some((sign) => reader.accept(sign))) parts.push(readOperand(reader));
-  const [first, ...others] = parts;
-  if (others.length === 0) return first ?? 'computed';
-  // An expression over a count has a value even without data, and that value differs between versions.
-  if (parts.includes('count')) throw new NotSplittable('count-in-expression');
-  return 'computed';
+  let column = readOperand(reader);
+  while (OPERATORS.some((sign) => reader.is(sign))) {
+    const factor = reader.peek(1);
+    const isScaling =
+      (reader.is('*') || reader.is('/')) && factor?.type === 'number' && Number(factor.text) > 0;
+    reader.next();
+    ofComputed(readOperand(reader));
+    column = isScaling && (column === 'value' || column === 'scaled') ? 'scaled' : ofComputed(column);
+  }
+  return column;
+}
+
+/**
+ * InfluxDB fills each function before it evaluates the arithmetic. The gateway sees only the result.
+ * @throws NotSplittable
+ */
+export function requireFillableColumns(columns: readonly InfluxColumn[], fill: Fill): void {
+  if (typeof fill !== 'number') return;
+  if (columns.includes('computed') || (fill !== 0 && columns.includes('scaled')))
+    throw new NotSplittable('fill-in-expression');
 }
 
 function readOperand(reader: TokenReader): InfluxColumn {
@@ -60,13 +76,18 @@ function readCall(reader: TokenReader): InfluxColumn {
   }
   if (!LOCAL.has(called)) throw new NotSplittable(`function-${called}`);
   readField(reader, called === 'count');
-  while (reader.accept(',')) reader.expectType('number');
+  while (reader.accept(',')) {
+    // A lower percentile of few points has no result, and InfluxDB then omits the buckets that follow.
+    const percentile = Number(reader.expectType('number').text);
+    if (percentile < 50 || percentile > 100) throw new NotSplittable(`function-${called}`);
+  }
   reader.expect(')');
   if (called === 'count') return 'count';
   return called === 'stddev' ? 'computed' : 'value';
 }
 
 function ofComputed(inner: InfluxColumn): InfluxColumn {
+  // An expression over a count has a value even without data, and that value differs between versions.
   if (inner === 'count') throw new NotSplittable('count-in-expression');
   return 'computed';
 }

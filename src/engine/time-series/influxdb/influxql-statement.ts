@@ -1,5 +1,5 @@
 import { NotSplittable, TokenReader } from '../syntax/statement-tokens.js';
-import { type InfluxColumn, readColumns } from './influxql-columns.js';
+import { type InfluxColumn, readColumns, requireFillableColumns } from './influxql-columns.js';
 import { type Grouping, readGrouping } from './influxql-grouping.js';
 import { intersect, readTimeBound, type TimeBounds } from './influxql-time.js';
 import { INFLUXQL } from './influxql-tokens.js';
@@ -40,6 +40,7 @@ function readStatement(reader: TokenReader, nowMs: number): BucketStatement {
   const { bounds, others } = readConditions(reader, nowMs);
   const where = reader.statement.slice(whereStart, reader.lastEnd);
   const grouping = readGrouping(reader);
+  requireFillableColumns(columns, grouping.fill);
   // Dates without a zone are interpreted in the zone that the statement names.
   if (grouping.zone !== '' && /'\d{4}-/.test(where)) throw new NotSplittable('time-zone');
   return { columns, selection, bounds, conditions: others, ...grouping };

@@ -109,6 +109,15 @@ export const PROMETHEUS: Provider = {
       ? readRange(request, parameters)
       : { type: 'object', seriesQuery: objectQuery(endpoint, parameters) };
   },
+  sizeOf: (request) =>
+    request.path.endsWith('/query_range')
+      ? sizeOfRange(parametersOf(request), request.requestedAtMs)
+      : undefined,
+  asWhole: (request) => {
+    const parameters = parametersOf(request);
+    const isForm = !request.body || request.contentType.startsWith(FORM);
+    return isForm && !parameters.has('nocache') ? objectQuery('whole', parameters) : undefined;
+  },
   describeProblem: (message) => ({ status: 'error', errorType: 'bad_data', error: message }),
 };
 
@@ -117,11 +126,10 @@ function readRange(request: QueryRequest, parameters: URLSearchParams): Reading 
   const dependence = dependences.get(query, windowDependence);
   const hints = dependence.splittable ? statementHints(query, PROMQL) : {};
   const range = readRangeRequest(parameters, alignmentOf(hints, request));
-  const size = sizeOfRange(parameters);
-  if (typeof range === 'string') return { type: 'backend', reason: range, size };
+  if (typeof range === 'string') return { type: 'backend', reason: range };
   return dependence.splittable
     ? { type: 'range', seriesQuery: { ...queryOf(request, range, dependence), hints } }
-    : { type: 'backend', reason: dependence.reason, size };
+    : { type: 'backend', reason: dependence.reason };
 }
 
 /** A dashboard repeats the same queries with different windows. */

@@ -1,6 +1,7 @@
 import type { StepAlignment } from '../../../shared/ir/cache-policy.js';
-import type { QuerySize } from '../query/query-size.js';
+import { type QuerySize, sizeBetween } from '../query/query-size.js';
 import { gridOf, stepAt, type StepGrid, type StepRange } from '../step-grid.js';
+import { prometheusDuration } from './duration.js';
 import { readStep, readTime } from './times.js';
 
 /** A range query, as `query_range` takes it. */
@@ -52,11 +53,18 @@ export function readRangeRequest(
 }
 
 /** The size of a range query, as far as it can be parsed. */
-export function sizeOfRange(parameters: URLSearchParams): QuerySize | undefined {
-  const window = readWindow(parameters);
-  if (!window) return undefined;
-  const rangeMs = Math.max(0, window.endMs - window.startMs);
-  return { rangeMs, points: Math.floor(rangeMs / window.stepMs) + 1 };
+export function sizeOfRange(parameters: URLSearchParams, nowMs: number): QuerySize {
+  const [startMs, endMs] = ['start', 'end'].map((name) => anyTime(parameters.get(name) ?? '', nowMs));
+  return sizeBetween(startMs, endMs, readStep(parameters.get('step') ?? ''));
+}
+
+/** VictoriaMetrics also accepts no time, a duration before now, milliseconds, and the beginning of a date. */
+function anyTime(text: string, nowMs: number): number | undefined {
+  if (text === '' || text === 'now') return nowMs;
+  if (/^\d{13}$/.test(text)) return Number(text);
+  const agoMs = prometheusDuration(text.replace(/^(?:now)?-/, ''));
+  if (agoMs !== undefined) return nowMs - agoMs;
+  return /^\d{4}-\d\d/.test(text) ? Date.parse(text) : readTime(text);
 }
 
 function readWindow(parameters: URLSearchParams): Window | undefined {

@@ -15,3 +15,14 @@ export interface QueryRequest {
   /** When the request arrived, in ms since the Unix epoch. This is the value of `now()` in the query. */
   readonly requestedAtMs: number;
 }
+
+/** The parameters of the form, followed by those of the URL. Undefined if the body is no form. */
+export function formParameters({ search, body, contentType }: QueryRequest): URLSearchParams | undefined {
+  if (body?.length && !contentType.startsWith('application/x-www-form-urlencoded')) return undefined;
+  return new URLSearchParams([...new URLSearchParams(body?.toString()), ...new URLSearchParams(search)]);
+}
+
+/** A key that only identical requests share. */
+export function exactKey({ method, search, contentType, body }: QueryRequest): string {
+  return JSON.stringify([method, search, contentType, body?.toString('latin1')]);
+}

@@ -1,26 +1,41 @@
 import type { CachePolicy } from '../../../shared/ir/cache-policy.js';
-import type { Reading } from '../provider.js';
+import type { RangeQuery, Reading } from '../provider.js';
 import { lengthOf } from '../step-grid.js';
 import type { QuerySize } from './query-size.js';
 
-/** Describes the policy limit that a query exceeds, or returns undefined if it is within the limits. */
-export function exceededLimit(reading: Reading, policy: CachePolicy): string | undefined {
-  const { maxQueryRangeMs = 0, maxQueryPoints = 0 } = policy;
-  if (maxQueryRangeMs === 0 && maxQueryPoints === 0) return undefined;
-  const size = sizeOf(reading);
-  if (!size) return undefined;
-  const { rangeMs, points } = size;
+export function hasLimits({ maxQueryRangeMs = 0, maxQueryPoints = 0 }: CachePolicy): boolean {
+  return maxQueryRangeMs > 0 || maxQueryPoints > 0;
+}
+
+/**
+ * Describes the policy limit that a query exceeds, or returns undefined if it is within the limits.
+ * @param measure returns the size of a query that is not split.
+ */
+export function exceededLimit(
+  policy: CachePolicy,
+  reading: Reading | undefined,
+  measure: () => QuerySize | undefined,
+): string | undefined {
+  if (!hasLimits(policy)) return undefined;
+  const size = reading?.type === 'range' ? sizeOfSteps(reading.seriesQuery) : measure();
+  return size && problemOf(size, policy);
+}
+
+function problemOf(
+  { rangeMs, points, isUnbounded }: QuerySize,
+  { maxQueryRangeMs = 0, maxQueryPoints = 0, rejectsUnknownRange }: CachePolicy,
+): string | undefined {
+  const allowed = `at most ${String(maxQueryRangeMs / 1000)}s are allowed`;
   if (maxQueryRangeMs > 0 && rangeMs > maxQueryRangeMs)
-    return `the query covers ${String(rangeMs / 1000)}s, at most ${String(maxQueryRangeMs / 1000)}s are allowed`;
+    return `the query covers ${String(rangeMs / 1000)}s, ${allowed}`;
+  if (maxQueryRangeMs > 0 && isUnbounded && rejectsUnknownRange)
+    return `the time range of the query is missing or cannot be read, ${allowed}`;
   if (maxQueryPoints > 0 && points > maxQueryPoints)
     return `the query has ${String(points)} steps, at most ${String(maxQueryPoints)} are allowed`;
   return undefined;
 }
 
-function sizeOf(reading: Reading): QuerySize | undefined {
-  if (reading.type === 'backend') return reading.size;
-  if (reading.type !== 'range') return undefined;
-  const { steps, grid } = reading.seriesQuery;
+function sizeOfSteps({ steps, grid }: RangeQuery): QuerySize {
   const points = lengthOf(steps);
   return { points, rangeMs: (points - 1) * grid.stepMs };
 }

@@ -1,5 +1,6 @@
 import type { Provider, RangeQuery, Reading } from '../provider.js';
 import type { QueryRequest } from './database-request.js';
+import { type QuerySize, UNKNOWN_SIZE } from './query-size.js';
 import { timeOf } from '../step-grid.js';
 import { NotSplittable } from '../syntax/statement-tokens.js';
 
@@ -9,6 +10,15 @@ const MAX_TIME_MS = 8.64e15;
 /** Reads a request with its provider. Never throws: a query that cannot be read is passed to the backend uncached. */
 export function readQuery(provider: Provider, request: QueryRequest): Reading {
   return guarded(() => provider.read(request));
+}
+
+/** Undefined if the request reads no range of data. Never throws. */
+export function measureQuery(provider: Provider, request: QueryRequest): QuerySize | undefined {
+  try {
+    return provider.sizeOf(request);
+  } catch {
+    return UNKNOWN_SIZE;
+  }
 }
 
 function guarded(read: () => Reading): Reading {

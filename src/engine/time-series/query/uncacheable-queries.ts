@@ -1,7 +1,10 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
+import { ROW_BUDGET } from '../series.js';
 
 /** How long such a query is not split again. */
 const HOLDS_MS = 60_000;
+/** A query that has exceeded its budget will do so again, and each attempt is expensive. */
+const OVER_BUDGET_MS = 600_000;
 const MAX_QUERIES = 1000;
 
 interface Uncacheable {
@@ -25,8 +28,9 @@ export class UncacheableQueries {
   }
 
   add(key: string, reason: string, nowMs: number): void {
-    const isRepeated = this.#queries.has(key);
-    this.#queries.set(key, { reason, endMs: nowMs + HOLDS_MS, isRepeated });
+    const isCertain = reason === ROW_BUDGET;
+    const isRepeated = isCertain || this.#queries.has(key);
+    this.#queries.set(key, { reason, endMs: nowMs + (isCertain ? OVER_BUDGET_MS : HOLDS_MS), isRepeated });
   }
 
   /** Called when the query returned a usable response. */

@@ -133,20 +133,19 @@ export class RangeResponder {
     const isAgain = known.times > 1 && !requested.permit.isReload;
     const stamp = isAgain ? this.#services.stored.stampOf(identity, seriesQuery.steps) : undefined;
     const respond = (outcome: RangeOutcome): boolean => {
-      if (outcome.type === 'response') this.#uncacheable.remove(identity.key);
       if (outcome.type === 'whole' && outcome.isLasting)
         this.#uncacheable.add(identity.key, outcome.reason, requestedAtMs);
       if (exchange.closed) return true;
-      if (outcome.type === 'response') return this.#respond(requested, outcome, stamp);
-      respondOtherwise(requested, outcome);
+      if (outcome.type !== 'response') respondOtherwise(requested, outcome);
+      else if (this.#respond(requested, outcome, stamp)) this.#uncacheable.remove(identity.key);
+      else return false;
       return true;
     };
     const response = new RangeResponse(this.#services, requested, (outcome) => {
       if (respond(outcome)) return;
       // The stored parts no longer fit together, so the whole window is fetched and stored again.
       new RangeResponse(this.#services, requested, (whole) => {
-        if (!respond(whole))
-          respondOtherwise(requested, { type: 'whole', reason: 'changing-series', isLasting: false });
+        if (!respond(whole)) respond({ type: 'whole', reason: 'changing-series', isLasting: true });
       }).fetch();
     });
     return !requested.permit.isReload && response.begin() ? TAKEN : this.#fetchAll(requested, response);

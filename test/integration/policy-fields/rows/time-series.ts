@@ -100,6 +100,15 @@ export const TIME_SERIES_FIELDS: FieldRows = {
     sees: 400,
     otherwise: 200,
   },
+  'timeSeries.unknownRange': {
+    policy: 'provider: prometheus, timeSeries: {maxQueryRange: 5m, unknownRange: Reject}',
+    instead: 'provider: prometheus, timeSeries: {maxQueryRange: 5m}',
+    backend: prometheus,
+    look: async (visitor) =>
+      (await visitor.sendRequest('/api/v1/query_range?query=up&step=60&start=monday')).status,
+    sees: 400,
+    otherwise: 200,
+  },
   'timeSeries.maxPoints': {
     policy: 'provider: prometheus, timeSeries: {maxPoints: 5}',
     instead: 'provider: prometheus',

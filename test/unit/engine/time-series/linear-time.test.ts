@@ -174,7 +174,9 @@ describe('a query past the limits of the readers goes to the backend', () => {
       body: undefined,
       requestedAtMs: 0,
     };
-    expect(readQuery({ concerns: () => true, read }, request)).to.deep.equal({
+    expect(
+      readQuery({ concerns: () => true, sizeOf: () => undefined, asWhole: () => undefined, read }, request),
+    ).to.deep.equal({
       type: 'backend',
       reason: 'query-not-understood',
     });

@@ -51,7 +51,9 @@ describe('readStatements', () => {
   for (const query of [
     `SELECT max(v) - min(v) FROM m WHERE ${W} GROUP BY time(1m)`,
     `select percentile(v, 99.9), count(distinct(v)) from db..m where ${W} group by time(1h), "time-zone" fill(none)`,
-    `SELECT -round(mean(v::float)) % 2 FROM a, b WHERE v > -1.5 AND ${W} GROUP BY TIME(500ms) FILL(-7)`,
+    `SELECT -round(mean(v::float)) % 2 FROM a, b WHERE v > -1.5 AND ${W} GROUP BY TIME(500ms) FILL(null)`,
+    `SELECT mean(v) * 8 / 1000, max(v) FROM m WHERE ${W} GROUP BY time(1m) fill(0)`,
+    `SELECT mean(v) FROM m WHERE ${W} GROUP BY time(1m) fill(-7)`,
     `SELECT max(v) FROM m WHERE ${W} GROUP BY time(1m); SELECT sum(v) FROM m WHERE ${W} GROUP BY time(1m);`,
   ]) {
     it(`finds that every bucket of ${query} stands for itself`, () => {
@@ -72,6 +74,10 @@ describe('readStatements', () => {
     [`SELECT distinct(v) FROM m WHERE ${W} GROUP BY time(1m)`, 'function-distinct'],
     [`SELECT count(v) * 2 FROM m WHERE ${W} GROUP BY time(1m)`, 'count-in-expression'],
     [`SELECT abs(count(v)) FROM m WHERE ${W} GROUP BY time(1m)`, 'count-in-expression'],
+    [`SELECT sum(a) + sum(b) FROM m WHERE ${W} GROUP BY time(1m) fill(0)`, 'fill-in-expression'],
+    [`SELECT 100 - mean(v) FROM m WHERE ${W} GROUP BY time(1m) fill(0)`, 'fill-in-expression'],
+    [`SELECT mean(v) * 2 FROM m WHERE ${W} GROUP BY time(1m) fill(1)`, 'fill-in-expression'],
+    [`SELECT percentile(v, 10) FROM m WHERE ${W} GROUP BY time(1m)`, 'function-percentile'],
     [`SELECT mean(*) FROM m WHERE ${W} GROUP BY time(1m)`, 'fields-by-pattern'],
     [`SELECT max(v) FROM m WHERE ${W} GROUP BY time(1m), *`, 'tags-by-pattern'],
     [`SELECT max(v) FROM m WHERE ${W} GROUP BY time(1m), /ho.t/`, 'tags-by-pattern'],

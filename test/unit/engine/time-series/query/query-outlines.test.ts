@@ -1,0 +1,120 @@
+import { expect } from 'chai';
+
+import { PROVIDERS } from '../../../../../src/engine/time-series/providers.js';
+import { measureQuery } from '../../../../../src/engine/time-series/query/read-query.js';
+import type { ProviderName } from '../../../../../src/shared/ir/cache-policy.js';
+
+const NOW = 1_700_000_000;
+const [HOUR, DAY] = [3600, 86_400];
+
+const get = (provider: ProviderName, path: string, parameters: string | Record<string, string>) => ({
+  provider: PROVIDERS.get(provider)!,
+  request: {
+    method: 'GET',
+    path,
+    search: new URLSearchParams(parameters).toString(),
+    contentType: '',
+    body: undefined,
+    requestedAtMs: NOW * 1000,
+  },
+});
+const LANGUAGES = {
+  sql: (query: string) => get('clickhouse', '/', { query }),
+  influxql: (q: string) => get('influxdb', '/query', { q }),
+  render: (search: string) => get('graphite', '/render', search),
+  promql: (search: string) => get('prometheus', '/api/v1/query_range', search),
+  flux: (script: string) => {
+    const { provider, request } = get('influxdb', '/api/v2/query', {});
+    return {
+      provider,
+      request: { ...request, method: 'POST', contentType: 'application/vnd.flux', body: Buffer.from(script) },
+    };
+  },
+};
+
+describe('the range of a query that cannot be split', () => {
+  for (const [language, text, expected] of [
+    [
+      'sql',
+      `SELECT * FROM m WHERE ts >= toDateTime(${NOW - 365 * DAY}) AND ts < toDateTime(${NOW}) FORMAT Native`,
+      365 * DAY,
+    ],
+    ['sql', `SELECT x::Int8 FROM m WHERE (a OR b) AND toDateTime(ts) BETWEEN ${NOW - DAY} AND ${NOW}`, DAY],
+    ['sql', `SELECT 1 FROM m WHERE (ts >= fromUnixTimestamp64Milli(${NOW - HOUR}000))`, HOUR],
+    [
+      'sql',
+      "SELECT 1 FROM m WHERE ts > '2023-01-01' AND ts < toDateTime64('2023-01-03 00:00:00', 3)",
+      2 * DAY,
+    ],
+    ['sql', "SELECT 1 FROM m WHERE born > '1990-01-01' AND ts > now() - INTERVAL 2 HOUR", 2 * HOUR],
+    ['sql', 'SELECT 1 FROM m WHERE d >= today() - 7', 7 * DAY],
+    [
+      'sql',
+      'SELECT 1 FROM m WHERE ts > now() - 60 * 60 UNION ALL SELECT 1 FROM m WHERE ts > now() - toIntervalDay(3)',
+      3 * DAY,
+    ],
+    [
+      'sql',
+      'SELECT 1 FROM m WHERE ts > now() - 60 AND a IN (SELECT a FROM m WHERE ts > now() - INTERVAL 1 YEAR)',
+      365 * DAY,
+    ],
+    ['sql', 'SELECT 1 FROM (SELECT 1 FROM m WHERE ts > now() - 60)', 60],
+    ['sql', 'SELECT 1 FROM m WHERE bytes > 1000000000', 'unknown'],
+    ['sql', 'SELECT 1 FROM m WHERE ts > now() - 60 OR a', 'unknown'],
+    ['sql', "SELECT 1 FROM m WHERE a = 'unterminated", 'unknown'],
+    ['sql', 'SELECT version()', 'none'],
+    ['sql', 'SELECT name FROM system.settings', 'none'],
+    ['sql', "INSERT INTO m FORMAT CSV it's data", 'none'],
+    ['influxql', 'SELECT derivative(mean(*)) FROM /cpu/ WHERE time > now() - 2d GROUP BY time(1m)', 2 * DAY],
+    [
+      'influxql',
+      `SHOW DATABASES; SELECT v FROM m WHERE "time" >= ${NOW - DAY}000ms and time <= ${NOW}s`,
+      DAY,
+    ],
+    ['influxql', 'SELECT v FROM m WHERE time > 0', NOW],
+    ['influxql', 'SELECT v FROM m', 'unknown'],
+    ['influxql', 'SHOW TAG VALUES WITH KEY = host', 'none'],
+    ['flux', 'from(bucket: "a") |> range(start: -1y, stop: now()) |> group()', 365 * DAY],
+    ['flux', 'from(bucket: "a") |> range(start: 2023-01-01T00:00:00Z, stop: 2023-01-02T00:00:00Z)', DAY],
+    ['flux', 'from(bucket: "a") |> range(start: v.timeRangeStart)', 'unknown'],
+    ['render', 'target=a&from=-1y&format=png', 365 * DAY],
+    ['render', 'target=a&from=00:00_20230101&until=20230103', 2 * DAY],
+    ['render', 'target=a&from=now&until=now-3days', 3 * DAY],
+    ['render', 'target=a&from=monday', 'unknown'],
+    ['promql', 'query=up&start=-30d', 30 * DAY],
+    ['promql', `query=up&start=${NOW - DAY}&end=${NOW}&step=0.0001`, DAY],
+  ] as const) {
+    it(`is ${expected} for ${text}`, () => {
+      const { provider, request } = LANGUAGES[language](text);
+      const size = measureQuery(provider, request);
+      expect(size ? (size.isUnbounded ? 'unknown' : size.rangeMs / 1000) : 'none').to.equal(expected);
+    });
+  }
+});
+
+describe('a query that cannot be split', () => {
+  for (const [language, text, isShared] of [
+    ['sql', "/* panel */ WITH 1 AS a SELECT url, a FROM m WHERE b = 'insert';", true],
+    ['sql', 'SHOW TABLES', true],
+    ['sql', 'INSERT INTO m SELECT * FROM n', false],
+    ['sql', 'WITH 1 AS a INSERT INTO m SELECT a', false],
+    ['sql', 'SELECT 1; DROP TABLE m', false],
+    ['sql', 'ALTER TABLE m DELETE WHERE 1', false],
+    ['sql', 'SELECT generateUUIDv4()', false],
+    ['sql', "SELECT * FROM url('http://a.test/', CSV)", false],
+    ['influxql', 'SELECT * FROM /cpu/; SHOW DATABASES;', true],
+    ['influxql', 'SELECT v INTO n FROM m', false],
+    ['influxql', "SELECT v FROM /'/; DROP DATABASE a; SELECT v FROM /'/", false],
+    ['influxql', 'CREATE DATABASE a', false],
+    ['flux', 'import "strings"\nfrom(bucket: "a") |> range(start: -1h) |> top(n: 1)', true],
+    ['flux', 'from(bucket: "a") |> range(start: -1h) |> to(bucket: "b")', false],
+    ['flux', 'import "http"\nhttp.post(url: "http://a.test/")', false],
+    ['render', 'target=highestMax(a.*,1)', true],
+    ['promql', 'query=up&nocache=1', false],
+  ] as const) {
+    it(`is ${isShared ? '' : 'never '}shared: ${JSON.stringify(text)}`, () => {
+      const { provider, request } = LANGUAGES[language](text);
+      expect(provider.asWhole(request) !== undefined).to.equal(isShared);
+    });
+  }
+});
