@@ -13,11 +13,12 @@ const PIPE_BUF = 4096;
 const LOCK_WAIT_MS = 250;
 /** The share of the queue that lines about requests may fill. The rest is reserved for the process log. */
 const TRAFFIC_SHARE = 7 / 8;
+const REWIND_BYTES = 32 * 1024;
 const LF = 10;
 
 const APPEND_LOCK = 0;
 const WRITE_LOCK = 1;
-/** The bytes ever appended and ever written, modulo 2^32. */
+/** The bytes appended and written since the last rewind, modulo 2^32. */
 const APPENDED = 2;
 const WRITTEN = 3;
 const CELLS_BYTES = 16;
@@ -30,6 +31,8 @@ const FREE = 0;
  */
 export class LineQueue {
   readonly #cells: Int32Array;
+  /** Both positions as one value, because a thread may be terminated between two stores. */
+  readonly #positions: BigInt64Array;
   readonly #dropped: BigInt64Array;
   readonly #ring: Buffer;
   readonly #block = Buffer.allocUnsafeSlow(PIPE_BUF);
@@ -41,6 +44,7 @@ export class LineQueue {
 
   constructor(memory: SharedArrayBuffer) {
     this.#cells = new Int32Array(memory, 0, CELLS_BYTES / Int32Array.BYTES_PER_ELEMENT);
+    this.#positions = new BigInt64Array(memory, APPENDED * Int32Array.BYTES_PER_ELEMENT, 1);
     this.#dropped = new BigInt64Array(memory, CELLS_BYTES, LOG_KINDS.length);
     this.#ring = Buffer.from(memory, HEADER_BYTES);
   }
@@ -74,6 +78,7 @@ export class LineQueue {
         total += written;
         if (written < block.length) break;
       }
+      if (this.#offsetOf(WRITTEN) >= REWIND_BYTES) this.#rewind();
     } finally {
       this.#unlock(WRITE_LOCK);
     }
@@ -84,6 +89,13 @@ export class LineQueue {
   releaseThread(id: number): void {
     for (const lock of [APPEND_LOCK, WRITE_LOCK])
       if (Atomics.load(this.#cells, lock) === id + 1) this.#unlock(lock);
+  }
+
+  /** Returns an empty queue to the start of its ring, so that the rest of the ring takes no memory. */
+  #rewind(): void {
+    if (!this.#tryLock(APPEND_LOCK)) return;
+    if (this.waitingBytes === 0) Atomics.store(this.#positions, 0, 0n);
+    this.#unlock(APPEND_LOCK);
   }
 
   #copyIn(bytes: Buffer, limit: number): boolean {

@@ -29,7 +29,7 @@ const TOKEN = /%[<>]?(?:\{([^}]*)\})?([A-Za-z%])|%/g;
 export function compileAccessLogFormat(format: string, withUsers = false): AccessLogFormat {
   const name = format.trim().toLowerCase();
   if (name === 'json') return withUsers ? jsonLineWithUser : jsonLine;
-  const parts: AccessLogFormat[] = [];
+  const parts: { readonly literal: string; readonly write: AccessLogFormat }[] = [];
   const named = NAMED.get(name);
   const text = (withUsers ? named : named?.replace('%u', '-')) ?? format;
   let end = 0;
@@ -38,23 +38,31 @@ export function compileAccessLogFormat(format: string, withUsers = false): Acces
     const literal = text.slice(end, match.index);
     end = match.index + token.length;
     const write = letter === '%' ? () => '%' : writerOf(token, letter, argument);
-    parts.push((record, time) => literal + escaped(write(record, time)));
+    parts.push({ literal, write });
   }
   if (parts.length === 0)
     throw new Error('must be json, common, combined or a string of tokens such as %h %r %s');
   const tail = text.slice(end);
-  return (record, time) => parts.map((part) => part(record, time)).join('') + tail;
+  return (record, time) => {
+    let line = '';
+    for (const { literal, write } of parts) line += literal + write(record, time);
+    return line + tail;
+  };
 }
 
 function writerOf(token: string, letter: string, argument: string): AccessLogFormat {
   if (letter === 'x') {
     const extension = ACCESS_LOG_EXTENSIONS.get(argument);
-    if (extension) return extension.write;
+    if (extension) return (record) => escaped(extension.write(record));
   }
   const known = ACCESS_LOG_TOKENS.get(letter);
-  if (known && (known.argument ?? NO_ARGUMENT).test(argument))
-    return (record, time) => known.write(record, time, argument);
-  throw new Error(`unknown access log token ${token}; use one of ${knownTokens().join(' ')}`);
+  if (!known || !(known.argument ?? NO_ARGUMENT).test(argument))
+    throw new Error(`unknown access log token ${token}; use one of ${knownTokens().join(' ')}`);
+  const { write, isPlain } = known;
+  const name = argument.toLowerCase();
+  return isPlain
+    ? (record, time) => write(record, time, name)
+    : (record, time) => escaped(write(record, time, name));
 }
 
 const NO_ARGUMENT = /^$/;

@@ -2,8 +2,18 @@ import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js'
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
+let lastSecond = NaN;
+let lastClfTime = '';
+
 /** Time as the common log format has it: `[29/Nov/2026:22:12:54 +0000]` */
 function clfTime(time: Date): string {
+  const second = Math.floor(time.getTime() / 1_000);
+  if (second !== lastSecond) lastClfTime = formatClfTime(time);
+  lastSecond = second;
+  return lastClfTime;
+}
+
+function formatClfTime(time: Date): string {
   const two = (value: number): string => String(value).padStart(2, '0');
   const clock = [time.getUTCHours(), time.getUTCMinutes(), time.getUTCSeconds()].map(two).join(':');
   const month = MONTHS[time.getUTCMonth()] ?? '';
@@ -15,7 +25,7 @@ export function needsArgument({ argument }: AccessLogToken): boolean {
   return argument !== undefined && !argument.test('');
 }
 
-/** Writes one value of a line. `argument` is the text in braces. */
+/** Writes one value of a line. `argument` is the text in braces, in lower case. */
 type Write = (record: ExchangeRecord, time: Date, argument: string) => string;
 
 export interface AccessLogToken {
@@ -24,6 +34,8 @@ export interface AccessLogToken {
   readonly write: Write;
   /** The allowed argument in braces before the letter. If absent, no argument is allowed. */
   readonly argument?: RegExp;
+  /** The value holds no text of a client or user, so it needs no escaping. */
+  readonly isPlain?: true;
 }
 
 /** A `state` this long is that of a login, not a word that happens to have the name. */
@@ -31,7 +43,7 @@ const LOGIN_STATE = /[?&]state=[^&]{32}/;
 
 /** The path and query for a log. The secrets of an OAuth callback are masked, whether or not it reached its login. */
 export function loggedTarget({ originalPath }: ExchangeRecord): string {
-  return LOGIN_STATE.test(originalPath)
+  return originalPath.includes('state=') && LOGIN_STATE.test(originalPath)
     ? originalPath.replace(/([?&](?:code|state))=[^&]*/g, '$1=***')
     : originalPath;
 }
@@ -51,7 +63,7 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
       write: ({ context }) => context.localAddress,
     },
     p: { meaning: 'The local port that the client connected to', write: ({ client }) => String(client.port) },
-    l: { meaning: 'Always `-` (identd is not supported)', write: nothing },
+    l: { meaning: 'Always `-` (identd is not supported)', write: nothing, isPlain: true },
     u: {
       meaning: 'The authenticated user, or `-`; `common` and `combined` need `access_log.users` for it',
       write: ({ caller }) => (caller?.user ?? '') || '-',
@@ -59,6 +71,7 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     t: {
       meaning: 'The time at which the request ended: `[29/Nov/2026:22:12:54 +0000]`',
       write: (_record, time) => clfTime(time),
+      isPlain: true,
     },
     r: {
       meaning: 'The request line as the client sent it',
@@ -76,10 +89,12 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     s: {
       meaning: 'The response status; 0 if the client disconnected first',
       write: ({ status }) => String(status),
+      isPlain: true,
     },
     b: {
       meaning: 'The response body size in bytes, or `-` if empty',
       write: ({ responseBytes }) => String(responseBytes || '-'),
+      isPlain: true,
     },
     B: { meaning: 'The response body size in bytes', write: ({ responseBytes }) => String(responseBytes) },
     I: { meaning: 'The request body size in bytes', write: ({ requestBytes }) => String(requestBytes) },
@@ -95,7 +110,7 @@ export const ACCESS_LOG_TOKENS: ReadonlyMap<string, AccessLogToken> = new Map(
     i: {
       meaning: 'A request header: `%{User-Agent}i`',
       argument: /./,
-      write: ({ request }, _time, name) => request.fields.get(name.toLowerCase()) ?? '-',
+      write: ({ request }, _time, name) => request.fields.get(name) ?? '-',
     },
   }),
 );

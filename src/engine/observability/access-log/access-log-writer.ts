@@ -12,11 +12,11 @@ export interface AccessLogOptions {
   readonly users?: boolean;
 }
 
-interface Sink {
+export interface AccessLogSink {
   write(line: string): unknown;
 }
 
-/** Lines are passed on in blocks of this many characters, or after this time. */
+/** Lines are passed on in blocks of at most this many characters, which one write takes, or after this time. */
 const BLOCK_LENGTH = 4096;
 const BLOCK_MS = 250;
 
@@ -24,11 +24,11 @@ let block = '';
 let timer: NodeJS.Timeout | undefined;
 
 /** Each thread has one sink, which survives changes to the log settings. */
-const SHARED: Sink = {
+const SHARED: AccessLogSink = {
   write: (line) => {
+    if (block.length + line.length > BLOCK_LENGTH) writeBlock();
     block += line;
-    if (block.length >= BLOCK_LENGTH) writeBlock();
-    else timer ??= setTimeout(flushAccessLog, BLOCK_MS).unref();
+    timer ??= setTimeout(flushAccessLog, BLOCK_MS).unref();
   },
 };
 
@@ -48,11 +48,12 @@ export function flushAccessLog(): void {
 export class AccessLogWriter {
   readonly #format: AccessLogFormat;
   readonly #sampleRate: number;
-  readonly #sink: Sink;
+  readonly #sink: AccessLogSink;
   /** Increases by the sample rate with each request. A line is written whenever it reaches 1. */
   #due = 0;
+  readonly #time = new Date();
 
-  constructor({ format, sampleRate, users }: AccessLogOptions, sink: Sink = SHARED) {
+  constructor({ format, sampleRate, users }: AccessLogOptions, sink: AccessLogSink = SHARED) {
     this.#format = compileAccessLogFormat(format, users);
     this.#sampleRate = sampleRate;
     this.#sink = sink;
@@ -62,6 +63,7 @@ export class AccessLogWriter {
     this.#due += this.#sampleRate;
     if (this.#due < 1) return;
     this.#due -= 1;
-    this.#sink.write(`${this.#format(record, new Date())}\n`);
+    this.#time.setTime(Date.now());
+    this.#sink.write(`${this.#format(record, this.#time)}\n`);
   }
 }

@@ -13,6 +13,17 @@ function drain(queue: LineQueue): string[] {
 }
 
 describe('LineQueue', () => {
+  it('uses only the start of its memory while the reader keeps up', () => {
+    const memory = LineQueue.allocate(2 ** 20);
+    const queue = new LineQueue(memory);
+    for (let index = 0; index < 2_000; index++) {
+      const line = `${index} ${'x'.repeat(1_000)}\n`;
+      queue.append('access', line);
+      expect(drain(queue)).to.deep.equal([line]);
+    }
+    expect(new Uint8Array(memory).findLastIndex((byte) => byte !== 0)).to.be.below(2 ** 16);
+  });
+
   it('writes every line whole and in order, or counts it, however little each write takes', () => {
     const step = fc.record({ thread: fc.nat(1), length: fc.nat(6_000), takes: fc.nat(5_000) });
     fc.assert(
