@@ -3,6 +3,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 NODE := npx --no-install node
+# The sample and the tests start many short-lived gateways.
+export TRICKSTER_WARM_UP ?= 0s
 
 .PHONY: help
 help: ## list the commands

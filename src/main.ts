@@ -11,6 +11,7 @@ if (problem === undefined) {
   process.setSourceMapsEnabled(false);
   // Before the program is loaded, which would make the heap grow.
   (await import('./shared/util/process/heap.js')).limitHeaps();
+  (await import('./shared/util/process/compile-cache.js')).useCompileCache();
   await import('./tools/cli/start.js');
 } else {
   process.stderr.write(`${problem}\n`);

@@ -38,6 +38,7 @@ import { telemetryModule } from './modules/telemetry-module.js';
 import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
 import { overlayFilterFailures } from '../control-plane/status/overlay-filter-failures.js';
+import { warmUpWorkers } from './warm-up/warm-up-workers.js';
 
 /** The ports that were bound, which differ from the options if those say 0. */
 export interface OperatorPorts {
@@ -226,6 +227,14 @@ export class GatewayProcess {
       };
     this.#watchEndpoints();
     this.#environment.writers.start();
+  }
+
+  /** Readiness waits for the warm-up, but the listeners do not. Call it when the first configuration is served. */
+  async warmUp(): Promise<void> {
+    const { warmUpMs } = this.#options$.value.engine;
+    if (warmUpMs === 0) return;
+    const pool = this.#container.get(TOKENS.Engine);
+    await this.#readiness.waitFor('warming up', warmUpWorkers(pool, warmUpMs, this.#logger));
   }
 
   /** Turns readiness off, drains, then shuts down. Aborting `immediately` closes everything at once. */

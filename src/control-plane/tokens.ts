@@ -6,6 +6,7 @@ import type { ObjectsByKind } from './apis/objects.js';
 import type { StoringReport } from '../engine/cache/admin/storing-report.js';
 import type { FailureReport } from '../engine/pipeline/sandbox/failure-report.js';
 import type { MessageBus } from '../engine/runtime/threads/message-bus.js';
+import type { ThreadMethod } from '../engine/runtime/threads/thread-channel.js';
 import type { TierState } from '../engine/cache/tiers/tier-state.js';
 import type { CacheInspector } from '../shared/ir/cache-survey.js';
 import type { QueueState } from '../shared/ir/backend-queue.js';
@@ -41,6 +42,7 @@ export const TOKENS = {
         readonly endpoints: WatchedBackends;
         readonly queues: { states(): readonly QueueState[] };
         caches(): readonly TierState[];
+        callAll<Value, Result>(method: ThreadMethod<Value, Result>, value: Value): Promise<Result[]>;
       }
   >('Engine'),
   Tracing: token<Tracing>('Tracing'),

@@ -34,6 +34,12 @@ import { TerminationLock } from '../../engine/runtime/threads/termination-lock.j
 import { memoryBudget } from '../../shared/util/memory-budget.js';
 import { Heartbeat } from '../../engine/runtime/threads/heartbeat.js';
 import { CONTROL_REGISTRY } from '../../controls/steps.js';
+import type { DataPlaneInit } from '../../engine/runtime/data-plane/data-plane-init.js';
+import { WARM_UP } from '../warm-up/sample-site.js';
+import { warmUp } from '../warm-up/warm-up.js';
+
+/** With this many clients, real traffic warms the worker up, and needs the CPU. */
+const BUSY_CONNECTIONS = 8;
 
 if (!parentPort) throw new Error('this file is the entry of a worker thread');
 
@@ -50,7 +56,7 @@ const transport = await shareTransport(transportChoice, options.transport, logge
   epoll: (report) => new TerminationLock(lock).hold(() => factories.epoll(report)),
 });
 const bus = new BusNode();
-const dataPlane = new DataPlane({
+const init: DataPlaneInit = {
   controls: CONTROL_REGISTRY,
   transport,
   options,
@@ -62,7 +68,8 @@ const dataPlane = new DataPlane({
   endpoints: new EndpointTable(endpoints, share.thread),
   sessions,
   descriptorLimit: data.descriptorLimit,
-});
+};
+const dataPlane = new DataPlane(init);
 
 // Invariant 10: no input ends the process. A fault that got here is a bug: it is logged, and the thread keeps serving.
 process.on('uncaughtException', (error) => {
@@ -103,6 +110,7 @@ channel.respond(COMMIT, (revision) => {
   hasServed = true;
   return dataPlane.commit(revision);
 });
+channel.respond(WARM_UP, (order) => warmUp(init, order, () => dataPlane.connections < BUSY_CONNECTIONS));
 channel.respond(DISCARD, () => {
   staged.length = 0;
   dataPlane.discard();

@@ -6,6 +6,7 @@ import { section, value } from '../../shared/formats/options/fields.js';
 import {
   integerWithin,
   oneOf,
+  readDuration,
   readName,
   readTimeLimit,
   sizeFrom,
@@ -17,10 +18,14 @@ export interface EngineOptions {
   readonly workers: number;
   readonly transport: 'auto' | 'epoll' | 'handle' | 'net';
   readonly memoryBudgetBytes: number;
+  /** 0: no warm-up. */
+  readonly warmUpMs: number;
   readonly waf: { readonly library: string; readonly ruleSet?: string; readonly timeoutMs: number };
 }
 
 export const MAX_WORKERS = 256;
+/** Less than the deadline of a call to a worker. */
+const MAX_WARM_UP_MS = 50_000;
 export const readTransport = oneOf(['auto', 'epoll', 'handle', 'net']);
 
 const wafSection = section(
@@ -68,10 +73,16 @@ export const engineSection = section(
       default: 'auto',
       meaning: 'The former name of `transport`. Applies while `transport` is `auto`.',
     }),
+    warm_up: value(readDuration, {
+      default: '5s',
+      meaning:
+        'The longest time that readiness waits for the workers to warm up, at most 50s. `0s` turns the warm-up off.',
+    }),
     waf: wafSection,
   },
-  ({ transport, wire, memory_budget_bytes, ...same }): EngineOptions => ({
+  ({ transport, wire, memory_budget_bytes, warm_up, ...same }): EngineOptions => ({
     ...same,
+    warmUpMs: Math.min(warm_up, MAX_WARM_UP_MS),
     memoryBudgetBytes: memory_budget_bytes ?? defaultBudgetBytes(processLimits()),
     transport: transport === 'auto' ? wire : transport,
   }),

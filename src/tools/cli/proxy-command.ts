@@ -61,7 +61,7 @@ export async function proxyCommand(flags: ProxyFlags): Promise<number> {
         ? undefined
         : { provider: 'filesystem', filesystem: { cache_path: resolve(flags.cacheDir) } };
     return await runCommand(
-      { source, ...(flags.config !== undefined && { config: flags.config }) },
+      { source, warmUp: '0s', ...(flags.config !== undefined && { config: flags.config }) },
       cache && { caches: { default: cache } },
     );
   } finally {

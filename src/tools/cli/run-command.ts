@@ -30,6 +30,7 @@ export interface RunFlags {
   readonly wire?: Options['engine']['transport'];
   readonly defaultSslCertificate?: string;
   readonly logLevel?: string;
+  readonly warmUp?: string;
 }
 
 /** How long the cleanup after a failed start may take. */
@@ -47,6 +48,7 @@ export async function runCommand(flags: RunFlags, values: OptionValues = {}): Pr
     firstOnly((outcome) => {
       if (input.type === 'files') sayWelcome(welcome(outcome, options, gateway.ports));
       lowerControlPriority();
+      void gateway.warmUp();
       setImmediate(compactHeap);
     }),
   );
@@ -88,11 +90,13 @@ function valuesOf({
   wire,
   transport = wire,
   logLevel,
+  warmUp,
   defaultSslCertificate,
 }: RunFlags): OptionValues {
   return {
     engine: {
       ...(workers !== undefined && { workers }),
+      ...(warmUp !== undefined && { warm_up: warmUp }),
       ...(transport !== undefined && { transport, wire: transport }),
     },
     tls: { ...(defaultSslCertificate !== undefined && { default_certificate: defaultSslCertificate }) },

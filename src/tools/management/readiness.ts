@@ -7,6 +7,7 @@ export class Readiness {
   readonly #findMissing: () => readonly string[];
   readonly #findAwaited: () => readonly string[];
   #state: 'not programmed' | 'programmed' | 'ready' | 'draining' = 'not programmed';
+  #task: string | undefined;
 
   /**
    * `findMissing` returns what should be served here but cannot be. It is called until it returns nothing.
@@ -25,13 +26,20 @@ export class Readiness {
     if (this.#state === 'not programmed') this.#state = 'programmed';
   }
 
+  /** Delays readiness until the task has settled. `state` is reported meanwhile. */
+  async waitFor(state: string, task: Promise<void>): Promise<void> {
+    this.#task = state;
+    await task.finally(() => (this.#task = undefined));
+  }
+
   /** For good: there is no way back. */
   draining(): void {
     this.#state = 'draining';
   }
 
   get ready(): boolean {
-    if (this.#state === 'programmed' && this.#findMissing().length === 0) this.#state = 'ready';
+    if (this.#state === 'programmed' && this.#task === undefined && this.#findMissing().length === 0)
+      this.#state = 'ready';
     return this.#state === 'ready';
   }
 
@@ -39,6 +47,6 @@ export class Readiness {
     const awaited = this.#state === 'not programmed' ? this.#findAwaited() : [];
     if (awaited.length > 0) return ['not programmed, waiting for:', ...awaited].join('\n  ');
     if (this.ready || this.#state !== 'programmed') return this.#state;
-    return ['cannot serve here:', ...this.#findMissing()].join('\n  ');
+    return this.#task ?? ['cannot serve here:', ...this.#findMissing()].join('\n  ');
   }
 }

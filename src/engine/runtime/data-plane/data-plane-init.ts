@@ -1,5 +1,6 @@
 import type { Logger } from '../../../shared/telemetry/logger.js';
 import type { TrafficCounters } from '../../../shared/telemetry/traffic-counters.js';
+import type { AccessLogSink } from '../../observability/access-log/access-log-writer.js';
 import type { CacheShare } from '../../cache/stores/open-stores.js';
 import type { MessageBus } from '../threads/message-bus.js';
 import type { EndpointTable } from '../../backends/upstream/endpoint-table.js';
@@ -20,16 +21,18 @@ export interface DataPlaneInit {
   /** The counters of the other workers. */
   readonly peers?: readonly TrafficCounters[];
   readonly logger: Logger;
+  /** Replaces standard output for the access log. */
+  readonly accessLogSink?: AccessLogSink;
   /** Carries messages to and from the other workers. */
   readonly bus: MessageBus;
   /** The memory shared with the other workers. Absent for a single worker. */
   readonly share?: CacheShare;
   /** The endpoint state that all workers share. */
-  readonly endpoints?: EndpointTable;
+  readonly endpoints?: EndpointTable | undefined;
   /** The descriptor limit of the process. If absent, there is no limit. */
   readonly descriptorLimit?: number;
   /** See `SessionTable`. */
-  readonly sessions?: SharedArrayBuffer;
+  readonly sessions?: SharedArrayBuffer | undefined;
 }
 
 export interface ControlRegistry extends ControlTypes {

@@ -121,10 +121,16 @@ export class DataPlane {
     return this.#caches.administration;
   }
 
+  /** The number of open client connections and UDP sessions. */
+  get connections(): number {
+    return this.#http.protocols.size + this.#http3.size + this.#streams.size;
+  }
+
   /** Applies to everything that starts from now on. */
   adjust({ accessLog, negativeCaches, tracers }: LiveOptions): void {
     this.#tracing.setTracers(tracers);
-    this.#observer.setAccessLog(accessLog.enabled ? new AccessLogWriter(accessLog) : undefined);
+    const { accessLogSink: sink } = this.#init;
+    this.#observer.setAccessLog(accessLog.enabled ? new AccessLogWriter(accessLog, sink) : undefined);
     this.#caches.adjust(negativeCaches);
   }
 
@@ -168,11 +174,10 @@ export class DataPlane {
    */
   async drain(timeoutMs: number): Promise<void> {
     const deadline = performance.now() + timeoutMs;
-    const { protocols } = this.#http;
-    protocols.drain();
+    this.#http.protocols.drain();
     this.#http3.drain();
     await this.#listeners.close();
-    while (protocols.size + this.#http3.size + this.#streams.size > 0 && performance.now() < deadline) {
+    while (this.connections > 0 && performance.now() < deadline) {
       await new Promise((resolve) => setTimeout(resolve, DRAIN_CHECK_MS));
     }
     await this.close();

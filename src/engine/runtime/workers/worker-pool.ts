@@ -166,6 +166,11 @@ export class WorkerPool implements ProxyEngine, CachePurger, CacheInspector, Tra
     return (await Promise.allSettled(counts)).flatMap(fulfilled).flat();
   }
 
+  /** Rejects if the call fails in any worker. */
+  callAll<Value, Result>(method: ThreadMethod<Value, Result>, value: NoInfer<Value>): Promise<Result[]> {
+    return Promise.all(this.#liveWorkers().map((worker) => worker.call(method, value)));
+  }
+
   async inspect(url: string): Promise<AddressReport> {
     const requested = this.#liveWorkers().map((worker) => worker.call(INSPECT, url));
     const reports = (await Promise.allSettled(requested)).flatMap(fulfilled);

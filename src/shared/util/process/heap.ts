@@ -19,6 +19,10 @@ export const HEAP_FLAGS = [
   // request's objects, and with them all compiled code of the request path. Threads that start later use
   // `collectWhenIdle` instead.
   '--no-memory-reducer',
+  // For the same reason, a full collection between two requests must keep those classes, and the bytecode of a request
+  // path that has not run for a while.
+  '--retain-maps-for-n-gc=1000000',
+  '--no-flush-bytecode',
 ];
 
 /** Less garbage than this is not worth a pause. */

@@ -1,0 +1,107 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+import { expect } from 'chai';
+
+import { siteOn } from '../../support/basic-objects.js';
+import { freePort } from '../../support/free-port.js';
+import { getStatus } from '../../support/site-client.js';
+import { TemporaryDirectory } from '../../support/temporary-directory.js';
+import { until } from '../../support/until.js';
+
+describe('The warm-up', function () {
+  this.timeout(120_000);
+
+  const directory = new TemporaryDirectory();
+  const received: string[] = [];
+  const origin = createServer((request, response) => {
+    received.push(request.url ?? '');
+    response.end();
+  });
+  let gateway: ChildProcess | undefined;
+
+  before(() => once(origin.listen(0, '127.0.0.1'), 'listening'));
+  afterEach(() => gateway?.kill('SIGKILL'));
+  after(() => {
+    origin.close();
+    directory.remove();
+  });
+
+  async function start(limit: string) {
+    const [port = 0, management = 0, metrics = 0] = await Promise.all([1, 2, 3].map(() => freePort()));
+    const source = directory.write('site.yaml', siteOn(port, (origin.address() as AddressInfo).port, 'TCP'));
+    const config = directory.write(
+      'config.yaml',
+      `{mgmt: {listen_port: ${management}, shutdown_delay: 0s}, metrics: {listen_port: ${metrics}}, access_log: {enabled: true}}`,
+    );
+    const child = spawn(
+      process.execPath,
+      [
+        ...['dist/src/main.js', 'run', '--config', config, '--source', source],
+        ...['--workers', '1', '--log-level', 'debug', '--warm-up', limit],
+      ],
+      { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, TRICKSTER_DEBUG_BUFFERS: '' } },
+    );
+    gateway = child;
+    let log = '';
+    child.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
+    const read = (url: string) =>
+      fetch(url).then(
+        (response) => response.text(),
+        () => '',
+      );
+    return {
+      port,
+      log: () => log,
+      metrics: () => read(`http://127.0.0.1:${metrics}/metrics`),
+      reaches: (state: string) =>
+        until(
+          async () => (await read(`http://127.0.0.1:${management}/trickster/ready`)).trim() === state,
+          20,
+          100_000,
+        ),
+      stop: () => {
+        child.kill('SIGTERM');
+        return once(child, 'close');
+      },
+    };
+  }
+
+  it('delays readiness but not the listeners, and leaves no trace in backends, logs or metrics', async () => {
+    const running = await start('50s');
+    await running.reaches('warming up');
+    expect(await getStatus('TCP', running.port, '/early')).to.equal(200);
+    await running.reaches('ready');
+
+    const metrics = await running.metrics();
+    const total = (name: string) =>
+      [...metrics.matchAll(new RegExp(`^${name}(?:{.*})? (\\d+)`, 'gm'))].reduce(
+        (sum, [, count]) => sum + Number(count),
+        0,
+      );
+    expect(total('trickster_frontend_requests_total')).to.equal(1);
+    expect(total('trickster_cache_usage_objects')).to.equal(0);
+    expect(await running.stop()).to.deep.equal([0, null]);
+    expect(received).to.deep.equal(['/early']);
+    expect(running.log()).to.include('"requests":[6144]');
+    expect(running.log().match(/"path":"[^"]*"/g)).to.deep.equal(['"path":"/early"']);
+    expect(running.log()).not.to.match(/"level":[456]0/);
+  });
+
+  it('ends at its time limit', async () => {
+    const running = await start('1ms');
+    await running.reaches('ready');
+    expect(await getStatus('TCP', running.port, '/')).to.equal(200);
+    await running.stop();
+    expect(running.log()).to.include('warm-up reached its time limit');
+  });
+
+  it('does not hold up a shutdown', async () => {
+    const running = await start('50s');
+    await running.reaches('warming up');
+    expect(await running.stop()).to.deep.equal([0, null]);
+    expect(running.log()).not.to.match(/"level":[456]0/);
+  });
+});
