@@ -67,6 +67,10 @@ getting-started/standalone.md:
     - keeps serving through a broken edit
   Conflicts never depend on when a file was added:
     - gives the same objects as a restart
+guides/geoip.md:
+  a restriction fails closed:
+    - fails closed without a usable database
+    - closes restricted routes, and still removes the headers
 guides/advise.md:
   What is never suggested:
     - suggests nothing where responses differ between clients

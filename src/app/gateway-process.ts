@@ -38,6 +38,7 @@ import { telemetryModule } from './modules/telemetry-module.js';
 import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
 import { overlayFilterFailures } from '../control-plane/status/overlay-filter-failures.js';
+import { GeoDatabases } from './geo-databases.js';
 import { warmUpWorkers } from './warm-up/warm-up-workers.js';
 
 /** The ports that were bound, which differ from the options if those say 0. */
@@ -94,6 +95,7 @@ export class GatewayProcess {
   readonly #rollouts = new RolloutEvents();
   readonly #container: Container;
   readonly #diskCatchUp: DiskCatchUp;
+  readonly #geoDatabases: GeoDatabases;
   readonly #environment: Environment;
   readonly #logger: Logger;
   readonly #readiness = new Readiness(
@@ -164,7 +166,8 @@ export class GatewayProcess {
       clock: container.get(TOKENS.Clock),
       logger: this.#logger,
     });
-    const { caches, kubernetes } = options$.value;
+    const { caches, kubernetes, geoip } = options$.value;
+    this.#geoDatabases = new GeoDatabases(geoip, container.get(TOKENS.Engine).bus, this.#logger);
     this.#diskCatchUp = new DiskCatchUp({
       diskCaches: Object.keys(caches).filter((name) => caches[name]?.tier?.provider === 'filesystem'),
       hasReplicas: !isStandalone && kubernetes.publishedService !== undefined,
@@ -210,6 +213,7 @@ export class GatewayProcess {
     await this.#environment.checkInput?.();
     this.#subscriptions.add(this.#watchLeadership(error));
     this.#subscriptions.add(this.#publishKeys(error));
+    this.#subscriptions.add(await this.#geoDatabases.watch(error));
     this.#subscriptions.add(
       this.#container.get(TOKENS.Aggregator).outcomes$.subscribe({
         next: (outcome) => {
@@ -272,7 +276,11 @@ export class GatewayProcess {
       readiness: this.#readiness,
       outcome: () => this.#outcome,
       statuses: () => [...statuses.list(), ...this.#purges.statuses()],
-      configurationProblems: () => [...this.#reloadReport.problems, ...controlProblems(this.#options$.value)],
+      configurationProblems: () => [
+        ...this.#reloadReport.problems,
+        ...controlProblems(this.#options$.value),
+        ...this.#geoDatabases.problems,
+      ],
       sourceProblems: () => [...this.#problems, ...describeGaps(this.#gaps.filter(isReported))],
       purger: this.#diskCatchUp,
       tokens: this.#environment.tokens,

@@ -9,6 +9,7 @@ import type { Described } from '../control-plane/apis/schema.js';
 import type { FieldProblem } from '../control-plane/apis/validation/field-problem.js';
 import { named } from '../shared/formats/options/fields.js';
 import type { AccessControl, AccessControlTypes, ServiceAddress } from '../shared/ir/access-control.js';
+import type { GeoDatabase } from '../shared/ir/geoip.js';
 import type { ControlRole, Stage } from '../shared/ir/request-order.js';
 import type { Upstream } from '../shared/ir/upstream.js';
 import { isRecord } from '../shared/util/is-record.js';
@@ -99,6 +100,8 @@ export class Unresolved extends Error {}
  */
 export interface References {
   readonly namespace: string;
+  /** The GeoIP databases that the configuration file names. */
+  readonly geoDatabases: readonly GeoDatabase[];
   secret(name: string, field: string): Readonly<Record<string, string>>;
   configMap(name: string, field: string): Readonly<Record<string, string>>;
   /** One value of a Secret or ConfigMap in the policy's namespace. */

@@ -7,6 +7,7 @@ import type { ControlDefinition, ControlDescription, PolicyField } from './contr
 import { directResponse } from './direct-response/definition.js';
 import { errorPages } from './error-pages/definition.js';
 import { filter } from './filter/definition.js';
+import { geoip } from './geoip/definition.js';
 import { headerAcl } from './header-acl/definition.js';
 import { ipAcl } from './ip-acl/definition.js';
 import { mirror } from './mirror/definition.js';
@@ -31,6 +32,7 @@ export const CONTROLS = [
   errorPages,
   nginxSnippets,
   ipAcl,
+  geoip,
   headerAcl,
   // Limits run before authentication, to slow down password guessing.
   rateLimit,

@@ -7,6 +7,7 @@ import { bodyLimitStep } from './body-limit/step.js';
 import { directResponseStep } from './direct-response/step.js';
 import { errorPagesStep } from './error-pages/step.js';
 import { filterStep } from './filter/step.js';
+import { geoipStep } from './geoip/step.js';
 import { headerAclStep } from './header-acl/step.js';
 import { ipAclStep } from './ip-acl/step.js';
 import { mirrorStep } from './mirror/step.js';
@@ -44,6 +45,7 @@ export const STEPS: { readonly [T in AccessControl['type']]: ControlStep<AccessC
   'error-pages': errorPagesStep,
   filter: filterStep,
   'fixed-answer': directResponseStep,
+  geoip: geoipStep,
   'header-acl': headerAclStep,
   'identity-removal': identityRemovalStep,
   'ip-acl': ipAclStep,

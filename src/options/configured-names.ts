@@ -1,10 +1,12 @@
 import type { ConfiguredNames } from '../control-plane/graph/nodes/class-parameters.js';
+import { GEO_DATABASES } from '../shared/ir/geoip.js';
 import { controlNames, type ControlSections } from './access-controls/configured-controls.js';
 import type { DecodedSections } from './schema.js';
 
 /** What classes and policies may name. */
 export function configuredNames(
-  sections: ControlSections & Pick<DecodedSections, 'caches' | 'negativeCaches' | 'tracing' | 'healthchecks'>,
+  sections: ControlSections &
+    Pick<DecodedSections, 'caches' | 'negativeCaches' | 'tracing' | 'healthchecks' | 'geoip'>,
 ): ConfiguredNames {
   const { caches, negativeCaches, tracing, healthchecks } = sections;
   return {
@@ -13,6 +15,7 @@ export function configuredNames(
     tracers: namesOf(tracing),
     healthChecks: namesOf(healthchecks),
     controls: controlNames(sections),
+    geoDatabases: GEO_DATABASES.filter((database) => sections.geoip[database] !== undefined),
   };
 }
 

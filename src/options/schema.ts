@@ -7,6 +7,7 @@ import { accessLogSection } from './sections/access-log.js';
 import { cachesSection, negativeCachesSection } from './sections/caches.js';
 import { demoOriginSection } from './sections/demo-origin.js';
 import { engineSection } from './sections/engine.js';
+import { geoipSection } from './sections/geoip.js';
 import { defaultHealthCheckSection, healthChecksSection } from './sections/health-checks.js';
 import { kubernetesSection } from './sections/kubernetes.js';
 import { listenersSection } from './sections/listeners.js';
@@ -29,6 +30,7 @@ export const OptionsSchema = section(
     purge: purgeSection,
     ...shortControlSections,
     authenticators,
+    geoip: geoipSection,
     healthcheck: defaultHealthCheckSection,
     healthchecks: healthChecksSection,
     listeners: listenersSection,

@@ -57,13 +57,13 @@ spec:
                 - rule: has(self.targetRefs) || has(self.targetSelectors)
                   message: targetRefs or targetSelectors is required
                 - rule: "!has(self.targetRefs) || self.targetRefs.all(t, t.kind != 'Service') || !(has(self.nginx) ||
-                    has(self.ipACL) || has(self.denyHeaders) || has(self.rateLimits) || has(self.requestBody)
-                    || has(self.responseRate) || has(self.authentication) || has(self.waf) ||
-                    has(self.filters) || has(self.errorPages) || has(self.mirror) || has(self.answer) ||
-                    has(self.requestRewriter) || has(self.responseRewriter) || has(self.compression) ||
-                    has(self.redirects) || has(self.telemetry))"
-                  message: a Service must not be the target of nginx, ipACL, denyHeaders, rateLimits, requestBody, responseRate,
-                    authentication, waf, filters, errorPages, mirror, answer, requestRewriter,
+                    has(self.ipACL) || has(self.geoIP) || has(self.denyHeaders) || has(self.rateLimits) ||
+                    has(self.requestBody) || has(self.responseRate) || has(self.authentication) ||
+                    has(self.waf) || has(self.filters) || has(self.errorPages) || has(self.mirror) ||
+                    has(self.answer) || has(self.requestRewriter) || has(self.responseRewriter) ||
+                    has(self.compression) || has(self.redirects) || has(self.telemetry))"
+                  message: a Service must not be the target of nginx, ipACL, geoIP, denyHeaders, rateLimits, requestBody,
+                    responseRate, authentication, waf, filters, errorPages, mirror, answer, requestRewriter,
                     responseRewriter, compression, redirects, telemetry
               type: object
               properties:
@@ -350,6 +350,69 @@ spec:
                       minimum: 400
                       maximum: 599
                       type: integer
+                geoIP:
+                  description: Allows or denies requests by the country or autonomous system of the client IP.
+                  type: object
+                  properties:
+                    allowCountries:
+                      description: Countries to allow. With any allow list, a client must be in one of them.
+                      minItems: 1
+                      maxItems: 256
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        maxLength: 2
+                        pattern: ^[A-Z]{2}$
+                        type: string
+                    denyCountries:
+                      description: Countries to deny, even if the client is in an allow list.
+                      minItems: 1
+                      maxItems: 256
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        maxLength: 2
+                        pattern: ^[A-Z]{2}$
+                        type: string
+                    allowASNs:
+                      description: Autonomous systems to allow.
+                      minItems: 1
+                      maxItems: 1024
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        format: int64
+                        minimum: 1
+                        maximum: 4294967295
+                        type: integer
+                    denyASNs:
+                      description: Autonomous systems to deny, even if the client is in an allow list.
+                      minItems: 1
+                      maxItems: 1024
+                      x-kubernetes-list-type: atomic
+                      type: array
+                      items:
+                        format: int64
+                        minimum: 1
+                        maximum: 4294967295
+                        type: integer
+                    countryHeader:
+                      description: The request header that passes the country to the backend.
+                      minLength: 1
+                      maxLength: 256
+                      pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                      type: string
+                    asnHeader:
+                      description: The request header that passes the AS number to the backend.
+                      minLength: 1
+                      maxLength: 256
+                      pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                      type: string
+                    status:
+                      description: The status for denied requests. Defaults to 403.
+                      minimum: 400
+                      maximum: 599
+                      type: integer
                 denyHeaders:
                   description: Requests with a matching header get 403.
                   minItems: 1
@@ -463,9 +526,9 @@ spec:
                 authentication:
                   description: Requires clients to authenticate.
                   x-kubernetes-validations:
-                    - rule: has(self.clientCertificate) || has(self.jwt) || has(self.basic) || has(self.digest) || has(self.oidc) ||
-                        has(self.service)
-                      message: one of clientCertificate, jwt, basic, digest, oidc, service is required
+                    - rule: has(self.clientCertificate) || has(self.apiKey) || has(self.jwt) || has(self.basic) || has(self.digest)
+                        || has(self.oidc) || has(self.service)
+                      message: one of clientCertificate, apiKey, jwt, basic, digest, oidc, service is required
                     - rule: "!has(self.oidc) || !has(self.digest)"
                       message: oidc must not be set together with digest
                   type: object
@@ -591,6 +654,49 @@ spec:
                           maxLength: 2048
                           pattern: ^(https?://|/)[!-~]*$
                           type: string
+                    apiKey:
+                      description: Authentication with API keys.
+                      type: object
+                      properties:
+                        keysFrom:
+                          description: Secrets in the same namespace. The name of each entry is a caller, and its value is the key.
+                          minItems: 1
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                minLength: 1
+                                maxLength: 253
+                                type: string
+                            required:
+                              - name
+                        tokenFrom:
+                          description: Where to look for the key, in order. Defaults to header:X-API-Key.
+                          minItems: 1
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          x-kubernetes-validations:
+                            - rule: self.all(p, p.matches('^((header|cookie|query):[A-Za-z0-9!#$%&*+._~-]+)$'))
+                              message: must be header:<name>, cookie:<name>, query:<name>
+                          type: array
+                          items:
+                            minLength: 1
+                            maxLength: 256
+                            type: string
+                        userHeader:
+                          description: The request header that passes the caller's name to the backend.
+                          minLength: 1
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9!#$%&'*+\-.^_\x60|~]+$
+                          type: string
+                        forwardCredentials:
+                          description: Whether the key is forwarded to the backend. Defaults to false.
+                          type: boolean
+                      required:
+                        - keysFrom
                     jwt:
                       description: Authentication with JSON Web Tokens as bearer tokens (RFC 7519, RFC 6750).
                       type: object

@@ -11,7 +11,7 @@ import type { Service } from '../apis/core/service.js';
 import { keyOf } from '../apis/meta.js';
 import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.js';
 import type { PlannedEvent } from '../planning/events.js';
-import type { RegexCheck } from '../snippets/vocabulary.js';
+import type { SnippetSupport } from '../snippets/vocabulary.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type List, joinLists } from '../../shared/util/collections/list.js';
 import type { KnownNames } from './annotations/dialect.js';
@@ -51,9 +51,8 @@ export interface ExpandedCluster {
   readonly events: readonly PlannedEvent[];
 }
 
-export interface ExpanderOptions {
+export interface ExpanderOptions extends SnippetSupport {
   readonly controllerName: string;
-  readonly regexProblem: RegexCheck;
   readonly names?: KnownNames;
   /** Set when the result outlives the moment, as in `migrate`: missing endpoints and certificates then change nothing. */
   readonly ignoresState?: boolean;
@@ -88,7 +87,7 @@ export class IngressExpander {
     this.#settings = settings;
     this.#options = options;
     this.#claimed = new ClaimedIngresses(settings, options.names);
-    this.#snippets = new HostSnippets(options.regexProblem);
+    this.#snippets = new HostSnippets(options);
   }
 
   expand(cluster: ClusterSnapshot): ExpandedCluster {

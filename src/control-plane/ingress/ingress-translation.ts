@@ -2,7 +2,7 @@ import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { keyOf } from '../apis/meta.js';
 import { Memo } from '../graph/memory/memo.js';
 import type { PlannedStatuses } from '../planning/plan-statuses.js';
-import type { RegexCheck } from '../snippets/vocabulary.js';
+import type { RegexCheck, SnippetSupport } from '../snippets/vocabulary.js';
 import type { KnownNames } from './annotations/dialect.js';
 import { keyOfDefault, SecretsWithDefault, type DefaultCertificate } from './default-certificate.js';
 import { IngressExpander } from './expand-ingresses.js';
@@ -14,7 +14,7 @@ import type { IngressSettings } from './settings.js';
 interface Settings {
   readonly ingress: IngressSettings;
   readonly controllerName: string;
-  readonly names: KnownNames;
+  readonly names: KnownNames & Pick<SnippetSupport, 'geoDatabases'>;
   readonly defaultCertificate?: DefaultCertificate;
   readonly fallbackCertificate?: DefaultCertificate;
 }
@@ -41,7 +41,7 @@ export class IngressTranslation {
           : { fallbackCertificate: key };
     this.#expander = new IngressExpander(
       { ...ingress, ...certificates },
-      { controllerName, names, regexProblem },
+      { controllerName, names, regexProblem, geoDatabases: names.geoDatabases },
     );
     this.#secrets = new SecretsWithDefault(certificate);
   }

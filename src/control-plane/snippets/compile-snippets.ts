@@ -22,7 +22,7 @@ import { compileLocationMatch } from './compile-statements.js';
 import { toBytes } from './nginx-values.js';
 import type { Directive } from './parse-directives.js';
 import { type CompiledServer, distinctProblems, type ServerSource, untilStable } from './server-source.js';
-import { assignedBy, definitionsOf, Unsupported, Vocabulary, type RegexCheck } from './vocabulary.js';
+import { assignedBy, definitionsOf, Unsupported, Vocabulary, type SnippetSupport } from './vocabulary.js';
 
 export interface Snippets {
   /** `map` and `geo` blocks. */
@@ -55,10 +55,10 @@ export interface CompiledSnippets {
 
 const ANY_HOST: SnippetServer = { hostnames: [], routed: [] };
 
-export function compileSnippets(snippets: Snippets, regexProblem: RegexCheck): CompiledSnippets {
+export function compileSnippets(snippets: Snippets, support: SnippetSupport): CompiledSnippets {
   const { maps, location, auth } = snippets;
   const own = [...maps, ...location, ...auth];
-  const vocabulary = new Vocabulary(definitionsOf(own), regexProblem);
+  const vocabulary = new Vocabulary(definitionsOf(own), support);
   const sources = [...new Set(snippets.servers.map(({ source }) => source))];
   const hasCache = enablesCache(own) || sources.some((source) => source.enablesCache);
   const context = { vocabulary, hasCache, targets: sources.map(({ targets }) => targets) };
@@ -66,7 +66,7 @@ export function compileSnippets(snippets: Snippets, regexProblem: RegexCheck): C
     // Only one server runs for a request, so the others can define a variable for it but not spoil one.
     const servers = sources.map((source) => {
       const others = sources.filter((one) => one !== source).map(({ definitions }) => definitions);
-      return source.compile([vocabulary, ...others], regexProblem);
+      return source.compile([vocabulary, ...others], support);
     });
     vocabulary.others = servers;
     const compiler = new BlockCompiler(context);

@@ -9,7 +9,8 @@ import { BlockCompiler, type SnippetProblem } from './block-compiler.js';
 import { SubrequestTargets } from './compile-backends.js';
 import { enablesCache } from './compile-cache-settings.js';
 import { type Directive, printDirectives } from './parse-directives.js';
-import { type Definitions, definitionsOf, type RegexCheck, Vocabulary } from './vocabulary.js';
+import { GEO_VARIABLES } from '../../shared/ir/geoip.js';
+import { type Definitions, definitionsOf, type SnippetSupport, Vocabulary } from './vocabulary.js';
 
 /** Each pass follows one more step of `set $b $a` from a variable without a value. */
 const MAX_PASSES = 16;
@@ -79,16 +80,18 @@ export class ServerSource {
   }
 
   /** `others` are the definitions of the other snippets. */
-  compile(others: readonly Definitions[], regexProblem: RegexCheck): CompiledServer {
+  compile(others: readonly Definitions[], support: SnippetSupport): CompiledServer {
     const mentioned = (part: 'defined' | 'undefinable'): readonly string[] =>
       [...new Set(others.flatMap((one) => common(this.variables, one[part])))].sort();
     const defined = mentioned('defined').filter((name) => !this.definitions.defined.has(name));
     const undefinable = mentioned('undefinable');
     const hasAuthRequest = this.definitions.hasAuthRequest || others.some((one) => one.hasAuthRequest);
-    const signature = JSON.stringify([defined, undefinable, hasAuthRequest]);
+    const usesLocation = [...this.variables].some((name) => GEO_VARIABLES.has(name));
+    const databases = usesLocation ? (support.geoDatabases ?? []) : [];
+    const signature = JSON.stringify([defined, undefinable, hasAuthRequest, ...databases]);
     const known = this.#compiled.get(signature);
     if (known) return known;
-    const vocabulary = new Vocabulary(this.definitions, regexProblem);
+    const vocabulary = new Vocabulary(this.definitions, support);
     vocabulary.others = [{ defined: new Set(defined), undefinable: new Set(undefinable), hasAuthRequest }];
     const compiled = this.#compile(vocabulary, hash('sha256', this.id + signature, 'base64url'));
     this.#compiled.set(signature, compiled);

@@ -1,4 +1,5 @@
 import { isReadOnly, VARIABLE_FAMILIES, VARIABLE_NAMES, type Template } from '../../shared/ir/snippet.js';
+import { GEO_VARIABLES, type GeoDatabase } from '../../shared/ir/geoip.js';
 import { toBytes } from './nginx-values.js';
 import { allDirectives, type Directive } from './parse-directives.js';
 
@@ -10,6 +11,12 @@ export class Unsupported extends Error {}
 
 /** Returns why a regular expression cannot be used, or undefined if it can. */
 export type RegexCheck = (pattern: string) => string | undefined;
+
+/** What snippets can use in this installation. */
+export interface SnippetSupport {
+  readonly regexProblem: RegexCheck;
+  readonly geoDatabases?: readonly GeoDatabase[] | undefined;
+}
 
 const BUILT_IN: ReadonlySet<string> = new Set(VARIABLE_NAMES);
 const VARIABLE = /\$(?:\{(\w+)\}|(\d|\w+))/;
@@ -45,12 +52,12 @@ export class Vocabulary implements Definitions {
   others: readonly Definitions[] = [];
   /** The regular expressions that were compiled. */
   patterns: string[] = [];
-  readonly #regexProblem: RegexCheck;
+  readonly #support: SnippetSupport;
 
-  constructor({ defined, hasAuthRequest }: Definitions, regexProblem: RegexCheck) {
+  constructor({ defined, hasAuthRequest }: Definitions, support: SnippetSupport) {
     this.defined = defined;
     this.hasAuthRequest = hasAuthRequest;
-    this.#regexProblem = regexProblem;
+    this.#support = support;
   }
 
   /** Whether this or another snippet has an `auth_request`. */
@@ -86,7 +93,7 @@ export class Vocabulary implements Definitions {
 
   pattern(source: string, ignoresCase = false): string {
     const pattern = toBytes(ignoresCase ? `(?i)${source}` : source);
-    const problem = this.#regexProblem(pattern);
+    const problem = this.#support.regexProblem(pattern);
     if (problem !== undefined)
       throw new Unsupported(`the regular expression cannot be used: ${withoutQuotation(problem)}`);
     this.patterns.push(pattern);
@@ -102,8 +109,10 @@ export class Vocabulary implements Definitions {
       BUILT_IN.has(name) ||
       all.some(({ defined }) => defined.has(name)) ||
       VARIABLE_FAMILIES.some((family) => name.startsWith(family));
-    if (!isKnown) throw new Unsupported(`the variable $${name} is not available`);
-    return name;
+    const database = GEO_VARIABLES.get(name)?.database;
+    if (isKnown || (database && this.#support.geoDatabases?.includes(database) === true)) return name;
+    const remedy = database ? ` without geoip.${database}_database` : '';
+    throw new Unsupported(`the variable $${name} is not available${remedy}`);
   }
 }
 

@@ -18,6 +18,7 @@ import type { IpAcl } from '../ip-acl/config.js';
 import { allowsMore, ipAcl, toIpAcl } from '../ip-acl/definition.js';
 import { nginxSnippets } from '../nginx/definition.js';
 import { texts } from '../schema-parts.js';
+import { apiKeyMethod, apiKeySchema } from './api-key/definition.js';
 import { serviceKeys, serviceMethod, serviceSchema } from './auth-request/definition.js';
 import { basicKeys, basicMethod, basicSchema } from './basic/definition.js';
 import {
@@ -36,6 +37,7 @@ import { identityHeadersOf } from '../../control-plane/snippets/identity-headers
 /** The methods, in the order in which they are tried: the cheapest first. */
 const METHODS: readonly MethodDefinition[] = [
   clientCertificateMethod,
+  apiKeyMethod,
   jwtMethod,
   basicMethod,
   digestMethod,
@@ -59,6 +61,7 @@ const policySchema = Type.Optional(
         1024,
       ),
       clientCertificate: clientCertificateSchema,
+      apiKey: apiKeySchema,
       jwt: jwtSchema,
       basic: basicSchema,
       digest: digestSchema,

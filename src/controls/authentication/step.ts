@@ -2,6 +2,7 @@ import type { CompiledControl, ControlStep } from '../../engine/pipeline/access/
 import { CONTINUE, type StepOutcome } from '../../engine/pipeline/exchange/contracts/step-outcome.js';
 import type { AuthExchange } from '../../engine/pipeline/exchange/exchange.js';
 import { AddressGuard } from '../ip-acl/step.js';
+import { apiKeyStep } from './api-key/step.js';
 import { authRequestStep } from './auth-request/step.js';
 import { AuthenticationGuard } from '../../engine/pipeline/exchange/authentication/authentication-guard.js';
 import {
@@ -55,6 +56,7 @@ type Method = Authentication['ways'][number];
 
 /** This does not compile if a method has no step. */
 const METHODS: { readonly [M in Method as M['type']]: MethodStep<M> } = {
+  'api-key': apiKeyStep,
   'auth-request': authRequestStep,
   'basic-auth': basicStep,
   'client-certificate': clientCertificateStep,

@@ -1,5 +1,6 @@
 import { Type } from '@sinclair/typebox';
 
+import type { SnippetSupport } from '../../control-plane/snippets/vocabulary.js';
 import { atomicList, type Described } from '../../control-plane/apis/schema.js';
 import { type CompiledSnippets, compileSnippets } from '../../control-plane/snippets/compile-snippets.js';
 import { describeSnippetProblem } from '../../control-plane/snippets/describe-problem.js';
@@ -99,7 +100,7 @@ export const nginxSnippets = defineControl({
     field: 'nginx',
     schema: policySchema,
     resolve: (spec, references) => {
-      const settings = readNginxSettings(spec, (pattern) => references.regexProblem(pattern));
+      const settings = readNginxSettings(spec, references);
       if (typeof settings === 'string') throw new Unresolved(settings);
       if (settings.warning !== undefined) references.warn(settings.warning);
       return { ...settings, backends: resolveBackends(settings.origins, references) };
@@ -241,10 +242,7 @@ export interface NginxSettings
 }
 
 /** Returns a message if a snippet has a syntax error. */
-export function readNginxSettings(
-  spec: NginxSpec,
-  regexProblem: (pattern: string) => string | undefined,
-): NginxSettings | string {
+export function readNginxSettings(spec: NginxSpec, support: SnippetSupport): NginxSettings | string {
   const { httpSnippet, serverSnippets, locationSnippet, authSnippet, ...flags } = spec;
   const errors: string[] = [];
   const parse = (field: string, text = ''): readonly Directive[] => {
@@ -264,7 +262,7 @@ export function readNginxSettings(
     auth: parse('authSnippet', authSnippet),
   };
   if (errors.length > 0) return errors.join('; ');
-  const compiled = compileSnippets(snippets, regexProblem);
+  const compiled = compileSnippets(snippets, support);
   const { program, auth, servers, patterns, hasAuthRequest } = compiled;
   const parts = [...servers, compiled];
   const problem = parts.find(({ problems }) => problems.length > 0)?.problems[0];

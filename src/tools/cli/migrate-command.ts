@@ -2,6 +2,7 @@ import { stringify } from 'yaml';
 
 import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.js';
 import { createLibraries } from '../../app/translation/libraries.js';
+import { configuredNames } from '../../options/configured-names.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
 import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
 import { loadOptions } from '../../options/load-options.js';
@@ -77,6 +78,7 @@ export async function migrateCommand(
     hasFallbackCertificate: loaded.kubernetes.ingress.hasFallbackCertificate,
     controllerName: loaded.kubernetes.controllerName,
     regexProblem: (pattern) => libraries.regexProblem(pattern),
+    geoDatabases: configuredNames(loaded).geoDatabases,
     gatewayClass: options.gatewayClass,
     gatewayNamespace: options.gatewayNamespace,
     knowsSecrets,

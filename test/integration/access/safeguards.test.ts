@@ -81,6 +81,7 @@ const CONTROL_WAYS: Readonly<Record<keyof typeof STEPS, Way>> = {
   },
   filter: { policy: { filters: [{ name: 'copy' }] }, evidence: 'by-filter' },
   'fixed-answer': { policy: { answer: { status: 200, body: 'fixed' } }, requests: 0 },
+  geoip: { policy: { geoIP: { countryHeader: 'X-Country' } } },
   'header-acl': { policy: { denyHeaders: [{ name: 'Authorization', patterns: ['Basic .*'] }] } },
   'identity-removal': {
     policy: { authentication: { basic: { ...BASIC, userHeader: 'X-User' }, exceptPaths: ['/'] } },

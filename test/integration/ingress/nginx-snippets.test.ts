@@ -115,7 +115,9 @@ describe('snippets of ingress-nginx', function () {
   it('fail closed where an access restriction is not supported', async () => {
     for (const closed of [guard, script, broken])
       expect((await closed.sendRequest()).status, closed.name).to.equal(503);
-    expect(guard.problems()).to.match(/\$geoip2_city is not available. Requests get 503/);
+    expect(guard.problems()).to.match(
+      /\$geoip2_city is not available without geoip.country_database. Requests get 503/,
+    );
     expect(guard.problems()).not.to.match(/secret/);
     expect(broken.problems()).to.match(/syntax error: line 1/);
   });

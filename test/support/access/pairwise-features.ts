@@ -84,6 +84,11 @@ export const FEATURES: Readonly<Record<FeatureName, Feature>> = {
     response: /by-filter/,
   },
   'fixed-answer': { policy: { answer: { status: 202 } }, status: 202 },
+  geoip: {
+    policy: { geoIP: { countryHeader: 'X-Country' } },
+    headers: { 'x-country': 'forged' },
+    request: /^(?!.*x-country)/,
+  },
   'header-acl': {
     policy: { denyHeaders: [{ name: 'X-Deny', patterns: ['header-acl'] }] },
     refuses: denying('header-acl'),

@@ -1,4 +1,5 @@
 import { parseDuration } from '../../../shared/util/text/duration.js';
+import type { GeoDatabase } from '../../../shared/ir/geoip.js';
 import { nearest } from '../../../shared/util/text/nearest.js';
 import {
   type ClassBackendSettings,
@@ -60,6 +61,7 @@ export interface ConfiguredNames {
   readonly healthChecks: ReadonlySet<string>;
   /** The controls that a class can apply to its routes, as `section/name`. */
   readonly controls: ReadonlySet<string>;
+  readonly geoDatabases?: readonly GeoDatabase[];
 }
 
 type ParsedParameters =

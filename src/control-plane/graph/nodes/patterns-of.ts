@@ -1,4 +1,5 @@
 /** The regular expressions that objects contain. */
+import { GEO_DATABASES } from '../../../shared/ir/geoip.js';
 import { patternsOfControls } from '../../../controls/definitions.js';
 import { readNginxSettings } from '../../../controls/nginx/definition.js';
 import type { TricksterTrafficPolicy } from '../../apis/policy/traffic/trickster-traffic-policy.js';
@@ -47,7 +48,8 @@ export interface Patterns {
 
 export function patternsOfPolicy({ spec }: TricksterTrafficPolicy, libraries: Libraries): Patterns {
   const own = patternsOfControls(spec).map(([, pattern]) => pattern);
-  const nginx = spec.nginx && readNginxSettings(spec.nginx, (pattern) => libraries.regexProblem(pattern));
+  const regexProblem = (pattern: string): string | undefined => libraries.regexProblem(pattern);
+  const nginx = spec.nginx && readNginxSettings(spec.nginx, { regexProblem, geoDatabases: GEO_DATABASES });
   if (typeof nginx !== 'object') return { own };
   return { own: [...own, ...nginx.patterns], shared: nginx.servers.map(({ patterns }) => patterns) };
 }

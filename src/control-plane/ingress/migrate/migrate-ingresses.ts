@@ -13,7 +13,7 @@ import { type Kind, KINDS } from '../../apis/kinds.js';
 import { keyOf, type KubernetesObject } from '../../apis/meta.js';
 import { selectedTargets } from '../../graph/policies/selected-targets.js';
 import type { PlannedEvent } from '../../planning/events.js';
-import type { RegexCheck } from '../../snippets/vocabulary.js';
+import type { SnippetSupport } from '../../snippets/vocabulary.js';
 import type { ClaimedIngress } from '../claimed-ingresses.js';
 import { IngressExpander } from '../expand-ingresses.js';
 import { certificatesOf, hostsWithout } from '../implied-listeners.js';
@@ -95,10 +95,9 @@ export interface PlainObject extends KubernetesObject {
 
 type PrintedObject = Exclude<ImpliedObject, { kind: 'Secret' }>;
 
-export interface MigrationSettings extends Destination {
+export interface MigrationSettings extends Destination, SnippetSupport {
   readonly ingress: IngressSettings;
   readonly controllerName: string;
-  readonly regexProblem: RegexCheck;
   readonly allowsExternalNames: boolean;
   readonly hasFallbackCertificate: boolean;
   /** Whether the input has all Secrets, so that an absent one does not exist. */
@@ -114,8 +113,8 @@ const SHARED: readonly string[] = ['Gateway', 'ListenerSet'];
 const FIRST: readonly Kind[] = ['Gateway', 'ListenerSet', 'HTTPRoute'];
 
 export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSettings): Migration {
-  const { ingress, controllerName, regexProblem } = settings;
-  const expander = new IngressExpander(ingress, { controllerName, regexProblem, ignoresState: true });
+  const { ingress } = settings;
+  const expander = new IngressExpander(ingress, { ...settings, ignoresState: true });
   const { implied: all, ingresses, events } = expander.expand(withMissingClasses(given));
   // The content of a Secret is never printed.
   const implied = all.filter((one) => one.kind !== 'Secret');

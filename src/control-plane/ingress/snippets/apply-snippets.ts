@@ -15,7 +15,7 @@ import {
   toDirective,
 } from '../../snippets/parse-directives.js';
 import { type CompiledServer, oncePer, type ServerSource, SOURCE } from '../../snippets/server-source.js';
-import { assignedBy, definitionsOf, type RegexCheck } from '../../snippets/vocabulary.js';
+import { assignedBy, definitionsOf, type SnippetSupport } from '../../snippets/vocabulary.js';
 import type { AnnotationProblem } from '../annotations/annotation-reader.js';
 import type { IngressFeatures, SnippetPart } from '../annotations/ingress-features.js';
 import { joinFilters } from '../annotations/join-filters.js';
@@ -34,7 +34,7 @@ type NginxSpec = NonNullable<NonNullable<IngressFeatures['traffic']>['nginx']>;
 export function applySnippets(
   member: ServedIngress,
   servers: readonly ServerSnippet[],
-  regexProblem: RegexCheck,
+  support: SnippetSupport,
 ): IngressFeatures {
   const parts = member.features.snippets ?? [];
   const own = [...directivesOf(parts, 'server'), ...directivesOf(parts, 'location')];
@@ -42,7 +42,7 @@ export function applySnippets(
     withPolicyDirectives(member.features, own),
     withoutIdleCacheDirectives(toSnippets(member, servers)),
   );
-  const compiled = compileSnippets(snippets, regexProblem);
+  const compiled = compileSnippets(snippets, support);
   const { cache, problem } = toCachePolicy(snippets, compiled);
   const filters = staticFiltersOf(snippets, compiled);
   const nginx = { ...features.traffic?.nginx, ...toSpec(filters ? { ...snippets, location: [] } : snippets) };

@@ -8,7 +8,7 @@ import type { Aged } from '../../graph/conflicts/aged.js';
 import type { ServerSnippet } from '../../snippets/compile-snippets.js';
 import { type Directive, printDirectives, toDirective } from '../../snippets/parse-directives.js';
 import { ServerSource } from '../../snippets/server-source.js';
-import type { RegexCheck } from '../../snippets/vocabulary.js';
+import type { SnippetSupport } from '../../snippets/vocabulary.js';
 import { groupBy } from '../../../shared/util/collections/collections.js';
 import type { IngressHost } from '../ingress-hosts.js';
 import { wantsRegex } from '../path-match.js';
@@ -31,12 +31,12 @@ type SourceOf = (directives: readonly Directive[]) => ServerSource;
 
 /** Applies snippets. A `server-snippet` covers its whole host, or a path of another Ingress would be a way around it. */
 export class HostSnippets<T extends ServedIngress> {
-  readonly #regexProblem: RegexCheck;
+  readonly #support: SnippetSupport;
   readonly #applied = new WeakMap<T, { readonly signature: string; readonly member: T }>();
   readonly #sources = new GenerationCache<ServerSource>();
 
-  constructor(regexProblem: RegexCheck) {
-    this.#regexProblem = regexProblem;
+  constructor(support: SnippetSupport) {
+    this.#support = support;
   }
 
   applyTo(members: readonly T[]): readonly T[] {
@@ -66,7 +66,7 @@ export class HostSnippets<T extends ServedIngress> {
       const hosts = member.hosts.map((host, index) =>
         roots[index] === true ? { ...host, hasSnippetRoot: true } : host,
       );
-      const applied = { ...member, hosts, features: applySnippets(member, servers, this.#regexProblem) };
+      const applied = { ...member, hosts, features: applySnippets(member, servers, this.#support) };
       this.#applied.set(member, { signature, member: applied });
       return applied;
     });

@@ -213,7 +213,7 @@ export const jwtMethod: MethodDefinition<Spec, JwtSettings, JwtAuth, Options> = 
   config: { provider: 'jwt', files: ({ jwt }) => [jwt?.keys_file, jwt?.ca_file], read: jwtOf },
 };
 
-const TOKEN_LOCATION = /^(header|cookie|query):[\w!#$%&*+.~-]+$/;
+export const TOKEN_LOCATION = /^(header|cookie|query):[\w!#$%&*+.~-]+$/;
 
 function* jwtProblems(jwt: Spec): Generator<FieldProblem> {
   const path = 'spec.authentication.jwt';
@@ -309,7 +309,7 @@ function toJwt(settings: JwtSettings, context: MethodContext): JwtAuth {
   };
 }
 
-function toTokenLocation(text: string): TokenLocation {
+export function toTokenLocation(text: string): TokenLocation {
   const { type, name } = toRequestPart(text);
   if (type === 'cookie' || type === 'query') return { type, name };
   const header = name.toLowerCase();

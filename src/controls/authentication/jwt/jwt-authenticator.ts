@@ -2,9 +2,7 @@ import { hash } from 'node:crypto';
 import { decodeJwt, errors, jwtVerify, type JWTVerifyOptions, type JWTVerifyResult } from 'jose';
 
 import type { AuthExchange } from '../../../engine/pipeline/exchange/exchange.js';
-import { cookieOf, withoutCookie } from '../../../engine/pipeline/exchange/message/cookies.js';
 import type { RequestHead } from '../../../engine/pipeline/exchange/message/heads.js';
-import { queryParam } from '../../../engine/pipeline/routing/query-string.js';
 import {
   type Authenticator,
   type Denial,
@@ -14,7 +12,8 @@ import {
 import { quoted } from '../authenticator.js';
 import { ExpiringMap } from '../../../shared/util/collections/bounded-map.js';
 import { IdentityFields } from '../../../engine/pipeline/exchange/message/identity-fields.js';
-import { onlyValue } from '../only-value.js';
+import { headerOf, hiderOf, removeToken, tokenAt, withoutParameter } from '../token-location.js';
+import type { TokenLocation } from './config.js';
 import {
   claimText,
   exactClaimsOf,
@@ -77,11 +76,7 @@ export class JwtAuthenticator implements Authenticator {
           for (const location of places)
             if (tokenAt(location, request) !== undefined) removeToken(location, request);
         };
-    const parameters = options.places.flatMap(({ type, name }) => (type === 'query' ? [name] : []));
-    this.hideInUrl =
-      parameters.length === 0
-        ? undefined
-        : (url) => (url.includes('?') ? parameters.reduce(withoutParameter, url) : url);
+    this.hideInUrl = hiderOf(places);
     this.#challenge = `Bearer realm=${quoted(realm)}`;
     this.identityFields = new IdentityFields(claimHeaders.map(({ header }) => header));
     this.#keySets = [...new Set([options, ...additionalIssuers].map(({ keys }) => keys))];
@@ -246,59 +241,4 @@ const CLAIM_FAULTS: ReadonlyMap<string, string> = new Map([
   ['nbf', 'the token is not valid yet'],
 ]);
 
-/** Where a request carries its token. `prefix` is compared without regard to case, as schemes are. */
-type TokenLocation =
-  | { readonly type: 'header'; readonly name: string; readonly prefix: string }
-  | { readonly type: 'cookie' | 'query'; readonly name: string };
-
 export const BEARER: TokenLocation = { type: 'header', name: 'authorization', prefix: 'Bearer ' };
-
-/** The token at a location, or undefined if there is none. */
-function tokenAt(location: TokenLocation, request: RequestHead): string | undefined {
-  const { fields, path, queryStart } = request;
-  switch (location.type) {
-    case 'header':
-      return withoutPrefix(onlyValue(fields, location.name), location.prefix);
-    case 'cookie':
-      return cookieOf(fields.getAll('cookie'), location.name);
-    case 'query':
-      return queryParam(path, location.name, queryStart + 1);
-  }
-}
-
-/** The request header that carries a token at this location. */
-function headerOf({ type, name }: TokenLocation): string | undefined {
-  if (type === 'query') return undefined;
-  return type === 'cookie' ? 'cookie' : name;
-}
-
-function withoutPrefix(value: string | undefined, prefix: string): string | undefined {
-  if (value === undefined || value.length <= prefix.length) return undefined;
-  const { length } = prefix;
-  const isThere = value.startsWith(prefix) || value.slice(0, length).toLowerCase() === prefix.toLowerCase();
-  if (!isThere) return undefined;
-  // RFC 6750 section 2.1 allows several spaces after the scheme.
-  return value.charAt(length) === ' ' ? value.slice(length).trimStart() : value.slice(length);
-}
-
-/** Removes a token from the forwarded request. */
-function removeToken({ type, name }: TokenLocation, request: RequestHead): void {
-  const { fields } = request;
-  if (type === 'header') fields.remove(name);
-  else if (type === 'query') request.path = withoutParameter(request.path, name);
-  else {
-    const rest = withoutCookie(fields.getAll('cookie'), name);
-    if (rest === '') fields.remove('cookie');
-    else fields.set('cookie', rest);
-  }
-}
-
-/** Removes a query parameter from a path, however its name is encoded. */
-function withoutParameter(path: string, name: string): string {
-  const [before = '', ...queries] = path.split('?');
-  const kept = queries
-    .join('?')
-    .split('&')
-    .filter((pair) => queryParam(pair, name, 0) === undefined);
-  return kept.length > 0 ? `${before}?${kept.join('&')}` : before;
-}

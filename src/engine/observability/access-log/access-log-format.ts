@@ -1,3 +1,5 @@
+import { ASN, COUNTRY } from '../../../shared/ir/geoip.js';
+import { locate } from '../../pipeline/exchange/client/client-location.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 import {
   loggedTarget,
@@ -55,10 +57,10 @@ function writerOf(token: string, letter: string, argument: string): AccessLogFor
     const extension = ACCESS_LOG_EXTENSIONS.get(argument);
     if (extension) return (record) => escaped(extension.write(record));
   }
-  const known = ACCESS_LOG_TOKENS.get(letter);
-  if (!known || !(known.argument ?? NO_ARGUMENT).test(argument))
+  const meant = ACCESS_LOG_TOKENS.get(letter);
+  if (!meant || !(meant.argument ?? NO_ARGUMENT).test(argument))
     throw new Error(`unknown access log token ${token}; use one of ${knownTokens().join(' ')}`);
-  const { write, isPlain } = known;
+  const { write, isPlain } = meant;
   const name = argument.toLowerCase();
   return isPlain
     ? (record, time) => write(record, time, name)
@@ -87,6 +89,8 @@ export const JSON_FIELDS = {
   time: 'The time at which the request ended',
   listener: 'The listener socket, such as `tcp/127.0.0.1:80`',
   client: 'The client IP',
+  country: "The client's country, with a [GeoIP](../guides/geoip.md) database",
+  asn: "The client's autonomous system number, with a GeoIP database",
   user: 'The authenticated user, with `access_log.users`',
   method: 'The request method as the client sent it',
   authority: 'The requested host and port',
@@ -122,7 +126,9 @@ function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): s
     time: time.toISOString(),
     listener: context.listener,
     client: record.client.address,
-    user: user === '' ? undefined : user,
+    country: known(locate(record.client, COUNTRY)),
+    asn: known(locate(record.client, ASN)),
+    user: known(user),
     method: record.originalMethod,
     authority: record.client.authority,
     path: loggedTarget(record),
@@ -142,6 +148,10 @@ function lineOf(record: ExchangeRecord, time: Date, user: string | undefined): s
     userAgent: request.fields.get('user-agent'),
   };
   return JSON.stringify(entry);
+}
+
+function known(text: string | undefined): string | undefined {
+  return text === '' ? undefined : text;
 }
 
 function rounded(milliseconds: number): number {

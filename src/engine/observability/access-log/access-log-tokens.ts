@@ -1,3 +1,5 @@
+import { ASN, COUNTRY } from '../../../shared/ir/geoip.js';
+import { locate } from '../../pipeline/exchange/client/client-location.js';
 import type { ExchangeRecord } from '../../pipeline/exchange/exchange-record.js';
 
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
@@ -150,6 +152,14 @@ export const ACCESS_LOG_EXTENSIONS: ReadonlyMap<string, AccessLogExtension> = ne
     peer: {
       meaning: 'The peer address of the connection, which is the last proxy if there is one',
       write: ({ context }) => context.remoteAddress,
+    },
+    country: {
+      meaning: "The client's country, with a [GeoIP](../guides/geoip.md) database",
+      write: ({ client }) => (locate(client, COUNTRY) ?? '') || '-',
+    },
+    asn: {
+      meaning: "The client's autonomous system number, with a GeoIP database",
+      write: ({ client }) => (locate(client, ASN) ?? '') || '-',
     },
     attempts: { meaning: 'The number of backend attempts', write: ({ attempts }) => String(attempts) },
     termination: {

@@ -3,6 +3,9 @@ import { X509Certificate } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import { VARIABLE_FAMILIES, type VariableFamily, type VariableName } from '../../../shared/ir/snippet.js';
+import { GEO_VARIABLES, type GeoField } from '../../../shared/ir/geoip.js';
+import { locate } from '../exchange/client/client-location.js';
+import { directivesOf } from '../exchange/contracts/cache-directives.js';
 import { isVerifiedHeader } from '../exchange/client/caller.js';
 import type { SnippetExchange } from '../exchange/exchange.js';
 import { cookiePairsOf } from '../exchange/message/cookies.js';
@@ -141,8 +144,18 @@ const BY_NAME: ReadonlyMap<string, Read> = new Map(Object.entries(VARIABLES));
 export function readVariable(name: string, sources: VariableSources): string {
   const read = BY_NAME.get(name);
   if (read) return read(sources) ?? '';
+  const geoField = GEO_VARIABLES.get(name);
+  if (geoField) return readLocation(name, geoField, sources);
   const family = VARIABLE_FAMILIES.find((prefix) => name.startsWith(prefix));
   return (family && FAMILIES[family](name.slice(family.length), sources)) ?? '';
+}
+
+/** A condition must not take a missing database for an unknown country, so the request fails instead. */
+function readLocation(name: string, field: GeoField, { exchange, response }: VariableSources): string {
+  const value = locate(exchange.client, field);
+  if (value === undefined) throw new Error(`$${name} has no usable GeoIP database`);
+  if (!response) directivesOf(exchange).addLocation(name, value);
+  return value;
 }
 
 function headerIn(fields: Fields, variable: string): string | undefined {

@@ -12,6 +12,7 @@ import { doInBatches } from '../../../shared/util/async/steps.js';
 import { AccessLogWriter } from '../../observability/access-log/access-log-writer.js';
 import type { CacheAdministration } from '../../cache/admin/cache-administration.js';
 import type { TierConnection } from '../../cache/tiers/tier-protocol.js';
+import { useGeoContents } from '../../pipeline/exchange/client/client-location.js';
 import type { StreamCounts } from '../../protocols/l4/relay-services.js';
 import { ConnectionAcceptor, type ConnectionCounts } from '../listeners/connection-acceptor.js';
 import { ListenerManager } from '../listeners/listener-manager.js';
@@ -28,6 +29,7 @@ import type { ConfigurationDelta } from './configuration-delta.js';
 import type { DataPlaneInit } from './data-plane-init.js';
 import type { LiveOptions } from './data-plane-options.js';
 import { DescriptorGuard } from './descriptor-guard.js';
+import { GEO_CONTENTS } from './geo-contents.js';
 import { HttpPlane } from './http-plane.js';
 import { Http3Plane } from './http3-plane.js';
 import { HTTP3_UNAVAILABLE } from './http3-problems.js';
@@ -72,6 +74,7 @@ export class DataPlane {
     bus.subscribe(TICKET_KEYS, (keys) => {
       contexts.setTicketKeys(Buffer.from(keys, 'hex'));
     });
+    bus.subscribe(GEO_CONTENTS, useGeoContents);
     const shared = {
       wheel: this.#wheel,
       buffers: new BufferPool(),

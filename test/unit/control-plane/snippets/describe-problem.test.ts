@@ -9,7 +9,10 @@ function messagesOf(text: string): readonly string[] {
   if ('error' in parsed) return [parsed.error];
   const maps = parsed.directives.filter(({ name }) => name === 'map');
   const location = parsed.directives.filter(({ name }) => name !== 'map');
-  const { problems } = compileSnippets({ maps, servers: [], location, auth: [] }, () => undefined);
+  const { problems } = compileSnippets(
+    { maps, servers: [], location, auth: [] },
+    { regexProblem: () => undefined },
+  );
   return problems.map(describeSnippetProblem);
 }
 

@@ -40,6 +40,10 @@ export class PolicyReferences implements References {
     this.#watchedSecrets = watchedSecrets;
   }
 
+  get geoDatabases(): References['geoDatabases'] {
+    return this.#scope.settings.names.geoDatabases ?? [];
+  }
+
   secret(name: string, field: string): Readonly<Record<string, string>> {
     const key = `${this.namespace}/${name}`;
     // Files provide every Secret, so a definition that omits `secrets` would fail only in a cluster.

@@ -22,11 +22,17 @@ export class CacheDirectives {
   refusal: CacheReason | undefined = undefined;
   /** A digest of the variables in `proxy_cache_key`; `''` if the URL is the whole key. */
   snippetKey = '';
-  /** The versions of the filters, and a digest of what they have added to the key. */
+  /** The versions of the filters, a digest of what they have added to the key, and the client's location. */
   filterKey: string | undefined = undefined;
   /** The path and query that stand for the request in the key, and those of the request when a filter chose them. */
   keyUrl: { readonly target: string; readonly sent: string } | undefined = undefined;
   snippet: SnippetStoring | undefined = undefined;
+
+  /** Adds a GeoIP value that the backend may get to the key, whether or not the backend sends `Vary`. */
+  addLocation(name: string, value: string): void {
+    const part = `g${JSON.stringify([name, value])}`;
+    if (this.filterKey?.includes(part) !== true) this.filterKey = (this.filterKey ?? '') + part;
+  }
 }
 
 export function directivesOf(exchange: { cacheDirectives?: CacheDirectives | undefined }): CacheDirectives {

@@ -1,0 +1,20 @@
+import type { SecretBytes } from '../../../shared/util/secret-bytes.js';
+import type { TokenLocation } from '../jwt/config.js';
+
+declare module '../config.js' {
+  interface AuthenticationMethodTypes {
+    'api-key': ApiKeyAuth;
+  }
+}
+
+/** Authentication by a key that belongs to a named caller. */
+export interface ApiKeyAuth {
+  readonly type: 'api-key';
+  /** A JSON object: the caller's name → its keys, separated by line feeds. */
+  readonly users: SecretBytes;
+  /** The first location that has a key is used. */
+  readonly locations: readonly TokenLocation[];
+  readonly forwardCredentials: boolean;
+  /** The request header that passes the caller's name to the backend. */
+  readonly userHeader?: string;
+}

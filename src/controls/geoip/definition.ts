@@ -1,0 +1,116 @@
+import { Type } from '@sinclair/typebox';
+
+import { atomicList, type Described } from '../../control-plane/apis/schema.js';
+import { defineControl, type References, resolvedField, Unresolved } from '../control-definition.js';
+import { header } from '../schema-parts.js';
+import { type GeoControl, type GeoRule, restricts } from './config.js';
+
+const countries = (description: string) =>
+  Type.Optional(
+    atomicList(
+      Type.String({ maxLength: 2, pattern: '^[A-Z]{2}$', form: 'an ISO 3166-1 code such as "DE"' }),
+      { minItems: 1, maxItems: 256, description },
+    ),
+  );
+
+const systems = (description: string) =>
+  Type.Optional(
+    atomicList(Type.Integer({ minimum: 1, maximum: 2 ** 32 - 1, format: 'int64' }), {
+      minItems: 1,
+      maxItems: 1024,
+      description,
+    }),
+  );
+
+const policySchema = Type.Optional(
+  Type.Object(
+    {
+      allowCountries: countries('Countries to allow. With any allow list, a client must be in one of them.'),
+      denyCountries: countries('Countries to deny, even if the client is in an allow list.'),
+      allowASNs: systems('Autonomous systems to allow.'),
+      denyASNs: systems('Autonomous systems to deny, even if the client is in an allow list.'),
+      countryHeader: header('The request header that passes the country to the backend.'),
+      asnHeader: header('The request header that passes the AS number to the backend.'),
+      status: Type.Optional(
+        Type.Integer({
+          minimum: 400,
+          maximum: 599,
+          description: 'The status for denied requests. Defaults to 403.',
+        }),
+      ),
+    },
+    { description: 'Allows or denies requests by the country or autonomous system of the client IP.' },
+  ),
+);
+
+type Spec = Described<typeof policySchema>;
+type Settings = Pick<GeoControl, 'rules' | 'status'>;
+
+/** Headers that frame or route a request. */
+const RESERVED_HEADER =
+  /^(host|content-length|transfer-encoding|connection|upgrade|te|authorization|cookie)$/i;
+
+/** Allows or denies clients by their location. */
+export const geoip = defineControl({
+  stage: 'access',
+  types: {
+    geoip: {
+      title: 'GeoIP',
+      role: 'guard',
+      isSelfContained: ({ rules }) => rules.every((rule) => rule.header === undefined),
+      protects: ({ rules }) => rules.some(restricts),
+      weakens: allowsMore,
+    },
+  },
+  policy: resolvedField({
+    field: 'geoIP',
+    schema: policySchema,
+    warning: warningOf,
+    resolve: resolveGeo,
+    build: (settings, { id }) => [{ key: `geoip/${id}`, type: 'geoip', ...settings }],
+  }),
+});
+
+function warningOf(spec: Spec): string | undefined {
+  if (rulesOf(spec).length === 0) return 'spec.geoIP has no effect: list countries or ASNs, or name a header';
+  const isUk = [...(spec.allowCountries ?? []), ...(spec.denyCountries ?? [])].includes('UK');
+  return isUk
+    ? 'spec.geoIP lists UK, which matches no client: the code of the United Kingdom is GB'
+    : undefined;
+}
+
+function rulesOf(spec: Spec): readonly GeoRule[] {
+  const { allowCountries = [], denyCountries = [], allowASNs = [], denyASNs = [] } = spec;
+  const named = (name: string | undefined) => (name === undefined ? {} : { header: name });
+  const rules: readonly GeoRule[] = [
+    { database: 'country', allow: allowCountries, deny: denyCountries, ...named(spec.countryHeader) },
+    { database: 'asn', allow: allowASNs.map(String), deny: denyASNs.map(String), ...named(spec.asnHeader) },
+  ];
+  return rules.filter((rule) => restricts(rule) || rule.header !== undefined);
+}
+
+/** Without its database, a header is still removed from requests, because the backend trusts it. */
+function resolveGeo(spec: Spec, references: References): Settings {
+  const rules = rulesOf(spec);
+  for (const rule of rules) {
+    if (RESERVED_HEADER.test(rule.header ?? ''))
+      throw new Unresolved(`spec.geoIP.${rule.database}Header must not be ${rule.header ?? ''}`);
+    if (references.geoDatabases.includes(rule.database)) continue;
+    const problem = `spec.geoIP needs geoip.${rule.database}_database in the gateway's configuration file`;
+    if (restricts(rule)) throw new Unresolved(problem);
+    references.reportUnresolved(problem);
+  }
+  return { rules, status: spec.status ?? 403 };
+}
+
+function allowsMore(before: GeoControl, after: GeoControl): boolean {
+  const listed = ({ rules }: GeoControl, list: 'allow' | 'deny'): ReadonlySet<string> =>
+    new Set(rules.flatMap((rule) => rule[list]));
+  const [allowed, allowedNow] = [listed(before, 'allow'), listed(after, 'allow')];
+  const isWider = allowed.size > 0 && (allowedNow.size === 0 || hasOthers(allowedNow, allowed));
+  return isWider || hasOthers(listed(before, 'deny'), listed(after, 'deny'));
+}
+
+function hasOthers(values: ReadonlySet<string>, known: ReadonlySet<string>): boolean {
+  return [...values].some((value) => !known.has(value));
+}

@@ -1,0 +1,98 @@
+import { expect } from 'chai';
+
+import { AccessFixture, BASIC, passwordOf } from '../../support/access/access-fixture.js';
+
+describe('API keys', () => {
+  const fixture = new AccessFixture();
+  let fetches = 0;
+
+  before(async () => {
+    fixture.service('app', ({ url, headers }, response) => {
+      fetches++;
+      const { 'x-caller': caller, 'x-api-key': key, authorization, cookie } = headers;
+      response.setHeader('cache-control', 'max-age=60');
+      response.end(JSON.stringify({ url, caller, key, authorization, cookie }));
+    });
+    fixture.secret('keys', { ann: '\uFEFFkey-a\r\n', bob: 'key-b', eve: 'twice', joe: 'twice', empty: '' });
+    fixture.secret('new-keys', { ann: 'key-a2' });
+    fixture.secret('no-keys', { ann: ' ' });
+    const keysFrom = [{ name: 'keys' }, { name: 'new-keys' }, { name: 'missing' }];
+    const apiKey = { keysFrom, userHeader: 'X-Caller' };
+    const tokenFrom = ['header:Authorization', 'query:key', 'cookie:key'];
+    const policies = {
+      default: { authentication: { apiKey } },
+      other: { authentication: { apiKey: { ...apiKey, tokenFrom } } },
+      forwarded: { authentication: { apiKey: { ...apiKey, forwardCredentials: true } } },
+      either: { authentication: { satisfy: 'any', apiKey: { ...apiKey, tokenFrom }, basic: BASIC } },
+      limited: { authentication: { apiKey }, rateLimits: [{ limit: 1, window: '24h', keys: ['user'] }] },
+      uncached: { authentication: { apiKey } },
+      cached: { authentication: { apiKey } },
+      broken: { authentication: { apiKey: { keysFrom: [{ name: 'no-keys' }] } } },
+    };
+    for (const [name, policy] of Object.entries(policies)) {
+      fixture.route(name);
+      fixture.traffic(name, policy);
+    }
+    fixture.cache('uncached');
+    fixture.cache('cached', { key: { authenticated: 'PerUser' } });
+    await fixture.start(2);
+  });
+
+  after(() => fixture.stop());
+
+  async function get(route: string, headers: Record<string, string>, path = '/'): Promise<unknown> {
+    const { status, body } = await fixture.send({ host: `${route}.test`, path, headers });
+    return status === 200 ? JSON.parse(body) : status;
+  }
+  const key = (value: string) => ({ 'x-api-key': value });
+
+  it('names the caller to the backend instead of the key', async () => {
+    for (const value of ['key-a', 'key-a2'])
+      expect(await get('default', { ...key(value), 'x-caller': 'bob' })).to.deep.equal({
+        url: '/',
+        caller: 'ann',
+      });
+    expect(await get('forwarded', key('key-b'))).to.include({ caller: 'bob', key: 'key-b' });
+  });
+
+  it('refuses a missing, unknown, empty or ambiguous key', async () => {
+    for (const headers of [{}, key('key-c'), key(''), key('twice'), key('ann'), key('key-a, key-b')])
+      expect(await get('default', headers), JSON.stringify(headers)).to.equal(401);
+    expect(await get('default', {}, '/?x-api-key=key-a')).to.equal(401);
+    expect(await get('broken', key(' '))).to.equal(500);
+  });
+
+  it('reads and removes the key in each location', async () => {
+    const ann = { url: '/', caller: 'ann' };
+    expect(await get('other', { authorization: 'Bearer key-a' })).to.deep.equal(ann);
+    expect(await get('other', { authorization: 'key-a' })).to.deep.equal(ann);
+    expect(await get('other', {}, '/?a=1&k%65y=key%2Da')).to.deep.equal({ ...ann, url: '/?a=1' });
+    expect(await get('other', { cookie: 'a=1; key=key-a' })).to.deep.equal({ ...ann, cookie: 'a=1' });
+  });
+
+  it('can be one of several methods', async () => {
+    expect(await get('either', passwordOf('bob'))).to.deep.equal({ url: '/' });
+    expect(await get('either', { authorization: 'Bearer key-b' })).to.include({ caller: 'bob' });
+    expect(await get('either', { authorization: 'Bearer key-c' })).to.equal(401);
+  });
+
+  it('counts all keys of a caller towards one limit', async () => {
+    expect(await get('limited', key('key-a'))).to.include({ caller: 'ann' });
+    expect(await get('limited', key('key-a2'))).to.equal(429);
+    expect(await get('limited', key('key-b'))).to.include({ caller: 'bob' });
+  });
+
+  it('keeps callers apart in the cache', async () => {
+    for (const [route, expected] of [
+      ['uncached', 3],
+      ['cached', 2],
+    ] as const) {
+      const before = fetches;
+      expect(await get(route, key('key-a'))).to.include({ caller: 'ann' });
+      expect(await get(route, key('key-b'))).to.include({ caller: 'bob' });
+      expect(await get(route, key('key-a2'))).to.include({ caller: 'ann' });
+      expect(await get(route, {})).to.equal(401);
+      expect(fetches - before, route).to.equal(expected);
+    }
+  });
+});
