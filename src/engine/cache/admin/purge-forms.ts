@@ -3,7 +3,9 @@
  */
 import type { PurgeRequest } from '../../../shared/ir/purge-request.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { normalAuthority } from '../keys/normal-uri.js';
 import { patternProblem } from '../stores/purge-pattern.js';
+import { normalPattern } from './normal-pattern.js';
 
 export interface PurgeMessage {
   readonly method: string;
@@ -14,6 +16,7 @@ export interface PurgeMessage {
   /** The path and query as they were sent. */
   readonly target: string;
   readonly fields: Fields;
+  readonly hasBody: boolean;
 }
 
 const TAG_HEADERS =
@@ -21,6 +24,7 @@ const TAG_HEADERS =
   xkey-purge xkey-softpurge`.split(/\s+/);
 const METHOD_HEADERS = ['x-purge-method', 'x-vc-purge-method'];
 const PATTERN_HEADERS = ['x-url', 'x-ban-url'];
+const HOST_HEADERS = ['x-ban-host', 'x-purge-host', 'x-vc-purge-host'];
 const SOFT_HEADERS = ['fastly-soft-purge', 'xkey-softpurge'];
 /** The values of {@link METHOD_HEADERS} that plugins send. */
 const METHODS = ['default', 'exact', 'regex', 'tags'];
@@ -30,13 +34,23 @@ const SELECTORS = [
   /^(?!(?:x-)?(?:datadog|dd|b3|ot|sentry|instana|newrelic|amzn|envoy)-|uberctx-).*-tags?$/,
   /(?<!^fastly-soft)-purge$/,
   /^(?:x-)?(?:purge|ban|invalidate|surrogate)-(?:keys?|urls?|path|prefix|all)$/,
-  /^(?:x-)?[xy]key(?:-|$)|^key$|^x-url$/,
+  /^(?:x-)?[xy]key(?:-|$)|^key$|^x-url$|^(?:x-)?cache-groups?$/,
 ];
 const MAX_TAGS = 1024;
 const MAX_PATTERN_LENGTH = 1024;
 
 /** For Varnish, a list of tags is a regular expression, so clients put these around the tags. */
 const TAG_DELIMITERS = /\((?:\?:)?\^\|(?:,|\\s| )\)|\((?:\?:)?(?:,|\\s| )\|\$\)|\(,\.\+\)\?\$|\\b/g;
+/** A tag, in which a backslash makes the next character literal. */
+const TAG = /(?:\\.?|[^ \t,|()\\])+/g;
+/** Each escaped punctuation character is text, not an operator. */
+const ESCAPED = /\\[^a-z\d]/gi;
+/** In any tag header: wildcards, anchors, classes, and a group that is only a part of a tag. */
+const OPERATORS = /[*\\]|\.\+|(?:^|[ \t,|(])\^|\$(?:$|[ \t,|)])|\[\w-\w|\][+?{]|[^ \t,|(]\(|\)[^ \t,|)]/;
+/** Where the header is a regular expression, these are operators too. In a plain list, they can be part of a tag. */
+const PATTERN_OPERATORS = /[[\]{}+?^$]/;
+/** Patterns are matched against the path and query. */
+const ABSOLUTE_URL = /^[\^(]*https?\??\\?:/i;
 const MATCHES_ALL = /^\^?\/?(\(?\.\*\)?\$?)?$/;
 
 const NOTHING: PurgeRequest = { urls: [], prefixes: [], hosts: [], tags: [], everything: false, soft: false };
@@ -46,11 +60,13 @@ export function readPurge(message: PurgeMessage, tagHeaders: readonly string[]):
   const { fields } = message;
   // Magento sends the tags of `X-Magento-Tags` in `X-Magento-Tags-Pattern`.
   const names = new Set([...TAG_HEADERS, ...tagHeaders, ...tagHeaders.map((name) => `${name}-pattern`)]);
+  if (message.hasBody) return 'a body is not supported; select what to purge with the URL or a header';
   const unknown = unknownSelectorOf(message, names);
   if (unknown !== undefined)
     return `${unknown} is not supported; if it lists tags, add the response header with those tags to invalidation.tagHeaders`;
   const tagLines = [...names].flatMap((name) => fields.getAll(name));
-  const selection = tagLines.length > 0 ? byTags(tagLines.join(' ')) : byUrl(message);
+  const isPattern = [...names].some((name) => name.endsWith('-pattern') && fields.has(name));
+  const selection = tagLines.length > 0 ? byTags(tagLines.join(' '), isPattern) : byUrl(message);
   if (typeof selection === 'string') return selection;
   return { ...NOTHING, ...selection, soft: SOFT_HEADERS.some((name) => fields.has(name)) };
 }
@@ -60,13 +76,12 @@ function unknownSelectorOf(
   { method, fields }: PurgeMessage,
   tagHeaders: ReadonlySet<string>,
 ): string | undefined {
-  const hasTags = [...tagHeaders].some((name) => fields.has(name));
-  const kind = METHOD_HEADERS.flatMap((name) => fields.getAll(name))[0]?.toLowerCase();
-  if (hasTags) return undefined;
-  if (kind !== undefined && !METHODS.includes(kind)) return `the purge method "${kind.slice(0, 64)}"`;
+  const kinds = METHOD_HEADERS.flatMap((name) => fields.getAll(name)).map((kind) => kind.toLowerCase());
+  const kind = kinds.find((one) => !METHODS.includes(one));
+  if (kind !== undefined) return `the purge method "${kind.slice(0, 64)}"`;
   let unknown: string | undefined;
   fields.forEach((name) => {
-    const isRead = method === 'BAN' && PATTERN_HEADERS.includes(name);
+    const isRead = tagHeaders.has(name) || (method === 'BAN' && PATTERN_HEADERS.includes(name));
     if (!isRead && SELECTORS.some((selector) => selector.test(name))) unknown ??= `the header ${name}`;
   });
   return unknown;
@@ -74,16 +89,15 @@ function unknownSelectorOf(
 
 type Selection = Partial<PurgeRequest> | string;
 
-function byTags(text: string): Selection {
+function byTags(text: string, isPattern: boolean): Selection {
   if (text === '.*' || text === '.+') return { everything: true };
-  const listed = text
-    .replaceAll(TAG_DELIMITERS, ' ')
-    .split(/[ \t,|()]+/)
-    .filter((tag) => tag !== '');
+  const list = text.replaceAll(TAG_DELIMITERS, ' ').replaceAll('(?:', '(');
+  const listed = list.match(TAG) ?? [];
   if (listed.length === 0) return 'the tag header is empty';
   if (listed.length > MAX_TAGS) return `a request can purge at most ${MAX_TAGS} tags`;
-  if (listed.some((tag) => /\.[*+]|^\^|\$$/.test(tag)))
-    return 'tags must be listed, not matched by a regular expression';
+  const unescaped = list.replaceAll(ESCAPED, '_');
+  if (OPERATORS.test(unescaped) || ((isPattern || list !== text) && PATTERN_OPERATORS.test(unescaped)))
+    return 'tags must be listed, not matched by a wildcard or a regular expression';
   return { tags: [...new Set(listed.map((tag) => tag.replaceAll(/\\(.)/g, '$1')))] };
 }
 
@@ -95,23 +109,35 @@ function byUrl(message: PurgeMessage): Selection {
   const kind = valuesOf(METHOD_HEADERS)[0]?.toLowerCase();
   if (kind === 'tags') return 'a purge by tags needs a header such as X-Cache-Tags';
   const host = uri.split('/', 3)[2] ?? '';
-  // `X-Host` is a pattern too. Purging on all hosts of the policy covers whatever it matches.
-  if (method === 'BAN') return byPattern(given ?? target, fields.has('x-host') ? undefined : host);
-  if (kind === 'regex' || target.endsWith('.*')) return byPattern(target, host);
-  return byUris(message);
+  const otherHost = HOST_HEADERS.find((name) =>
+    fields.getAll(name).some((value) => normalAuthority(value) !== host),
+  );
+  // A host header may be a pattern too. Purging on all hosts of the policy covers whatever it matches.
+  const onlyHost = otherHost === undefined ? host : undefined;
+  if (method === 'BAN') return byPattern(given ?? target, fields.has('x-host') ? undefined : onlyHost);
+  if (kind === 'regex' || target.endsWith('.*')) return byPattern(target, onlyHost);
+  return byUris(message, otherHost);
 }
 
-function byUris({ uri, chosenUri = uri, target }: PurgeMessage): Selection {
+function byUris({ uri, chosenUri = uri, target }: PurgeMessage, otherHost: string | undefined): Selection {
+  if (otherHost !== undefined) return `the header ${otherHost} names another host than the URL`;
   const uris = [...new Set([uri, chosenUri])];
   return target.endsWith('*') ? { prefixes: uris.map((one) => one.replace(/\*$/, '')) } : { urls: uris };
 }
 
-function byPattern(pattern: string, host: string | undefined): Selection {
+function byPattern(written: string, host: string | undefined): Selection {
   const where = host === undefined ? { everything: true } : { hosts: [host] };
-  if (MATCHES_ALL.test(pattern)) return where;
-  const problem =
-    pattern.length > MAX_PATTERN_LENGTH
-      ? `it is longer than ${MAX_PATTERN_LENGTH} characters`
-      : patternProblem(pattern);
-  return problem === undefined ? { ...where, pattern } : `the regular expression cannot be used: ${problem}`;
+  if (MATCHES_ALL.test(written)) return where;
+  if (written.length > MAX_PATTERN_LENGTH)
+    return unusable(`it is longer than ${MAX_PATTERN_LENGTH} characters`);
+  if (ABSOLUTE_URL.test(written))
+    return unusable('it must match the path and query, without scheme and host');
+  const pattern = normalPattern(written);
+  if (pattern === undefined) return unusable('a character class can list only ASCII characters');
+  const problem = patternProblem(pattern);
+  return problem === undefined ? { ...where, pattern } : unusable(problem);
+}
+
+function unusable(problem: string): string {
+  return `the regular expression cannot be used: ${problem}`;
 }

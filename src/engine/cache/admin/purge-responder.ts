@@ -62,7 +62,7 @@ export class PurgeResponder {
 
   /** Returns false if the request is no purge. */
   takes(exchange: Exchange, policy: CachePolicy, access: PurgeAccess): boolean {
-    const { method, fields } = exchange.request;
+    const { method, fields, contentLength } = exchange.request;
     if (!isPurgeMethod(method)) return false;
     const state = this.#states.get(access) ?? { networks: new TrustedProxies(access.allowFrom), running: 0 };
     this.#states.set(access, state);
@@ -76,6 +76,8 @@ export class PurgeResponder {
       chosenUri: chosenUriOf(exchange),
       target: exchange.originalPath,
       fields,
+      // Some clients send an empty body of unknown length.
+      hasBody: contentLength > 0 || (contentLength < 0 && fields.has('content-type')),
     };
     const request = URL.canParse(message.uri)
       ? readPurge(message, policy.tagHeaders ?? [])
