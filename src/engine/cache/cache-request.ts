@@ -32,7 +32,7 @@ export interface CacheRequest {
   readonly attempts?: readonly Attempt[];
 }
 
-type Attempt = 'recall-gzip' | 'decode';
+type Attempt = 'recall-gzip' | 'decode' | `asset ${string}`;
 
 export function hasTried({ attempts }: CacheRequest, attempt: Attempt): boolean {
   return attempts?.includes(attempt) === true;

@@ -33,6 +33,7 @@ import { type FlightTable, OWN_TABLE } from './flights/flight-table.js';
 import { Flights } from './flights/flights.js';
 import { HitServer } from './hits/hit-server.js';
 import { Variants } from './keys/variants.js';
+import { RetiredAssets } from './retired-assets.js';
 import { NO_TERMS, requestTermsOf } from './semantics/request-terms.js';
 import { bypassOf, candidateOf, permitHit, type ServePermit } from './sharing/gate.js';
 import { privateKeyOf, requesterOf } from './sharing/requester.js';
@@ -55,6 +56,7 @@ export class ObjectCache implements ResponseCache {
   readonly #now: () => number;
   readonly #hits: HitServer;
   readonly #gzip: GzipReuse;
+  readonly #retired: RetiredAssets;
   readonly #variants = new Variants();
   readonly #flights: Flights;
   readonly #fallback: StaleFallback;
@@ -80,12 +82,13 @@ export class ObjectCache implements ResponseCache {
     this.#hits = hits;
     this.#flights = flights;
     this.#fallback = fallback;
-    this.#gzip = new GzipReuse({
+    const reuse = {
       now,
-      encoded,
       again,
-      serve: (request, permit) => this.#serveHit(request, permit, now()),
-    });
+      serve: (request: CacheRequest, permit: ServePermit) => this.#serveHit(request, permit, now()),
+    };
+    this.#gzip = new GzipReuse({ ...reuse, encoded });
+    this.#retired = new RetiredAssets({ ...reuse, variants, plans: this.#plans });
     this.#slices = new SliceServer({
       ...common,
       share: (request, work) => this.#collapsing.share(request, work, now()),
@@ -143,6 +146,7 @@ export class ObjectCache implements ResponseCache {
     const isSigned = signsConditions(exchange);
     const stored = isSigned ? wholeOnly(candidate) : candidate;
     if (this.#findElsewhere(request, stored)) return TAKEN;
+    if ((!stored || stored.response.status === 404) && this.#retired.serve(request)) return TAKEN;
     if (request.terms.onlyIfCached) {
       // RFC 9111 §5.2.1.7.
       exchange.refuse(504, 'the request has only-if-cached, and no usable response is cached');

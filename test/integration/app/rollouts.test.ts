@@ -21,6 +21,13 @@ import { until } from '../../support/until.js';
 const TERMINATING = { ready: false, serving: true, terminating: true };
 const PAGE = 'max-age=600, stale-while-revalidate=600, stale-if-error=600';
 
+const mostlyCanary = (weight: number): object => ({
+  backendRefs: [
+    { name: 'app', port: 80, weight },
+    { name: 'canary', port: 80, weight: 1_000_000 },
+  ],
+});
+
 describe('a cache that follows rollouts', function () {
   this.timeout(60_000);
   let folder: TemporaryDirectory;
@@ -34,6 +41,21 @@ describe('a cache that follows rollouts', function () {
 
   /** Has pages, and scripts below its version. Both versions have the same ETag, as reproducible builds can. */
   function application(version: string) {
+    const plain = withoutVariants(version);
+    return (request: IncomingMessage, response: ServerResponse): void => {
+      const { url = '' } = request;
+      const coding = url.endsWith('br') ? { 'content-encoding': 'br' } : {};
+      const headers = {
+        'cache-control': 'max-age=600, immutable',
+        vary: 'Accept-Encoding, Origin',
+        ...coding,
+      };
+      if (url.startsWith(`/${version}/varied/`)) response.writeHead(200, headers).end(version);
+      else plain(request, response);
+    };
+  }
+
+  function withoutVariants(version: string) {
     return ({ url = '', headers }: IncomingMessage, response: ServerResponse): void => {
       if (url === `/stall/${version}`) return;
       if (url === `/drain/${version}`) {
@@ -115,10 +137,14 @@ describe('a cache that follows rollouts', function () {
 
   it('notices a rollout that happened while the gateway was down', async () => {
     await get('/page/kept');
+    await get('/v1/varied/br', { 'accept-encoding': 'br' });
     const stored = async (): Promise<string> => (await fetch(`${gateway.metrics}/metrics`)).text();
-    await until(async () => /objects\{.*filesystem.*\} 3$/m.test(await stored()), 50, 50_000);
+    await until(async () => /objects\{.*filesystem.*\} 5$/m.test(await stored()), 50, 50_000);
     await gateway.stop();
     await start([pod('v2')]);
+    await deploy([pod('v2'), pod('v2', {}, 'canary')], mostlyCanary(1));
+    expect(await get('/v1/varied/br', { 'accept-encoding': 'gzip, br' })).to.equal('v1 hit');
+    await deploy([pod('v2')]);
     expect([await get('/page'), await get('/v1/main')]).to.deep.equal(['v2 kmiss', 'v1 hit']);
     await deploy([pod('v1')]);
     expect([await get('/page'), await get('/page/kept')]).to.deep.equal(['v1 kmiss', 'v1 hit']);
@@ -153,6 +179,26 @@ describe('a cache that follows rollouts', function () {
     await deploy([pod('v2')]);
     for (const directive of ['no-cache', 'max-age=0', 'min-fresh=9999'])
       expect(await get('/v1/main', { 'cache-control': directive })).to.equal('v1 hit');
+  });
+
+  it('serves such an asset to every client that accepts its coding, and lets no 404 displace it', async () => {
+    const chrome = { 'accept-encoding': 'gzip, deflate, br, zstd' };
+    const safari = { 'accept-encoding': 'gzip, deflate, br' };
+    for (const name of ['plain', 'br']) await get(`/v1/varied/${name}`, chrome);
+    await deploy([pod('v2')]);
+    expect([await get('/v1/varied/br'), await get('/v1/varied/plain')]).to.deep.equal(['404', 'v1 hit']);
+    for (const name of ['plain', 'br']) {
+      expect(await get(`/v1/varied/${name}`, { ...chrome, origin: 'https://other.test' })).to.equal('404');
+      for (const browser of [safari, chrome])
+        expect(await get(`/v1/varied/${name}`, browser)).to.equal('v1 hit');
+    }
+  });
+
+  it('finds such an asset in the entries of a Service with weight 0', async () => {
+    await get('/v1/varied/br', { 'accept-encoding': 'br' });
+    await deploy([pod('v1'), pod('v2', {}, 'canary')], mostlyCanary(0));
+    expect(await get('/v1/varied/br', { 'accept-encoding': 'gzip, br' })).to.equal('v1 hit');
+    expect([await get('/v1/main'), await get('/page')]).to.deep.equal(['v1 hit', 'v2 kmiss']);
   });
 
   it('does not serve the pages of a version while it has no ready pod', async () => {

@@ -1,6 +1,7 @@
 import { BoundedMap } from '../../../shared/util/collections/bounded-map.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
-import type { Fields } from '../../pipeline/exchange/message/fields.js';
+import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
+import { cacheControlOf } from '../semantics/cache-control.js';
 import { type Description, fieldOf, isGzip, type Selector, type StoredResponse } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
@@ -13,6 +14,8 @@ export const VARIANT_INDEX_STATUS = 0;
 const KEPT_KEYS = 64;
 const CHECKS_PER_USE = 16;
 const ACCEPT_ENCODING = 'accept-encoding';
+/** The index of an immutable asset names a variant in each of these codings. The smallest comes first. */
+const ASSET_CODINGS = ['br', 'zstd', 'gzip', 'deflate', 'identity'];
 
 interface UriLookup {
   readonly exchange: Exchange;
@@ -110,28 +113,57 @@ export function putVariantIndex(store: CacheStore, uriKey: CacheKey, variant: De
   const names = variant.selectors.map(({ name }) => name).join(',');
   if (names === '') return;
   const [first] = store.lookup(uriKey);
-  const gzip = gzipSelectorOf(variant);
   const index = first?.response.status === VARIANT_INDEX_STATUS ? first.response : undefined;
-  if (
-    index &&
-    fieldOf(index, 'vary') === names &&
-    (gzip === undefined || fieldOf(index, ACCEPT_ENCODING) === gzip)
-  )
-    return;
+  const known = index && fieldOf(index, 'vary') === names ? index : undefined;
+  const added = indexFieldsOf(variant);
+  if (known && added.every(([name, value]) => fieldOf(known, name) === value)) return;
+  const fields = new FieldList([...(known?.fields ?? ['vary', names])]);
+  for (const [name, value] of added) fields.set(name, value);
   const variantIndex = {
     ...variant,
     status: VARIANT_INDEX_STATUS,
-    fields: ['vary', names, ...(gzip === undefined ? [] : [ACCEPT_ENCODING, gzip])],
+    fields: fields.toFlat(),
     selectors: [],
     length: 0,
   };
   store.begin(uriKey, { length: 0, since: store.moment })?.commit(variantIndex);
 }
 
-/** The `Accept-Encoding` to which the backend responded with gzip. */
-function gzipSelectorOf(variant: Description): string | undefined {
-  if (!isGzip(variant)) return undefined;
-  return variant.selectors.find(({ name }) => name === ACCEPT_ENCODING)?.value;
+/** What an index records of a variant, so that requests with another `Accept-Encoding` can find it. */
+function indexFieldsOf(variant: Description): readonly (readonly [name: string, value: string])[] {
+  const selector = variant.selectors.find(({ name }) => name === ACCEPT_ENCODING);
+  const fields: [string, string][] = [];
+  if (isGzip(variant) && selector?.value !== undefined) fields.push([ACCEPT_ENCODING, selector.value]);
+  if (variant.terms.version === undefined || variant.status >= 300) return fields;
+  if (!cacheControlOf(new FieldList([...variant.fields])).directives.has('immutable')) return fields;
+  fields.push(['cache-control', 'immutable']);
+  const coding = codingOf(variant);
+  // The prefix tells an empty header from an absent one.
+  if (selector && ASSET_CODINGS.includes(coding))
+    fields.push([`variant-${coding}`, selector.value === undefined ? '-' : `=${selector.value}`]);
+  return fields;
+}
+
+export function codingOf(response: Description): string {
+  return fieldOf(response, 'content-encoding')?.toLowerCase() ?? 'identity';
+}
+
+/** The keys of an immutable asset's variants that differ from the request's own only in `Accept-Encoding`. */
+export function assetVariantsOf(
+  index: StoredResponse,
+  request: {
+    readonly uriKey: CacheKey;
+    readonly fields: Fields;
+    readonly accepts: (coding: string) => boolean;
+  },
+): readonly CacheKey[] {
+  if (index.status !== VARIANT_INDEX_STATUS) return [];
+  return ASSET_CODINGS.filter(request.accepts).flatMap((coding) => {
+    const recorded = fieldOf(index, `variant-${coding}`);
+    if (recorded === undefined) return [];
+    const value = recorded === '-' ? undefined : recorded.slice(1);
+    return variantKeyOf(request.uriKey, selectorsWith(index, request.fields, value));
+  });
 }
 
 /** The key that a request would have with the `Accept-Encoding` that got the latest gzip response for its URI. */
@@ -143,10 +175,19 @@ export function gzipVariantOf({
   const index = store.lookup(uriKey)[0]?.response;
   const value = index?.status === VARIANT_INDEX_STATUS ? fieldOf(index, ACCEPT_ENCODING) : undefined;
   if (!index || value === undefined) return undefined;
-  const selectors = selectorsOf(namesOn(index), exchange.request.fields).map((selector) =>
+  const selectors = selectorsWith(index, exchange.request.fields, value);
+  return { key: variantKeyOf(uriKey, selectors), acceptEncoding: value };
+}
+
+/** The selectors that the request would have with another `Accept-Encoding`. */
+function selectorsWith(
+  index: StoredResponse,
+  request: Fields,
+  value: string | undefined,
+): readonly Selector[] {
+  return selectorsOf(namesOn(index), request).map((selector) =>
     selector.name === ACCEPT_ENCODING ? { name: ACCEPT_ENCODING, value } : selector,
   );
-  return { key: variantKeyOf(uriKey, selectors), acceptEncoding: value };
 }
 
 function namesOn({ fields: [, names = ''] }: StoredResponse): readonly string[] {

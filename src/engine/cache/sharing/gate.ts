@@ -64,8 +64,8 @@ export interface StoringRequest {
   readonly exchange: Exchange;
   readonly requester: Requester;
   readonly uriKey: CacheKey;
-  readonly plan: {
-    readonly policy: CachePolicy;
+  readonly store?: CacheStore;
+  readonly plan: ServingRequest['plan'] & {
     readonly rules: StoringRules;
     readonly keys: Pick<CacheKeys, 'ignoresPartOfQuery'>;
   };
@@ -112,6 +112,7 @@ export function permitStoring(
   if (typeof rules === 'string') return rules;
   const terms = assess(response, requester.authorized, rules);
   if (typeof terms === 'string') return terms;
+  if (displacesAsset(request, response.status)) return 'temporary-status';
   const { fields, version } = response;
   if (requiresPublic(requester, plan.policy) && !cacheControlOf(fields).directives.has('public'))
     return 'cookie';
@@ -121,6 +122,12 @@ export function permitStoring(
     (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ??
     ((version ? { ...known, version } : known) as StoringTerms)
   );
+}
+
+/** The error that one variant's request gets would replace the variant index, and with it all variants. */
+function displacesAsset({ store, uriKey, plan }: StoringRequest, status: number): boolean {
+  const index = status >= 400 && plan.policy.followsRollouts ? store?.lookup(uriKey)[0]?.response : undefined;
+  return index?.status === VARIANT_INDEX_STATUS && isRetiredAsset(plan, index);
 }
 
 function isAnonymousRequest({ isPersonal }: Requester, sent: Fields): boolean {
@@ -250,6 +257,17 @@ function isIrreplaceable({ plan, terms }: ServingRequest, response: Description)
   // Without a recorded version, the response may be one of the running version.
   const { version } = response.terms;
   return terms !== NO_TERMS && version !== undefined && hasLeft(plan, version);
+}
+
+/** Whether this is an immutable asset, or its variant index, that no pod sends any more. `isDrained`: its backend has weight 0. */
+export function isRetiredAsset(
+  plan: ServingRequest['plan'],
+  response: Description,
+  isDrained = false,
+): boolean {
+  const { version } = response.terms;
+  if (version === undefined || response.status >= 300 || !(isDrained || hasLeft(plan, version))) return false;
+  return directivesOf(response).has('immutable');
 }
 
 function hasLeft({ upstream, siblings }: ServingRequest['plan'], version = ''): boolean {
