@@ -4,6 +4,7 @@
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { isIPv6 } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import type { Replica } from '../control-plane/purges/replica-names.js';
 import {
@@ -15,6 +16,7 @@ import {
 import type { MessageBus } from '../engine/runtime/threads/message-bus.js';
 import type { CachePurger, PurgeRequest, PurgeResult } from '../shared/ir/purge-request.js';
 import { messageOf } from '../shared/util/errors.js';
+import { isRecord } from '../shared/util/is-record.js';
 import { json, type Reply } from '../tools/management/management-server.js';
 
 export const RELAY_PATH = '/trickster/purge/relay';
@@ -36,11 +38,23 @@ interface RelayedPurge {
 
 /** For the API server, and then for each replica. */
 const TIMEOUT_MS = 5_000;
+/** A purge waits this long for an unready replica. It is then repeated in the background, at this interval. */
+const UNREADY_MS = 1_000;
+/** For each unready replica and policy. More are replaced by one purge of the whole policy. */
+const MAX_MISSED = 100;
 /** Limits replays, and allows for clocks that differ. */
 const MAX_AGE_MS = 5 * 60_000;
 
+interface Failure {
+  readonly problem: string;
+  /** No process listens. The next one starts with an empty memory, and its disk catches up by itself. */
+  readonly isDown: boolean;
+}
+
 export class PurgeRelay {
   readonly #options: PurgeRelayOptions;
+  /** The purges that unready replicas have yet to acknowledge, by the replica's name. */
+  readonly #missed = new Map<string, Set<PurgeRequest>>();
 
   constructor(options: PurgeRelayOptions) {
     this.#options = options;
@@ -58,23 +72,24 @@ export class PurgeRelay {
 
   /** Never rejects. */
   async send(request: PurgeRequest): Promise<ReplicaOutcome> {
-    const { self, keys } = this.#options;
+    const { self } = this.#options;
     const replicas = await this.#findReplicas();
     if (typeof replicas === 'string')
       return { replicas: 0, objects: 0, problems: [`other replicas were not purged: ${replicas}`] };
-    const message = JSON.stringify({ sentAtMs: Date.now(), request } satisfies RelayedPurge);
-    const form = new URLSearchParams({
-      message,
-      signature: signatureOf(message, keys()[0] ?? '').toString('hex'),
-    });
     const results = await Promise.all(
-      replicas.filter(({ name }) => name !== self).map((replica) => this.#sendTo(replica, form)),
+      replicas
+        .filter(({ name }) => name !== self)
+        .map((replica) =>
+          replica.isUnready
+            ? this.#sendToUnready(replica, request)
+            : this.#sendTo(replica, request, TIMEOUT_MS),
+        ),
     );
     const counts = results.filter((result) => typeof result === 'number');
     return {
       replicas: counts.length,
       objects: counts.reduce((sum, count) => sum + count, 0),
-      problems: results.filter((result) => typeof result === 'string'),
+      problems: results.flatMap((result) => (typeof result === 'object' ? [result.problem] : [])),
     };
   }
 
@@ -104,9 +119,45 @@ export class PurgeRelay {
     return found ?? 'set kubernetes.published_service, or use a Redis cache';
   }
 
-  /** Returns the number of removed responses, or the problem. */
-  async #sendTo(replica: Replica, body: URLSearchParams): Promise<number | string> {
+  /** An unready replica serves no requests, so it does not fail the purge. It must have the purge when it returns. */
+  async #sendToUnready(replica: Replica, request: PurgeRequest): Promise<number | undefined> {
     const { name, address } = replica;
+    if (address === undefined) return undefined;
+    if (!this.#missed.has(name)) {
+      const result = await this.#sendTo(replica, request, UNREADY_MS);
+      if (typeof result === 'number') return result;
+      if (result.isDown) return undefined;
+    }
+    const missed = this.#missed.get(name);
+    if (missed) addMissed(missed, request);
+    else void this.#repeat(name, new Set([request]));
+    return undefined;
+  }
+
+  /** Ends when the replica has every purge, or is gone. */
+  async #repeat(name: string, missed: Set<PurgeRequest>): Promise<void> {
+    this.#missed.set(name, missed);
+    while (missed.size > 0) {
+      await sleep(UNREADY_MS, undefined, { ref: false });
+      const replicas = await this.#findReplicas();
+      if (typeof replicas === 'string') continue;
+      const replica = replicas.find((one) => one.name === name);
+      if (!replica) break;
+      for (const request of missed) {
+        const result = await this.#sendTo(replica, request, TIMEOUT_MS);
+        if (typeof result === 'object' && !result.isDown) break;
+        missed.delete(request);
+      }
+    }
+    this.#missed.delete(name);
+  }
+
+  /** Returns the number of removed responses, or the problem. */
+  async #sendTo(replica: Replica, request: PurgeRequest, timeoutMs: number): Promise<number | Failure> {
+    const { name, address } = replica;
+    const message = JSON.stringify({ sentAtMs: Date.now(), request } satisfies RelayedPurge);
+    const signature = signatureOf(message, this.#options.keys()[0] ?? '').toString('hex');
+    const body = new URLSearchParams({ message, signature });
     try {
       if (address === undefined) throw new Error('it has no address');
       const url = `http://${isIPv6(address) ? `[${address}]` : address}:${this.#options.portOf(replica)}${RELAY_PATH}`;
@@ -114,16 +165,30 @@ export class PurgeRelay {
         method: 'POST',
         body,
         redirect: 'error',
-        signal: AbortSignal.timeout(TIMEOUT_MS),
+        signal: AbortSignal.timeout(timeoutMs),
       });
       if (!response.ok)
         throw new Error(`status ${response.status}: ${(await response.text()).trim().slice(0, 200)}`);
       // The gateway's own JSON.
       return ((await response.json()) as PurgeResult).objects;
     } catch (error) {
-      return `replica ${name} was not purged: ${messageOf(error instanceof TypeError ? (error.cause ?? error) : error)}`;
+      const cause = error instanceof TypeError ? (error.cause ?? error) : error;
+      const isDown = isRecord(cause) && cause['code'] === 'ECONNREFUSED';
+      return { problem: `replica ${name} was not purged: ${messageOf(cause)}`, isDown };
     }
   }
+}
+
+function addMissed(missed: Set<PurgeRequest>, request: PurgeRequest): void {
+  const { scope } = request;
+  const ofPolicy = [...missed].filter((one) => one.scope === scope);
+  if (ofPolicy.length < MAX_MISSED) {
+    missed.add(request);
+    return;
+  }
+  for (const one of ofPolicy) missed.delete(one);
+  const everything = { urls: [], prefixes: [], hosts: [], tags: [], everything: true, soft: false };
+  missed.add({ ...everything, ...(scope !== undefined && { scope }) });
 }
 
 function signatureOf(message: string, key: string): Buffer {

@@ -34,7 +34,7 @@ export class RolloutCheck {
   async #check(): Promise<void> {
     this.#isAsking = true;
     try {
-      const replicas = await this.#listReplicas();
+      const replicas = (await this.#listReplicas())?.filter(({ isUnready }) => !isUnready);
       if (!replicas) this.#reason = 'unknown';
       else this.#reason = replicas.every(({ name }) => this.#isSibling(name)) ? 'scaling' : 'rollout';
     } catch (error) {

@@ -9,16 +9,18 @@ export interface Replica {
   readonly name: string;
   /** Undefined if the endpoint has none. */
   readonly address: string | undefined;
+  /** The pod gets no traffic now, but it may be running and keep its cache. */
+  readonly isUnready?: true;
 }
 
 export async function replicaNames(
   client: Pick<KubeClient, 'list'>,
   service: ObjectName,
 ): Promise<readonly string[]> {
-  return (await listReplicas(client, service)).map(({ name }) => name);
+  return (await listReplicas(client, service)).filter(({ isUnready }) => !isUnready).map(({ name }) => name);
 }
 
-/** The pods that get traffic by a Service now. A pod that starts later catches up by itself: see `DiskCatchUp`. */
+/** The pods of a Service, ready or not. A pod that starts later catches up by itself: see `DiskCatchUp`. */
 export async function listReplicas(
   client: Pick<KubeClient, 'list'>,
   service: ObjectName,
@@ -29,12 +31,13 @@ export async function listReplicas(
   });
   const replicas = items
     .flatMap((slice) => listAt(slice, 'endpoints'))
-    .filter((endpoint) => valueAt(endpoint, 'conditions', 'ready') !== false)
     .flatMap((endpoint) => {
       const name = textAt(endpoint, 'targetRef', 'name');
       const address = listAt(endpoint, 'addresses').find((one) => typeof one === 'string');
-      return name === undefined ? [] : [{ name, address }];
+      const isUnready = valueAt(endpoint, 'conditions', 'ready') === false;
+      return name === undefined ? [] : [{ name, address, ...(isUnready && { isUnready }) }];
     });
-  // A pod is in one slice for each family of addresses.
-  return [...new Map(replicas.map((replica) => [replica.name, replica])).values()];
+  // A pod is in one slice for each family of addresses. It is ready if any of them says so.
+  const readyLast = replicas.toSorted((a, b) => Number(!a.isUnready) - Number(!b.isUnready));
+  return [...new Map(readyLast.map((replica) => [replica.name, replica])).values()];
 }
