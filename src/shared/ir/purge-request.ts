@@ -16,7 +16,10 @@ export interface PurgeRequest {
   readonly scope?: string;
   /** Purges only objects whose path and query match this regular expression. */
   readonly pattern?: string;
-  /** Purges only objects that arrived up to this time, in ms since 1970. By default, no clock is consulted. */
+  /**
+   * Repeats a finished purge for the objects that arrived up to this time, in ms since 1970, except in caches with Redis.
+   * By default, no clock is consulted.
+   */
   readonly atMs?: number;
   /** Affects only caches with a disk tier, which keeps the objects that it can revalidate. */
   readonly revalidatesDisk?: true;

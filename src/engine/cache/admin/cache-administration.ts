@@ -40,7 +40,7 @@ export class CacheAdministration {
   /** Resolves with the number of responses that were removed or marked stale. A part that fails does not stop the others. */
   async purge(request: PurgeRequest): Promise<number> {
     const purges = purgesOf(request, { nowMs: Date.now(), policies: this.#policies() });
-    const stores = request.revalidatesDisk ? this.#stores.filter(({ files }) => files) : this.#stores;
+    const stores = this.#stores.filter((store) => concerns(request, store));
     const results: PromiseSettledResult<number>[] = [];
     for (let at = 0; at < purges.length; at += PURGES_AT_ONCE) {
       const batch = purges.slice(at, at + PURGES_AT_ONCE);
@@ -96,6 +96,12 @@ export class CacheAdministration {
       ...(last && { last }),
     };
   }
+}
+
+function concerns({ revalidatesDisk, atMs }: PurgeRequest, { files, below }: CacheStore): boolean {
+  if (revalidatesDisk) return files !== undefined;
+  // A shared tier has had a finished purge since it ran. A repetition would reach the other replicas as a new purge.
+  return atMs === undefined || below?.isShared !== true;
 }
 
 /** A time series record is never fresh and has no validators. Only the time series cache knows its lifetime. */
