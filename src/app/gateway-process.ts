@@ -34,6 +34,7 @@ import { sessionKeyOf } from '../control-plane/secrets/session-key.js';
 import type { Environment } from './environment/environment.js';
 import { CachePurges } from '../control-plane/purges/cache-purges.js';
 import { DiskCatchUp } from '../control-plane/purges/disk-catch-up.js';
+import { SeenPurges } from '../control-plane/purges/seen-purges.js';
 import { telemetryModule } from './modules/telemetry-module.js';
 import { spanConsumer, tracingModule } from './modules/tracing-module.js';
 import { ServedCertificates } from '../control-plane/secrets/served-certificates.js';
@@ -168,8 +169,13 @@ export class GatewayProcess {
     });
     const { caches, kubernetes, geoip } = options$.value;
     this.#geoDatabases = new GeoDatabases(geoip, container.get(TOKENS.Engine).bus, this.#logger);
+    const disks = Object.entries(caches).flatMap(([name, { tier }]) =>
+      tier?.provider === 'filesystem' ? [{ name, folder: tier.folder }] : [],
+    );
     this.#diskCatchUp = new DiskCatchUp({
-      diskCaches: Object.keys(caches).filter((name) => caches[name]?.tier?.provider === 'filesystem'),
+      diskCaches: disks.map(({ name }) => name),
+      seen: new SeenPurges(disks),
+      clock: container.get(TOKENS.Clock),
       hasReplicas: !isStandalone && kubernetes.publishedService !== undefined,
       cachePurges: this.#purges,
       times: environment.purgeTimes,
@@ -246,6 +252,7 @@ export class GatewayProcess {
     const { shutdownDelayMs, drainTimeoutMs } = this.#options$.value.management;
     const engine = this.#container.get(TOKENS.Engine);
     this.#readiness.draining();
+    this.#diskCatchUp.stop();
     this.#logger.info({}, 'draining');
     const clock = this.#container.get(TOKENS.Clock);
     await clock.sleep(shutdownDelayMs, immediately);

@@ -1,9 +1,11 @@
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { CachePurger, PurgeRequest, PurgeResult } from '../../shared/ir/purge-request.js';
 import type { Logger } from '../../shared/telemetry/logger.js';
+import type { Clock } from '../../shared/util/async/clock.js';
 import { messageOf } from '../../shared/util/errors.js';
 import type { CachePurges } from './cache-purges.js';
-import type { PurgeTimes } from './purge-times.js';
+import type { PurgeTime, PurgeTimes } from './purge-times.js';
+import type { SeenPurge, SeenPurges } from './seen-purges.js';
 import { UnrecordedPurgeError } from './unrecorded-purge-error.js';
 
 interface DiskCatchUpOptions {
@@ -13,20 +15,27 @@ interface DiskCatchUpOptions {
   readonly hasReplicas: boolean;
   readonly cachePurges: Pick<CachePurges, 'isCaughtUp'>;
   readonly times: Pick<PurgeTimes, 'read' | 'record'> | undefined;
+  readonly seen: Pick<SeenPurges, 'read' | 'write'>;
+  readonly clock: Clock;
   readonly purger: CachePurger;
   readonly logger: Logger;
 }
 
+/** A purge that this replica has not seen by its next start makes it revalidate newer responses too. */
+const POLL_MS = 30_000;
 const EVERYTHING = { urls: [], prefixes: [], hosts: [], tags: [], everything: true, soft: false };
 
 /**
  * Keeps a replica unready until its disk reflects the purges that it has missed. The API server has the CachePurges. Nothing
  * records PURGE and BAN requests, so the responses of each policy that accepts them have to be revalidated. Of deleted
- * CachePurges and of purges through the management port only the time is known, so older responses are revalidated too.
+ * CachePurges and of purges through the management port only the namespace is known. If its entry in `PurgeTimes` has changed
+ * since this replica last saw it, all of its responses are revalidated. The clocks of two nodes are not compared.
  */
 export class DiskCatchUp implements CachePurger {
   readonly #options: DiskCatchUpOptions;
   readonly #revalidated = new Set<string>();
+  readonly #stopped = new AbortController();
+  #seen: readonly SeenPurge[] = [];
   #running = 0;
   #hasReadTimes = false;
 
@@ -60,7 +69,7 @@ export class DiskCatchUp implements CachePurger {
   publish({ policies }: Pick<ProxyConfiguration, 'policies'>): void {
     const { diskCaches, hasReplicas } = this.#options;
     if (!hasReplicas || diskCaches.length === 0) return;
-    if (!this.#hasReadTimes) void this.#revalidateOlder();
+    if (!this.#hasReadTimes) void this.#followTimes();
     for (const { purgeRequests, cacheName } of policies) {
       if (!purgeRequests || !diskCaches.includes(cacheName) || this.#revalidated.has(purgeRequests.scope))
         continue;
@@ -69,16 +78,55 @@ export class DiskCatchUp implements CachePurger {
     }
   }
 
-  async #revalidateOlder(): Promise<void> {
-    const { times, logger } = this.#options;
+  stop(): void {
+    this.#stopped.abort();
+  }
+
+  async #followTimes(): Promise<void> {
+    const { times, clock } = this.#options;
+    const { signal } = this.#stopped;
     this.#hasReadTimes = true;
+    if (!times) return;
     this.#running++;
-    const purges = await times?.read().catch((error: unknown) => {
-      logger.warn({ problem: messageOf(error) }, 'failed to read the times of past purges');
-      return [{}];
-    });
-    for (const limits of purges ?? []) await this.#revalidate(limits);
+    await this.#revalidateOlder(times);
     this.#running--;
+    for (;;) {
+      await clock.sleep(POLL_MS, signal);
+      if (signal.aborted) return;
+      // An entry that is not saved only causes revalidation.
+      const purges = await times.read().catch(() => undefined);
+      if (purges) await this.#save(purges);
+    }
+  }
+
+  async #revalidateOlder(times: Pick<PurgeTimes, 'read'>): Promise<void> {
+    const { seen, logger } = this.#options;
+    this.#seen = await seen.read();
+    const purges = await times.read().catch((error: unknown) => {
+      logger.warn({ problem: messageOf(error) }, 'failed to read the times of past purges');
+    });
+    if (!purges) return this.#revalidate({});
+    for (const purge of purges) {
+      const [{ namespace }, known] = [purge, this.#find(purge)];
+      await this.#revalidate({
+        ...(namespace !== undefined && { namespace }),
+        ...(known && { atMs: known.seenAtMs }),
+      });
+    }
+    return this.#save(purges);
+  }
+
+  #find({ namespace, atMs }: PurgeTime): SeenPurge | undefined {
+    return this.#seen.find((one) => one.namespace === namespace && one.atMs === atMs);
+  }
+
+  async #save(purges: readonly PurgeTime[]): Promise<void> {
+    const { seen, clock, logger } = this.#options;
+    if (purges.every((purge) => this.#find(purge))) return;
+    this.#seen = purges.map((purge) => this.#find(purge) ?? { ...purge, seenAtMs: clock.now() });
+    await seen.write(this.#seen).catch((error: unknown) => {
+      logger.warn({ problem: messageOf(error) }, 'failed to save which purges the disk cache has seen');
+    });
   }
 
   async #revalidate(limits: Pick<PurgeRequest, 'scope' | 'namespace' | 'atMs'>): Promise<void> {

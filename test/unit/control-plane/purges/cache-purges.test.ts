@@ -102,6 +102,8 @@ describe('CachePurges', () => {
       diskCaches: ['disk'],
       hasReplicas: true,
       cachePurges: { isCaughtUp: true },
+      seen: { read: () => Promise.resolve([]), write: () => Promise.resolve() },
+      clock,
       logger,
       purger: { purge: () => Promise.resolve({ objects: ++purged }) },
       times: {

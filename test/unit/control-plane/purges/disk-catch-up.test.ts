@@ -3,12 +3,14 @@ import { expect } from 'chai';
 import { refusal } from '../../../../src/control-plane/kube/client/kube-api-error.js';
 import { DiskCatchUp } from '../../../../src/control-plane/purges/disk-catch-up.js';
 import { PurgeTimes } from '../../../../src/control-plane/purges/purge-times.js';
+import { SeenPurges } from '../../../../src/control-plane/purges/seen-purges.js';
 import type { CachePolicy } from '../../../../src/shared/ir/cache-policy.js';
 import type { PurgeRequest } from '../../../../src/shared/ir/purge-request.js';
 import { createLogger } from '../../../../src/shared/telemetry/logger.js';
 import { MemoryApi } from '../../../support/kube/memory-api.js';
 import { until } from '../../../support/until.js';
-import { settled } from '../../../support/manual-clock.js';
+import { TemporaryDirectory } from '../../../support/temporary-directory.js';
+import { ManualClock, settled } from '../../../support/manual-clock.js';
 import { purgeRequest } from '../../../support/purge-request.js';
 
 describe('DiskCatchUp', () => {
@@ -17,6 +19,16 @@ describe('DiskCatchUp', () => {
     { cacheName: 'redis', purgeRequests: { scope: 'shop/shared' } },
     { cacheName: 'disk' },
   ] as CachePolicy[];
+
+  let folder: TemporaryDirectory;
+  let clock: ManualClock;
+  const seenOf = () => new SeenPurges([{ name: 'disk', folder: folder.path }]);
+  beforeEach(() => {
+    [folder, clock] = [new TemporaryDirectory(), new ManualClock()];
+  });
+  afterEach(() => {
+    folder.remove();
+  });
 
   function start(
     diskCaches: readonly string[],
@@ -29,6 +41,8 @@ describe('DiskCatchUp', () => {
       diskCaches,
       hasReplicas,
       times,
+      clock,
+      seen: seenOf(),
       cachePurges: { isCaughtUp },
       purger: { purge: (request) => Promise.resolve({ objects: requests.push(request) }) },
       logger: createLogger('silent'),
@@ -48,16 +62,39 @@ describe('DiskCatchUp', () => {
     ]);
   });
 
-  it('revalidates what is older than the purges of other replicas', async () => {
+  it('revalidates the namespaces that other replicas have purged', async () => {
     const times = new PurgeTimes(new MemoryApi(), 'system');
-    const beforeMs = Date.now();
     const other = start(['disk'], true, true, times).catchUp;
+    await until(() => other.isDone);
     for (const limits of [{ namespace: 'shop' }, {}, { namespace: 'repeated', atMs: 1 }])
       await other.purge(purgeRequest({ tags: ['a'], ...limits }));
     const { catchUp, requests } = start(['disk'], true, true, times);
     await until(() => catchUp.isDone);
     expect(requests.slice(1).map(({ namespace }) => namespace)).to.deep.equal(['shop', undefined]);
-    for (const { atMs } of requests.slice(1)) expect(atMs).to.be.within(beforeMs, Date.now());
+    for (const { atMs } of requests) expect(atMs).to.equal(undefined);
+  });
+
+  it('notices a purge by a replica whose clock is behind, and dates known purges by its own clock', async () => {
+    const times = new PurgeTimes(new MemoryApi(), 'system');
+    const restart = async () => {
+      const { catchUp, requests } = start(['disk'], true, true, times);
+      await until(() => catchUp.isDone);
+      return { catchUp, limits: requests.slice(1).map(({ atMs }) => atMs) };
+    };
+    const first = await restart();
+    await times.record({ namespace: 'shop', atMs: 500_000 });
+    await clock.advance(30_000);
+    await until(async () => (await seenOf().read()).length === 1);
+    first.catchUp.stop();
+    const seenAtMs = clock.now();
+    await clock.advance(1_000);
+    expect((await restart()).limits).to.deep.equal([seenAtMs]);
+    await times.record({ namespace: 'shop', atMs: 400_000 });
+    expect((await restart()).limits).to.deep.equal([undefined]);
+    folder.write('disk.seen-purges-v1.json', '{"seen":[{"namespace":"shop","atMs":400000,"seenAtMs":7}]}');
+    expect((await restart()).limits).to.deep.equal([7]);
+    folder.write('disk.seen-purges-v1.json', '{"seen":[{"names');
+    expect((await restart()).limits).to.deep.equal([undefined]);
   });
 
   it('revalidates everything if the times of purges cannot be read', async () => {
