@@ -56,6 +56,25 @@ describe('PurgeLog', () => {
     expect(log.hasPurged({ uri: uris[0]!, tags: [scopeTag('cms/p')], namespace: 'cms' }, 0)).to.equal(true);
   });
 
+  const write = (value: string): Purge => ({ by: 'uri', value, isSoft: false, atMs: 0 });
+
+  it('keeps any number of writes from the fetches of another host', () => {
+    const log = logOf(2_048);
+    for (let i = 0; i < 20_000; i++) log.record(write(`http://b.test/${i}`));
+    expect(log.hasPurged({ uri: uris[0]!, tags: [], namespace: 'shop' }, 0)).to.equal(false);
+    expect(log.hasPurged({ uri: 'http://b.test/0', tags: [], namespace: 'shop' }, 0)).to.equal(true);
+  });
+
+  it('is exact for 30,000 writes to the same host and 2,000 tags, in a cache of 1 GiB', () => {
+    const log = logOf(1024 * 1024);
+    for (let i = 0; i < 30_000; i++) log.record(write(`http://a.test/${i}`));
+    for (let i = 0; i < 2_000; i++)
+      log.record({ by: 'tag', value: `t${i}`, namespace: 'shop', isSoft: false, atMs: 0 });
+    const isPurged = (path: string, tag: string) =>
+      log.hasPurged({ uri: `http://a.test/${path}`, tags: [tag], namespace: 'shop' }, 0);
+    expect([isPurged('a', 'a'), isPurged('0', 'a'), isPurged('a', 't0')]).to.deep.equal([false, true, true]);
+  });
+
   it("keeps one namespace's flood of purges from the fetches of another", () => {
     const log = logOf(2_048);
     for (let i = 0; i < 20_000; i++)
