@@ -247,6 +247,41 @@ const checks: readonly (readonly [name: string, check: () => void])[] = [
     },
   ],
   [
+    'OpenShift assigns the IDs, and given fields replace those of the security contexts',
+    () => {
+      assert.doesNotMatch(
+        JSON.stringify(ofKind('Deployment', 'openShift=true')),
+        /runAsUser|runAsGroup|fsGroup/,
+      );
+      const values = [
+        'podSecurityContext.runAsUser=1000680000',
+        'securityContext.readOnlyRootFilesystem=false',
+      ];
+      const pod = JSON.stringify(ofKind('Deployment', ...values));
+      for (const part of [
+        '"runAsUser":1000680000',
+        '"fsGroup":65532',
+        '"readOnlyRootFilesystem":false',
+        '"drop"',
+      ])
+        assert.ok(pod.includes(part), part);
+    },
+  ],
+  [
+    'node ports, TLS at the load balancer, and dual stack',
+    () => {
+      const values = ['nodePorts.https=30443', 'targetPorts.https=80', 'ipFamilyPolicy=PreferDualStack'];
+      const service = ofKind('Service', ...values.map((value) => `service.${value}`));
+      assert.partialDeepStrictEqual(service?.spec, {
+        ipFamilyPolicy: 'PreferDualStack',
+        ports: [
+          { port: 80, targetPort: 80 },
+          { port: 443, targetPort: 80, nodePort: 30_443 },
+        ],
+      });
+    },
+  ],
+  [
     'the NetworkPolicy is that of the kustomize component',
     () => {
       const [component] = manifests(

@@ -11,6 +11,11 @@ kind: Deployment
 replicas: 2
 # Listen on the node's ports 80 and 443. Use with kind: DaemonSet.
 hostNetwork: false
+# Leave the user and group IDs to the cluster, as OpenShift's restricted security context constraints require.
+openShift: false
+# Fields that replace those of the pod's and the container's security context.
+podSecurityContext: {}
+securityContext: {}
 
 # spec.controllerName of the GatewayClasses that this release serves. Two releases in one cluster need different ones.
 controllerName: trickstercache.org/gateway-controller
@@ -46,7 +51,14 @@ service:
   loadBalancerClass: ''
   loadBalancerSourceRanges: []
   externalTrafficPolicy: ''
-  # Listener ports other than 80 and 443, such as { name: web, port: 8080 }. Add protocol: UDP for UDP.
+  # PreferDualStack or RequireDualStack for IPv4 and IPv6.
+  ipFamilyPolicy: ''
+  ipFamilies: []
+  # Fixed node ports. By default, Kubernetes chooses them.
+  nodePorts: { http: null, https: null }
+  # The listener ports behind the Service's ports 80 and 443. If the load balancer terminates TLS, set https: 80.
+  targetPorts: { http: 80, https: 443 }
+  # Listener ports other than 80 and 443, such as { name: web, port: 8080 }, optionally with protocol, nodePort and targetPort.
   extraPorts: []
   # Installs an admission policy that rejects a patch that would remove 443/TCP while it adds or removes 443/UDP.
   protectHTTPS: true

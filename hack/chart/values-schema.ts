@@ -10,6 +10,7 @@ import { isRecord } from '../../src/shared/util/is-record.js';
 type JsonSchema = Readonly<Record<string, unknown>>;
 
 const TEXT_OR_NUMBER = { type: ['string', 'number', 'null'] };
+const PORT = { type: ['integer', 'null'], minimum: 1, maximum: 65_535 };
 
 /** Values whose default does not show what they accept. */
 const SPECIAL: Readonly<Record<string, JsonSchema>> = {
@@ -18,6 +19,9 @@ const SPECIAL: Readonly<Record<string, JsonSchema>> = {
   kind: { enum: ['Deployment', 'DaemonSet', 'StatefulSet'] },
   'service.type': { enum: ['LoadBalancer', 'NodePort', 'ClusterIP'] },
   'service.externalTrafficPolicy': { enum: ['', 'Cluster', 'Local'] },
+  'service.ipFamilyPolicy': { enum: ['', 'SingleStack', 'PreferDualStack', 'RequireDualStack'] },
+  'service.nodePorts': closedObject({ http: PORT, https: PORT }),
+  'service.targetPorts': closedObject({ http: PORT, https: PORT }),
   resources: closedObject({ requests: {}, limits: {}, claims: {} }),
   terminationGracePeriodSeconds: { type: ['integer', 'null'], minimum: 1 },
   'diskCache.maxSize': TEXT_OR_NUMBER,

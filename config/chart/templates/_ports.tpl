@@ -1,15 +1,20 @@
 {{- define "trickster-gateway.ports" -}}
-- { name: http, port: 80, targetPort: 80 }
-- { name: https, port: 443, targetPort: 443 }
+{{- $targets := .Values.service.targetPorts | default dict }}
+{{- $nodePorts := .Values.service.nodePorts | default dict }}
+{{- $ports := list (dict "name" "http" "port" 80 "targetPort" $targets.http "nodePort" $nodePorts.http) }}
+{{- $ports = append $ports (dict "name" "https" "port" 443 "targetPort" $targets.https "nodePort" $nodePorts.https) }}
 {{- if .Values.http3 }}
-- { name: http3, port: 443, targetPort: 443, protocol: UDP }
+{{- $ports = append $ports (dict "name" "http3" "port" 443 "protocol" "UDP" "nodePort" $nodePorts.https) }}
 {{- end }}
-{{- range .Values.service.extraPorts }}
+{{- range concat $ports (.Values.service.extraPorts | default list) }}
 - name: {{ .name }}
   port: {{ .port }}
-  targetPort: {{ .port }}
+  targetPort: {{ .targetPort | default .port }}
   {{- with .protocol }}
   protocol: {{ . }}
+  {{- end }}
+  {{- with .nodePort }}
+  nodePort: {{ . }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -12,13 +12,13 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
-  {{- range $key := list "externalIPs" "loadBalancerIP" "loadBalancerClass" "loadBalancerSourceRanges" "externalTrafficPolicy" }}
+  {{- range $key := list "externalIPs" "loadBalancerIP" "loadBalancerClass" "loadBalancerSourceRanges" "externalTrafficPolicy" "ipFamilyPolicy" "ipFamilies" }}
   {{- with index $.Values.service $key }}
   {{ $key }}: {{ toYaml . | nindent 4 }}
   {{- end }}
   {{- end }}
   selector: {{- include "trickster-gateway.selector" . | nindent 4 }}
-  ports: {{- include "trickster-gateway.ports" . | nindent 4 }}
+  ports: {{- include "trickster-gateway.ports" . | trim | nindent 4 }}
 ---
 # For Prometheus; no traffic passes through it.
 apiVersion: v1

@@ -57,23 +57,8 @@ spec:
       {{- if .Values.hostNetwork }}
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      # Ports below 1024 of a node need NET_BIND_SERVICE, which a container gives to root only.
-      securityContext:
-        runAsUser: 0
-        runAsGroup: 0
-        seccompProfile: { type: RuntimeDefault }
-      {{- else }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile: { type: RuntimeDefault }
-        sysctls:
-          # Listeners on ports below 1024 without any capability.
-          - name: net.ipv4.ip_unprivileged_port_start
-            value: '0'
       {{- end }}
+      securityContext: {{- include "trickster-gateway.podSecurityContext" . | nindent 8 }}
       containers:
         - name: trickster-gateway
           image: {{ printf "%s:%s" .Values.image.repository (include "trickster-gateway.text" (.Values.image.tag | default .Chart.AppVersion)) | quote }}
@@ -109,14 +94,7 @@ spec:
             periodSeconds: 2
             failureThreshold: 1
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-              {{- if .Values.hostNetwork }}
-              add: [NET_BIND_SERVICE]
-              {{- end }}
+          securityContext: {{- include "trickster-gateway.securityContext" . | nindent 12 }}
           volumeMounts:
             - { name: config, mountPath: /etc/trickster-gateway, readOnly: true }
             - { name: token, mountPath: /etc/trickster-gateway-token, readOnly: true }
