@@ -3,6 +3,7 @@ import { Value, type ValueError, ValueErrorType, ValuePointer } from '@sinclair/
 
 import { nearest } from '../shared/util/text/nearest.js';
 import { isValueSchema, memberOf, type NameFacts } from '../shared/formats/options/fields.js';
+import { adviceForTricksterKey } from './trickster-keys.js';
 
 /** One sentence for each faulty key: `mgmt.listen_prt: unknown key, did you mean listen_port?` */
 export function describeErrors(root: TSchema, values: unknown): readonly string[] {
@@ -41,6 +42,8 @@ function segmentsOf(path: string): string[] {
 }
 
 function describe(root: TSchema, { type, path, schema, value }: ValueError): string {
+  const advice = adviceForTricksterKey(segmentsOf(path));
+  if (advice !== undefined) return advice;
   if (type === ValueErrorType.ObjectAdditionalProperties) return unknownKey(root, segmentsOf(path));
   if (type === ValueErrorType.ObjectRequiredProperty) return 'is missing';
   if (type === ValueErrorType.ArrayMinItems) return 'must not be empty';
