@@ -1427,7 +1427,7 @@ spec:
                           properties:
                             url:
                               description: A URL, or a path on the requested host. {host}, {scheme}, {method}, {path} and {url} are replaced
-                                with the request's values.
+                                with the request's values, and {$name} with a variable of nginx.authSnippet.
                               minLength: 1
                               maxLength: 2048
                               pattern: ^(https?://|/)[!-~]*$

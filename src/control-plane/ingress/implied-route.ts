@@ -1,4 +1,5 @@
 import { isBelowPath } from '../../shared/formats/http/paths.js';
+import { ROUTE_VARIABLE } from './annotations/nginx/request-variables.js';
 import type { Service } from '../apis/core/index.js';
 import type { HttpRouteFilter } from '../apis/gateway/http-filter.js';
 import type { HttpHeaderMatch } from '../apis/gateway/http-route.js';
@@ -246,8 +247,6 @@ interface Location {
   readonly backend: IngressBackend;
 }
 
-const VARIABLE = /\$\{?(namespace|ingress_name|service_name|service_port)\b\}?/g;
-
 /** The filters of an Ingress for one backend, with `$service_name` and similar variables filled in. */
 function filtersAt(location: Location, filters: readonly HttpRouteFilter[] = []): readonly HttpRouteFilter[] {
   return filters.map((filter) => {
@@ -255,7 +254,7 @@ function filtersAt(location: Location, filters: readonly HttpRouteFilter[] = [])
     if (!set?.some(({ value }) => value.includes('$'))) return filter;
     const named = set.map(({ name, value }) => ({
       name,
-      value: value.replace(VARIABLE, (_text, variable: string) => valueOf(variable, location)),
+      value: value.replace(ROUTE_VARIABLE, (_text, variable: string) => valueOf(variable, location)),
     }));
     return { ...filter, requestHeaderModifier: { ...filter.requestHeaderModifier, set: named } };
   });

@@ -31,6 +31,11 @@ data: {X-Shop: toys}
     '{auth-url: "https://$host/oauth2/auth", auth-signin: "https://$host/oauth2/start?rd=$escaped_request_uri"}',
   );
   fixture.ingress('oauth2', '{}', { host: 'sign-in.test', service: auth, paths: { '/oauth2': 'Prefix' } });
+  const vouch = fixture.ingress(
+    'vouch',
+    `{${url}, auth-signin: "https://login.test/?url=$scheme://$http_host$request_uri&status=$auth_status&a=\${arg_a}b", auth-snippet: "auth_request_set $auth_status $upstream_status;"}`,
+  );
+  const misspelled = fixture.ingress('misspelled', `{${url}, auth-signin: "https://login.test/?e=$hosts"}`);
   const elsewhere = fixture.ingress('elsewhere', `{${url}, auth-signin: "https://login.test/"}`);
   const remembered = fixture.ingress(
     'remembered',
@@ -80,6 +85,15 @@ data: {X-Shop: toys}
     expect((await elsewhere.sendRequest('/toys')).headers.location).to.equal(
       'https://login.test/?rd=http%3A%2F%2Felsewhere.test%2Ftoys',
     );
+  });
+
+  it('fills any variable into the sign-in URL, and reports an unknown one', async () => {
+    expect((await vouch.sendRequest('/?a=1')).headers.location).to.equal(
+      'https://login.test/?url=http%3A%2F%2Fvouch.test%2F%3Fa%3D1&status=401&a=1b',
+    );
+    expect(vouch.problems()).to.deep.equal([]);
+    expect(misspelled.problems()).to.match(/auth-signin.*\$hosts is not available/);
+    expect((await misspelled.sendRequest()).status).to.equal(302);
   });
 
   it('understands what its services request', async () => {

@@ -18,6 +18,7 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
   );
   const custom = fixture.ingress('custom', '{custom-headers: shop/headers, proxy-buffer-size: 8k}');
   const lost = fixture.ingress('lost', 'custom-headers: other/headers');
+  const tenant = fixture.ingress('tenant', '{upstream-vhost: $arg_t.$host, app-root: /$arg_t/start}');
   const mesh = fixture.ingress('mesh', 'upstream-vhost: $service_name.$namespace.svc.cluster.local');
 
   before(() => fixture.start());
@@ -60,6 +61,12 @@ data: {X-Frame-Options: DENY, X-Price: '$5'}
     const [requests] = mesh.service.requests;
     expect(requests?.headers.host).to.equal('mesh.shop.svc.cluster.local');
     expect(requests?.headers['x-forwarded-host']).to.equal('mesh.test');
+  });
+
+  it('evaluate the variables of a request in upstream-vhost and app-root', async () => {
+    await tenant.sendRequest('/page?t=blue');
+    expect(tenant.service.requests.at(-1)?.headers.host).to.equal('blue.tenant.test');
+    expect((await tenant.sendRequest('/?t=blue')).headers.location).to.equal('http://tenant.test/blue/start');
   });
 
   it('send backends the client address, whatever the client claims', async () => {

@@ -98,7 +98,7 @@ export const serviceSchema = Type.Optional(
               pattern: '^(https?://|/)[!-~]*$',
               form: 'a URL such as "https://login.example.com/start", or a path such as "/oauth2/start"',
               description:
-                "A URL, or a path on the requested host. {host}, {scheme}, {method}, {path} and {url} are replaced with the request's values.",
+                "A URL, or a path on the requested host. {host}, {scheme}, {method}, {path} and {url} are replaced with the request's values, and {$name} with a variable of nginx.authSnippet.",
             }),
             parameter: text(
               'The query parameter for the return URL, unless url contains {path} or {url}. Defaults to rd.',

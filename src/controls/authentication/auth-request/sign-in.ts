@@ -4,7 +4,7 @@ export interface SignIn {
   /**
    * The sign-in URL: absolute, or a path on the requested host. `{host}`, `{scheme}`, `{method}`, `{path}`
    * and `{url}` are replaced with the values of the request. The last two are encoded for use in a query
-   * string.
+   * string. `{$name}` is replaced with a variable of the policy's nginx snippets.
    */
   readonly url: string;
   /** The query parameter that receives the return URL, unless `url` already has it. */
@@ -23,7 +23,11 @@ export function isNavigation({ request }: AuthExchange): boolean {
 }
 
 /** The redirect location for a client that must sign in. */
-export function signInLocation({ url, parameter }: SignIn, exchange: AuthExchange): string {
+export function signInLocation(
+  { url, parameter }: SignIn,
+  exchange: AuthExchange,
+  variable?: (name: string) => string,
+): string {
   const { scheme, authority } = exchange.client;
   const back = encoded(`${scheme}://${authority}${exchange.originalPath}`);
   const values = new Map([
@@ -33,7 +37,9 @@ export function signInLocation({ url, parameter }: SignIn, exchange: AuthExchang
     ['path', encoded(exchange.originalPath)],
     ['url', back],
   ]);
-  const location = url.replace(/\{(\w+)\}/g, (whole, name: string) => values.get(name) ?? whole);
+  const location = url.replace(/\{(\$?\w+)\}/g, (whole, name: string) =>
+    name.startsWith('$') ? (variable?.(name.slice(1)) ?? whole) : (values.get(name) ?? whole),
+  );
   if (/\{(path|url)\}/.test(url) || hasParameter(url, parameter)) return location;
   return `${location}${url.includes('?') ? '&' : '?'}${encodeURIComponent(parameter)}=${back}`;
 }

@@ -217,7 +217,7 @@ export class ServiceAuthenticator implements Authenticator {
     const { fields } = outcome;
     if (status < 300) return this.#admission(fields, run);
     return status === 401 && signIn && isNavigation(exchange)
-      ? redirection(signInLocation(signIn, exchange), fields)
+      ? redirection(signInLocation(signIn, exchange, run?.variable), fields)
       : refusal(outcome);
   }
 

@@ -46,6 +46,10 @@ export class AuthSnippetRun {
     exportVariables(response, this.#settings, this.#state);
   }
 
+  /** The value of a variable, for a URL. */
+  readonly variable = (name: string): string =>
+    cpuMeter.run(this.#state.exchange, () => toTargetText(this.#state.get(name.toLowerCase())));
+
   /** The values that the location of the same policy gives these headers. */
   identity(names: readonly string[]): readonly string[] {
     return this.#selection && names.length > 0 ? expandIdentity(names, this.#selection) : [];

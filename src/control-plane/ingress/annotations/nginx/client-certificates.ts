@@ -80,8 +80,8 @@ function readHeaders(annotations: AnnotationReader): NonNullable<ClientCertifica
 /** The URL must be absolute, because refused clients could not open a page on the same host. */
 function readErrorPage(annotations: AnnotationReader): Pick<ClientCertificateRequirement, 'refusalURL'> {
   const refusalURL = annotations.matching('auth-tls-error-page', {
-    form: /^https?:\/\/[!-~]{1,2000}$/,
-    what: 'absolute URL, so refused clients get 400',
+    form: /^https?:\/\/[!-#%-~]{1,2000}$/,
+    what: 'absolute URL without variables, so refused clients get 400',
   });
   return refusalURL === undefined ? {} : { refusalURL };
 }

@@ -111,7 +111,7 @@ export function readExternalAuth(
   const signIn = readSignIn(annotations);
   const cache = readAuthCache(annotations, ingress);
   const url = readAuthUrl(annotations, context);
-  const snippets = readRequest(annotations, url, context);
+  const snippets = [...readRequest(annotations, url, context), ...signInVariables(annotations, signIn)];
   if (!url) return undefined;
   const bad = responseHeaders?.find((name) => !HEADER.test(name));
   if (bad !== undefined)
@@ -159,12 +159,22 @@ function readRequest(
 
 /** nginx variables and their placeholders in `signIn.url`. */
 const PLACEHOLDERS: readonly (readonly [RegExp, string])[] = [
-  [/\$(?:pass_access_)?scheme:\/\/\$(?:best_http_|http_)?host\$(?:escaped_)?request_uri/g, '{url}'],
-  [/\$(?:escaped_)?request_uri/g, '{path}'],
-  [/\$(?:pass_access_)?scheme/g, '{scheme}'],
-  [/\$(?:(?:best_http_|http_)?host|server_name)/g, '{host}'],
-  [/\$request_method/g, '{method}'],
+  [/\$(?:pass_access_)?scheme:\/\/\$(?:best_http_|http_)?host\$(?:escaped_)?request_uri\b/g, '{url}'],
+  [/\$(?:escaped_)?request_uri\b/g, '{path}'],
+  [/\$(?:pass_access_)?scheme\b/g, '{scheme}'],
+  [/\$(?:(?:best_http_|http_)?host|server_name)\b/g, '{host}'],
+  [/\$request_method\b/g, '{method}'],
+  [/\$(?:\{(\w+)\}|(\w+))/g, '{$$$1$2}'],
 ];
+const SIGN_IN_VARIABLE = /\{\$\w+\}/g;
+
+/** A directive that reads the other variables of the sign-in URL, so that the compiler reports an unknown one. */
+function signInVariables(annotations: AnnotationReader, signIn: Service['signIn']): readonly SnippetPart[] {
+  const variables = signIn?.url.match(SIGN_IN_VARIABLE)?.map((placeholder) => placeholder.slice(1, -1));
+  if (!variables) return [];
+  const directives = [toDirective('auth_request_set', '$auth_signin', variables.join(' '))];
+  return [{ context: 'auth', origin: annotations.originOf('auth-signin'), directives }];
+}
 
 /** `auth-signin` and `auth-signin-redirect-param`. */
 function readSignIn(
@@ -180,10 +190,11 @@ function readSignIn(
     // A path alone is on the host of the request.
     .replace(/^(https|\{scheme\}):\/\/\{host\}(?=\/)/, '')
     .replace(/^\{scheme\}:/, 'https:');
-  if (/^(https?:\/\/|\/)[^\s$]*$/.test(url)) return { url, ...(parameter !== undefined && { parameter }) };
+  if (/^(https?:\/\/|\/)[^\s$]*$/.test(url.replace(SIGN_IN_VARIABLE, '')))
+    return { url, ...(parameter !== undefined && { parameter }) };
   annotations.refuse(
     'auth-signin',
-    `"${text}" is not a supported URL: use no variables but $host, $scheme, $request_method and $escaped_request_uri`,
+    `"${text}" is not a supported URL: begin it with http://, https://, $scheme:// or /`,
   );
   return undefined;
 }

@@ -1,8 +1,10 @@
 import type { Cors, HttpMethod } from '../../../apis/gateway/http-filter.js';
 import type { Ingress } from '../../../apis/ingress/index.js';
+import { toDirective } from '../../../snippets/parse-directives.js';
 import type { AnnotationReader } from '../annotation-reader.js';
 import type { ReadingContext } from '../dialect.js';
 import type { IngressFeatures } from '../ingress-features.js';
+import { ROUTE_VARIABLE } from './request-variables.js';
 import { readConfigMapData } from './references.js';
 
 const BLOCKED_HEADERS = { 'block-user-agents': 'User-Agent', 'block-referers': 'Referer' };
@@ -73,24 +75,26 @@ export function readHeaders(
   context: ReadingContext,
 ): IngressFeatures {
   const set = customHeaders(annotations, context);
+  const { filters = [], ...others } = readUpstreamHost(annotations);
+  const forResponses = { type: 'ResponseHeaderModifier', responseHeaderModifier: { set } } as const;
+  return { ...others, filters: [...(set.length > 0 ? [forResponses] : []), ...filters] };
+}
+
+function readUpstreamHost(annotations: AnnotationReader): IngressFeatures {
   const host = annotations.text('upstream-vhost');
-  const isHost = host !== undefined && HOST.test(host);
-  if (host !== undefined && !isHost) annotations.refuse('upstream-vhost', `"${host}" is not a valid host`);
-  return {
-    filters: [
-      ...(set.length > 0
-        ? [{ type: 'ResponseHeaderModifier', responseHeaderModifier: { set } } as const]
-        : []),
-      ...(isHost
-        ? [
-            {
-              type: 'RequestHeaderModifier',
-              requestHeaderModifier: { set: [{ name: 'Host', value: host }] },
-            } as const,
-          ]
-        : []),
-    ],
-  };
+  if (host === undefined) return {};
+  if (!HOST.test(host)) {
+    annotations.refuse('upstream-vhost', `"${host}" is not a valid host`);
+    return {};
+  }
+  if (host.replace(ROUTE_VARIABLE, '').includes('$')) {
+    const directives = [toDirective('proxy_set_header', 'Host', host)];
+    return {
+      snippets: [{ context: 'location', origin: annotations.originOf('upstream-vhost'), directives }],
+    };
+  }
+  const set = [{ name: 'Host', value: host }];
+  return { filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { set } }] };
 }
 
 /** These are often security headers such as `Content-Security-Policy`, so the Ingress fails closed without them. */

@@ -15,14 +15,22 @@ export function readRedirects(annotations: AnnotationReader): IngressFeatures {
 
   if (temporal && permanent)
     annotations.unsupported('permanent-redirect', 'is overridden by temporal-redirect');
+  const redirect = temporal ?? permanent;
+  const root = readAppRoot(annotations);
+  const snippets = [...(root.snippets ?? []), ...(redirect?.snippets ?? [])];
+  return { ...readForm(annotations), ...redirect, ...root, ...(snippets.length > 0 && { snippets }) };
+}
+
+function readAppRoot(annotations: AnnotationReader): IngressFeatures {
   const appRoot = annotations.text('app-root');
-  const isPath = appRoot?.startsWith('/') ?? false;
-  if (appRoot !== undefined && !isPath) annotations.refuse('app-root', `must be a path, not "${appRoot}"`);
-  return {
-    ...readForm(annotations),
-    ...(temporal ?? permanent),
-    ...(appRoot !== undefined && isPath && { appRoot }),
-  };
+  if (appRoot === undefined) return {};
+  if (!appRoot.startsWith('/')) {
+    annotations.refuse('app-root', `must be a path, not "${appRoot}"`);
+    return {};
+  }
+  if (!appRoot.includes('$')) return { appRoot };
+  const directives = [toDirective('rewrite', '^/$', `$scheme://$http_host${appRoot}?`, 'redirect')];
+  return { snippets: [{ context: 'location', origin: annotations.originOf('app-root'), directives }] };
 }
 
 /** `relative-redirects` and `preserve-trailing-slash`. The slash is kept by default, because it is part of the path. */

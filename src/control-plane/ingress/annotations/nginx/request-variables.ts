@@ -22,3 +22,6 @@ export function requestKeyOf(variable: string): string | undefined {
   if (kind === 'cookie') return `cookie:${name}`;
   return kind === 'arg' ? `query:${name}` : undefined;
 }
+
+/** The variables that are the same for all requests of a path, and so need no snippet. */
+export const ROUTE_VARIABLE = /\$\{?(namespace|ingress_name|service_name|service_port)\b\}?/g;
