@@ -66,7 +66,7 @@ export interface PolicyField<Spec = unknown, Settings = unknown> extends SpecChe
   /** Replaces references to other objects with their content. Without it, the settings are the field as written. */
   resolve?(spec: Spec, references: References): Settings;
   /** Why a valid field has no effect. The message begins with the field's path. */
-  warning?(spec: Spec): string | undefined;
+  warning?(spec: Spec, policy: object): string | undefined;
   /** The other fields of the policy that this control applies itself, so that they build nothing. */
   absorbs?(settings: NoInfer<Settings>): readonly string[];
   build(settings: NoInfer<Settings>, context: PolicyContext): readonly AccessControl[];

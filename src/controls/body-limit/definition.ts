@@ -21,6 +21,8 @@ export const bodyLimit = defineControl({
   policy: policyField({
     field: 'requestBody',
     schema: policySchema,
+    warning: ({ maxSize }) =>
+      maxSize === undefined ? 'spec.requestBody has no maxSize, so it limits nothing' : undefined,
     build: ({ maxSize = '' }, { id }) => {
       const maxBytes = parseSize(maxSize);
       if (maxBytes === undefined) return [];

@@ -43,10 +43,14 @@ export function toIpAcl(key: string, input: IpAclInput): IpAcl {
 const DENIES_NOBODY =
   'allows every client: list networks in deny, or list them in allow without default: allow';
 
+const EVERY_ADDRESS = ['0.0.0.0/0', '::/0'];
+
 /** A deny list in a file or ConfigMap counts even while it is empty. */
 function deniesNobody(input: IpAclInput, allowSource: unknown, denySource: unknown): boolean {
   const acl = toIpAcl('', { ...input, ...(allowSource !== undefined && { allow: [] }) });
-  return acl.default === 'allow' && acl.deny.length === 0 && denySource === undefined;
+  const allowsAll =
+    acl.default === 'allow' || EVERY_ADDRESS.every((network) => input.allow?.includes(network));
+  return allowsAll && acl.deny.length === 0 && denySource === undefined;
 }
 
 const networksFrom = (description: string) =>

@@ -7,6 +7,7 @@ import { describeSnippetProblem } from '../../control-plane/snippets/describe-pr
 import { type Directive, parseDirectives } from '../../control-plane/snippets/parse-directives.js';
 import { ServerSource, sourceIn } from '../../control-plane/snippets/server-source.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
+import { isRecord } from '../../shared/util/is-record.js';
 import {
   defineControl,
   type PolicyContext,
@@ -99,6 +100,7 @@ export const nginxSnippets = defineControl({
   policy: resolvedField({
     field: 'nginx',
     schema: policySchema,
+    warning: warningOf,
     resolve: (spec, references) => {
       const settings = readNginxSettings(spec, references);
       if (typeof settings === 'string') throw new Unresolved(settings);
@@ -114,6 +116,21 @@ export const nginxSnippets = defineControl({
         : [],
   }),
 });
+
+function warningOf(spec: NginxSpec, policy: object): string | undefined {
+  if (Object.keys(spec).length === 0) return 'spec.nginx has no settings, so it restricts nothing';
+  const { httpSnippet, locationSnippet, authSnippet, serverSnippets = [] } = spec;
+  const texts = [
+    ...Object.entries({ httpSnippet, locationSnippet, authSnippet }),
+    ...serverSnippets.map((entry, index) => [`serverSnippets[${index}].snippet`, entry.snippet] as const),
+  ];
+  const [empty] = texts.find(([, text]) => text?.split('\n').every((line) => /^\s*(#|$)/.test(line))) ?? [];
+  if (empty !== undefined) return `spec.nginx.${empty} has no directives, so it restricts nothing`;
+  const authentication: unknown = Reflect.get(policy, 'authentication');
+  return authSnippet !== undefined && !(isRecord(authentication) && 'service' in authentication)
+    ? 'spec.nginx.authSnippet has no effect without authentication.service in the same policy'
+    : undefined;
+}
 
 /** A backend that cannot be used closes only its own locations. */
 function resolveBackends(

@@ -92,7 +92,7 @@ function ineffectiveParts(
   return [
     ...unmatchedSelectors,
     ...(isEmpty ? ['spec has targets but no settings, so the policy restricts nothing'] : []),
-    ...controlFieldsOf(spec).flatMap(([field, value]) => field.warning?.(value) ?? []),
+    ...controlFieldsOf(spec).flatMap(([field, value]) => field.warning?.(value, spec) ?? []),
   ];
 }
 
