@@ -1,28 +1,64 @@
+import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
 import { KINDS } from '../apis/kinds.js';
-import type { FileProblem } from './file-problem.js';
+import { type FileProblem, problemNameOf } from './file-problem.js';
 import type { FilesState } from './files-state.js';
 import { DEFAULT_NAMESPACE, objectKey } from './object-key.js';
-import { hasAccessControl, resembles } from './restrictions.js';
+import { hasAccessControl, objectRestricts, resembles } from './restrictions.js';
 
 /** The problems that may open a route if there is no last valid version to serve, as at the start. */
 export function lostRestrictions(state: FilesState): readonly FileProblem[] {
   return state.problems.filter((problem) => problem.mayRestrict === true || isLostTarget(problem, state));
 }
 
-/** The requests of a protected route that is invalid would go to a broader route, without the policy. */
+type Identity = NonNullable<FileProblem['object']>;
+
+/** The requests of a protected route that is invalid, or whose parent is, would go to a broader route, without the policy. */
 function isLostTarget({ object }: FileProblem, { cluster, objects }: FilesState): boolean {
   if (!object) return false;
   const { kind, name, namespace } = object;
   if (name !== undefined && objects.has(objectKey(kind, namespace ?? DEFAULT_NAMESPACE, name))) return false;
-  // The mistake may be in the kind, the name or the namespace, so a missing one matches every target.
-  const isKnown = KINDS.some((description) => description.kind === kind);
-  const hasKind = (target: { readonly kind: string }): boolean =>
-    isKnown ? target.kind === kind : kind === 'object' || resembles(kind, [target.kind]);
+  return isTarget(object, cluster) || hasProtectedChild(object, cluster);
+}
+
+function isTarget(object: Identity, cluster: ClusterSnapshot): boolean {
   return [...cluster.TricksterTrafficPolicy.values()].some(
-    ({ metadata, spec, spec: { targetRefs = [], targetSelectors = [] } }) =>
-      (namespace === undefined || metadata.namespace === namespace) &&
+    ({ metadata: { namespace }, spec, spec: { targetRefs = [], targetSelectors = [] } }) =>
       hasAccessControl(spec) &&
-      (targetRefs.some((target) => hasKind(target) && target.name === (name ?? target.name)) ||
-        targetSelectors.some(hasKind)),
+      (targetRefs.some(({ kind, name }) => mayBe(object, { kind, name, namespace })) ||
+        targetSelectors.some(({ kind }) => mayBe(object, { kind, namespace }))),
+  );
+}
+
+function hasProtectedChild(parent: Identity, cluster: ClusterSnapshot): boolean {
+  const children = [
+    ...[...cluster.HTTPRoute.values(), ...cluster.GRPCRoute.values()].map(
+      (route) => [route, route.spec.parentRefs ?? []] as const,
+    ),
+    // Only a Gateway is the parent of a ListenerSet, which also ends the recursion.
+    ...(parent.kind === 'ListenerSet' ? [] : [...cluster.ListenerSet.values()]).map(
+      (set) => [set, [set.spec.parentRef]] as const,
+    ),
+  ];
+  return children.some(([child, refs]) => {
+    const isChild = refs.some(({ kind, name, namespace = child.metadata.namespace }) =>
+      mayBe(parent, { kind, name, namespace }),
+    );
+    if (!isChild) return false;
+    const identity = problemNameOf(child);
+    return (
+      objectRestricts(child) ||
+      isTarget(identity, cluster) ||
+      (child.kind === 'ListenerSet' && hasProtectedChild(identity, cluster))
+    );
+  });
+}
+
+/** The mistake may be in the kind, the name or the namespace of `object`, so a missing one matches every reference. */
+function mayBe({ kind, name, namespace }: Identity, reference: Identity): boolean {
+  const isKnown = KINDS.some((description) => description.kind === kind);
+  return (
+    (isKnown ? reference.kind === kind : kind === 'object' || resembles(kind, [reference.kind])) &&
+    (namespace === undefined || reference.namespace === namespace) &&
+    (name === undefined || (reference.name ?? name) === name)
   );
 }

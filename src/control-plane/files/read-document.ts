@@ -289,9 +289,10 @@ const CAUSES: readonly (readonly [line: RegExp, message: string])[] = [
  * Replaces an invalid policy that would restrict access, so that its targets fail closed until it is fixed.
  * Undefined for other objects, and if the targets cannot be determined.
  */
-function closingPolicy({ kind, apiVersion, metadata, spec }: RawObject): AnyObject | undefined {
+function closingPolicy(raw: RawObject): AnyObject | undefined {
+  const { kind, apiVersion, metadata, spec } = raw;
   if (kind !== 'TricksterTrafficPolicy' || !isRecord(spec) || !isRecord(metadata)) return undefined;
-  if (!objectRestricts({ kind, spec })) return undefined;
+  if (!objectRestricts(raw)) return undefined;
   const { name, namespace } = metadata;
   const targetRefs = usableTargets(spec['targetRefs'] ?? spec['targetRef']);
   // An invalid selector closes all objects of its kind.

@@ -2,6 +2,7 @@
 import { isRecord } from '../../shared/util/is-record.js';
 import { someField } from '../../shared/util/some-field.js';
 import { nearest } from '../../shared/util/text/nearest.js';
+import { cachePolicySettings } from '../apis/policy/trickster-cache-policy.js';
 import { ACCESS_CONTROL_FIELDS, ROUTE_FIELDS } from '../apis/policy/traffic/trickster-traffic-policy.js';
 import { ACCESS_ROLES } from '../apis/source-gaps.js';
 import { fieldPath, type FieldProblem, itemPath } from '../apis/validation/field-problem.js';
@@ -25,6 +26,11 @@ const HARMLESS_CACHE_FIELDS = [
   'resultHeader',
 ];
 
+const RESTRICTING_CACHE_FIELDS = Object.keys(cachePolicySettings).filter(
+  (field) => !HARMLESS_CACHE_FIELDS.includes(field),
+);
+const OBJECT_FIELDS = ['apiVersion', 'kind', 'metadata', 'spec', 'status'];
+
 /** Whether a document that cannot be parsed may hold a restriction. A manifest may, unless its kind shows otherwise. */
 export function textMayRestrict(text: string): boolean {
   const kinds = Array.from(text.matchAll(/^kind: +["']?(\w+)/gm), ([, kind = '']) => kind);
@@ -38,14 +44,46 @@ export function textMayRestrict(text: string): boolean {
   );
 }
 
-/** Whether an invalid object has a restriction of its own. `kind` is the intended one, if the object's own is wrong. */
+/**
+ * Whether an invalid object has a restriction of its own. One counts at any depth, because the mistake may be its
+ * indentation or the name of a key above it.
+ *
+ * @param kind the intended one, if the object's own is wrong.
+ */
 export function objectRestricts(raw: RawObject, kind = raw['kind']): boolean {
   const { spec } = raw;
   if (kind === 'BackendTLSPolicy' || isPolicyWithoutKind(raw)) return true;
-  if (kind === 'TricksterCachePolicy')
-    return !isRecord(spec) || !Object.entries(spec).every(isHarmlessCacheSetting);
-  if (kind === 'TricksterTrafficPolicy') return !isRecord(spec) || Object.keys(spec).some(fieldMayRestrict);
-  return accessAnnotationsOf(raw, kind).length > 0 || (isRecord(spec) && specRestricts(spec, kind));
+  if (kind === 'TricksterCachePolicy' || kind === 'TricksterTrafficPolicy')
+    return !isRecord(spec) || policyRestricts(raw, spec, kind);
+  return (
+    someField(raw, (field, value) => isAccessAnnotation(field, kind) || isGuardFilter(field, value)) ||
+    (isRecord(spec) && specRestricts(spec, kind))
+  );
+}
+
+function policyRestricts(raw: RawObject, spec: RawObject, kind: string): boolean {
+  if (Object.keys(raw).some((field) => !OBJECT_FIELDS.includes(field))) return true;
+  if (kind === 'TricksterTrafficPolicy')
+    return (
+      Object.keys(spec).some(fieldMayRestrict) ||
+      someField(raw, (field) => isAnyOf(field, ACCESS_CONTROL_FIELDS))
+    );
+  return (
+    !Object.entries(spec).every(isHarmlessCacheSetting) ||
+    someField(
+      raw,
+      (field, value) => isAnyOf(field, RESTRICTING_CACHE_FIELDS) && !isHarmlessCacheSetting([field, value]),
+    )
+  );
+}
+
+function isAnyOf(field: string, known: readonly string[]): boolean {
+  return known.some((one) => one.toLowerCase() === field.toLowerCase());
+}
+
+function isGuardFilter(field: string, value: unknown): boolean {
+  if (field === 'type') return value === 'ExternalAuth' || value === 'ExtensionRef';
+  return field === 'externalAuth' || field === 'extensionRef';
 }
 
 function isPolicyWithoutKind({ kind, spec }: RawObject): boolean {
@@ -54,25 +92,14 @@ function isPolicyWithoutKind({ kind, spec }: RawObject): boolean {
 
 function specRestricts(spec: RawObject, kind: unknown): boolean {
   const rules = kind === 'HTTPRoute' || kind === 'GRPCRoute' ? spec['rules'] : undefined;
-  return (
-    hasAccessControl(spec) ||
-    someField(
-      spec,
-      (field, value) => field === 'type' && (value === 'ExternalAuth' || value === 'ExtensionRef'),
-    ) ||
-    someField(spec, (field) => field === 'externalAuth' || field === 'extensionRef') ||
-    (Array.isArray(rules) && rules.filter(isRecord).some(isBlockingRule))
-  );
+  return hasAccessControl(spec) || (Array.isArray(rules) && rules.filter(isRecord).some(isBlockingRule));
 }
 
 function isHarmlessCacheSetting([field, value]: readonly [string, unknown]): boolean {
   if (field === 'handler') return String(value).toLowerCase() === 'proxycache';
   if (field === 'freshness') return isRecord(value) && Object.entries(value).every(isHarmlessCacheSetting);
   // A lifetime of 0 turns caching off.
-  return (
-    HARMLESS_CACHE_FIELDS.some((one) => one.toLowerCase() === field.toLowerCase()) &&
-    !/^"?0[a-z]*"?$/.test(JSON.stringify(value))
-  );
+  return isAnyOf(field, HARMLESS_CACHE_FIELDS) && !/^"?0[a-z]*"?$/.test(JSON.stringify(value));
 }
 
 /** A rule without backends keeps its requests from a broader rule, and a redirect to HTTPS keeps them from clear text. */
@@ -161,7 +188,9 @@ function accessAnnotationsOf(
   kind: unknown,
 ): readonly (readonly [string, unknown])[] {
   const annotations = isRecord(metadata) && isRecord(metadata['annotations']) ? metadata['annotations'] : {};
-  return Object.entries(annotations).filter(([name]) =>
-    kind === 'Ingress' ? ACCESS_ANNOTATION.test(name) : name === REQUIRED_POLICIES,
-  );
+  return Object.entries(annotations).filter(([name]) => isAccessAnnotation(name, kind));
+}
+
+function isAccessAnnotation(name: string, kind: unknown): boolean {
+  return kind === 'Ingress' ? ACCESS_ANNOTATION.test(name) : name === REQUIRED_POLICIES;
 }

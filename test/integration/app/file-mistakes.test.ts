@@ -31,6 +31,12 @@ const proxyRoute = (name: string, more = ''): string =>
 const ALLOW = 'ipACL: {allow: [192.0.2.0/24]}';
 const ACL = policy(ALLOW);
 const BROKEN = ACL.replace('/24]', '/24');
+const BROKEN_SET = object(
+  'ListenerSet',
+  'set',
+  'parentRef: {name: web}, listeners: [{name: a, port: 80, protocl: HTTP}]',
+);
+const SET_PARENT = 'parentRefs: [{kind: ListenerSet, name: set}]';
 const SITE = [
   object('GatewayClass', 'ours', 'controllerName: trickstercache.org/gateway-controller'),
   object('Gateway', 'web', 'gatewayClassName: ours, listeners: [{name: http, port: 8080, protocol: HTTP}]'),
@@ -105,12 +111,35 @@ describe('mistakes in files', () => {
     'no group': ACL.replace('trickstercache.org/', ''),
     'no version': ACL.replace('/v1alpha1', ''),
     'a wrong group': ACL.replace('trickstercache.org', 'trickster.io'),
+    'a misspelled key above the annotations of an Ingress':
+      'apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: a, annotation: {nginx.ingress.kubernetes.io/whitelist-source-range: 192.0.2.0/24}}\nspec: {defaultBackend: {service: {name: a, port: {number: 80}}}}',
+    'a cache bypass beside spec': `${cachePolicy('maxTTL: 1m')}bypass: {cookies: ["*"]}\n`,
+    'a cache bypass below a target': cachePolicy('').replace('shop}', 'shop, bypass: {cookies: ["*"]}}'),
+    'an invalid ListenerSet with a protected route': `${ACL}---\n${BROKEN_SET}---\n${proxyRoute('shop', SET_PARENT)}`,
+    'an invalid Gateway above that ListenerSet': [
+      ACL,
+      object('Gateway', 'web', 'gatewayClass: ours'),
+      BROKEN_SET.replace('protocl', 'protocol'),
+      proxyRoute('shop', SET_PARENT),
+    ].join('---\n'),
     'an invalid route with ExternalAuth': route('shop').replace('RequestRedirect', 'ExternalAuth'),
   }))
     it(`may hide a restriction with ${name}`, () => {
       directory.write('a.yaml', text);
       expect(lost()).to.match(/a\.yaml:\d+/);
     });
+
+  it('close the targets of an ACL with any indentation', () => {
+    for (const text of [
+      `${policy('')}${ALLOW}\n`,
+      policy('').replace('shop}', `shop, ${ALLOW}}`),
+      policy(`compression: {${ALLOW}}`),
+    ]) {
+      directory.write('a.yaml', text);
+      const [standIn] = readFiles([directory.path]).cluster.TricksterTrafficPolicy.values();
+      expect(standIn?.spec.ipACL, text).to.include({ default: 'deny', status: 500 });
+    }
+  });
 
   it('may hide a restriction in a directory that cannot be read', () => {
     directory.write('policies/acl.yaml', ACL);
@@ -143,6 +172,7 @@ describe('mistakes in files', () => {
     directory.write('service.yaml', 'apiVersion: v1\nkind: Service\nspec: [');
     directory.write('values.yaml', '# a kind of list\nlist: [');
     directory.write('route.yaml', proxyRoute('public', 'hostname: a'));
+    directory.write('set.yaml', `${BROKEN_SET}---\n${proxyRoute('open', SET_PARENT)}`);
     directory.write('typo.yaml', proxyRoute('typo').replace('backendRefs', 'backendRef'));
     directory.write('cache.yaml', cachePolicy('handler: proxycache\n  freshness: {maxTtl: 1m}'));
     directory.write('acl.yaml', ACL.replace('ipACL', 'ipAcl'));
@@ -175,6 +205,11 @@ describe('mistakes in files', () => {
       'has no value',
     ],
     [policy('ipACL: {}'), 6, 'spec.ipACL allows every client'],
+    [policy("ipACL: {allow: [0.0.0.0/0, '::/0']}"), 6, 'allows every client'],
+    [policy('nginx: {}'), 6, 'spec.nginx has no settings'],
+    [policy("nginx: {locationSnippet: '# deny all;'}"), 6, 'locationSnippet has no directives'],
+    [policy("nginx: {authSnippet: 'proxy_set_header A b;'}"), 6, 'authSnippet has no effect'],
+    [policy('requestBody: {}'), 6, 'spec.requestBody has no maxSize'],
     [policy(''), 4, 'spec has targets but no settings'],
     [
       policy(ALLOW, 'targetSelectors: [{kind: HTTPRoute, matchLabels: {a: b}}]'),
