@@ -144,6 +144,7 @@ export class Behaviors {
   /** The guards and the other effects of the filters that run before routing. */
   readonly ofListenerFilters = memoized((filters: readonly HttpFilter[]) => ({
     guards: filters.filter(isAuthorization).map((filter) => this.#authorization(filter)),
+    order: this.#orders({ index: 0, matches: [], filters, timeouts: {}, backends: [] }).flat(),
     settings: this.#settings({ filters: filters.filter((filter) => !isAuthorization(filter)) }),
   }));
 

@@ -116,7 +116,9 @@ function routingOf({ side, server }: Reached, { hostname }: Host): Routing {
     precedence: virtualHost?.precedence ?? [],
     behaviorOf: memoized((rule) => {
       const behavior = side.behaviors.ofRule(rule);
-      return guards.length === 0 ? behavior : { ...behavior, guards: [...guards, ...behavior.guards] };
+      if (guards.length === 0) return behavior;
+      const orders = behavior.orders.map((order) => [...filters.order, ...order]);
+      return { ...behavior, guards: [...guards, ...behavior.guards], orders };
     }),
   };
 }

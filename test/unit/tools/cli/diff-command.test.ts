@@ -107,6 +107,19 @@ describe('diff', () => {
       );
   });
 
+  it('reports listener filters that change places', () => {
+    const inOrder = (...names: string[]): string => {
+      const requests = names.map((name) => ({
+        type: 'ExternalAuth',
+        externalAuth: { protocol: 'HTTP', backendRef: { name, port: 80 }, http: {} },
+      }));
+      return manifests([WEB], [{ ...HTTP, filters: { requests } }]);
+    };
+    expect(runDiff(inOrder('a', 'b'), inOrder('b', 'a')).text).to.contain(
+      'now runs ExternalAuth before ExternalAuth',
+    );
+  });
+
   it('ignores the order of checks that only read the request', () => {
     const inOrder = (a: string, b: string) => [WEB, acl(a, 'web'), acl(b, 'web', '10.1.0.0/16')];
     expect(summary(inOrder('x', 'y'), inOrder('y', 'x'))).to.deep.equal([]);
