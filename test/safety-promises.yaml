@@ -43,6 +43,22 @@ concepts/policies.md:
 concepts/request-handling.md:
   a derived path matches a rule that fails closed:
     - never reach a decoding backend, or come from the cache, without passing the guard
+  or TricksterFilter, the request gets 400:
+    - neither an escaped path nor a changed URL avoids the modifier in front of ExternalAuth
+    - neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth
+  Filters run in the order listed:
+    - ExternalAuth authorizes the header that an earlier modifier has set
+    - a listed filter keeps its effect on the ExternalAuth after it
+  A request that any step denies is not mirrored:
+    - no backend and no mirror has received a refused request
+  Every `ExternalAuth` sees the rewrites of step 3:
+    - ExternalAuth sees the rewrites of policies, with any TricksterFilter
+  always run before the snippets, header ACLs, authentication services and filters of a less trusted owner:
+    - can neither skip it nor read the key that it removes
+    - by denying the request
+    - the listener filter of a ListenerSet does not get the key
+  No step of the rule trusts the client's value:
+    - identity header before the ExternalAuth of a backendRef
   The result is never empty: []
   508, which is never retried:
     - ends with 508 after five passes

@@ -14,6 +14,8 @@ import type { Compression, HttpRule } from '../../shared/ir/http.js';
 import {
   authenticates,
   controlsOf,
+  isControl,
+  isExternalAuth,
   orderSteps,
   type RuleControl,
   type RuleStep,
@@ -144,8 +146,12 @@ function withSteps(
   nodes: readonly FilterNode[],
   { running, skipped }: SelectedControls,
 ): HttpRule {
-  const listed = listedSteps(rule, nodes, running);
-  const steps = orderSteps({ controls: running, listed, skipsAuthenticator: skipped.length > 0 });
+  const listed = listedSteps(rule, nodes);
+  const steps = orderSteps({
+    controls: running.map((control) => withListedPosition(control, listed)),
+    listed: listed.filter((step) => !isControl(step) || !running.some(({ key }) => key === step.key)),
+    skipsAuthenticator: skipped.length > 0,
+  });
   const accessControls = controlsOf(steps).map(({ key }) => key);
   const trusted = [...running, ...skipped].filter(({ owner }) => owner !== 'route');
   return {
@@ -159,15 +165,19 @@ function withSteps(
   };
 }
 
+/** A filter that a policy names too runs once, for the policy, but still before an ExternalAuth that is listed after it. */
+function withListedPosition(control: RuleControl, listed: readonly RuleStep[]): RuleControl {
+  const position = listed.findIndex((step) => isControl(step) && step.key === control.key);
+  return position >= 0 && listed.slice(position).some(isExternalAuth)
+    ? { ...control, isListedBeforeAuth: true }
+    : control;
+}
+
 /** The filters of a rule with its ExtensionRefs, as their author has listed them. */
-function listedSteps(
-  rule: HttpRule,
-  nodes: readonly FilterNode[],
-  running: readonly RuleControl[],
-): readonly RuleStep[] {
+function listedSteps(rule: HttpRule, nodes: readonly FilterNode[]): readonly RuleStep[] {
   if (!nodes.some(({ extension }) => extension)) return stepsOf(rule);
   const unlisted = [...stepsOf(rule)];
-  const keys = new Set(running.map(({ key }) => key));
+  const keys = new Set<string>();
   const take = (type: HttpFilter['type']) =>
     unlisted.splice(
       unlisted.findIndex((step) => step.type === type),

@@ -24,7 +24,7 @@ export class RateGuard implements CompiledControl {
   readonly #limit: RateLimit;
   readonly #keys: readonly RequestKey[];
   readonly #isByCaller: boolean;
-  readonly #keyHeaders: readonly string[];
+  readonly keyHeaders: readonly string[];
   readonly #table: CountTable;
   readonly #now: () => number;
   readonly #excepted: NetworkTable | undefined;
@@ -41,7 +41,7 @@ export class RateGuard implements CompiledControl {
     this.#limit = limit;
     this.#keys = limit.keys.map(compileRequestKey);
     this.#isByCaller = limit.keys.some((key) => key === 'user' || key.startsWith('claim:'));
-    this.#keyHeaders = limit.keys
+    this.keyHeaders = limit.keys
       .filter((key) => key.startsWith('header:'))
       .map((key) => key.slice('header:'.length).toLowerCase());
     this.#table = new CountTable(memory);
@@ -56,7 +56,7 @@ export class RateGuard implements CompiledControl {
   }
 
   needsIdentity(isIdentityHeader: (name: string) => boolean): boolean {
-    return this.#isByCaller || this.#keyHeaders.some(isIdentityHeader);
+    return this.#isByCaller || this.keyHeaders.some(isIdentityHeader);
   }
 
   admit(exchange: LimitExchange): StepOutcome {

@@ -6,7 +6,9 @@ import type { HttpFilter } from './http-filter.js';
 import type { HttpRule } from './http.js';
 import {
   controlsOf,
+  isAdditionalRun,
   isControl,
+  isPolicyRewrite,
   isRequestModifier,
   isTricksterFilter,
   orderSteps,
@@ -18,7 +20,7 @@ import {
 
 /**
  * Returns `rule` with the guards of `others`, or `rule` itself if it has them all. Returns undefined if one of those guards
- * checks the result of its own rule's modifiers, which must not apply to this request.
+ * checks the result of its own rule's edits, which must not apply to this request.
  */
 export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRule | undefined {
   const own = stepsOf(rule);
@@ -28,9 +30,11 @@ export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRu
   for (const path of others.flatMap(pathsOf)) {
     const isMissing = (step: RuleControl | HttpFilter): boolean =>
       step.type === 'control'
-        ? restricts(step) && step.counts !== 'identified' && !step.precheck && !keys.has(step.key)
+        ? restricts(step) && !isAdditionalRun(step) && !keys.has(step.key)
         : step.type === 'external-auth' && !filters.includes(step, rule.filters.length);
-    if (path.slice(0, path.findLastIndex(isMissing) + 1).some(isRequestModifier)) return undefined;
+    const dependsOnEdit = (guard: RuleControl | HttpFilter, position: number): boolean =>
+      isMissing(guard) && path.slice(0, position).some((step) => isLostEdit(step, guard, rule));
+    if (path.some(dependsOnEdit)) return undefined;
     for (const step of path.filter(isMissing)) {
       if (step.type === 'control') keys.add(step.key);
       added.push(step.type === 'control' ? step : { type: step.type, index: filters.push(step) - 1 });
@@ -53,6 +57,20 @@ export function mergeGuards(rule: HttpRule, others: readonly HttpRule[]): HttpRu
     skipsAuthenticator: Object.keys(trustLevels).length > 0,
   });
   return { ...rule, steps, filters, trustLevels, accessControls: [...keys] };
+}
+
+/** Whether `guard`, once it is added to `rule`, no longer sees what `step` does to the request. */
+function isLostEdit(
+  step: RuleControl | HttpFilter,
+  guard: RuleControl | HttpFilter,
+  { accessControls = [] }: HttpRule,
+): boolean {
+  if (step.type !== 'control') return isRequestModifier(step);
+  const isShared = accessControls.includes(step.key);
+  if (isPolicyRewrite(step))
+    return !isShared && !restricts(step) && (guard.type !== 'control' || isTricksterFilter(guard));
+  // A filter that both rules have keeps its position, which is behind an added ExternalAuth.
+  return guard.type === 'external-auth' && isShared && (step.isListed ?? step.isListedBeforeAuth ?? false);
 }
 
 /** For each backendRef of a rule, the controls and filters that a request passes on its way there. */

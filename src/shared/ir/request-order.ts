@@ -60,6 +60,10 @@ export interface RuleControl {
   readonly isSelfContained?: boolean;
   /** An ExtensionRef names it among the rule's filters. */
   readonly isListed?: boolean;
+  /** The rule lists this filter of a policy too, in front of its ExternalAuth. */
+  readonly isListedBeforeAuth?: boolean;
+  /** An additional run of a rewrite that waits for a TricksterFilter. Only the next ExternalAuth sees its result. */
+  readonly isPreview?: boolean;
   /** It runs earlier than its stage says, to precede a step of a less trusted owner. */
   readonly isAdvanced?: boolean;
   /**
@@ -131,7 +135,11 @@ export function orderSteps({
   const filters = orderFilters(listed);
   const own = filters.filter((step) => rankOf(step) >= LISTED);
   // A policy's TricksterFilter checks the request before the rule changes it.
-  const [unmodified, modified] = splitAt(own, (step) => isRequestModifier(step) || isTricksterFilter(step));
+  const precedesAuth = staged.some(({ isListedBeforeAuth }) => isListedBeforeAuth);
+  const [unmodified, modified] = splitAt(
+    own,
+    (step) => isRequestModifier(step) || isTricksterFilter(step) || (precedesAuth && isExternalAuth(step)),
+  );
   const steps: RuleStep[] = [
     ...access,
     ...withLateControls(
@@ -145,7 +153,26 @@ export function orderSteps({
   ];
   const hasCredentials = skipsAuthenticator === true || access.some(authenticates);
   const sealed = hasCredentials ? insertAfter(steps, needsCredentials, [{ type: 'seal' }]) : steps;
-  return [...filters.filter((step) => rankOf(step) < LISTED), ...withTrustedFirst(withLimitsSplit(sealed))];
+  return [
+    ...filters.filter((step) => rankOf(step) < LISTED),
+    ...withPreviews(withTrustedFirst(withLimitsSplit(sealed))),
+  ];
+}
+
+/** Every ExternalAuth sees the rewrites of policies, whether or not they wait for a TricksterFilter. */
+function withPreviews(steps: readonly RuleStep[]): readonly RuleStep[] {
+  return steps.flatMap((step, position) => {
+    const waiting = isExternalAuth(step) ? controlsOf(steps.slice(position)).filter(isPolicyRewrite) : [];
+    return [...waiting.map((control) => ({ ...control, isPreview: true })), step];
+  });
+}
+
+/** The keys of the policies' TricksterFilters whose edits the step at `position` does not see. */
+export function filtersHiddenFrom(steps: readonly RuleStep[], position: number): readonly string[] {
+  if (steps[position]?.type !== 'external-auth') return [];
+  return controlsOf(steps.slice(0, position))
+    .filter((one) => isTricksterFilter(one) && one.isListed !== true && one.isListedBeforeAuth !== true)
+    .map(({ key }) => key);
 }
 
 /** The rewrites of policies precede the rule's filters, unless a TricksterFilter still has to check the request. */
@@ -198,7 +225,7 @@ function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
       continue;
     }
     if (isTricksterFilter(step)) {
-      addFilter(ordered, step);
+      addFilter(ordered, step, steps.filter(isControl).filter(readsDeniedRequests));
       continue;
     }
     const earliest = step.counts === 'identified' ? ordered.findLastIndex(authenticates) + 1 : 0;
@@ -210,7 +237,7 @@ function withTrustedFirst(steps: readonly RuleStep[]): readonly RuleStep[] {
 }
 
 /** A filter overtakes only other filters. In front of any other step, it gets a precheck. */
-function addFilter(ordered: RuleStep[], filter: RuleControl): void {
+function addFilter(ordered: RuleStep[], filter: RuleControl, readers: readonly RuleControl[]): void {
   const follows = (step: RuleStep) => mustFollow(step, filter.owner);
   const isLower = (step: RuleStep, stage: Stage): step is RuleControl =>
     isControl(step) && step.stage === stage && isLessTrusted(step, filter.owner);
@@ -219,10 +246,15 @@ function addFilter(ordered: RuleStep[], filter: RuleControl): void {
   const [unchecked, checked] = splitAt(earlier, follows);
   if (checked.length > 0)
     ordered.splice(unchecked.length, 0, { ...filter, isAdvanced: true, precheck: 'verdict' });
-  // The Service of an error page gets the requests that its owner's built-in checks deny.
+  // An owner must not get at a value by denying the request with a built-in check.
   const check = unchecked.findIndex((step) => isLower(step, 'access'));
-  if (check >= 0 && unchecked.some((step) => isLower(step, 'errors') && step.isSelfContained !== true))
+  if (check >= 0 && readers.some((reader) => isLessTrusted(reader, filter.owner)))
     ordered.splice(check, 0, { ...filter, isAdvanced: true, precheck: 'removals' });
+}
+
+/** An error page Service, and the response steps of TricksterFilters and snippets, run after a denial too. */
+function readsDeniedRequests({ stage, role, isSelfContained }: RuleControl): boolean {
+  return isSelfContained !== true && (stage === 'errors' || stage === 'filter' || role === 'router');
 }
 
 function isLessTrusted({ owner }: RuleControl, trusted: TrustLevel): boolean {
@@ -280,7 +312,11 @@ export function stepsOf(rule: {
 
 /** Each control once. */
 export function controlsOf(steps: readonly RuleStep[]): readonly RuleControl[] {
-  return steps.filter(isControl).filter(({ counts, precheck }) => counts !== 'identified' && !precheck);
+  return steps.filter(isControl).filter((control) => !isAdditionalRun(control));
+}
+
+export function isAdditionalRun({ counts, precheck, isPreview }: RuleControl): boolean {
+  return counts === 'identified' || precheck !== undefined || isPreview === true;
 }
 
 export function isControl(step: RuleStep): step is RuleControl {
@@ -307,6 +343,11 @@ function needsCredentials(step: RuleStep): boolean {
 /** Whether a filter of the Gateway API changes the request. */
 export function isRequestModifier({ type }: Pick<RuleStep, 'type'>): boolean {
   return type === 'request-headers' || type === 'rewrite';
+}
+
+/** Whether a control changes the requests that the access controls have allowed. */
+export function isPolicyRewrite({ stage }: RuleControl): boolean {
+  return stage === 'request' || stage === 'forward';
 }
 
 export function rewritesPath(step: RuleStep): boolean {

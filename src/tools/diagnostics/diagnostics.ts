@@ -98,8 +98,8 @@ export class Diagnostics {
     const served = this.#sources.served();
     if (!served) return undefined;
     const [index, states] = [this.#index(served), this.#endpointStates()];
-    return explainRequest(served.configuration, request, this.#sources.storing(), (route, rule) =>
-      index.rule(route, rule, states),
+    return explainRequest(served.configuration, request, this.#sources.storing(), (route, rule, host) =>
+      index.rule(route, rule, states, host),
     );
   }
 

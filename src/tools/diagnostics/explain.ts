@@ -32,7 +32,7 @@ export function explainRequest(
   configuration: ProxyConfiguration,
   { method, url, headers }: ExplainedRequest,
   storing: readonly StoringState[] = [],
-  describeRule?: (route: HttpRoute, rule: HttpRule) => RuleView,
+  describeRule?: (route: HttpRoute, rule: HttpRule, virtualHost?: string) => RuleView,
 ) {
   const secure = url.protocol === 'https:';
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port);
@@ -78,7 +78,7 @@ export function explainRequest(
         entrances: listenerViews(listener, explained.listeners ?? []),
         ...(reached && {
           routeId: routeId(reached.route.key),
-          rule: describeRule?.(reached.route, reached.rule),
+          rule: describeRule?.(reached.route, reached.rule, explained.virtualHost),
           ...consequence(configuration, { route: reached.route.key, rule: reached.rule }, { head, storing }),
         }),
       };

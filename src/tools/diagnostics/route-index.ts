@@ -1,7 +1,8 @@
 import { titleOf } from '../../controls/definitions.js';
 import type { AccessControl } from '../../shared/ir/access-control.js';
-import type { HttpMatch, HttpRoute, HttpRule, WeightedBackend } from '../../shared/ir/http.js';
+import type { HttpMatch, HttpRoute, HttpRule, VirtualHost, WeightedBackend } from '../../shared/ir/http.js';
 import type { Listener, Server } from '../../shared/ir/listener.js';
+import { listenerSteps } from '../../shared/ir/listener-steps.js';
 import type { ProxyConfiguration } from '../../shared/ir/proxy-configuration.js';
 import type { Refusal, Upstream } from '../../shared/ir/upstream.js';
 import {
@@ -38,7 +39,7 @@ export class RouteIndex {
   /** TCP, TLS and UDP routes, by id. */
   readonly #streams: ReadonlyMap<string, readonly Location[]>;
   /** By route key. */
-  readonly #hosts: ReadonlyMap<string, readonly { readonly key: string; readonly hostname: string }[]>;
+  readonly #hosts: ReadonlyMap<string, readonly VirtualHost[]>;
   readonly #upstreams: ReadonlyMap<string, Upstream>;
   /** Cache names by policy key. */
   readonly #caches: ReadonlyMap<string, string>;
@@ -59,9 +60,7 @@ export class RouteIndex {
     this.#routes = Map.groupBy(routes, ({ key }) => routeId(key));
     const streams = this.#locations().filter(({ server }) => streamRouteOf(server) !== '');
     this.#streams = Map.groupBy(streams, ({ server }) => routeId(streamRouteOf(server)));
-    const hosts = virtualHosts.flatMap(({ key, hostname, routes: keys }) =>
-      keys.map((route) => ({ key, hostname, route })),
-    );
+    const hosts = virtualHosts.flatMap((host) => host.routes.map((route) => ({ ...host, route })));
     this.#hosts = Map.groupBy(hosts, ({ route }) => route);
     this.#upstreams = new Map(upstreams.map((upstream) => [upstream.key, upstream] as const));
     const caching = configuration.policies.filter(({ handler }) => handler === 'proxycache');
@@ -98,10 +97,19 @@ export class RouteIndex {
     return attachments.length > 0 ? { id, attachments } : undefined;
   }
 
-  rule(route: HttpRoute, rule: HttpRule, states: EndpointStates): RuleView {
+  /** @param virtualHost the key of the one that a request has reached. By default, all of the route's count. */
+  rule(route: HttpRoute, rule: HttpRule, states: EndpointStates, virtualHost?: string): RuleView {
     const { index, name, matches, filters, backends, policy } = rule;
     const [refusal, settings] = [this.#refusalOf(rule), ruleSettings(rule)];
-    const steps = stepTitles(stepsOf(rule), this.#controlTitles);
+    const steps = [
+      ...this.#listenerSteps(route, virtualHost),
+      ...stepTitles(stepsOf(rule), this.#controlTitles),
+      ...backends.flatMap((backend) =>
+        backend.upstream === undefined
+          ? []
+          : stepTitles(stepsOf(backend), this.#controlTitles, `backendRef ${backendId(backend.upstream)}`),
+      ),
+    ];
     return {
       index,
       ...(name !== undefined && { name }),
@@ -116,6 +124,20 @@ export class RouteIndex {
       ...(refusal && { refusal: `Responds with ${refusal.status}: ${refusal.reason}` }),
       backends: this.#backends(backends, policy, states),
     };
+  }
+
+  #listenerSteps(route: HttpRoute, virtualHost: string | undefined): readonly string[] {
+    const hosts = (this.#hosts.get(route.key) ?? []).filter(({ key }) => key === (virtualHost ?? key));
+    const byListener = new Map(hosts.map(({ listenerFilters: one }) => [one?.listener, one]));
+    return [...byListener.values()].flatMap((one) =>
+      one
+        ? stepTitles(
+            listenerSteps(one, [route]),
+            this.#controlTitles,
+            one.listener.split(',').map(listenerName).join(' and '),
+          )
+        : [],
+    );
   }
 
   #refusalOf({ refusal, accessControls = [] }: HttpRule): Refusal | undefined {

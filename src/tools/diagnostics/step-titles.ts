@@ -1,5 +1,10 @@
 import { FILTER_TITLES } from '../../shared/ir/http-filter.js';
-import { isControl, type RuleStep, type TrustLevel } from '../../shared/ir/request-order.js';
+import {
+  filtersHiddenFrom,
+  isControl,
+  type RuleStep,
+  type TrustLevel,
+} from '../../shared/ir/request-order.js';
 
 const OWNERS: Readonly<Record<TrustLevel, string | undefined>> = {
   operator: 'class',
@@ -10,20 +15,32 @@ const OWNERS: Readonly<Record<TrustLevel, string | undefined>> = {
 
 const COUNTS = { anonymous: 'unless keyed by identity', identified: 'if keyed by identity' };
 
-/** Names steps for people, with their owners unless that is the route. `titles` are those of the controls, by key. */
+/**
+ * Names steps for people, with their owners unless that is the route.
+ *
+ * @param titles those of the controls, by key.
+ * @param location the listener or backendRef that has these steps, unless they are a rule's.
+ */
 export function stepTitles(
   steps: readonly RuleStep[],
   titles: ReadonlyMap<string, string>,
+  location?: string,
 ): readonly string[] {
-  return steps.flatMap((step) => {
+  const titleOf = (key: string): string => titles.get(key) ?? key;
+  return steps.flatMap((step, position) => {
     if (step.type === 'seal') return [];
-    if (!isControl(step)) return FILTER_TITLES[step.type];
-    const title = titles.get(step.key) ?? step.key;
-    const details = [
-      OWNERS[step.owner],
-      step.counts && COUNTS[step.counts],
-      step.precheck && 'precheck',
-    ].filter(Boolean);
+    const title = isControl(step) ? titleOf(step.key) : FILTER_TITLES[step.type];
+    const hidden = filtersHiddenFrom(steps, position).map(titleOf);
+    const details = (
+      isControl(step)
+        ? [
+            OWNERS[step.owner],
+            step.counts && COUNTS[step.counts],
+            step.precheck && 'precheck',
+            step.isPreview === true && 'preview',
+          ]
+        : [location, hidden.length > 0 && `without the values set by ${hidden.join(' and ')}`]
+    ).filter(Boolean);
     return details.length === 0 ? title : `${title} (${details.join(', ')})`;
   });
 }

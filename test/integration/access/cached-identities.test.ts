@@ -23,6 +23,8 @@ describe('the cache behind authentication', () => {
     fixture.route('open');
     fixture.cache('open');
     await fixture.start();
+    // Mutation tests need the engine in their own thread.
+    await fixture.moveToThisThread();
   });
 
   after(() => fixture.stop());

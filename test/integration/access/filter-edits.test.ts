@@ -122,6 +122,8 @@ describe("the edits of a Gateway's filter", function () {
     add('mirror', [{ type: 'RequestMirror', requestMirror: ref('other') }], passing('X-Secret s'));
     add('identity', [AUTH], passing('X-User $http_x_user'));
     await fixture.start(1, { defaults: { filters: true } });
+    // Mutation tests need the engine in their own thread.
+    await fixture.moveToThisThread();
   });
 
   after(() => fixture.stop());

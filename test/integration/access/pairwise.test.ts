@@ -15,7 +15,8 @@ import { hasModSecurity } from '../../support/modsecurity.js';
 const GROUP = 'gateway.networking.k8s.io';
 const MAX_TARGETS = 16;
 const NAMES = (Object.keys(FEATURES) as FeatureName[]).filter((name) => name !== 'waf' || hasModSecurity());
-const WITH_POLICY = NAMES.filter((name) => FEATURES[name].policy);
+const ON_LISTENER_SET = NAMES.filter((name) => FEATURES[name].policy ?? FEATURES[name].listenerFilter);
+const ON_ROUTE = NAMES.filter((name) => !FEATURES[name].listenerFilter);
 
 /** Both features are on the route, or the first is on its ListenerSet. */
 interface Pair {
@@ -24,36 +25,40 @@ interface Pair {
 }
 
 /** Two filters are listed in both orders. The API forbids a redirect together with a rewrite. */
-const ON_ONE_ROUTE: readonly Pair[] = NAMES.flatMap((a, i) =>
-  NAMES.filter((b, j) => i < j || (i > j && FEATURES[a].filter && FEATURES[b].filter)).map((b) => [a, b]),
+const ON_ONE_ROUTE: readonly Pair[] = ON_ROUTE.flatMap((a, i) =>
+  ON_ROUTE.filter((b, j) => i < j || (i > j && FEATURES[a].filter && FEATURES[b].filter)).map((b) => [a, b]),
 )
   .filter((names) => !(names.includes('redirect') && names.includes('rewrite')))
   .map((names) => ({ names, host: names.join('--') }));
 
-const OF_TWO_OWNERS: readonly Pair[] = WITH_POLICY.flatMap((a) =>
-  NAMES.filter((b) => b !== a).map((b) => ({ names: [a, b], host: a })),
+const OF_TWO_OWNERS: readonly Pair[] = ON_LISTENER_SET.flatMap((a) =>
+  ON_ROUTE.filter((b) => b !== a).map((b) => ({ names: [a, b], host: a })),
 );
 
 function ruleOf(names: readonly FeatureName[]): object {
   return {
     matches: [{ headers: [{ name: 'X-Route', value: names.at(-1) }] }],
     filters: names.flatMap((name) => FEATURES[name].filter ?? []),
-    backendRefs: names.includes('redirect') ? [] : [{ name: 'app', port: 80 }],
+    backendRefs: names.includes('redirect')
+      ? []
+      : [{ name: 'app', port: 80, filters: names.flatMap((name) => FEATURES[name].backendFilter ?? []) }],
   };
 }
 
 function addPairs(fixture: AccessFixture): void {
   for (const { names, host } of ON_ONE_ROUTE) fixture.route(host, [ruleOf(names)]);
-  const parentRefs = WITH_POLICY.map((name) => ({ kind: 'ListenerSet', name }));
-  for (const name of NAMES)
+  const parentRefs = ON_LISTENER_SET.map((name) => ({ kind: 'ListenerSet', name }));
+  for (const name of ON_ROUTE)
     fixture.object({
       apiVersion: `${GROUP}/v1`,
       kind: 'HTTPRoute',
       metadata: { name: `with-${name}`, namespace: 'shop' },
       spec: { parentRefs, rules: [ruleOf([name])] },
     });
-  for (const name of WITH_POLICY) {
-    fixture.listenerSet(name);
+  for (const name of ON_LISTENER_SET) {
+    const { policy, listenerFilter } = FEATURES[name];
+    fixture.listenerSet(name, listenerFilter && { requests: [listenerFilter] });
+    if (!policy) continue;
     const routes = [
       `with-${name}`,
       ...ON_ONE_ROUTE.filter(({ names }) => names.includes(name)).map(({ host }) => host),
@@ -63,7 +68,7 @@ function addPairs(fixture: AccessFixture): void {
       ...routes.map((route) => ({ group: GROUP, kind: 'HTTPRoute', name: route })),
     ];
     while (targets.length > 0)
-      fixture.traffic(name, { ...FEATURES[name].policy, targetRefs: targets.splice(0, MAX_TARGETS) });
+      fixture.traffic(name, { ...policy, targetRefs: targets.splice(0, MAX_TARGETS) });
   }
 }
 

@@ -174,7 +174,7 @@ describe('the order of the steps of a rule', function () {
       'TricksterFilter shop/key (Gateway)',
       'RequestHeaderModifier',
       'TricksterFilter shop/copy',
-      'ExternalAuth',
+      'ExternalAuth (without the values set by TricksterFilter shop/key)',
     ]);
   });
 });

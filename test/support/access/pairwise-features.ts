@@ -6,6 +6,9 @@ import { BASIC, type FixtureRequest } from './access-fixture.js';
 export interface Feature {
   readonly policy?: object;
   readonly filter?: object;
+  readonly backendFilter?: object;
+  /** A filter of a ListenerSet's listener. */
+  readonly listenerFilter?: object;
   /** Every request of its pairs has these. */
   readonly headers?: Readonly<Record<string, string>>;
   /** The change to a request that makes it refuse the request. */
@@ -23,6 +26,14 @@ const denying = (name: string) => ({ headers: { 'x-deny': name } });
 const set = (name: string) => ({ set: [{ name, value: 'yes' }] });
 const snippets = (server: string, locationSnippet = '') => ({
   nginx: { serverSnippets: [{ snippet: server }], locationSnippet },
+});
+const authorize = (name: string) => ({
+  type: 'ExternalAuth',
+  externalAuth: {
+    protocol: 'HTTP',
+    backendRef: backendRef('login'),
+    http: { path: `/${name}`, allowedHeaders: ['X-Deny'], allowedResponseHeaders: [`By-${name}`] },
+  },
 });
 const denial = (name: string) => `if ($http_x_deny = ${name}) { return 403; }`;
 
@@ -49,7 +60,7 @@ export const CONFIGURATION = {
 /** Tracing is a setting of a whole class, and checks nothing. */
 type Registered = keyof typeof STEPS | Exclude<HttpFilter['type'], 'trace'>;
 
-export type FeatureName = Registered | 'auth-service' | 'extension-ref';
+export type FeatureName = Registered | 'auth-service' | 'extension-ref' | 'backend-auth' | 'listener-auth';
 
 /** This does not compile if a new control or filter has no row. */
 export const FEATURES: Readonly<Record<FeatureName, Feature>> = {
@@ -178,16 +189,15 @@ export const FEATURES: Readonly<Record<FeatureName, Feature>> = {
     response: /by-listed/,
   },
   'external-auth': {
-    filter: {
-      type: 'ExternalAuth',
-      externalAuth: {
-        protocol: 'HTTP',
-        backendRef: backendRef('login'),
-        http: { path: '/external', allowedHeaders: ['X-Deny'], allowedResponseHeaders: ['By-External'] },
-      },
-    },
+    filter: authorize('external'),
     refuses: denying('external'),
     request: /by-external/,
+  },
+  'backend-auth': { backendFilter: authorize('backend'), refuses: denying('backend'), request: /by-backend/ },
+  'listener-auth': {
+    listenerFilter: authorize('listener'),
+    refuses: denying('listener'),
+    request: /by-listener/,
   },
   mirror: { filter: { type: 'RequestMirror', requestMirror: { backendRef: backendRef('mirror') } } },
   redirect: { filter: { type: 'RequestRedirect', requestRedirect: { hostname: 'moved.test' } }, status: 302 },
@@ -238,6 +248,18 @@ export const EXCEPTIONS: readonly Exception[] = [
     undoes: 'response',
     of: ['response-rewriter'],
     reason: 'A response rewriter changes only the responses of backends.',
+  },
+  {
+    adding: ['redirect', 'fixed-answer', 'snippet-backend'],
+    undoes: 'refusal',
+    of: ['backend-auth'],
+    reason: 'The filters of a backendRef run only for requests that are sent to that backend.',
+  },
+  {
+    adding: ['snippet-backend'],
+    undoes: 'request',
+    of: ['backend-auth'],
+    reason: 'The filters of a backendRef run only for requests that are sent to that backend.',
   },
   {
     adding: ['snippet-backend'],

@@ -4,6 +4,7 @@ import type { HttpRule } from '../../../shared/ir/http.js';
 import {
   authenticates,
   controlsOf,
+  filtersHiddenFrom,
   isBefore,
   isControl,
   isExternalAuth,
@@ -12,6 +13,7 @@ import {
   restricts,
   type RuleControl,
   type RuleStep,
+  stepsOf,
   TRUST_LEVELS,
   type TrustLevel,
 } from '../../../shared/ir/request-order.js';
@@ -25,30 +27,49 @@ import {
   continuing,
   keepingEditsOf,
   prechecking,
+  previewing,
   recording,
   REFUSE_UNCHECKED,
   SHOW_PRECHECKED,
   withoutFilterEdits,
   withoutPolicyEdits,
 } from './edit-steps.js';
-import { claimForListener, claimForRule, concealing, keepingUrlOf, SEAL, showingTo } from './trust-steps.js';
+import {
+  claimForListener,
+  claimForRule,
+  concealing,
+  keepingUrlOf,
+  readingKeysOf,
+  SEAL,
+  showingTo,
+} from './trust-steps.js';
 import type { PendingIdentity } from '../exchange/client/credentials.js';
 
 export type CompiledSteps = CompiledFilters & Pick<RuleEntry, 'claimCredentials' | 'guards'>;
 
-type Rule = Pick<HttpRule, 'steps' | 'filters' | 'accessControls' | 'trustLevels' | 'listenerLevel'>;
+type Rule = Pick<HttpRule, 'steps' | 'filters' | 'accessControls' | 'trustLevels' | 'listenerLevel'> &
+  Partial<Pick<HttpRule, 'backends'>>;
 
 export function compileSteps(rule: Rule, slots: ControlSlots, services: FilterServices): CompiledSteps {
-  const { steps, filters, accessControls = [], trustLevels = {}, listenerLevel } = rule;
-  if (steps) return new StepCompiler({ steps, filters, trustLevels }, slots).compile(services);
-  if (accessControls.length > 0) throw new Error('a rule has access controls, but no steps that run them');
-  const compiled = compileFilters(filters, services);
-  return listenerLevel
-    ? { ...compiled, claimCredentials: claimForListener(listenerLevel, trustLevels, slots) }
-    : compiled;
+  const { steps, filters, backends = [], accessControls = [], trustLevels = {}, listenerLevel } = rule;
+  if (listenerLevel)
+    return {
+      ...compileSteps({ filters, ...(steps && { steps }) }, slots, services),
+      claimCredentials: claimForListener(listenerLevel, trustLevels, slots),
+    };
+  if (!steps && accessControls.length > 0)
+    throw new Error('a rule has access controls, but no steps that run them');
+  const ofBackends = backends.flatMap((one) => one.filters).filter((one) => one.type === 'external-auth');
+  if (!steps && ofBackends.length === 0) return compileFilters(filters, services);
+  return new StepCompiler({ steps: stepsOf(rule), filters, trustLevels, ofBackends }, slots).compile(
+    services,
+  );
 }
 
-type GuardedRule = Required<Pick<Rule, 'steps' | 'filters' | 'trustLevels'>>;
+interface GuardedRule extends Required<Pick<Rule, 'steps' | 'filters' | 'trustLevels'>> {
+  /** The ExternalAuth filters of backendRefs. They authenticate after every step of the rule. */
+  readonly ofBackends: readonly ExternalAuth[];
+}
 
 class StepCompiler {
   readonly #rule: GuardedRule;
@@ -91,8 +112,11 @@ class StepCompiler {
       guards: {
         names: controls.filter(restricts).map(({ key }) => key),
         isIdentityHeader: (name) => setsHeader(authenticators, name) || setsHeader(skipped, name),
+        ...(this.#rule.ofBackends.length > 0 && {
+          isUnverifiedHeader: this.#identityOfBackends().isUnverified,
+        }),
       },
-      requestSteps: toExactLength(requestSteps),
+      requestSteps: toExactLength([...requestSteps, ...this.#limitKeyChecks()]),
       responseSteps: toExactLength(responseSteps),
     };
   }
@@ -105,23 +129,40 @@ class StepCompiler {
   }
 
   #wrapFilter(step: RuleStep, position: number, compiled: readonly RequestStep[]): readonly RequestStep[] {
-    if (isExternalAuth(step) && this.#rule.steps.slice(0, position).some(isPolicyFilter))
-      return withoutPolicyEdits(compiled, this.#filtersBefore(position));
+    if (isExternalAuth(step)) return this.#wrapAuthorization(position, compiled);
     return step.type === 'request-headers'
       ? compiled.map((one) => this.#recorded(step, position, one))
       : compiled;
   }
 
+  #wrapAuthorization(position: number, compiled: readonly RequestStep[]): readonly RequestStep[] {
+    const earlier = this.#rule.steps.slice(0, position);
+    const previews = earlier
+      .slice(earlier.findLastIndex((step) => !isControl(step) || step.isPreview !== true) + 1)
+      .filter(isControl)
+      .map((step) => this.#wrapControl(step, position, this.#editStep(step)));
+    const steps = previews.length > 0 ? previewing(previews, compiled) : compiled;
+    const hidden = filtersHiddenFrom(this.#rule.steps, position);
+    return hidden.length > 0 ? withoutPolicyEdits(steps, this.#filtersBefore(position)) : steps;
+  }
+
+  #editStep({ key }: RuleControl): RequestStep {
+    const slot = this.#slots.slotOf(key);
+    return continuing((exchange) => slot.control?.edit?.(exchange));
+  }
+
   /** Records the edits of a step only if a later one has to do without them. */
   #recorded(step: RuleStep, position: number, compiled: RequestStep): RequestStep {
-    const later = this.#rule.steps.slice(position + 1);
-    if (isPolicyFilter(step) && later.some(isExternalAuth)) return recording(compiled, true);
-    return later.some((one) => isControl(one) && one.counts === 'identified')
+    const { steps } = this.#rule;
+    if (isControl(step) && steps.some((_, index) => filtersHiddenFrom(steps, index).includes(step.key)))
+      return recording(compiled, true);
+    return steps.slice(position + 1).some((one) => isControl(one) && one.counts === 'identified')
       ? recording(compiled)
       : compiled;
   }
 
   #compileControl(step: RuleControl, position: number): readonly RequestStep[] {
+    if (step.isPreview === true) return [];
     if (step.precheck) return this.#compilePrecheck(position);
     if (isTricksterFilter(step)) return this.#compileFilter(step, position);
     const { steps } = this.#rule;
@@ -134,9 +175,13 @@ class StepCompiler {
       return isConcealed ? concealing(limit, this.#pendingIdentity(position)) : [limit];
     }
     if (step.role === 'limit' && steps.some(isPrecheck)) return [withoutFilterEdits(slot)];
-    const compiled = keepingUrlOf(this.#routersAbove(step), slot);
-    if (isBefore(step, 'dispatch')) return [compiled];
-    return [this.#filtersBefore(position).reduce((inner, filter) => keepingEditsOf(filter, inner), compiled)];
+    return [this.#wrapControl(step, position, slot)];
+  }
+
+  #wrapControl(step: RuleControl, position: number, run: RequestStep): RequestStep {
+    const compiled = keepingUrlOf(this.#routersAbove(step), run);
+    if (isBefore(step, 'dispatch')) return compiled;
+    return this.#filtersBefore(position).reduce((inner, filter) => keepingEditsOf(filter, inner), compiled);
   }
 
   #filtersBefore(position: number): Rule['filters'] {
@@ -155,9 +200,7 @@ class StepCompiler {
         .map((one) => [one.key, one]),
     );
     const filters = [...latest.values()].map((one) => {
-      const slot = this.#slots.slotOf(one.key);
-      const run =
-        one.precheck === 'verdict' ? slot : continuing((exchange) => slot.control?.edit?.(exchange));
+      const run = one.precheck === 'verdict' ? this.#slots.slotOf(one.key) : this.#editStep(one);
       return keepingUrlOf(this.#routersAbove(one), run);
     });
     // The regular step decides again, with the identity.
@@ -175,7 +218,7 @@ class StepCompiler {
     const hidesFromGuards = steps.some((one) => isPrecheck(one) && one.precheck === 'verdict');
     return [
       ...(step === prechecked[0] ? [SHOW_PRECHECKED] : []),
-      ...(steps.slice(position).some(authenticates)
+      ...(steps.slice(position).some(authenticates) || this.#rule.ofBackends.length > 0
         ? concealing(compiled, this.#pendingIdentity(position))
         : [compiled]),
       ...(hidesFromGuards && step === prechecked.at(-1) ? [REFUSE_UNCHECKED] : []),
@@ -207,7 +250,8 @@ class StepCompiler {
   #pendingIdentity(position: number): PendingIdentity {
     const { steps } = this.#rule;
     const [earlier, later] = [steps.slice(0, position), steps.slice(position + 1)];
-    const [isSetEarlier, isSetLater] = [this.#identityTest(earlier), this.#identityTest(later)];
+    const isSetEarlier = this.#identityTest(earlier);
+    const isSetLater = this.#identityTest(later, this.#rule.ofBackends);
     return {
       isUnverified: (name) =>
         (setsHeader(this.#authenticators, name) || isSetLater(name)) && !isSetEarlier(name),
@@ -215,9 +259,32 @@ class StepCompiler {
     };
   }
 
+  /** What only the ExternalAuth of a backendRef decides. */
+  #identityOfBackends(): PendingIdentity {
+    const isSetByRule = this.#identityTest(this.#rule.steps);
+    const isSetByBackend = this.#identityTest([], this.#rule.ofBackends);
+    const isUnverified = (name: string): boolean => isSetByBackend(name) && !isSetByRule(name);
+    return { isUnverified, comesLater: (name) => name === undefined || isUnverified(name) };
+  }
+
+  /** A limit cannot wait for the ExternalAuth of a backendRef, so it fails closed if its key comes from there. */
+  #limitKeyChecks(): readonly RequestStep[] {
+    const { steps, ofBackends } = this.#rule;
+    const limits = controlsOf(steps).filter(({ role }) => role === 'limit');
+    if (limits.length === 0 || ofBackends.length === 0) return [];
+    return concealing(
+      readingKeysOf(limits.map(({ key }) => this.#slots.slotOf(key))),
+      this.#identityOfBackends(),
+    );
+  }
+
   /** Tests whether these steps set a header, or without one, the user. A control with `release` only removes headers. */
-  #identityTest(steps: readonly RuleStep[]): (name?: string) => boolean {
-    const [authenticators, authorizations] = [this.#authenticatorsIn(steps), this.#authorizationsIn(steps)];
+  #identityTest(
+    steps: readonly RuleStep[],
+    others: readonly ExternalAuth[] = [],
+  ): (name?: string) => boolean {
+    const authenticators = this.#authenticatorsIn(steps);
+    const authorizations = [...this.#authorizationsIn(steps), ...others];
     return (name) =>
       authenticators.some(
         ({ control }) =>
@@ -240,10 +307,6 @@ class StepCompiler {
 
 function isPrecheck(step: RuleStep | undefined): step is RuleControl {
   return step?.type === 'control' && step.precheck !== undefined;
-}
-
-function isPolicyFilter(step: RuleStep): boolean {
-  return isControl(step) && isTricksterFilter(step) && step.isListed !== true && !step.precheck;
 }
 
 function setsHeader(authenticators: readonly ControlSlot[], name: string): boolean {

@@ -22,6 +22,8 @@ export interface CompiledControl {
   readonly credentials?: CredentialSource | undefined;
   /** Whether it reads the caller or an identity header, and so has to run after authentication. */
   needsIdentity?(isIdentityHeader: (name: string) => boolean): boolean;
+  /** The request headers by which a limit counts. */
+  readonly keyHeaders?: readonly string[];
   /** Like `admit`, for a limit that takes its keys from an earlier state of the request. */
   admitBy?(exchange: PipelineExchange, request: Snapshot): StepOutcome;
   /** Edits the request as `admit` would, but never responds. */

@@ -164,6 +164,27 @@ export function withoutPolicyEdits(
   return [{ run: revert }, ...authorization, reapply];
 }
 
+/** Applies rewrites for the duration of an ExternalAuth. The TricksterFilter that they wait for checks the request without them. */
+export function previewing(
+  rewrites: readonly RequestStep[],
+  authorization: readonly RequestStep[],
+): readonly RequestStep[] {
+  const reversals = new WeakMap<PipelineExchange, () => void>();
+  const apply = continuing((exchange) => {
+    const { request, urlDerivedAuthority } = exchange;
+    const { method, scheme, authority } = request;
+    const before = snapshotOf(request);
+    for (const rewrite of rewrites) rewrite.run(exchange);
+    const after = snapshotOf(request);
+    reversals.set(exchange, () => {
+      revertHeaders(exchange, { before, after });
+      Object.assign(request, { method, scheme, authority, path: before.path });
+      exchange.urlDerivedAuthority = urlDerivedAuthority;
+    });
+  });
+  return [apply, ...authorization, continuing((exchange) => reversals.get(exchange)?.())];
+}
+
 /** A limit counts by the headers as they were before filters changed them, and by what prechecks have hidden. */
 export function withoutFilterEdits(limit: ControlSlot): RequestStep {
   return {

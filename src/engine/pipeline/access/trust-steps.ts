@@ -65,6 +65,19 @@ export function concealing(step: RequestStep, pending: PendingIdentity): readonl
   return [{ run: conceal }, step, REVEAL];
 }
 
+/** Reads the key headers of limits as a TricksterFilter would, for use with {@link concealing}. */
+export function readingKeysOf(limits: readonly ControlSlot[]): RequestStep {
+  return {
+    run: ({ credentials }) => {
+      for (const name of limits.flatMap(({ control }) => control?.keyHeaders ?? [])) {
+        credentials?.noteRead(name);
+        credentials?.noteAbsent(name);
+      }
+      return CONTINUE;
+    },
+  };
+}
+
 const REVEAL: RequestStep = {
   run: (exchange) => {
     // Its verdict or its cache key would be that of an anonymous request, for every user.

@@ -207,9 +207,16 @@ export abstract class StagedExchange extends TappedExchange {
     });
   }
 
+  #copyForMirrors(): readonly MirrorCopy[] | undefined {
+    return this.#mirrors?.copiesOf(
+      this.request,
+      this.#stage === RULE_STEPS ? this.rule?.guards?.isUnverifiedHeader : undefined,
+    );
+  }
+
   /** Sends the queued mirrors. Only their checks delay `resume`, because a mirror needs the body from its first byte. */
   #afterMirrors(resume: () => void): void {
-    const copies = this.#mirrors?.copy(this.request) ?? [];
+    const copies = this.#copyForMirrors() ?? [];
     this.#mirrors = undefined;
     const sendAll = (allowed: readonly MirrorCopy[]): void => {
       if (this.closed || this.responded) return;
@@ -339,7 +346,7 @@ export abstract class StagedExchange extends TappedExchange {
     if (!rule) return false;
     const backend = this.otherBackend ?? this.#backendOf(rule);
     this.backend = backend;
-    this.#mirrors?.copy(this.request);
+    this.#copyForMirrors();
     if (backend && !backend.refusal) return true;
     this.#refuseWithoutBackend(backend?.refusal);
     return false;

@@ -21,7 +21,7 @@ import type { ExternalAuth } from '../../../shared/ir/http-filter.js';
 import { type CompiledSteps, listsHeader } from '../../pipeline/access/compile-steps.js';
 import { neverForwards } from '../../pipeline/routing/guard-readings.js';
 import { pathsOf } from '../../../shared/ir/merge-guards.js';
-import { isRequestModifier } from '../../../shared/ir/request-order.js';
+import { isPolicyRewrite, isRequestModifier } from '../../../shared/ir/request-order.js';
 
 /** The default time in ms that a backend has to start its response. */
 const DEFAULT_AWAIT_HEAD_MS = 60_000;
@@ -127,6 +127,7 @@ export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleE
   if (neverForwards(rule)) others.push('closed');
   if (others.length === 0) return ofControls;
   return {
+    ...ofControls,
     names: [...(ofControls?.names ?? []), ...others],
     isIdentityHeader: (name) =>
       ofControls?.isIdentityHeader(name) === true ||
@@ -134,14 +135,16 @@ export function guardsOf(rule: HttpRule, ofControls: RuleEntry['guards']): RuleE
   };
 }
 
-/** One service is another guard behind other modifiers, such as one that sets the required role. */
+/** One service is another guard behind other modifiers and rewrites, such as one that sets the required role. */
 function authorizationNamesOf(rule: HttpRule): string[] {
   return pathsOf(rule).flatMap((path) =>
-    path.flatMap((step, index) =>
-      step.type === 'external-auth'
-        ? JSON.stringify([...path.slice(0, index).filter(isRequestModifier), step])
-        : [],
-    ),
+    path.flatMap((step, index) => {
+      if (step.type !== 'external-auth') return [];
+      const earlier = path.slice(0, index);
+      const name = JSON.stringify([...earlier.filter(isRequestModifier), step]);
+      const rewrites = earlier.filter((one) => one.type === 'control').filter(isPolicyRewrite);
+      return [name, ...rewrites.map(({ key }) => name + key)];
+    }),
   );
 }
 

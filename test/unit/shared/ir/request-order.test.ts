@@ -37,10 +37,10 @@ function parse(text: string): readonly RuleStep[] {
   });
 }
 
-/** `!` marks a control that runs earlier than its stage. */
+/** `!` marks a control that runs earlier than its stage, and `?` a preview. */
 function print(steps: readonly RuleStep[]): string {
-  const nameOf = ({ key, counts, isAdvanced }: RuleControl) =>
-    key + (counts ? `:${counts}` : '') + (isAdvanced ? '!' : '');
+  const nameOf = ({ key, counts, isAdvanced, isPreview }: RuleControl) =>
+    key + (counts ? `:${counts}` : '') + (isAdvanced ? '!' : '') + (isPreview ? '?' : '');
   return steps.map((step) => (isControl(step) ? nameOf(step) : step.type)).join(' ');
 }
 
@@ -72,7 +72,7 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
   'responds and rewrites only after the last TricksterFilter': [
     'response rewriter script',
     'external-auth rewrite',
-    'external-auth script rewriter response rewrite',
+    'rewriter? external-auth script rewriter response rewrite',
   ],
   'removes credentials after the last authenticator': [
     'password service acl script',
@@ -118,6 +118,11 @@ const CASES: Readonly<Record<string, readonly [controls: string, listed: string,
     'page-service password script@gateway',
     '',
     'page-service script@gateway! password seal script@gateway',
+  ],
+  "prechecks before a denial that the route's filter sees": [
+    'acl script@gateway script',
+    '',
+    'script@gateway! acl script@gateway script',
   ],
   "runs a policy's filter before a listed one": [
     'script@gateway',

@@ -18,7 +18,8 @@ import {
   withhold,
 } from './request-edits.js';
 
-export const READ_TOO_EARLY = 'a TricksterFilter reads the identity of an authentication that runs after it';
+export const READ_TOO_EARLY =
+  'a TricksterFilter or rate limit reads the identity of an authentication that runs after it';
 
 const ALL_HEADERS = ':all';
 /** A step that reads more names, or a longer one, counts as having read all headers. */

@@ -1,0 +1,190 @@
+import type { IncomingHttpHeaders } from 'node:http';
+
+import { expect } from 'chai';
+
+import type { Explanation } from '../../../src/tools/management/api/routes.js';
+import { AccessFixture } from '../../support/access/access-fixture.js';
+import { until } from '../../support/until.js';
+
+const ref = (name: string) => ({ backendRef: { name, port: 80 } });
+const AUTH = {
+  type: 'ExternalAuth',
+  externalAuth: {
+    protocol: 'HTTP',
+    ...ref('login'),
+    http: { path: '/auth', allowedHeaders: ['X-Role', 'X-Key'], allowedResponseHeaders: ['X-User'] },
+  },
+};
+const script = (name: string) => ({
+  type: 'ExtensionRef',
+  extensionRef: { group: 'trickstercache.org', kind: 'TricksterFilter', name },
+});
+const TAG = {
+  type: 'RequestHeaderModifier',
+  requestHeaderModifier: { set: [{ name: 'X-Tag', value: '1' }] },
+};
+const ADMIN = { requestRewriter: [['header', 'set', 'X-Role', 'admin']] };
+const PROXY_ADMIN = { nginx: { locationSnippet: 'proxy_set_header X-Role admin;' } };
+const filters = (...names: string[]) => ({ filters: names.map((name) => ({ name })) });
+const limitBy = (key: string) => ({ rateLimits: [{ limit: 100, window: '24h', keys: [key] }] });
+
+const SOURCES = {
+  empty: 'export function onRequest() {}',
+  role: `export function onRequest({ headers }) { headers.set('x-role', 'admin'); }`,
+  move: `export function onRequest({ url }) { url.pathname = '/admin/x'; }`,
+  check: `export function onRequest({ url, headers }) {
+    headers.set('x-checked', [url.pathname, headers.get('x-role'), headers.get('x-user')].join());
+  }`,
+  key: `export function onRequest({ headers }) { headers.delete('x-key'); }`,
+  reader: `export function onResponse({ headers }, request) { headers.set('x-kept', request.headers.get('x-key') ?? 'none'); }`,
+};
+
+describe('three features on one rule', function () {
+  this.timeout(120_000);
+  const fixture = new AccessFixture();
+  const got = new Map<string, IncomingHttpHeaders>();
+
+  const explained = new Map<string, readonly string[] | undefined>();
+
+  function send(name: string, path = '/') {
+    got.clear();
+    const headers = { 'x-role': 'guest', 'x-user': 'forged', 'x-key': 'secret' };
+    return fixture.send({ host: `${name}.test`, path, headers });
+  }
+
+  async function stepsOf(name: string) {
+    const query = new URLSearchParams({ url: `http://${name}.test:${fixture.httpPort}/` });
+    const response = await fetch(
+      `http://127.0.0.1:${fixture.managementPort}/trickster/explain?${query.toString()}`,
+    );
+    return ((await response.json()) as Explanation).answers?.[0]?.rule?.steps;
+  }
+
+  function add(name: string, rule: object, ...policies: object[]): void {
+    fixture.route(name, [rule]);
+    for (const policy of policies) fixture.traffic(name, policy);
+  }
+
+  before(async () => {
+    for (const name of ['app', 'login', 'mirror'])
+      fixture.service(name, ({ url, headers }, response) => {
+        got.set(name, { url, ...headers });
+        response
+          .writeHead(name === 'login' && headers['x-role'] === 'admin' ? 403 : 200, { 'x-user': 'ann' })
+          .end();
+      });
+    for (const [name, source] of Object.entries(SOURCES)) fixture.filter(name, source);
+
+    add('of-policy', { filters: [AUTH] }, { ...ADMIN, ...filters('empty') });
+    add('listed-first', { filters: [script('empty'), AUTH] }, ADMIN);
+    add('listed-last', { filters: [AUTH, script('empty')] }, ADMIN);
+    add('snippet', { filters: [AUTH] }, { ...PROXY_ADMIN, ...filters('empty') });
+    const requestRewriter = [
+      ['path', 'replace', '/a', '/a/a'],
+      ['header', 'append', 'X-Role', 'editor'],
+    ];
+    add('once', { filters: [AUTH] }, { requestRewriter, ...filters('check') });
+
+    const admin = { name: 'admin', matches: [{ path: { value: '/admin' } }], filters: [AUTH] };
+    const moving = { matches: [{ path: { value: '/move' } }], filters: [AUTH, script('move')] };
+    for (const [name, policy] of Object.entries({ escaped: ADMIN, 'escaped-snippet': PROXY_ADMIN })) {
+      fixture.route(name, [admin, moving, {}]);
+      fixture.traffic(`${name}/admin`, policy);
+    }
+    fixture.route('escaped-shared', [admin, {}]);
+    fixture.traffic('escaped-shared', { ...ADMIN, ...filters('empty') });
+    fixture.route('escaped-listed', [
+      { ...admin, filters: [script('role'), AUTH] },
+      { filters: [script('role')] },
+    ]);
+
+    add('twice', { filters: [script('role'), AUTH] }, filters('role'));
+    add('twice-modified', { filters: [TAG, script('role'), AUTH] }, filters('role'));
+    add('hidden', { filters: [TAG, AUTH] }, filters('role'));
+
+    const backendRefs = [{ name: 'app', port: 80, filters: [AUTH] }];
+    add('ref-filter', { backendRefs }, filters('check'));
+    add('ref-limit', { backendRefs }, limitBy('header:X-User'));
+    add('ref-other', { backendRefs }, { ...limitBy('header:X-Role'), ...filters('empty') });
+    add('ref-mirror', { backendRefs, filters: [{ type: 'RequestMirror', requestMirror: ref('mirror') }] });
+
+    const denial = { ipACL: { allow: ['192.0.2.0/24'] } };
+    add('keep', {}, denial, filters('reader'));
+    add('keep-snippet', {}, denial, {
+      nginx: { locationSnippet: 'more_set_headers "X-Kept: $http_x_key";' },
+    });
+    fixture.listenerSet('set', { requests: [AUTH] });
+    fixture.traffic('set', filters('check'));
+    fixture.gatewayTraffic(filters('key'));
+    await fixture.start(1, { defaults: { filters: true } });
+    for (const name of ['set', 'ref-other', 'hidden', 'of-policy']) explained.set(name, await stepsOf(name));
+    // Mutation tests need the engine in their own thread.
+    await fixture.moveToThisThread();
+  });
+
+  after(() => fixture.stop());
+
+  it('ExternalAuth sees the rewrites of policies, with any TricksterFilter', async () => {
+    for (const name of ['of-policy', 'listed-first', 'listed-last', 'snippet'])
+      expect((await send(name)).status, name).to.equal(403);
+  });
+
+  it('the filter checks the request without those rewrites, and the backend gets them once', async () => {
+    await send('once', '/a');
+    expect(got.get('login')).to.include({ url: '/auth/a/a', 'x-role': 'guest, editor' });
+    expect(got.get('app')).to.include({
+      url: '/a/a',
+      'x-role': 'guest, editor',
+      'x-checked': '/a,guest,ann',
+    });
+  });
+
+  it('neither an escaped path nor a changed URL avoids a rewrite or filter in front of ExternalAuth', async () => {
+    for (const name of ['escaped', 'escaped-snippet', 'escaped-listed'])
+      for (const path of ['/admin%2Fx', '/admin;a/x'])
+        expect((await send(name, path)).status, name).to.equal(400);
+    for (const name of ['escaped', 'escaped-snippet'])
+      expect((await send(name, '/move')).status, name).to.equal(500);
+    expect((await send('escaped-shared', '/admin%2Fx')).status).to.equal(403);
+  });
+
+  it('a listed filter keeps its effect on the ExternalAuth after it if a policy names it too', async () => {
+    expect((await send('twice')).status).to.equal(403);
+    expect((await send('twice-modified')).status).to.equal(403);
+  });
+
+  it("nothing trusts the client's identity header before the ExternalAuth of a backendRef", async () => {
+    for (const name of ['ref-filter', 'ref-limit']) expect((await send(name)).status, name).to.equal(500);
+    expect((await send('ref-other')).status).to.equal(200);
+    await send('ref-mirror');
+    await until(() => got.has('mirror'));
+    expect(got.get('mirror')).to.include({ 'x-role': 'guest' }).and.not.have.property('x-user');
+    expect(got.get('app')).to.include({ 'x-user': 'ann' });
+  });
+
+  it("a route cannot read the key of the Gateway's filter by denying the request", async () => {
+    const { status, headers } = await send('keep');
+    expect([status, headers['x-kept']]).to.deep.equal([403, 'none']);
+    const denied = await send('keep-snippet');
+    expect(denied.status).to.equal(403);
+    expect(JSON.stringify(denied.headers)).not.to.contain('secret');
+  });
+
+  it("the listener filter of a ListenerSet does not get the key of the Gateway's filter", async () => {
+    expect((await send('set')).status).to.equal(200);
+    expect(got.get('login')).to.include({ 'x-role': 'guest' }).and.not.have.property('x-key');
+    expect(got.get('app')).to.include({ 'x-checked': '/,guest,ann' });
+  });
+
+  it('explain prints the filters of listeners and backendRefs, and what ExternalAuth does not see', () => {
+    expect(explained.get('set')?.slice(0, 2)).to.deep.equal([
+      'TricksterFilter shop/key (Gateway, precheck)',
+      'ExternalAuth (ListenerSet shop/set, listener http)',
+    ]);
+    expect(explained.get('ref-other')?.at(-1)).to.equal('ExternalAuth (backendRef Service/shop/app/80)');
+    expect(explained.get('hidden')?.at(-1)).to.match(
+      /^ExternalAuth \(without the values set by .*shop\/role\)$/,
+    );
+    expect(explained.get('of-policy')).to.include('request rewriter (preview)');
+  });
+});
