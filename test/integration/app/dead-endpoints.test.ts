@@ -5,7 +5,7 @@ import {
   type Http2ServerRequest,
   type Http2ServerResponse,
 } from 'node:http2';
-import type { Server } from 'node:net';
+import { createServer as createTcpServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 import { expect } from 'chai';
@@ -54,6 +54,8 @@ interface Caller {
   readonly isMirror?: boolean;
   /** One call serves all requests. */
   readonly isRemembered?: boolean;
+  /** An endpoint that has got the call must be the only one. */
+  readonly isSentOnce?: boolean;
 }
 
 const ref = (name: string): object => ({ backendRef: { name, port: 80 } });
@@ -66,8 +68,8 @@ const direct = (name: string): object[] => [routeOf(name)];
 
 const CALLERS: Readonly<Record<string, Caller>> = {
   get: { objects: direct, isBalanced: true },
-  post: { objects: direct, request: { body: BODY }, isBalanced: true },
-  'http2-post': { objects: direct, request: { body: BODY }, isBalanced: true, isHttp2: true },
+  post: { objects: direct, request: { body: BODY }, isBalanced: true, isSentOnce: true },
+  'http2-post': { objects: direct, request: { body: BODY }, isBalanced: true, isHttp2: true, isSentOnce: true },
   retry: {
     objects: (name) => [routeOf(name, name, { retry: { attempts: 3, backoff: '1ms' } })],
     isBalanced: true,
@@ -85,11 +87,20 @@ const CALLERS: Readonly<Record<string, Caller>> = {
     request: { headers: { connection: 'close' } },
     isBalanced: true,
     isRelay: true,
+    isSentOnce: true,
   },
   authentication: { objects: (name) => guarded(name, { authentication: { service: ref(name) } }) },
   'external-http': {
     objects: (name) =>
       filtered(name, { type: 'ExternalAuth', externalAuth: { protocol: 'HTTP', ...ref(name), http: {} } }),
+  },
+  'external-http-post': {
+    objects: (name) =>
+      filtered(name, {
+        type: 'ExternalAuth',
+        externalAuth: { protocol: 'HTTP', ...ref(name), http: {}, forwardBody: { maxSize: 100 } },
+      }),
+    request: { body: BODY },
   },
   'external-grpc': {
     objects: (name) =>
@@ -118,6 +129,7 @@ const CALLERS: Readonly<Record<string, Caller>> = {
     objects: (name) => filtered(name, { type: 'RequestMirror', requestMirror: ref(name) }),
     request: { body: BODY },
     isMirror: true,
+    isSentOnce: true,
   },
 };
 
@@ -132,6 +144,9 @@ const CASES = Object.entries(CALLERS).flatMap(([title, caller]) => [
   })),
   { id: `${title}-ipv6`, caller, algorithm: 'rr', address: '::1', subsets: [0b0101, 0b0111] },
 ]);
+
+/** Three attempts get past two such endpoints. */
+const RESETTING = Object.entries(CALLERS).filter(([, { isSentOnce }]) => isSentOnce !== true);
 
 describe('every subset of four endpoints refuses connections', () => {
   const agent = new Agent({ keepAlive: true });
@@ -202,6 +217,21 @@ describe('every subset of four endpoints refuses connections', () => {
         objects.push(shopObject('gateway.networking.k8s.io/v1', 'ListenerSet', name, { spec }));
       }
     }
+    const resetting = [];
+    for (let count = 0; count < 2; count++) {
+      const endpoint = { address: '127.0.0.1', port: await freePort() };
+      const server = createTcpServer((socket) => socket.once('data', () => socket.resetAndDestroy()));
+      await listen(server, endpoint);
+      resetting.push(endpoint);
+    }
+    for (const [title, caller] of RESETTING) {
+      const name = `${title}-reset`;
+      const alive = { address: '127.0.0.1', port: ports[Number(caller.isHttp2 === true)]! };
+      objects.push(
+        ...serviceOf(name, [...resetting, alive], caller.isHttp2 ? 'kubernetes.io/h2c' : undefined),
+        ...caller.objects(name),
+      );
+    }
     gateway = await startStandalone(manifestsOf(objects));
   });
 
@@ -210,6 +240,15 @@ describe('every subset of four endpoints refuses connections', () => {
     await gateway.stop();
     for (const server of servers) server.close();
   });
+
+  for (const [title, caller] of RESETTING) {
+    it(`${title}: every call gets past two endpoints that reset it instead`, async () => {
+      for (let index = 0; index < 6; index++) {
+        const to = { port, name: `${title}-reset`, path: `/${index}`, agent };
+        expect((await requestSite({ ...to, ...caller.request })).status).to.equal(200);
+      }
+    });
+  }
 
   for (const { id, caller, algorithm, subsets } of CASES) {
     // Only round-robin promises exact shares, which need a multiple of every number of survivors.

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
-import type { Server } from 'node:net';
+import { createServer as createHttpsServer } from 'node:https';
+import { createServer as createTcpServer, type Server } from 'node:net';
 import type { Readable } from 'node:stream';
 
 import { expect } from 'chai';
@@ -10,24 +11,31 @@ import {
   type Endpoint,
   gatewayOf,
   manifestsOf,
+  policyOf,
   requestSite,
   routeOf,
   serviceOf,
+  shopObject,
 } from '../../support/app/endpoint-sites.js';
 import { type StandaloneGateway, startStandalone } from '../../support/app/standalone-gateway.js';
 import { BASIC_OBJECTS } from '../../support/basic-objects.js';
+import { type IssuedCertificate, selfSigned } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { silentPort } from '../../support/silent-port.js';
 import { until } from '../../support/until.js';
 
 const PROTOCOLS = { http1: undefined, h2c: 'kubernetes.io/h2c' };
 const SIZES = [70_000, 1_000_000];
+const BROKEN_HEADS = { cut: 'HTTP/1.1 200 OK\r\nContent-Ty', invalid: 'no status line\r\n\r\n' };
+
+const pemOf = ({ certificate, privateKey }: IssuedCertificate) => ({ cert: certificate, key: privateKey });
 
 describe('failover of a route without retries', () => {
   const servers: Server[] = [];
   let silent: Awaited<ReturnType<typeof silentPort>>;
   let gateway: StandaloneGateway;
   let port: number;
+  const seen = { resets: 0, mirrored: 0, broken: 0 };
 
   const at = (podPort: number): Endpoint => ({ address: '127.0.0.1', port: podPort });
 
@@ -68,6 +76,41 @@ describe('failover of a route without retries', () => {
       routeOf(name, name, rule),
     ];
     const brief = { timeouts: { backendRequest: '2s' } };
+    const trusted = selfSigned(['app.test']);
+    const secure = await listen(createHttpsServer(pemOf(trusted), countBytes));
+    const verified = (name: string, bad: Endpoint): object[] => [
+      ...site(name, [bad, secure]),
+      shopObject('gateway.networking.k8s.io/v1', 'BackendTLSPolicy', name, {
+        spec: {
+          targetRefs: [{ group: '', kind: 'Service', name }],
+          validation: { hostname: 'app.test', caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }] },
+        },
+      }),
+    ];
+    const sending = (bytes: string): Promise<Endpoint> =>
+      listen(
+        createTcpServer((socket) => {
+          socket.on('error', () => undefined);
+          socket.once('data', () => {
+            seen.broken++;
+            socket.end(bytes);
+          });
+        }),
+      );
+    const denying = (ms: number): Promise<Endpoint> =>
+      listen(createServer((_, response) => setTimeout(() => response.writeHead(401).end(), ms)));
+    const guarded = (name: string, pods: Endpoint[], timeout: string): object[] => [
+      ...serviceOf(name, pods),
+      routeOf(name, 'app'),
+      policyOf('HTTPRoute', name, {
+        authentication: { service: { backendRef: { name, port: 80 }, failOpen: true, timeout } },
+      }),
+    ];
+    const resetting = createServer(({ socket }) => {
+      seen.resets++;
+      socket.resetAndDestroy();
+    });
+    const mirror = createServer((_, response) => response.end(String(seen.mirrored++)));
     const objects = [
       ...BASIC_OBJECTS,
       gatewayOf(port),
@@ -79,6 +122,20 @@ describe('failover of a route without retries', () => {
         ];
       }),
       ...site('reset', [await listen(createServer(({ socket }) => socket.resetAndDestroy())), good]),
+      shopObject('v1', 'ConfigMap', 'ca', { data: { 'ca.crt': pemOf(trusted).cert } }),
+      ...verified('plain', good),
+      ...verified('untrusted', await listen(createHttpsServer(pemOf(selfSigned(['app.test']))))),
+      ...site('cut', [await sending(BROKEN_HEADS.cut), good]),
+      ...site('invalid', [await sending(BROKEN_HEADS.invalid), good]),
+      ...site('cut-post', [await sending(BROKEN_HEADS.cut), await sending(BROKEN_HEADS.cut)]),
+      ...serviceOf('app', [good]),
+      ...guarded('auth-hangs', [await listen(createServer(() => undefined)), await denying(0)], '3s'),
+      ...guarded('auth-silent', [at(silent.port), await denying(0)], '3s'),
+      ...guarded('auth-slow', [await denying(2_000), await denying(2_000), await denying(2_000)], '5s'),
+      ...serviceOf('mirror', [await listen(resetting), await listen(mirror)]),
+      routeOf('mirrored', 'app', {
+        filters: [{ type: 'RequestMirror', requestMirror: { backendRef: { name: 'mirror', port: 80 } } }],
+      }),
       ...site('hang', [await listen(createServer(() => undefined)), good], brief),
     ];
     gateway = await startStandalone(manifestsOf(objects), { engine: { workers: 1 } });
@@ -100,6 +157,38 @@ describe('failover of a route without retries', () => {
   }
 
   it('takes a GET past an endpoint that resets it', () => sendTwice('reset'));
+
+  for (const name of ['plain', 'untrusted'])
+    it(`takes a POST past an endpoint whose TLS handshake fails: ${name}`, () => sendTwice(name, 10));
+
+  for (const name of Object.keys(BROKEN_HEADS))
+    it(`takes a GET past an endpoint whose response head is ${name}`, () => sendTwice(name));
+
+  it('does not repeat a POST whose response head is cut', async () => {
+    seen.broken = 0;
+    const { status } = await requestSite({ port, name: 'cut-post', body: 'x' });
+    expect([status, seen.broken]).to.deep.equal([502, 1]);
+  });
+
+  it('does not fail open while an authentication endpoint responds within the timeout', async () => {
+    const names = ['auth-hangs', 'auth-silent', 'auth-slow'].flatMap((name) => [name, name]);
+    const responses = await Promise.all(names.map((name) => requestSite({ port, name })));
+    expect(responses.map(({ status }) => status)).to.deep.equal(names.map(() => 401));
+  });
+
+  it('avoids a mirror endpoint that resets requests, and repeats no POST', async () => {
+    let sent = 0;
+    let mirroredInARow = 0;
+    await until(async () => {
+      const { mirrored } = seen;
+      await requestSite({ port, name: 'mirrored', body: 'x' });
+      sent++;
+      await until(() => seen.resets + seen.mirrored >= sent);
+      mirroredInARow = seen.mirrored > mirrored ? mirroredInARow + 1 : 0;
+      return mirroredInARow === 4;
+    });
+    expect(seen.resets + seen.mirrored).to.equal(sent);
+  });
 
   it('avoids a hanging endpoint although every client leaves before the deadline', async () => {
     let servedInARow = 0;

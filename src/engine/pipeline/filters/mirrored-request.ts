@@ -1,6 +1,6 @@
-import type { UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { Failover } from '../exchange/attempts/failover.js';
+import { isUnanswered } from '../exchange/attempts/retry-rules.js';
 import { BodyChunk } from '../exchange/body/body-chunk.js';
 import { BodyStore } from '../exchange/body/body-store.js';
 import {
@@ -13,7 +13,7 @@ import {
   type UpstreamTarget,
 } from '../exchange/contracts/upstream.js';
 import type { RequestBodyTap } from '../exchange/exchange.js';
-import type { RequestHead } from '../exchange/message/heads.js';
+import type { RequestHead, ResponseHead } from '../exchange/message/heads.js';
 import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
 import { FAILED, PENDING, WRITTEN, type WriteOutcome } from '../../transport/transport.js';
 
@@ -25,7 +25,7 @@ const NOTHING = Buffer.alloc(0);
 
 interface Attempt {
   readonly upstream: UpstreamTarget;
-  readonly endpoint: UpstreamEndpoint;
+  readonly connector: EndpointConnector;
   readonly head: RequestHead;
 }
 
@@ -47,6 +47,7 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   #isEndSent = false;
   #isBlocked = false;
   #isEndQueued = false;
+  #hasResponse = false;
   #isOver = false;
 
   constructor(wheel: TimerWheel, namespace: string, onEnd: (isCompleted: boolean) => void) {
@@ -60,18 +61,20 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
 
   open(upstream: UpstreamTarget, connector: EndpointConnector, head: RequestHead): void {
     this.#isEndSent = head.contentLength === 0;
-    this.#open({ upstream, endpoint: connector.endpoint, head }, connector);
+    this.#open({ upstream, connector, head });
     if (!this.#isEndSent && this.#stream?.reused === false)
       this.#replay = new BodyStore('mirror', this.#namespace);
     this.#wheel.arm(this, TIMEOUT_MS);
   }
 
-  #open(attempt: Attempt, connector: EndpointConnector): void {
+  #open(attempt: Attempt): void {
+    const { connector, head } = attempt;
     const sent = this.#replay?.join() ?? NOTHING;
     const chunk = new BodyChunk().set(sent, 0, sent.length, this.#isEndSent);
     const reuse = this.#failover?.hasReplaced === true ? FRESH : CERTAIN;
     this.#attempt = attempt;
-    this.#stream = connector.open({ head: attempt.head, chunk, reuse, namespace: this.#namespace }, this);
+    connector.reachability?.requested();
+    this.#stream = connector.open({ head, chunk, reuse, namespace: this.#namespace }, this);
   }
 
   onBody(chunk: BodyChunk): void {
@@ -87,7 +90,13 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
   }
 
   override expire(): void {
+    this.#blameEndpoint();
     this.#drop();
+  }
+
+  /** An endpoint that still waits for the body is not to blame. */
+  #blameEndpoint(): void {
+    if (this.#isEndSent && !this.#hasResponse) this.#attempt?.connector.reachability?.unanswered();
   }
 
   onUpstreamDrain(): void {
@@ -108,7 +117,9 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
     // Responses are discarded.
   }
 
-  onUpstreamHead(_head: unknown, chunk: BodyChunk): WriteOutcome {
+  onUpstreamHead({ status }: ResponseHead, chunk: BodyChunk): WriteOutcome {
+    this.#hasResponse = true;
+    this.#attempt?.connector.reachability?.responded(status);
     return this.onUpstreamData(chunk);
   }
 
@@ -124,20 +135,21 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
 
   onUpstreamFailure(failure: UpstreamFailure): void {
     const attempt = this.#attempt;
+    if (isUnanswered(failure, this.#stream?.reused ?? false)) this.#blameEndpoint();
     const next = attempt && this.#nextAfter(attempt, failure);
     if (!next) {
       this.#end(false);
       return;
     }
-    this.#open({ ...attempt, endpoint: next.endpoint }, next);
+    this.#open({ ...attempt, connector: next });
     this.#sendQueued();
   }
 
-  #nextAfter({ upstream, endpoint, head }: Attempt, failure: UpstreamFailure): EndpointConnector | undefined {
-    if (this.#isOver || this.#sentBytes !== (this.#replay?.bytes ?? 0)) return undefined;
+  #nextAfter({ upstream, connector, head }: Attempt, failure: UpstreamFailure): EndpointConnector | undefined {
+    if (this.#isOver || this.#hasResponse || this.#sentBytes !== (this.#replay?.bytes ?? 0)) return undefined;
     const failover = (this.#failover ??= new Failover());
     const outcome = { failure, method: head.method, reused: this.#stream?.reused ?? false };
-    return failover.follow(failover.decide(undefined, outcome), upstream, endpoint);
+    return failover.follow(failover.decide(undefined, outcome), upstream, connector.endpoint);
   }
 
   #forgetReplay(): void {

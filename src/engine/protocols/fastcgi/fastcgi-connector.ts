@@ -37,6 +37,6 @@ export class FastCgiConnector implements EndpointConnector {
 
   close(): void {
     for (const stream of [...this.#streams])
-      stream.fail({ kind: 'truncated', detail: 'the gateway is shutting down' });
+      stream.fail({ kind: 'truncated', detail: 'the gateway is shutting down', isLocal: true });
   }
 }

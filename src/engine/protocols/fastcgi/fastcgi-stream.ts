@@ -2,6 +2,7 @@ import type { FastCgi, UpstreamEndpoint } from '../../../shared/ir/upstream.js';
 import * as counter from '../../../shared/telemetry/engine-counters.js';
 import { MemoryLease } from '../../../shared/util/memory-budget.js';
 import { connectFailureOf, connectOptionsOf } from '../../pipeline/exchange/attempts/connecting.js';
+import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 import { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { BodyStore } from '../../pipeline/exchange/body/body-store.js';
 import type {
@@ -189,7 +190,7 @@ export class FastCgiStream implements UpstreamStream, ConnectionHandler, Backend
     }
     const { reachability, tls } = this.#options;
     const kind = connectFailureOf(error, tls !== undefined);
-    if (this.#handler && kind === 'connect') reachability?.failed();
+    if (this.#handler && isUnreachable(kind)) reachability?.failed();
     reachability?.endConnecting();
     if (!this.#handler) return;
     this.#count(counter.UPSTREAM_CONNECT_FAILURES, 1);

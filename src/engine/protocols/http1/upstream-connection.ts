@@ -35,8 +35,10 @@ import { type Evictable, IDLE_GRACE_MS } from '../../runtime/time/idle-connectio
 import {
   type BackendConnection,
   backendConnections,
+  CLOSING,
   SHED,
 } from '../../pipeline/exchange/attempts/backend-connections.js';
+import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 
 const CONNECTING = 0;
 const CONNECTED = 1;
@@ -125,7 +127,7 @@ export class Http1UpstreamConnection
   }
 
   shed(): void {
-    this.#fail(SHED.kind, SHED.detail);
+    this.#failWith(SHED);
   }
 
   evict(): void {
@@ -177,7 +179,7 @@ export class Http1UpstreamConnection
 
   /** Closes immediately. A request in progress fails. */
   close(): void {
-    if (this.#handler) this.#fail('truncated', 'the gateway is closing its connections');
+    if (this.#handler) this.#failWith(CLOSING);
     else this.#destroy();
   }
 
@@ -313,7 +315,7 @@ export class Http1UpstreamConnection
     if (this.#state === CONNECTING) {
       this.#worker.count(counter.UPSTREAM_CONNECT_FAILURES, 1);
       const kind = this.#owner.kindOf(error);
-      if (kind === 'connect') this.#owner.reachability?.failed();
+      if (isUnreachable(kind)) this.#owner.reachability?.failed();
       this.#fail(kind, error?.message ?? code);
     } else if (this.#isIdle()) this.#drop();
     else if (!this.#response.begun) this.#fail('early', code);
@@ -378,10 +380,14 @@ export class Http1UpstreamConnection
   }
 
   #fail(kind: UpstreamFailure['kind'], detail: string): void {
+    this.#failWith({ kind, detail });
+  }
+
+  #failWith(failure: UpstreamFailure): void {
     const handler = this.#handler;
     this.#handler = undefined;
     this.#destroy();
-    handler?.onUpstreamFailure({ kind, detail });
+    handler?.onUpstreamFailure(failure);
   }
 
   // — ends —

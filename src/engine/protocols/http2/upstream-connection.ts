@@ -33,6 +33,7 @@ import {
   type BackendConnection,
   backendConnections,
 } from '../../pipeline/exchange/attempts/backend-connections.js';
+import { isUnreachable } from '../../pipeline/exchange/attempts/retry-rules.js';
 
 /** The maximum number of streams opened on one connection, even if the backend allows more. */
 const MAX_STREAMS = 256;
@@ -44,7 +45,7 @@ const LAST_USABLE_ID = MAX_WINDOW - 2;
 /** The callbacks from a connection to the connector that created it. */
 export interface UpstreamConnectionOwner extends UpstreamStreamOwner {
   onConnected(connection: Http2UpstreamConnection): void;
-  /** Called before the requests fail, if the endpoint has refused or ignored the connection. */
+  /** Called before the requests fail, if the endpoint has refused or ignored the connection, or its handshake has failed. */
   onUnreachable(): void;
   /** Called when the backend announces its limit of concurrent streams. */
   onMaxStreams(count: number): void;
@@ -69,6 +70,7 @@ interface Waiting {
 const NO_TUNNELS: UpstreamFailure = {
   kind: 'protocol',
   detail: 'the backend does not support upgrades over HTTP/2',
+  isLocal: true,
 };
 
 const chunk = new BodyChunk();
@@ -382,7 +384,7 @@ export class Http2UpstreamConnection
 
   override onClose(error: TransportError | undefined): void {
     if (!this.#connected && error) this.#unconnected ??= toFailure(error);
-    if (this.#unconnected?.kind === 'connect') this.#owner.onUnreachable();
+    if (isUnreachable(this.#unconnected?.kind)) this.#owner.onUnreachable();
     super.onClose(error);
   }
 

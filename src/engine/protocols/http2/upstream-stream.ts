@@ -233,14 +233,18 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   /** Called if no connection could be established. */
   onUnconnected(failure: UpstreamFailure): void {
     this.gone = true;
-    this.#fail(failure.kind, failure.detail);
+    this.#failWith(failure);
   }
 
   #fail(kind: UpstreamFailure['kind'], detail: string): void {
+    this.#failWith({ kind, detail });
+  }
+
+  #failWith(failure: UpstreamFailure): void {
     if (this.#over) return;
     this.#finish();
     this.discardInput();
-    this.#handler.onUpstreamFailure({ kind, detail });
+    this.#handler.onUpstreamFailure(failure);
   }
 
   #finish(): void {

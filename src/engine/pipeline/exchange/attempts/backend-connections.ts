@@ -19,6 +19,13 @@ export interface BackendConnection extends RosterMember {
 export const SHED: UpstreamFailure = {
   kind: 'truncated',
   detail: 'the namespace uses more than its share of open files',
+  isLocal: true,
+};
+
+export const CLOSING: UpstreamFailure = {
+  kind: 'truncated',
+  detail: 'the gateway is closing its connections',
+  isLocal: true,
 };
 
 class BackendConnections extends Roster<BackendConnection> {

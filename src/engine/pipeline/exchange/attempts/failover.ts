@@ -9,7 +9,7 @@ import {
   type Reachable,
   type Unavailable,
 } from '../contracts/upstream.js';
-import { type AttemptOutcome, attemptsOf, decideRetry, type RetryDecision } from './retry-rules.js';
+import { type AttemptOutcome, attemptsOf, decideRetry, isUnreachable, type RetryDecision } from './retry-rules.js';
 
 /** Refused connections cost no time, so without a policy they get further attempts: this many in all, within this time. */
 const MAX_QUICK_ATTEMPTS = 10;
@@ -37,7 +37,7 @@ export class Failover {
     outcome: Omit<AttemptOutcome, 'attempts' | 'replaced'>,
   ): RetryDecision {
     const isQuick = this.attempt < MAX_QUICK_ATTEMPTS && performance.now() - this.#startedAt < QUICK_MS;
-    if (!policy && isQuick && outcome.failure.kind === 'connect') return 'failover';
+    if (!policy && isQuick && isUnreachable(outcome.failure.kind)) return 'failover';
     return decideRetry(policy, { ...outcome, attempts: this.attempt, replaced: this.hasReplaced });
   }
 

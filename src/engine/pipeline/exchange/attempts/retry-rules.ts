@@ -18,6 +18,8 @@ const IDEMPOTENT: ReadonlySet<string> = new Set(['GET', 'HEAD', 'PUT', 'DELETE',
 export interface AttemptOutcome {
   readonly failure: UpstreamFailure;
   readonly method: string;
+  /** The caller knows that the request changes nothing, whatever its method. */
+  readonly isQuery?: boolean | undefined;
   /** The connection had served another request. */
   readonly reused: boolean;
   /**
@@ -68,27 +70,43 @@ export function mayReplay(
 /** What to do after a failed attempt whose request can be sent again. */
 export function decideRetry(policy: RetryPolicy | undefined, outcome: AttemptOutcome): RetryDecision {
   const { failure, attempts } = outcome;
-  if (failure.kind === 'early' && outcome.reused && !outcome.replaced && isIdempotent(outcome.method)) {
+  if (failure.kind === 'early' && outcome.reused && !outcome.replaced && isRepeatable(outcome)) {
     return 'replace';
   }
   if (attempts >= attemptsOf(policy)) return 'give-up';
   if (!isRetriable(outcome)) return 'give-up';
   if (policy) return 'retry';
-  return failure.kind === 'connect' || failure.kind === 'early' ? 'failover' : 'give-up';
+  return isUnreachable(failure.kind) || isDropped(failure) ? 'failover' : 'give-up';
 }
 
 /**
  * GEP-1731: connection errors and timeouts are retried regardless of the codes. However, a backend that has
  * not responded may still have processed the request (RFC 9110 section 9.2.2).
  */
-function isRetriable({ failure, method }: AttemptOutcome): boolean {
+function isRetriable(outcome: AttemptOutcome): boolean {
+  const { failure } = outcome;
   if (isUnsent(failure)) return true;
-  return (failure.kind === 'early' || failure.kind === 'timeout') && isIdempotent(method);
+  return (failure.kind === 'timeout' || isDropped(failure)) && isRepeatable(outcome);
+}
+
+/** Whether a request may be sent again although an endpoint may have processed it. */
+export function isRepeatable({ method, isQuery }: Pick<AttemptOutcome, 'method' | 'isQuery'>): boolean {
+  return isQuery === true || isIdempotent(method);
+}
+
+/** Whether the endpoint is to blame that no connection was made. */
+export function isUnreachable(kind: UpstreamFailure['kind'] | undefined): boolean {
+  return kind === 'connect' || kind === 'tls';
+}
+
+/** Whether the endpoint has ended the attempt without a usable response. */
+function isDropped({ kind, isLocal }: UpstreamFailure): boolean {
+  return isLocal !== true && (kind === 'early' || kind === 'protocol' || kind === 'truncated');
 }
 
 /** Whether the attempt failed for want of a connection. */
 export function isUnsent({ kind }: UpstreamFailure): boolean {
-  return kind === 'connect' || kind === 'exhausted';
+  return isUnreachable(kind) || kind === 'exhausted';
 }
 
 /**
@@ -109,8 +127,8 @@ export function isRetriedStatus(
 }
 
 /** Whether the endpoint has left a request without a response. It may close an idle connection at any time. */
-export function isUnanswered({ kind }: UpstreamFailure, reused: boolean): boolean {
-  return kind === 'timeout' || (kind === 'early' && !reused);
+export function isUnanswered(failure: UpstreamFailure, reused: boolean): boolean {
+  return failure.kind === 'timeout' || (isDropped(failure) && !reused);
 }
 
 /** The status that the client gets. A connection that cannot be made is 503, never 502. */

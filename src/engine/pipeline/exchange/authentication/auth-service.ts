@@ -36,7 +36,8 @@ export function callAuthService({ cdnLoop, rule }: StepExchange, call: AuthCall)
   const { upstream, wheel, timeoutMs = AUTH_TIMEOUT_MS, head, body, needsBody } = call;
   writeCdnLoop(head.fields, cdnLoop);
   const options = { wheel, timeoutMs, namespace: rule?.namespace, maxBytes: MAX_DENIAL_BYTES, needsBody };
-  return callService(upstream, head, options, body);
+  // A check may carry the client's method, but only asks whether that request is allowed.
+  return callService(upstream, head, { ...options, isQuery: true }, body);
 }
 
 /** The user of a request that a service has allowed. Without a name, the caller still counts as authenticated. */

@@ -129,6 +129,8 @@ export interface UpstreamFailure {
   readonly kind: 'connect' | 'exhausted' | 'tls' | 'early' | 'timeout' | 'protocol' | 'truncated';
   /** For the access log: `ECONNREFUSED`, `bad chunk size`, … */
   readonly detail: string;
+  /** The gateway itself has ended the request, so the endpoint is not avoided and no other is tried. */
+  readonly isLocal?: boolean;
   /** The whole request body, if the stream had to buffer it and has sent none of it. */
   readonly unsentBody?: Buffer | undefined;
 }

@@ -67,7 +67,7 @@ export class GrpcAuthorization implements Authenticator {
     const headFor = (endpoint: UpstreamEndpoint): PlainRequestHead => checkHead(endpoint, cdnLoop);
     const result = await new Promise<AuthorizedChanges | Denial>((done) => {
       const call = new GrpcCall(
-        { wheel: this.#wheel, timeoutMs: AUTH_TIMEOUT_MS, namespace: rule?.namespace },
+        { wheel: this.#wheel, timeoutMs: AUTH_TIMEOUT_MS, namespace: rule?.namespace, isQuery: true },
         done,
       );
       const unavailable = call.begin({ upstream: this.#upstream, headFor, body: message });
@@ -143,6 +143,11 @@ class GrpcCall extends ServiceCall {
     if (!this.end()) return;
     if (status === '0') this.#decide(Buffer.concat(this.#parts));
     else this.failed(503, `gRPC status ${status ?? 'missing'}`);
+  }
+
+  protected discardResponse(): void {
+    this.#parts.length = 0;
+    this.#length = 0;
   }
 
   protected failed(status: number, detail: string): void {

@@ -5,6 +5,7 @@ import {
   statusOf,
   type AttemptOutcome,
 } from '../../../../../../src/engine/pipeline/exchange/attempts/retry-rules.js';
+import { SHED } from '../../../../../../src/engine/pipeline/exchange/attempts/backend-connections.js';
 import type { UpstreamFailure } from '../../../../../../src/engine/pipeline/exchange/contracts/upstream.js';
 
 const outcome = (kind: UpstreamFailure['kind'], extra: Partial<AttemptOutcome> = {}): AttemptOutcome => ({
@@ -36,8 +37,15 @@ describe('retry rules', () => {
     ['attempts 0', { ...policy, attempts: 0 }, outcome('connect'), 'give-up'],
     ['timeout with a policy', policy, outcome('timeout'), 'retry'],
     ['timeout without', undefined, outcome('timeout'), 'give-up'],
-    ['bad framing is not retried', policy, outcome('protocol'), 'give-up'],
-    ['a bad certificate is not retried', policy, outcome('tls'), 'give-up'],
+    ['an invalid head', undefined, outcome('protocol'), 'failover'],
+    ['an invalid head with a policy', policy, outcome('protocol'), 'retry'],
+    ['an invalid head for POST', policy, outcome('protocol', { method: 'POST' }), 'give-up'],
+    ['a cut head', undefined, outcome('truncated'), 'failover'],
+    ['a cut head for POST', undefined, outcome('truncated', { method: 'POST' }), 'give-up'],
+    ['a failed handshake for POST', undefined, outcome('tls', { method: 'POST' }), 'failover'],
+    ['a failed handshake with a policy', policy, outcome('tls', { method: 'POST' }), 'retry'],
+    ['a request that the gateway has shed', policy, outcome('truncated', { failure: SHED }), 'give-up'],
+    ['a dropped query', undefined, outcome('early', { method: 'POST', isQuery: true }), 'failover'],
   ];
   for (const [name, given, what, want] of cases) {
     it(`${name} → ${want}`, () => {
