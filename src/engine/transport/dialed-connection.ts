@@ -173,6 +173,10 @@ export class DialedConnection extends HandledConnection implements Connection {
     return this.#winner?.fd ?? -1;
   }
 
+  probePeer(): boolean {
+    return this.#winner?.probePeer?.() ?? true;
+  }
+
   get localAddress(): string {
     return this.#winner?.localAddress ?? '';
   }

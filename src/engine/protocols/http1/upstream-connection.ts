@@ -3,11 +3,12 @@ import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import type { BodyChunk } from '../../pipeline/exchange/body/body-chunk.js';
 import { Timer } from '../../runtime/time/timer-wheel.js';
 import type { TunnelCodec, TunnelEnd } from '../../pipeline/exchange/tunnel.js';
-import type {
-  OutboundRequest,
-  UpstreamFailure,
-  UpstreamHandler,
-  UpstreamStream,
+import {
+  ANY,
+  type OutboundRequest,
+  type UpstreamFailure,
+  type UpstreamHandler,
+  type UpstreamStream,
 } from '../../pipeline/exchange/contracts/upstream.js';
 import {
   PENDING,
@@ -53,6 +54,8 @@ const WARM_MS = 2_000;
 const FLUSH_MS = 60_000;
 /** A connection that has delivered nothing for this long may be dead, if its client gives up. */
 const SILENT_MS = 1_000;
+/** How long a request waits for its response before the connection is probed, in ms. */
+const PROBE_MS = 3_000;
 
 /** An HTTP/1.1 connection to a backend. It carries one request at a time, and is idle in its pool between requests. */
 export class Http1UpstreamConnection
@@ -81,6 +84,8 @@ export class Http1UpstreamConnection
   /** `sendData` returned `PENDING`. */
   #owesDrain = false;
   #ended = false;
+  /** Only a request that can be repeated gains from giving up its connection early. */
+  #isProbed = false;
   /**
    * The transport announces each read. No buffer is needed until then, so all connections reuse the one in the CPU
    * cache.
@@ -148,13 +153,15 @@ export class Http1UpstreamConnection
   }
 
   /** Sends a request; only when idle or connecting. */
-  begin({ head, chunk, namespace }: OutboundRequest, handler: UpstreamHandler): void {
+  begin({ head, chunk, namespace, reuse }: OutboundRequest, handler: UpstreamHandler): void {
     this.#namespace = namespace;
     this.#handler = handler;
     this.#response.expect(head);
+    this.#isProbed = reuse === ANY && chunk.last;
     if (this.#state === CONNECTED) {
       this.reused = true;
-      this.#worker.wheel.disarm(this);
+      if (this.#isProbed) this.#worker.wheel.arm(this, PROBE_MS);
+      else this.#worker.wheel.disarm(this);
       if (!this.#isNotifiedOfReads) this.#response.takeBuffer();
     }
     this.#request.begin(head, chunk);
@@ -235,6 +242,7 @@ export class Http1UpstreamConnection
     this.#owner.reachability?.endConnecting();
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_ACTIVE, 1);
     this.#worker.count(counter.UPSTREAM_CONNECTIONS_TOTAL, 1);
+    if (this.#isProbed) this.#worker.wheel.arm(this, PROBE_MS);
     this.#response.takeBuffer();
     this.#transport?.resume();
     this.#request.flush();
@@ -322,13 +330,24 @@ export class Http1UpstreamConnection
     else this.#fail('truncated', code);
   }
 
-  /** Called when the idle timeout expires, or the time for the last bytes of a tunnel. */
+  /** Called when the idle timeout expires, the time until a probe, or the time for the last bytes of a tunnel. */
   override expire(): void {
     if (this.#state === CLOSED) this.#transport?.reset();
+    else if (this.#handler && !this.#response.begun) {
+      this.#probe();
+      return;
+    }
     if (!this.#isIdle()) return;
     this.#owner.onKept(this.idleMs);
     if (this.#coldMs > 0) this.#cool();
     else this.#destroy();
+  }
+
+  /** On a new connection, unacknowledged data may only mean that the backend's accept queue is full. */
+  #probe(): void {
+    if (this.#transport?.probePeer?.() !== false || !this.reused) return;
+    this.#owner.onSilent(this.idleMs);
+    this.#fail('early', 'the backend does not acknowledge the request');
   }
 
   /** Called when the backend closes an idle connection. */

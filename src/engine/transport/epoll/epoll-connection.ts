@@ -1,4 +1,5 @@
 import { ServerSession } from '../openssl/server-session.js';
+import { probePeer } from '../peer-probe.js';
 import { CONNECT_TIMEOUT, toSystemError } from '../transport-faults.js';
 import type {
   Connection,
@@ -68,6 +69,10 @@ export class EpollConnection extends EpollStream implements Connection {
   #localName(): SocketAddress | undefined {
     if (this.fd >= 0) this.#local ??= localAddressOf(this.reactor.system, this.fd);
     return this.#local;
+  }
+
+  probePeer(): boolean {
+    return probePeer(this.fd);
   }
 
   get alpn(): string {

@@ -32,6 +32,7 @@ const OPTIONS = {
   TCP_KEEPINTVL: [6, 5],
   TCP_KEEPCNT: [6, 6],
   TCP_DEFER_ACCEPT: [6, 9],
+  TCP_INFO: [6, 11],
   TCP_NOTSENT_LOWAT: [6, 25],
   UDP_SEGMENT: [17, 103],
   IPV6_V6ONLY: [41, 26],
@@ -191,6 +192,11 @@ export class SystemCalls {
     const value = this.#option.view;
     const status = this.#c.getsockopt(fd, ...OPTIONS.SO_ERROR, value, this.#lengthOf(value));
     return this.#result(status) || 0 - (value[0] ?? 0);
+  }
+
+  /** Fills `info` with the start of `struct tcp_info`. */
+  readTcpInfo(fd: number, info: Buffer): number {
+    return this.#result(this.#c.getsockopt(fd, ...OPTIONS.TCP_INFO, info, this.#lengthOf(info)));
   }
 
   receive(fd: number, buffer: Buffer): number {

@@ -70,6 +70,8 @@ export interface StreamHandle {
 }
 
 export interface TcpHandle extends StreamHandle {
+  /** Negative once the handle is closed. */
+  readonly fd?: number;
   onconnection: (this: TcpHandle, status: number, client: TcpHandle | undefined) => void;
   bind(address: string, port: number, flags: number): number;
   bind6(address: string, port: number, flags: number): number;

@@ -13,6 +13,7 @@ import { HandleInput } from './handle-input.js';
 import { HandleOutput, type OutputContext } from './handle-output.js';
 import { TlsLayer } from './handle-tls.js';
 import type { ClientSessions } from '../tls/client-sessions.js';
+import { probePeer } from '../peer-probe.js';
 import { CONNECT_TIMEOUT, NO_HANDLER, toSystemError } from '../transport-faults.js';
 import {
   FAILED,
@@ -112,6 +113,10 @@ export class HandleConnection extends HandledConnection implements Connection, H
       : this.#raw.connect(request, address, port);
     if (status !== 0) this.fail(status);
     else this.#raw.setKeepAlive(true, PROBE_AFTER_MS / 1000);
+  }
+
+  probePeer(): boolean {
+    return this.closed || probePeer(this.#raw.fd ?? -1);
   }
 
   get localAddress(): string {

@@ -145,3 +145,27 @@ describe('Http1Connector', () => {
     expect([sendRequest(ANY), sendRequest(FRESH), sendRequest(ANY)]).to.deep.equal([0, 1, 1]);
   });
 });
+
+describe('Http1Connector, when a reused connection is silent', () => {
+  for (const [what, reuse, isAlive, expected] of [
+    ['fails a GET that the backend has not acknowledged', ANY, false, ['early']],
+    ['lets a GET wait for a slow backend', ANY, true, []],
+    ['lets a POST wait, because it cannot be repeated', CERTAIN, false, []],
+  ] as const) {
+    it(what, () => {
+      const { transports, wait, sendRequest, connector } = setUp();
+      sendRequest(ANY);
+      Object.assign(transports[0]!, { probePeer: () => isAlive });
+      const failures: string[] = [];
+      const head = new PlainRequestHead({ method: 'GET', scheme: 'http', authority: 'a.test', path: '/' });
+      connector.open(
+        { head, chunk: new BodyChunk().clear(true), reuse, namespace: undefined },
+        { ...deaf, onUpstreamFailure: ({ kind }) => failures.push(kind) },
+      );
+      wait(2_900);
+      expect(failures).to.deep.equal([]);
+      wait(200);
+      expect(failures).to.deep.equal(expected);
+    });
+  }
+});
