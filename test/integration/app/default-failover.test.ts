@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { createServer as createHttp2Server } from 'node:http2';
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
-import { createServer as createTcpServer, type Server } from 'node:net';
+import { connect, createServer as createTcpServer, type Server } from 'node:net';
 import type { Readable } from 'node:stream';
 
 import { expect } from 'chai';
@@ -35,6 +35,7 @@ describe('failover of a route without retries', () => {
   let silent: Awaited<ReturnType<typeof silentPort>>;
   let gateway: StandaloneGateway;
   let port: number;
+  const uploads: ServerHttp2Stream[] = [];
   const seen = { resets: 0, mirrored: 0, broken: 0 };
 
   const at = (podPort: number): Endpoint => ({ address: '127.0.0.1', port: podPort });
@@ -136,6 +137,12 @@ describe('failover of a route without retries', () => {
       routeOf('mirrored', 'app', {
         filters: [{ type: 'RequestMirror', requestMirror: { backendRef: { name: 'mirror', port: 80 } } }],
       }),
+      ...site(
+        'upload',
+        [await listen(createHttp2Server().on('stream', (stream: ServerHttp2Stream) => uploads.push(stream.resume())))],
+        {},
+        PROTOCOLS.h2c,
+      ),
       ...site('hang', [await listen(createServer(() => undefined)), good], brief),
     ];
     gateway = await startStandalone(manifestsOf(objects), { engine: { workers: 1 } });
@@ -188,6 +195,16 @@ describe('failover of a route without retries', () => {
       return mirroredInARow === 4;
     });
     expect(seen.resets + seen.mirrored).to.equal(sent);
+  });
+
+  it('gives an HTTP/2 backend time for an upload whose client has closed, and then cancels it', async () => {
+    const client = connect(port, '127.0.0.1').on('error', () => undefined);
+    client.write('PUT / HTTP/1.1\r\nHost: upload.test\r\nContent-Length: 3\r\n\r\nabc');
+    await until(() => uploads[0]?.readableEnded === true);
+    const closedAt = performance.now();
+    client.destroy();
+    await until(() => uploads[0]!.closed);
+    expect(performance.now() - closedAt).to.be.above(4_000);
   });
 
   it('avoids a hanging endpoint although every client leaves before the deadline', async () => {

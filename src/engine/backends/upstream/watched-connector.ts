@@ -119,6 +119,10 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     return this.#stream?.isSending ?? false;
   }
 
+  get isAbortLossy(): boolean {
+    return this.#stream?.isAbortLossy ?? false;
+  }
+
   get isConnecting(): boolean {
     return this.#stream?.isConnecting ?? false;
   }

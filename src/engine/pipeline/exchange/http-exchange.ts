@@ -425,8 +425,13 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
   outlivesClient(): boolean {
     return keepUnattendedUpload(this, {
       isComplete: this.body.done && this.body.bytes > 0,
-      isDelivered: this.#upstream !== undefined && this.#upstream.isSending !== true,
+      upstream: this.#upstream,
       hasResponse: this.isCommitted,
+      cancel: () => {
+        if (this.closed || this.isCommitted) return;
+        this.stream.abort();
+        this.onRequestAbort('the client closed before the response');
+      },
     });
   }
 

@@ -114,6 +114,11 @@ export class Http1UpstreamConnection
     return this.#request.pending;
   }
 
+  /** TLS reports writes before the kernel has them, and unread session tickets turn a close into a reset. */
+  get isAbortLossy(): boolean {
+    return this.#transport?.tlsSession() !== undefined;
+  }
+
   get isConnecting(): boolean {
     return this.#state === CONNECTING;
   }

@@ -87,6 +87,11 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     return !this.localClosed;
   }
 
+  /** RST_STREAM overtakes the DATA frames that wait in the backend's buffers. */
+  get isAbortLossy(): boolean {
+    return true;
+  }
+
   get isConnecting(): boolean {
     return this.id === 0;
   }

@@ -71,6 +71,11 @@ export interface UpstreamStream {
   readonly reused: boolean;
   /** Some of what the stream was given still waits for the connection, and `abort` would lose it. */
   readonly isSending?: boolean;
+  /**
+   * The backend may discard what it has not processed yet when the stream is aborted. Otherwise it reads all that was
+   * sent, and then sees the close.
+   */
+  readonly isAbortLossy?: boolean;
   /** The request still waits for a connection, so the backend cannot process it after an `abort`. */
   readonly isConnecting?: boolean;
   readonly endpoint: UpstreamEndpoint;
