@@ -34,10 +34,12 @@ function saferThan<M extends Reachable>(
 ): M | undefined {
   // Silence may be a long poll, which is no reason to leave the zone or the endpoint of a hash key.
   const { near } = pickers;
+  // Nor is it a reason to pile a burst on an endpoint that has not responded to as many requests itself.
+  const maxBacklog = isSuspect(member) ? Infinity : backlogOf(member);
   const responsive = near?.isKeyed
     ? undefined
     : near?.pick(
-        (one) => isAmong(tried, one) || isRisky(one) || one.reachability?.isFailing === true,
+        (one) => isAmong(tried, one) || isRisky(one) || one.reachability?.isFailing === true || backlogOf(one) > maxBacklog,
         subject,
       );
   if (responsive || !isSuspect(member)) return responsive;
@@ -94,6 +96,10 @@ function isSuspect(member: Reachable): boolean {
 
 function isRisky(member: Reachable): boolean {
   return isSuspect(member) || member.reachability?.isSilent === true;
+}
+
+function backlogOf({ reachability }: Reachable): number {
+  return reachability?.backlog ?? 0;
 }
 
 function never(): boolean {

@@ -79,6 +79,11 @@ export class Reachability {
     return now - this.#firstRequestAt >= SILENT_MS && now - this.#lastRequestAt < pauseMs;
   }
 
+  /** The number of requests since the latest response. */
+  get backlog(): number {
+    return this.#requests;
+  }
+
   /** The latest responses were errors. Those are often fast, which must not attract requests. */
   get isFailing(): boolean {
     return this.#errors >= FAILING_RESPONSES;

@@ -23,7 +23,7 @@ describe('chooseEndpoint', () => {
         chooseEndpoint(pickers, endpoints, new FakeExchange({ method }))!.endpoint.port;
       return [...new Set(Array.from({ length: 6 }, choose))].sort();
     };
-    return { clock, chosen, of: (port: number) => members[port]!.reachability };
+    return { clock, chosen, pickers, of: (port: number) => members[port]!.reachability };
   }
 
   it('repeats an endpoint only when all have been tried, and then not the last', () => {
@@ -91,6 +91,15 @@ describe('chooseEndpoint', () => {
     for (const status of [404, 500]) of(2).responded(status);
     const ports = Array.from({ length: 4 }, () => chosen(undefined, 'POST'));
     expect(ports).to.deep.equal(Array(4).fill([0, 1, 2]));
+  });
+
+  it('spreads a burst of POSTs although all endpoints but one are silent', () => {
+    const { pickers, of, clock } = setUp();
+    for (const port of [0, 0, 1, 1]) of(port).requested();
+    clock.now += 300;
+    for (let request = 0; request < 95; request++)
+      chooseEndpoint(pickers, undefined, new FakeExchange({ method: 'POST' }))!.reachability.requested();
+    for (const port of [0, 1, 2]) expect(of(port).backlog).to.be.closeTo(33, 3);
   });
 
   it('ignores the timeout of a request that was sent before the latest response', () => {
