@@ -1,10 +1,27 @@
 import type { Ejection } from '../../../shared/ir/upstream.js';
+import { Timer, type TimerWheel } from '../../runtime/time/timer-wheel.js';
 import type { EndpointState, ErrorKind } from './endpoint-state.js';
+
+/** The deadline of a request that was cancelled. */
+class Verdict extends Timer {
+  constructor(
+    readonly wheel: TimerWheel,
+    readonly onDue: () => void,
+  ) {
+    super();
+  }
+
+  override expire(): void {
+    this.onDue();
+  }
+}
 
 /** Records the outcomes of requests to an endpoint, and ejects it if they fail. */
 export class EndpointReport {
   /** The requests that wait for their deadline although their clients have left. */
   orphans = 0;
+  /** Undefined while there are none. */
+  #verdicts: Set<Verdict> | undefined;
   readonly #state: EndpointState;
   readonly #ejection: Ejection | undefined;
   readonly #eject: (ejection: Ejection) => void;
@@ -23,6 +40,24 @@ export class EndpointReport {
   /** Whether another orphan can contribute to an ejection. */
   get wantsOrphan(): boolean {
     return this.orphans < (this.#ejection?.errors ?? 0);
+  }
+
+  /** A cancelled request is an error at its deadline, `dueMs` from now, unless the endpoint responds to any by then. */
+  abandoned(wheel: TimerWheel, dueMs: number, waitedMs: number): void {
+    if (dueMs === Infinity || (this.#verdicts?.size ?? 0) >= (this.#ejection?.errors ?? 0)) return;
+    const verdict = new Verdict(wheel, () => {
+      this.#verdicts?.delete(verdict);
+      this.failed(waitedMs + dueMs, 'response timeout');
+    });
+    (this.#verdicts ??= new Set()).add(verdict);
+    wheel.arm(verdict, dueMs);
+  }
+
+  /** The endpoint has responded, or is no longer in use. */
+  dropVerdicts(): void {
+    if (!this.#verdicts) return;
+    for (const verdict of this.#verdicts) verdict.wheel.remove(verdict);
+    this.#verdicts = undefined;
   }
 
   /** Records the start of a request or connection. `end` must follow exactly once. */

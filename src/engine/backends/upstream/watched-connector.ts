@@ -44,10 +44,12 @@ export class WatchedConnector implements EndpointConnector {
   }
 
   retire(): void {
+    this.#report.dropVerdicts();
     this.#connector.retire();
   }
 
   close(): void {
+    this.#report.dropVerdicts();
     this.#connector.close();
   }
 }
@@ -174,6 +176,8 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
     const fairMs = this.#clock.isEndpointLate(now) ? timeoutMs : Infinity;
     const dueMs = Math.min(fairMs, this.#report.slowMs - this.#clock.latencyMs(now));
     const isUndecided = !this.#isOver && !this.#isEvaluated && this.#headMs < 0 && this.#clock.isComplete;
+    if (isUndecided && dueMs > MAX_ORPHAN_MS)
+      this.#report.abandoned(this.#wheel, dueMs, this.#clock.latencyMs(now));
     if (!isUndecided || dueMs > MAX_ORPHAN_MS || !this.#report.wantsOrphan) {
       this.abort();
       return;
@@ -192,6 +196,7 @@ class WatchedAttempt extends Timer implements UpstreamHandler, UpstreamStream {
   onUpstreamHead(head: ResponseHead, chunk: BodyChunk): WriteOutcome {
     const now = performance.now();
     this.#headMs = this.#clock.latencyMs(now);
+    this.#report.dropVerdicts();
     if (head.status >= 500 && this.#clock.isClientStalled(now)) this.#isEvaluated = true;
     this.#evaluateHead(head, chunk.last);
     if (!this.#handler) {

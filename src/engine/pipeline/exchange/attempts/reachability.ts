@@ -17,7 +17,7 @@ const FAILING_RESPONSES = 3;
 const clock = (): number => performance.now();
 
 export interface ReachabilityOptions {
-  /** Outlier ejection judges the requests of this endpoint, so only its connections are judged here. */
+  /** Outlier ejection judges the requests of this endpoint, so only its connections and abandoned requests are judged here. */
   readonly hasEjection?: boolean;
   readonly now?: () => number;
 }
@@ -110,11 +110,10 @@ export class Reachability {
 
   /** A trial counts as failed until its response arrives, because a hanging endpoint takes a whole timeout to show. */
   requested(now = this.#now()): void {
-    if (this.#hasEjection) return;
-    if (this.#requests++ === 0) this.#firstRequestAt = now;
+    if (!this.#hasEjection && this.#requests++ === 0) this.#firstRequestAt = now;
     this.#lastRequestAt = now;
     this.#isDoubtSpent = false;
-    for (; this.#abandoned > 0 && now >= this.#abandonedDueAt; this.#abandoned--) this.unanswered();
+    for (; this.#abandoned > 0 && now >= this.#abandonedDueAt; this.#abandoned--) this.#countUnanswered();
     if (this.#unanswered >= UNANSWERED_LIMIT) this.failed();
   }
 
@@ -135,14 +134,17 @@ export class Reachability {
    * @param sentAt for a timeout, which says nothing about an endpoint that has responded since then
    */
   unanswered(sentAt = Infinity): void {
-    if (this.#hasEjection || sentAt < this.#respondedAt) return;
+    if (!this.#hasEjection && sentAt >= this.#respondedAt) this.#countUnanswered();
+  }
+
+  #countUnanswered(): void {
     this.doubt();
     if (++this.#unanswered === UNANSWERED_LIMIT) this.failed();
   }
 
   /** A client has left `leftMs` before its deadline. The request counts as unanswered unless any response comes by then. */
   abandoned(leftMs: number): void {
-    if (this.#hasEjection || leftMs === Infinity || this.#abandoned >= UNANSWERED_LIMIT) return;
+    if (leftMs === Infinity || this.#abandoned >= UNANSWERED_LIMIT) return;
     const dueAt = this.#now() + leftMs;
     this.#abandonedDueAt = this.#abandoned++ === 0 ? dueAt : Math.max(this.#abandonedDueAt, dueAt);
   }
