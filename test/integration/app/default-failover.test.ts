@@ -1,9 +1,10 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { connect, createServer as createTcpServer, type Server } from 'node:net';
 import type { Readable } from 'node:stream';
+import { setTimeout as wait } from 'node:timers/promises';
 
 import { expect } from 'chai';
 
@@ -36,6 +37,7 @@ describe('failover of a route without retries', () => {
   let gateway: StandaloneGateway;
   let port: number;
   const uploads: ServerHttp2Stream[] = [];
+  const held: ServerResponse[] = [];
   const seen = { resets: 0, mirrored: 0, broken: 0 };
 
   const at = (podPort: number): Endpoint => ({ address: '127.0.0.1', port: podPort });
@@ -143,6 +145,10 @@ describe('failover of a route without retries', () => {
         {},
         PROTOCOLS.h2c,
       ),
+      ...site('queued', [await listen(createServer((_, response) => void held.push(response)))]),
+      policyOf('Service', 'queued', {
+        backends: { concurrency: { maxRequests: 1 }, retry: { attempts: 1, statuses: [503], within: '2s' } },
+      }),
       ...site('hang', [await listen(createServer(() => undefined)), good], brief),
     ];
     gateway = await startStandalone(manifestsOf(objects), { engine: { workers: 1 } });
@@ -205,6 +211,17 @@ describe('failover of a route without retries', () => {
     client.destroy();
     await until(() => uploads[0]!.closed);
     expect(performance.now() - closedAt).to.be.above(4_000);
+  });
+
+  it('does not count the time in the queue against `retry.within`', async () => {
+    const responses = Promise.all([0, 1].map(() => requestSite({ port, name: 'queued' })));
+    await until(() => held.length === 1);
+    await wait(2_200);
+    for (const [index, status] of [200, 503, 200].entries()) {
+      await until(() => held.length > index);
+      held[index]!.writeHead(status).end();
+    }
+    expect((await responses).map(({ status }) => status)).to.deep.equal([200, 200]);
   });
 
   it('avoids a hanging endpoint although every client leaves before the deadline', async () => {

@@ -20,6 +20,10 @@ export abstract class QueuedExchange extends StagedExchange implements Waiter {
   /** Why the request got no slot. */
   #shed: string | undefined = undefined;
 
+  protected get queuedMs(): number {
+    return this.#place?.waitedMs ?? 0;
+  }
+
   /** Returns true if the request must not be forwarded now. `forward` is called again when it has a slot. */
   protected awaitSlot(): boolean {
     const target = this.backend?.upstream;

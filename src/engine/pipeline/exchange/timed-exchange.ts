@@ -97,6 +97,8 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
 
   abstract readonly carried: number;
   abstract onIdle(): void;
+  /** The time that the request has waited in its backend's queue. */
+  protected abstract readonly queuedMs: number;
   /** Called when the timeout of the whole request expires. */
   protected abstract requestTimedOut(): void;
   /** Called when the attempt times out, or its response head does not arrive in time. */
@@ -134,7 +136,7 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   /** Whether there is time and budget for a retry. If so, the retry is charged to the budget. */
   protected takeRetry(): boolean {
     const policy = this.rule?.retry;
-    if (performance.now() - this.startedAt > (policy?.withinMs ?? Infinity)) return false;
+    if (performance.now() - this.startedAt - this.queuedMs > (policy?.withinMs ?? Infinity)) return false;
     return this.backend?.retryBudget?.take() !== false;
   }
 

@@ -24,6 +24,8 @@ export class Place extends Timer {
   state: 'waiting' | 'active' | 'left' = 'active';
   ticket = 0;
   sinceMs = 0;
+  /** Set when the wait has ended. */
+  waitedMs = 0;
 
   constructor(
     readonly queue: BackendQueue,
@@ -113,7 +115,8 @@ export class BackendQueue {
     this.#wheel.remove(place);
     const [oldest] = this.#waiting;
     this.#counts.dequeue(oldest?.ticket);
-    this.#counts.record(result, this.#wheel.now() - place.sinceMs);
+    place.waitedMs = this.#wheel.now() - place.sinceMs;
+    this.#counts.record(result, place.waitedMs);
   }
 
   async #watch(): Promise<void> {
