@@ -69,7 +69,13 @@ const direct = (name: string): object[] => [routeOf(name)];
 const CALLERS: Readonly<Record<string, Caller>> = {
   get: { objects: direct, isBalanced: true },
   post: { objects: direct, request: { body: BODY }, isBalanced: true, isSentOnce: true },
-  'http2-post': { objects: direct, request: { body: BODY }, isBalanced: true, isHttp2: true, isSentOnce: true },
+  'http2-post': {
+    objects: direct,
+    request: { body: BODY },
+    isBalanced: true,
+    isHttp2: true,
+    isSentOnce: true,
+  },
   retry: {
     objects: (name) => [routeOf(name, name, { retry: { attempts: 3, backoff: '1ms' } })],
     isBalanced: true,

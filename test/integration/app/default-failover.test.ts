@@ -86,7 +86,10 @@ describe('failover of a route without retries', () => {
       shopObject('gateway.networking.k8s.io/v1', 'BackendTLSPolicy', name, {
         spec: {
           targetRefs: [{ group: '', kind: 'Service', name }],
-          validation: { hostname: 'app.test', caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }] },
+          validation: {
+            hostname: 'app.test',
+            caCertificateRefs: [{ group: '', kind: 'ConfigMap', name: 'ca' }],
+          },
         },
       }),
     ];
@@ -141,7 +144,11 @@ describe('failover of a route without retries', () => {
       }),
       ...site(
         'upload',
-        [await listen(createHttp2Server().on('stream', (stream: ServerHttp2Stream) => uploads.push(stream.resume())))],
+        [
+          await listen(
+            createHttp2Server().on('stream', (stream: ServerHttp2Stream) => uploads.push(stream.resume())),
+          ),
+        ],
         {},
         PROTOCOLS.h2c,
       ),

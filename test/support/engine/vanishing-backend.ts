@@ -24,7 +24,10 @@ const connectAll = (address: string): Promise<Connection[]> =>
           const onConnect = (): void => {
             resolve(connection);
           };
-          const connection = transport.connect({ address, port: PORT, timeoutMs: 30_000 }, { ...NO_HANDLER, onConnect });
+          const connection = transport.connect(
+            { address, port: PORT, timeoutMs: 30_000 },
+            { ...NO_HANDLER, onConnect },
+          );
         }),
     ),
   );
@@ -34,4 +37,6 @@ ip(`rule add pref 10 from 127.0.1.2 ipproto tcp sport ${PORT} blackhole`);
 for (const connection of [...slow, ...vanished]) connection.write(Buffer.from('a request'));
 await wait(3_000);
 await until(() => vanished.every((connection) => connection.probePeer?.() === false), 100, 10_000);
-process.stdout.write(JSON.stringify(slow.map((connection) => connection.probePeer?.())), () => process.exit(0));
+process.stdout.write(JSON.stringify(slow.map((connection) => connection.probePeer?.())), () =>
+  process.exit(0),
+);

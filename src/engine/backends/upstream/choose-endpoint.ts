@@ -39,7 +39,11 @@ function saferThan<M extends Reachable>(
   const responsive = near?.isKeyed
     ? undefined
     : near?.pick(
-        (one) => isAmong(tried, one) || isRisky(one) || one.reachability?.isFailing === true || backlogOf(one) > maxBacklog,
+        (one) =>
+          isAmong(tried, one) ||
+          isRisky(one) ||
+          one.reachability?.isFailing === true ||
+          backlogOf(one) > maxBacklog,
         subject,
       );
   if (responsive || !isSuspect(member)) return responsive;

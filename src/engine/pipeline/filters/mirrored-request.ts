@@ -145,7 +145,10 @@ export class MirroredRequest extends Timer implements UpstreamHandler, RequestBo
     this.#sendQueued();
   }
 
-  #nextAfter({ upstream, connector, head }: Attempt, failure: UpstreamFailure): EndpointConnector | undefined {
+  #nextAfter(
+    { upstream, connector, head }: Attempt,
+    failure: UpstreamFailure,
+  ): EndpointConnector | undefined {
     if (this.#isOver || this.#hasResponse || this.#sentBytes !== (this.#replay?.bytes ?? 0)) return undefined;
     const failover = (this.#failover ??= new Failover());
     const outcome = { failure, method: head.method, reused: this.#stream?.reused ?? false };

@@ -165,7 +165,9 @@ const retry = Type.Object(
         description: 'Status codes to retry, in addition to connection failures and timeouts.',
       }),
     ),
-    within: tricksterDuration('Requests older than this are not retried. Time in the queue does not count. Unlimited by default.'),
+    within: tricksterDuration(
+      'Requests older than this are not retried. Time in the queue does not count. Unlimited by default.',
+    ),
     methods: Type.Optional(
       oneOf(['idempotent', 'all'], {
         description:

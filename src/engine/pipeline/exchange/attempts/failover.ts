@@ -9,7 +9,13 @@ import {
   type Reachable,
   type Unavailable,
 } from '../contracts/upstream.js';
-import { type AttemptOutcome, attemptsOf, decideRetry, isUnreachable, type RetryDecision } from './retry-rules.js';
+import {
+  type AttemptOutcome,
+  attemptsOf,
+  decideRetry,
+  isUnreachable,
+  type RetryDecision,
+} from './retry-rules.js';
 
 /** Refused connections cost no time, so without a policy they get further attempts: this many in all, within this time. */
 const MAX_QUICK_ATTEMPTS = 10;
