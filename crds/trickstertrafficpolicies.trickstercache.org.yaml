@@ -2193,7 +2193,7 @@ spec:
                             maximum: 599
                             type: integer
                         within:
-                          description: Requests older than this are not retried. Unlimited by default.
+                          description: Requests older than this are not retried. Time in the queue does not count. Unlimited by default.
                           maxLength: 64
                           pattern: ^([0-9]+(\.[0-9]+)?(ns|us|ms|s|m|h|d|w|y))+$
                           type: string
