@@ -427,11 +427,7 @@ export class HttpExchange extends QueuedExchange implements InboundExchange, Ups
       isComplete: this.body.done && this.body.bytes > 0,
       upstream: this.#upstream,
       hasResponse: this.isCommitted,
-      cancel: () => {
-        if (this.closed || this.isCommitted) return;
-        this.stream.abort();
-        this.onRequestAbort('the client closed before the response');
-      },
+      cancel: this.cancelUnattended.bind(this),
     });
   }
 

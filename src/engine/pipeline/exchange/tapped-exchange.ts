@@ -56,6 +56,13 @@ export abstract class TappedExchange extends RespondingExchange {
     return this.responded || this.#swallowing;
   }
 
+  /** Ends a request that has outlived its client, unless its response has started. */
+  protected cancelUnattended(): void {
+    if (this.closed || this.isCommitted) return;
+    this.stream.abort();
+    this.onRequestAbort('the client closed before the response');
+  }
+
   /** Another backend request follows one whose response was swallowed. */
   protected restartFetch(): void {
     this.#swallowing = this.#isFetchSeparate = false;

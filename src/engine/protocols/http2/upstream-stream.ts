@@ -39,6 +39,8 @@ const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 /** One request to an HTTP/2 backend, and its response. Waits without a connection while all are full. */
 export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
   readonly reused: boolean;
+  /** RST_STREAM overtakes the DATA frames that wait in the backend's buffers. */
+  readonly isAbortLossy = true;
   readonly #owner: UpstreamStreamOwner;
   readonly #handler: UpstreamHandler;
   /** A restart can come after the client has left, when its codec would reuse the head. */
@@ -85,11 +87,6 @@ export class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
 
   get isSending(): boolean {
     return !this.localClosed;
-  }
-
-  /** RST_STREAM overtakes the DATA frames that wait in the backend's buffers. */
-  get isAbortLossy(): boolean {
-    return true;
   }
 
   get isConnecting(): boolean {
