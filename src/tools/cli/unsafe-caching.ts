@@ -130,6 +130,7 @@ const LIFETIMES = [
   ['defaultTtlMs', 'freshness.defaultTTL'],
   ['minTtlMs', 'freshness.minTTL'],
   ['overrideTtlMs', 'freshness.overrideTTL'],
+  ['heuristicPercent', 'freshness.heuristicPercent'],
 ] as const;
 /** Well-known headers by which databases and their proxies select a tenant or user. */
 const TENANT_HEADERS = ['accountid', 'projectid', 'x-api-key', 'x-prom-label-policy', 'x-forwarded-user'];
@@ -151,7 +152,10 @@ function* cookieRisks(settings: CacheSettings): Generator<Risk> {
   const message = `also caches personal pages that are not marked private; ${ADD_BYPASS}`;
   for (const [setting, field] of LIFETIMES)
     if ((settings[setting] ?? 0) > 0) yield riskOf(settings, setting, field, message);
-  if (Object.entries(settings.statusTtls ?? {}).some(([status, ms]) => status.startsWith('2') && ms > 0))
+  // Set alone, the limit turns the heuristic on.
+  if (settings.heuristicPercent === undefined && (settings.heuristicMaxMs ?? 0) > 0)
+    yield riskOf(settings, 'heuristicMaxMs', 'freshness.heuristicMax', message);
+  if (Object.entries(settings.statusTtls ?? {}).some(([status, ms]) => Number(status) < 400 && ms > 0))
     yield riskOf(settings, 'statusTtls', 'freshness.statusTTLs', message);
   if (settings.vary === 'ignore')
     yield riskOf(
