@@ -102,7 +102,7 @@ export function addValidators(
   // A 304 lacks the headers that a filter decides by, and would undo its changes.
   if (filterEffects && filterEffects.backendHooks.length > 0) return;
   if (isSuperseded({ plan }, stored)) return;
-  const { etag, lastModified } = validatorsOf(stored, requester, request);
+  const { etag, lastModified } = validatorsOf(stored, { requester, plan }, request);
   if (etag !== undefined) request.set('if-none-match', etag);
   if (lastModified !== undefined) request.set('if-modified-since', lastModified);
 }

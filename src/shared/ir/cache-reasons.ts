@@ -37,7 +37,7 @@ export const RESPONSE_REASONS = {
   'must-understand': 'the response has "Cache-Control: must-understand" and an unknown status',
   head: 'only responses to GET are cached, and this was a HEAD request; use curl without -I',
   cookie:
-    'the request has a cookie, and the policy then requires "Cache-Control: public"; send it from the backend if all users may see the response',
+    'the request has a cookie, and the policy then requires "Cache-Control: public"; send it from the backend, with a max-age above 0, if all users may see the response',
   'no-etag':
     'the response to a request with cookies or credentials has no lifetime, and Last-Modified cannot tell users apart; send an ETag',
   'in-progress': 'another request is already storing this response',

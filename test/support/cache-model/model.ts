@@ -125,13 +125,19 @@ function needsPublicForCookie(resource: Resource, request: Request): boolean {
   return (
     resource.route.identities === 'require-public' &&
     hasCookie(resource, request) &&
-    !says(resource, 'public')
+    (!says(resource, 'public') || isZeroExtended(resource))
   );
 }
 
 function needsPublicForCredentials(resource: Resource, request: Request): boolean {
-  const isPublic = says(resource, 'public') || says(resource, 's-maxage');
+  const isPublic = (says(resource, 'public') || says(resource, 's-maxage')) && !isZeroExtended(resource);
   return hasCredentials(resource, request) && resource.route.authenticated === 'Private' && !isPublic;
+}
+
+/** `public, max-age=0` is no consent to the policy's lifetime. */
+function isZeroExtended(resource: Resource): boolean {
+  const isOfPolicy = resource.route.step !== 'filter-sets-ttl';
+  return isOfPolicy && secondsOf(resource, 'max-age') === 0 && lifetimeOf(resource) > 0;
 }
 
 /** RFC 9111 §4 and §4.1. */
@@ -159,7 +165,7 @@ function refusalByAge(history: History, fetch: Fetch, exchange: Exchange): strin
   if (allows('ifError') && hasFailed(history, exchange)) return undefined;
   if (isReload && leastAgeMs > 0) return 'the client asked for a reload';
   if ((lifetimeMs > 0 && leastAgeMs < freshForMs) || allows('whileRevalidate')) return undefined;
-  if (lifetimeMs <= 0) return 'the response was never fresh, and the origin did not confirm this request';
+  if (freshForMs <= 0) return 'the response was never fresh, and the origin did not confirm this request';
   return says(request, 'max-stale') && !forbidsStale(resource) ? undefined : 'the response is stale';
 }
 
@@ -168,8 +174,9 @@ type StaleUse = 'whileRevalidate' | 'ifError';
 function allowsStale(resource: Resource, { cause: { request } }: Fetch, use: StaleUse): boolean {
   if (says(resource, use === 'ifError' ? 'stale-if-error' : 'stale-while-revalidate')) return true;
   if (resource.route.stale !== use || forbidsStale(resource)) return false;
-  const isAnonymous = !hasCookie(resource, request) && !hasCredentials(resource, request);
-  return lifetimeOf(resource) > 0 || isAnonymous || resource.cacheControl.includes('stale-');
+  // The header that names the user makes no difference, unless it is in the key.
+  const isAnonymous = request.user === '' || (resource.carrier === 'tenant' && isKeyedByUser(resource));
+  return lifetimeOf(resource) > resource.age || isAnonymous || resource.cacheControl.includes('stale-');
 }
 
 function forbidsStale(resource: Resource): boolean {
@@ -287,7 +294,7 @@ function isCertainlyFresh(history: History, fetch: Fetch, exchange: Exchange): b
 }
 
 function isCertainFallback(resource: Resource, fetch: Fetch): boolean {
-  return lifetimeOf(resource) > 0 && allowsStale(resource, fetch, 'ifError');
+  return lifetimeOf(resource) > resource.age && allowsStale(resource, fetch, 'ifError');
 }
 
 /** Whether the cache must hold the response of this fetch, or a later one, for this request. */

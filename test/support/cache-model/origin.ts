@@ -31,8 +31,11 @@ export function representationOf(
 ): Representation {
   const owner = resource.isPersonal ? user : '';
   const label = `${resource.id}:${owner || 'anonymous'}/${variant}:v${version}`;
-  // Each representation has its own date, so the origin never confirms another user's.
-  const seconds = version * 100 + USERS.findIndex((name) => name === owner) * 2 + variant;
+  // Without a lifetime, all users' files have one date. Otherwise the origin never confirms another user's.
+  const { freshness, step } = resource.route;
+  const hasOneDate =
+    freshness === 'none' && step !== 'filter-sets-ttl' && !/max-?age=[1-9]/.test(resource.cacheControl);
+  const seconds = version * 100 + (hasOneDate ? 0 : USERS.findIndex((name) => name === owner) * 2) + variant;
   const validators = {
     none: '',
     etag: `"${label}"`,

@@ -6,7 +6,7 @@ import type { CacheRequest } from '../cache-request.js';
 import { selectorsOf } from '../keys/vary.js';
 import { dateOf, initialAge } from '../semantics/lifetime.js';
 import { withScopeTag } from '../semantics/response-tags.js';
-import { mayUpdate, permitStoring, unconfirmedHeaders } from '../sharing/gate.js';
+import { mayUpdate, permitStoring, unconfirmedHeaders, unconfirmedValue } from '../sharing/gate.js';
 import type { Description, StoredResponse } from '../stored-response.js';
 
 /** The head of a backend's response, after the policy's header operations. */
@@ -102,6 +102,10 @@ export function renewResponse(request: CacheRequest, stored: StoredResponse, rep
     ...fieldsWhere(before, (name) => !isUpdated(name) && !unconfirmed.includes(name)),
     ...fieldsWhere(reply.fields, isUpdated),
   ]);
+  before.forEach((name, value) => {
+    const kept = unconfirmed.includes(name) ? unconfirmedValue(name, value) : undefined;
+    if (kept !== undefined) fields.add(name, kept);
+  });
   // The body keeps its version, because the validators of different versions are not comparable.
   const { version } = stored.terms;
   const renewed = describeResponse(request, { ...reply, status: stored.status, fields, version });

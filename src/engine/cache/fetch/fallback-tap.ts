@@ -69,7 +69,7 @@ export function headTap(
       if (!isCurrent && mayRefresh(request, before)) store.remove(stored);
     } else if (!isCurrent || refusal !== undefined) store.remove(stored);
     // Without a validator, nothing has confirmed the stored body.
-    else if (!hasValidator(validatorsOf(before, request.requester, arrival.sent))) return;
+    else if (!hasValidator(validatorsOf(before, request, arrival.sent))) return;
     else if (isSliced(stored)) store.replace(stored, slicedDescription(response), since);
     else renewWithVariants(store, { stale: stored, response, since, codings: plan.codings ?? [] });
   });

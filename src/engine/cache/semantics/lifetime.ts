@@ -82,6 +82,9 @@ export function dateOf(fields: Fields, receivedAtMs: number): number {
 /** RFC 9111 §4.2.3: how old a response was when it arrived, in ms. */
 export function initialAge(fields: Fields, requestedAtMs: number, receivedAtMs: number): number {
   const apparent = Math.max(0, receivedAtMs - dateOf(fields, receivedAtMs));
-  const declared = parseSeconds(fields.get('age')?.split(',', 1)[0]?.trim() ?? '') ?? 0;
-  return Math.max(apparent, declared + (receivedAtMs - requestedAtMs));
+  return Math.max(apparent, declaredAgeMs(fields) + (receivedAtMs - requestedAtMs));
+}
+
+export function declaredAgeMs(fields: Fields): number {
+  return parseSeconds(fields.get('age')?.split(',', 1)[0]?.trim() ?? '') ?? 0;
 }

@@ -9,17 +9,17 @@ import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import { FieldList, type Fields } from '../../pipeline/exchange/message/fields.js';
 import { signedHeadersOf } from '../../pipeline/exchange/message/request-signature.js';
 import type { CacheKeys } from '../keys/cache-keys.js';
-import { hasOrHad } from '../keys/hidden-fields.js';
 import { VARIANT_INDEX_STATUS } from '../keys/variants.js';
 import { isSelected, varyNamesOf } from '../keys/vary.js';
 import { cacheControlOf } from '../semantics/cache-control.js';
-import type { Directives } from '../semantics/directives.js';
-import { type ArrivedResponse, takesDefaultLifetime } from '../semantics/lifetime.js';
+import { type Directives, secondsOf } from '../semantics/directives.js';
+import { type ArrivedResponse, declaredAgeMs, takesDefaultLifetime } from '../semantics/lifetime.js';
 import type { Bypass, ReloadRules, RequestStripper } from '../semantics/request-rules.js';
 import { NO_TERMS, type RequestTerms, requestTermsOf } from '../semantics/request-terms.js';
 import type { Description } from '../stored-response.js';
 import type { CacheKey } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
+import { mayHaveCredentials } from './credentials.js';
 import {
   assess,
   assessResult,
@@ -85,19 +85,6 @@ export function isAboutRequest(reason: CacheReason): boolean {
   return REQUEST_REASONS.has(reason);
 }
 
-/** Headers that commonly carry credentials which only the backend checks. */
-const CREDENTIAL_HEADERS = [
-  'api-key',
-  'apikey',
-  'proxy-authorization',
-  'ssl-client-cert',
-  'ssl-client-subject-dn',
-  'x-access-token',
-  'x-api-key',
-  'x-auth-token',
-  'x-forwarded-client-cert',
-];
-
 /**
  * Returns the terms on which a response is stored, or why it is not. `sent` holds the headers of the backend request,
  * because those of the client are gone once it has disconnected.
@@ -107,17 +94,26 @@ export function permitStoring(
   response: ArrivedResponse & { readonly version?: string | undefined },
   sent: Fields,
 ): StoringTerms | CacheReason {
-  const { requester, plan } = request;
+  const { requester } = request;
   const rules = rulesFor(request, response);
   if (typeof rules === 'string') return rules;
   const terms = assess(response, requester.authorized, rules);
   if (typeof terms === 'string') return terms;
   if (displacesAsset(request, response.status)) return 'temporary-status';
   const { fields, version } = response;
-  if (requiresPublic(requester, plan.policy) && !cacheControlOf(fields).directives.has('public'))
-    return 'cookie';
-  const isAnonymous = isNeverFresh(terms) && isAnonymousRequest(requester, sent);
+  const refusal = consentRefusal(request, fields, terms);
+  if (refusal !== undefined) return refusal;
+  const isAnonymous = isNeverFresh(terms) && isAnonymousRequest(request, sent);
   const known = { ...terms, isAnonymous, isCookieless: !requester.hasCookies };
+  // A response that a cache behind the gateway has let expire gets no stale use from the policy either.
+  if (
+    !isNeverFresh(terms) &&
+    declaredAgeMs(fields) >= terms.lifetimeMs &&
+    !isAnonymousRequest(request, sent)
+  ) {
+    known.staleWhileRevalidateMs ??= 0;
+    known.staleIfErrorMs ??= 0;
+  }
   return (
     (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ??
     ((version ? { ...known, version } : known) as StoringTerms)
@@ -130,8 +126,35 @@ function displacesAsset({ store, uriKey, plan }: StoringRequest, status: number)
   return index?.status === VARIANT_INDEX_STATUS && isRetiredAsset(plan, index);
 }
 
-function isAnonymousRequest({ isPersonal }: Requester, sent: Fields): boolean {
-  return !isPersonal && !CREDENTIAL_HEADERS.some((name) => hasOrHad(sent, name));
+type Sender = Pick<ServingRequest, 'requester' | 'plan'>;
+type Lifetime = Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>;
+
+export function isAnonymousRequest({ requester, plan }: Sender, sent: Fields): boolean {
+  return !requester.isPersonal && !mayHaveCredentials(sent, plan.policy);
+}
+
+/** Refuses the response to a user if it needs the backend's consent to be shared, and lacks it. */
+function consentRefusal(
+  { requester, plan }: Sender,
+  fields: Fields,
+  terms: Lifetime,
+): CacheReason | undefined {
+  if (requiresPublic(requester, plan.policy) && !isPublic(cacheControlOf(fields).directives, terms))
+    return 'cookie';
+  return requester.authorized !== false && isZeroExtended(cacheControlOf(fields).directives, terms)
+    ? 'authorization'
+    : undefined;
+}
+
+function isPublic(directives: Directives, terms: Lifetime): boolean {
+  return directives.has('public') && !isZeroExtended(directives, terms);
+}
+
+/** Express sends every file with `public, max-age=0`. That is no consent to serve it for a lifetime from the policy. */
+function isZeroExtended(directives: Directives, terms: Lifetime): boolean {
+  return (
+    !isNeverFresh(terms) && (secondsOf(directives, 's-maxage') ?? secondsOf(directives, 'max-age')) === 0
+  );
 }
 
 function neverFreshRefusal(
@@ -277,8 +300,13 @@ function hasLeft({ upstream, siblings }: ServingRequest['plan'], version = ''): 
 
 /** A stale response is served while it is revalidated only if this request's revalidation could be stored. */
 export function mayRefresh({ requester, plan }: ServingRequest, response: Description): boolean {
-  if (requester.authorized !== false && !isMarkedShared(response)) return false;
-  return !requiresPublic(requester, plan.policy) || directivesOf(response).has('public');
+  const { terms } = response;
+  if (
+    requester.authorized !== false &&
+    (!isMarkedShared(response) || isZeroExtended(directivesOf(response), terms))
+  )
+    return false;
+  return !requiresPublic(requester, plan.policy) || isPublic(directivesOf(response), terms);
 }
 
 /**
@@ -337,19 +365,19 @@ export function suits(request: ServingRequest, response: Description): boolean {
  */
 export function validatorsOf(
   response: Description,
-  requester: Requester,
+  request: Sender,
   sent: Fields,
 ): Pick<Description, 'etag' | 'lastModified'> {
   const { terms, etag } = response;
   if (!isNeverFresh(terms)) return response;
-  return terms.isAnonymous && isAnonymousRequest(requester, sent)
+  return terms.isAnonymous && isAnonymousRequest(request, sent)
     ? response
     : { etag, lastModified: undefined };
 }
 
 /** Headers that describe the body or the server, and that many servers leave out of a 304. */
 const IMPERSONAL_HEADERS: ReadonlySet<string> = new Set(
-  `accept-ranges cache-control connection content-disposition content-encoding content-language content-range content-type
+  `accept-ranges cache-control connection content-encoding content-language content-range content-type
   cross-origin-embedder-policy cross-origin-opener-policy cross-origin-resource-policy date etag expires last-modified
   referrer-policy server strict-transport-security vary via x-content-type-options x-frame-options x-powered-by
   x-xss-protection`.split(/\s+/),
@@ -361,7 +389,21 @@ const IMPERSONAL_HEADERS: ReadonlySet<string> = new Set(
  */
 export function unconfirmedHeaders({ terms, fields }: Description, notModified: Fields): readonly string[] {
   if (!isNeverFresh(terms)) return [];
-  return fields.filter((name, at) => at % 2 === 0 && !IMPERSONAL_HEADERS.has(name) && !notModified.has(name));
+  // A file name may be chosen for each user.
+  const isImpersonal = (name: string): boolean =>
+    IMPERSONAL_HEADERS.has(name) || (name === 'content-disposition' && terms.isAnonymous);
+  return fields.filter((name, at) => at % 2 === 0 && !isImpersonal(name) && !notModified.has(name));
+}
+
+const BROWSER_POLICY = /^(?:access-control-|content-security-policy|(?:permissions|feature|document)-policy)/;
+
+/**
+ * What a client gets for an unconfirmed header if its request cannot be repeated. Without its restrictions a page would be
+ * unsafe, and without its CORS headers unreadable.
+ */
+export function unconfirmedValue(name: string, value: string): string | undefined {
+  if (name === 'content-disposition') return value.split(';', 1)[0];
+  return BROWSER_POLICY.test(name) ? value : undefined;
 }
 
 /** Whether the request must be repeated without validators. A backend that has set a cookie may not accept it twice. */
@@ -399,7 +441,7 @@ function isFor(request: ServingRequest, { key, response }: StoredObject): boolea
 function admits(response: Description, { requester, plan }: ServingRequest): boolean {
   // It may have been stored before the policy required `public`, or by a release that did not record the cookies.
   const mayBePersonal = plan.policy.cookiesRequirePublic === true && !response.terms.isCookieless;
-  if (mayBePersonal && !directivesOf(response).has('public')) return false;
+  if (mayBePersonal && !isPublic(directivesOf(response), response.terms)) return false;
   // A page that was stored for anonymous clients is not what the backend sends to a user, unless it is marked as shared.
   return requester.authorized !== 'identified' || isMarkedShared(response);
 }

@@ -1,3 +1,5 @@
+import { anyNameTest } from '../../../shared/util/text/name-test.js';
+
 /**
  * The request headers that are known not to change a query's result. Every other header is part of the key, because
  * a backend may select the tenant or the format by it. A trailing `*` matches any suffix.
@@ -25,6 +27,14 @@ export const IRRELEVANT_HEADERS: Readonly<Record<string, readonly string[]>> = {
     x-grafana-request-id x-grafana-signed-request-id x-panel-id x-panel-plugin-id x-panel-title x-plugin-id
     x-query-group-id x-rule-folder x-rule-name x-rule-source x-rule-type x-rule-uid x-rule-version`),
 };
+
+const PATTERNS = Object.values(IRRELEVANT_HEADERS).flat();
+const NAMES: ReadonlySet<string> = new Set(PATTERNS);
+const hasIrrelevantPrefix = anyNameTest(PATTERNS.filter((pattern) => pattern.endsWith('*')));
+
+export function isIrrelevantHeader(name: string): boolean {
+  return NAMES.has(name) || hasIrrelevantPrefix(name);
+}
 
 function words(text: string): readonly string[] {
   return text.split(/\s+/);

@@ -4,7 +4,7 @@ import type { Caller } from '../../pipeline/exchange/client/caller.js';
 import type { Exchange } from '../../pipeline/exchange/exchange.js';
 import type { Fields } from '../../pipeline/exchange/message/fields.js';
 import { hasUrlDerivedAuthority } from '../../pipeline/exchange/sent-authority.js';
-import { IRRELEVANT_HEADERS } from './irrelevant-headers.js';
+import { isIrrelevantHeader } from './irrelevant-headers.js';
 
 type Header = readonly [name: string, value: string];
 
@@ -32,10 +32,6 @@ const CREDENTIALS = ['authorization', 'cookie'];
 const SCOPES = `origin x-scope-orgid thanos-tenant x-clickhouse-user x-clickhouse-key x-clickhouse-database
   x-clickhouse-format`.split(/\s+/);
 const ANONYMOUS: Caller = { user: '', identity: [] };
-
-const IRRELEVANT = Object.values(IRRELEVANT_HEADERS).flat();
-const IRRELEVANT_NAMES: ReadonlySet<string> = new Set(IRRELEVANT);
-const hasIrrelevantPrefix = anyNameTest(IRRELEVANT.filter((pattern) => pattern.endsWith('*')));
 
 const tenantsByPolicy = new WeakMap<CachePolicy, Tenants>();
 
@@ -106,10 +102,7 @@ export class Tenants {
     const isFixed = (name: string): boolean =>
       (shared ?? this.#headers).includes(name) || this.#constantHeaders.includes(name);
     const isLeftOut = (name: string): boolean =>
-      IRRELEVANT_NAMES.has(name) ||
-      hasIrrelevantPrefix(name) ||
-      this.#isIgnored(name) ||
-      (shared !== undefined && identifies(name, caller));
+      isIrrelevantHeader(name) || this.#isIgnored(name) || (shared !== undefined && identifies(name, caller));
     const headers: Header[] = [];
     request.fields.forEach((name, value) => {
       if (!isLeftOut(name) && !isFixed(name) && !isImplied([name, value], exchange))

@@ -41,9 +41,9 @@ export function graceMs(
   return terms[kind] ?? (isNeverFresh(terms) && !terms.isAnonymous ? 0 : (policy[kind] ?? 0));
 }
 
-/** How long a stale response may be served because the client accepts it. */
-function acceptedStaleMs(terms: ResponseTerms, { maxStaleMs }: RequestTerms): number {
-  return terms.mustRevalidate || isNeverFresh(terms) ? 0 : maxStaleMs;
+/** How long a stale response may be served because the client accepts it. It must have been fresh in this cache. */
+function acceptedStaleMs({ terms, ageAtArrivalMs }: StoredResponse, { maxStaleMs }: RequestTerms): number {
+  return terms.mustRevalidate || isNeverFresh(terms) || ageAtArrivalMs >= terms.lifetimeMs ? 0 : maxStaleMs;
 }
 
 /** RFC 9111 §4.2, §5.2.1. */
@@ -59,12 +59,12 @@ export function usabilityOf(stored: StoredResponse, context: FreshnessContext): 
 
 function staleUsability(
   staleMs: number,
-  { terms }: StoredResponse,
+  stored: StoredResponse,
   { request, policy }: FreshnessContext,
 ): Usability {
-  const whileRevalidateMs = graceMs(terms, policy, 'staleWhileRevalidateMs');
+  const whileRevalidateMs = graceMs(stored.terms, policy, 'staleWhileRevalidateMs');
   if (whileRevalidateMs > 0 && staleMs <= whileRevalidateMs) return 'revalidate-behind';
-  const acceptedMs = acceptedStaleMs(terms, request);
+  const acceptedMs = acceptedStaleMs(stored, request);
   return acceptedMs > 0 && staleMs <= acceptedMs ? 'stale-allowed' : 'validate';
 }
 
@@ -75,6 +75,6 @@ export function standsInForError(
 ): boolean {
   const { terms } = stored;
   if (request.noCache) return false;
-  const allowedMs = Math.max(graceMs(terms, policy, 'staleIfErrorMs'), acceptedStaleMs(terms, request));
+  const allowedMs = Math.max(graceMs(terms, policy, 'staleIfErrorMs'), acceptedStaleMs(stored, request));
   return allowedMs > 0 && -remainingMs(stored, policy, nowMs) <= allowedMs;
 }

@@ -31,7 +31,7 @@ describe('a response that was never fresh', () => {
       );
     });
 
-  for (const headers of [{ cookie: 'sid=ann' }, { 'x-api-key': 'ann' }])
+  for (const headers of [{ cookie: 'sid=ann' }, { 'x-api-key': 'ann' }, { 'private-token': 'ann' }])
     it(`is not served by the stale settings if its request had ${Object.keys(headers).join()}`, () => {
       const harness = new CacheHarness({ policy: STALE_SETTINGS });
       harness.sendRequest({ headers }, ETAG_ONLY);
