@@ -73,8 +73,8 @@ export class ObjectCache implements ResponseCache {
     const hits = new HitServer({ encoded, background, readmit: this.#readmit });
     const flights = new Flights({ now, timers, sharedTable });
     const fallback = new StaleFallback(now, serve);
-    const startOver: FetchServices['startOver'] = (request, conditions) => {
-      this.#fetches.startOver(request, conditions);
+    const startOver: FetchServices['startOver'] = (request, conditions, confirmed) => {
+      this.#fetches.startOver(request, conditions, confirmed);
     };
     const common = { now, timers, flights, fallback, serve, startOver, background };
     this.#plans = new CachePlans(options);

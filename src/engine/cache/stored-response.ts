@@ -37,6 +37,9 @@ export interface StoredResponse {
 /** What is known about a response before its body. */
 export type Description = Omit<StoredResponse, 'length'>;
 
+/** What tells one version of a body from another. */
+export type Version = Pick<StoredResponse, 'length' | 'etag' | 'lastModified' | 'dateMs'>;
+
 export interface Selector {
   readonly name: string;
   /** Normalised; undefined when the request had no such field. */

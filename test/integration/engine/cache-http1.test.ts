@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import type { CacheStore } from '../../../src/engine/cache/stores/cache-store.js';
 import { ObjectCache } from '../../../src/engine/cache/object-cache.js';
@@ -66,7 +67,7 @@ for (const transport of TRANSPORTS) {
       expect(faults.splice(0)).to.deep.equal([]);
     });
 
-    function cached(port: number): void {
+    function cached(port: number, requestMs = 0): void {
       const key = 'Service/test/cached/80';
       fixture.upstream({
         key,
@@ -75,7 +76,7 @@ for (const transport of TRANSPORTS) {
         connectTimeoutMs: 2000,
       });
       const backends = new WeightedBackends([fixture.backend(key, { policy: CACHING_POLICY })]);
-      fixture.rule('/', { backends, responseSteps });
+      fixture.rule('/', { backends, responseSteps, requestMs });
     }
 
     async function responding(...args: Parameters<typeof RawOrigin.responding>): Promise<RawOrigin> {
@@ -132,6 +133,22 @@ for (const transport of TRANSPORTS) {
       slow.socket.resume();
       expect((await first).body.length).to.equal(1_000_000);
     });
+
+    if (transport === TRANSPORTS[0])
+      it('gives a request its whole timeout after it has waited for a private response', async () => {
+        const { origin, requested } = await silent();
+        cached(origin.port, 3_000);
+        const [ann, bob] = [await client(), await client()];
+        const first = ann.get('/');
+        await until(() => requested.length === 1);
+        const second = bob.get('/');
+        await until(() => admitted === 2);
+        await sleep(300);
+        const releasedAt = performance.now();
+        requested[0]!.send(ok('ann', 'Cache-Control: private\r\n'));
+        expect([(await first).status, (await second).status]).to.deep.equal([200, 504]);
+        expect(performance.now() - releasedAt).to.be.above(2_900);
+      });
 
     it('serves the second request from the store', async () => {
       const origin = await responding(() => ok('hello', `${FRESH}ETag: "a"\r\nX-O: 1\r\n`));

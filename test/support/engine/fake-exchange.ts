@@ -83,6 +83,7 @@ export class FakeExchange implements Exchange {
   readonly paces: ResponsePace[] = [];
   proceeded = 0;
   forwarded = 0;
+  timeoutRestarts = 0;
   source: ResponseSource | undefined;
   bodyTap: RequestBodyTap | undefined;
   /** What `respondData` and `respondHead` return. */
@@ -113,6 +114,10 @@ export class FakeExchange implements Exchange {
   proceed(): void {
     this.proceeded++;
     this.onSettled();
+  }
+
+  restartTimeout(): void {
+    this.timeoutRestarts++;
   }
 
   forward(): void {

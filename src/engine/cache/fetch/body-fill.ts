@@ -78,6 +78,10 @@ export class BodyFill implements ProgressHandler {
     return this.#file?.isBehind === true;
   }
 
+  get isStoring(): boolean {
+    return this.#file ? this.#file.isStoring : this.#arriving !== undefined;
+  }
+
   get isPaused(): boolean {
     return this.#file ? this.#file.isBehind : this.#isPacedByClient && this.#exchange.isHeldUp;
   }
@@ -134,8 +138,7 @@ export class BodyFill implements ProgressHandler {
   wantsRest(): boolean {
     if (this.#openBody?.isSlow === true) return false;
     this.#file?.leave();
-    if (this.#file) return this.#file.isStoring;
-    return this.#arriving !== undefined || this.#live?.isAwaited === true;
+    return this.isStoring || (!this.#file && this.#live?.isAwaited === true);
   }
 
   /** The backend has stopped sending. Its own client keeps waiting, as it would without the cache. */

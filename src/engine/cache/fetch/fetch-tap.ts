@@ -23,7 +23,7 @@ import type { StoredObject } from '../stores/cache-store.js';
 import { BodyFill } from './body-fill.js';
 import { type Arrival, describeResponse, ownFieldsOf, renewResponse } from './describe-response.js';
 import { isStream } from './endless-responses.js';
-import type { Fetch, FetchServices } from './fetch.js';
+import type { Confirmed, Fetch, FetchServices } from './fetch.js';
 import { headWaitOf, type ProgressHandler, ProgressWatch } from './progress-watch.js';
 
 /** An unwanted body up to this size is read to its end, which keeps the connection to the backend. */
@@ -55,6 +55,8 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   #headWatch: ProgressWatch | undefined;
   /** The unwanted body is short enough to be read to its end. */
   #isDrained = false;
+  /** The fetch ends because its client has left, which is no failure of the backend. */
+  #isGivenUp = false;
 
   constructor(fetch: Fetch, services: FetchServices, stale?: StoredObject, held?: Lease) {
     this.fetch = fetch;
@@ -79,8 +81,9 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     const receivedAtMs = now();
     this.#headWatch?.stop();
     const tags = receiveFields(request.plan, fields, receivedAtMs);
-    if (!fallback.isError(request, status)) fallback.recordSuccess(request);
-    else if (this.#serveInstead(true)) return SWALLOW;
+    if (fallback.isError(request, status)) {
+      if (this.#serveInstead(true)) return SWALLOW;
+    } else if (status !== 200) fallback.recordSuccess(request);
     return this.receive(exchange, head, {
       status,
       fields,
@@ -97,15 +100,19 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   }
 
   onEnd(): void {
-    if (this.#fill) this.#fill.end();
-    else this.fetch.handOver();
+    if (this.#fill) {
+      // A 200 that is stored has succeeded only once its body is complete.
+      this.services.fallback.recordSuccess(this.fetch.request);
+      this.#fill.end();
+    } else this.fetch.handOver();
     this.#releaseHeld();
   }
 
   onAbort(): void {
     this.#headWatch?.stop();
+    const hasBrokenOff = this.#fill?.isStoring === true && !this.#isGivenUp;
     this.#fill?.abort();
-    this.services.fallback.recordAbort(this.fetch.request);
+    if (!hasBrokenOff || !this.#failWithinBody()) this.services.fallback.recordAbort(this.fetch.request);
     this.#releaseHeld();
     this.fetch.handOver();
   }
@@ -122,9 +129,11 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   wantsRest(): boolean {
     const { fetch } = this;
     fetch.hasNoClient = true;
-    return (
-      this.#fill?.wantsRest() ?? (this.#isDrained || fetch.isBackground || fetch.flight?.isAwaited === true)
+    this.#isGivenUp = !(
+      this.#fill?.wantsRest() ??
+      (this.#isDrained || fetch.isBackground || fetch.flight?.isAwaited === true)
     );
+    return !this.#isGivenUp;
   }
 
   /** No head has arrived, and the route sets no limit for that. */
@@ -170,6 +179,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   protected decline(exchange: Exchange, { status, fields }: ResponseHead, refusal: CacheReason): void {
     const { fetch } = this;
     const { reason } = fetch;
+    if (status === 200) this.services.fallback.recordSuccess(fetch.request);
     this.mark(exchange, fields, {
       status: 'kmiss',
       cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${refusal}`,
@@ -232,7 +242,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     if (unconfirmedHeaders(stale.response, arrival.fields).length > 0)
       this.services.flights.stopRevalidating(request);
     if (needsWholeResponse(stale.response, arrival.fields)) {
-      if (!isBackground) this.services.startOver(request, conditions);
+      if (!isBackground) this.services.startOver(request, conditions, this.#setAside(held, arrival));
       return SWALLOW;
     }
     const next = this.confirm(stale, stale.response, arrival, (response) =>
@@ -251,6 +261,22 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     return SWALLOW;
   }
 
+  /** Keeps what the 304 has confirmed, for the case that the repeated request fails. A redirect is useless without its headers. */
+  #setAside(held: Lease, arrival: Arrival): Confirmed | undefined {
+    const { request, conditions = arrival.sent } = this.fetch;
+    if (held.object.response.status !== 200) return undefined;
+    const { response } = renewResponse(request, held.object.response, arrival);
+    const outcome = { ...REVALIDATED, ownFields: ownFieldsOf(arrival.fields, response) };
+    const occasion = { conditions, nowMs: arrival.receivedAtMs, held };
+    this.#held = undefined;
+    return {
+      serve: () => this.services.serve(request, permitConfirmed({ response }), outcome, occasion),
+      release: () => {
+        request.store.release(held.object, held.body);
+      },
+    };
+  }
+
   /** Applies a 304 to the store through `replace`, if the result may be stored. Returns what the client of this fetch gets. */
   protected confirm(
     stale: StoredObject,
@@ -265,6 +291,16 @@ export class FetchTap implements ResponseTap, ProgressHandler {
     if (this.#outdatesStale(arrival.status, refusal)) request.store.remove(stale);
     this.fetch.endFlight(ALONE);
     return { response };
+  }
+
+  /** The client of the fetch already has the head, but the waiting and later requests can get the stale response. */
+  #failWithinBody(): boolean {
+    const { stale, fetch } = this;
+    const { request } = fetch;
+    if (!stale || (!fetch.isBackground && request.plan.policy.serveOnOriginDown === false)) return false;
+    this.services.fallback.recordFailure(request, stale);
+    if (!fetch.isBackground && permitOnError(request, stale, this.services.now())) fetch.endFlight(STALE);
+    return true;
   }
 
   /** `hasResponse`: the backend has sent an error, rather than nothing. */

@@ -128,19 +128,23 @@ export class CollapsedForwarding {
     const { fallback } = this.#services;
     const { exchange } = request;
     const { waitMs, isFailure } = waitOf(request);
+    const fetchAlone = (): void => {
+      exchange.restartTimeout();
+      work.fetchAlone();
+    };
     return {
       exchange,
       waitMs,
       giveUp: () => {
+        if (exchange.closed) return;
+        if (!isFailure) fetchAlone();
         // Only the endpoint or the connection of the shared fetch may be at fault, so a request of its own can succeed.
-        if (!exchange.closed && !(isFailure && fallback.serveWithoutBackend(request))) work.fetchAlone();
+        else if (!fallback.serveWithoutBackend(request)) work.fetchAlone();
       },
       suits: (response) => suits(request, response),
       follow: (arriving) => this.#follow(request, sinceMs, arriving),
       serve: (isStale) => (isStale ? fallback.serve(request) : work.serve()),
-      fetchAlone: () => {
-        work.fetchAlone();
-      },
+      fetchAlone,
       lead: () => {
         work.prepare(flight);
         exchange.forward();

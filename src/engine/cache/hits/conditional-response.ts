@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import { type ByteRange, parseRanges } from '../semantics/byte-ranges.js';
 import { isNotModified, isRangeCurrent } from '../semantics/conditional.js';
-import { fieldOf, type StoredResponse } from '../stored-response.js';
+import { fieldOf, type StoredResponse, type Version } from '../stored-response.js';
 import type { HitHeads } from './hit-heads.js';
 import type { Hit } from './hit.js';
 
@@ -46,7 +46,7 @@ function lengthOf(part: BodyPart): number {
 
 /** The requested ranges of a response. Undefined means the whole response. */
 export function rangesOf(
-  response: StoredResponse,
+  response: Version,
   { conditions, nowMs }: Pick<Hit, 'conditions' | 'nowMs'>,
   method: string,
 ): readonly ByteRange[] | undefined {

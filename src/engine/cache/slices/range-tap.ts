@@ -1,6 +1,6 @@
 import type { CacheReason } from '../../../shared/ir/cache-reasons.js';
 import { SWALLOW, type TapVerdict } from '../../pipeline/exchange/contracts/step-outcome.js';
-import type { Exchange } from '../../pipeline/exchange/exchange.js';
+import type { Exchange, ResponseSource } from '../../pipeline/exchange/exchange.js';
 import { FieldList } from '../../pipeline/exchange/message/fields.js';
 import { PlainResponseHead, type ResponseHead } from '../../pipeline/exchange/message/heads.js';
 import type { CacheRequest } from '../cache-request.js';
@@ -8,13 +8,15 @@ import { type Arrival, describeResponse, ownFieldsOf } from '../fetch/describe-r
 import { FetchTap, REVALIDATED } from '../fetch/fetch-tap.js';
 import type { Fetch, FetchServices } from '../fetch/fetch.js';
 import { ALONE, STORED } from '../flights/flight-table.js';
+import { rangesOf } from '../hits/conditional-response.js';
 import type { HitOutcome } from '../hits/hit.js';
-import { type ByteRange, parseRanges } from '../semantics/byte-ranges.js';
+import type { ByteRange } from '../semantics/byte-ranges.js';
+import { dateOf } from '../semantics/lifetime.js';
 import { isReusable, needsWholeResponse, permitConfirmed, type ServePermit } from '../sharing/gate.js';
-import type { Description } from '../stored-response.js';
+import type { Description, Version } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { SlicedBodySource } from './sliced-body-source.js';
-import { sliceBytesOf, slicedDescription, strongValidatorOf, wholeOf } from './sliced-response.js';
+import { sliceBytesOf, slicedDescription, strongValidatorOf, versionOf, wholeOf } from './sliced-response.js';
 import { Span } from './span.js';
 import { StoredSlices } from './stored-slices.js';
 
@@ -23,6 +25,8 @@ export interface SliceHost {
   open(fetch: Fetch, exchange: Exchange, slices: StoredSlices, range: ByteRange): Span;
   /** Responds from the client's own span and the store. Returns false if they lack a part. */
   respondFrom(fetch: Fetch, permit: ServePermit, outcome: HitOutcome, span: Span): boolean;
+  /** Fetches the rest of a response that has lost a slice. */
+  continuationOf(exchange: Exchange, slices: StoredSlices, rest: ByteRange): ResponseSource | undefined;
   /** Gives up the fetch, and forwards the request as the client made it. */
   startOver(fetch: Fetch): void;
   /** Range requests for the key are forwarded unchanged for a while. */
@@ -56,16 +60,24 @@ export class RangeTap extends FetchTap {
   protected override receive(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
     const { known } = this.#terms;
     if (head.status === 206) return this.#receivePart(exchange, head, arrival);
-    if (!known || (head.status !== 304 && head.status !== 416)) return super.receive(exchange, head, arrival);
-    // A 416 refers to a range that the client has not asked for: the file has become shorter.
-    if (head.status === 416) return this.#giveUp(exchange, head, 'status');
+    if (this.#refusesChangedRange(head)) return this.#giveUp(exchange, head, 'status');
+    if (!known || head.status !== 304) return super.receive(exchange, head, arrival);
     if (needsWholeResponse(known.response, head.fields)) return this.#giveUp(exchange, head, 'status');
     this.#renew(known, arrival);
     return SWALLOW;
   }
 
+  /** The file has become shorter, or the backend refuses a range that ends after the file. */
+  #refusesChangedRange({ status, fields }: ResponseHead): boolean {
+    if (status === 416 && this.#terms.known) return true;
+    if ((status !== 400 && status !== 416) || this.fetch.isBackground || this.#isUnchanged()) return false;
+    // The client's own range starts no earlier, so it would be refused too.
+    const length = Number(/^bytes \*\/(\d{1,15})$/.exec(fields.get('content-range') ?? '')?.[1] ?? Infinity);
+    return this.#terms.asked.first < length;
+  }
+
   #receivePart(exchange: Exchange, head: ResponseHead, arrival: Arrival): TapVerdict {
-    const { asked, known } = this.#terms;
+    const { asked } = this.#terms;
     const part = contentRangeOf(head);
     if (part?.first !== asked.first || part.last !== Math.min(asked.last, part.length - 1))
       return this.#isUnchanged()
@@ -75,7 +87,7 @@ export class RangeTap extends FetchTap {
     if (typeof description !== 'string')
       return this.#store(exchange, { ...description, length: part.length }, part, arrival);
     if (this.#isUnchanged()) return this.#passPart(exchange, head, description);
-    return known ? this.#giveUp(exchange, head, description) : this.#trim(exchange, head, part, description);
+    return this.#trim(exchange, head, part, description);
   }
 
   /** Slices are stored under the same rules as the whole response. */
@@ -150,12 +162,23 @@ export class RangeTap extends FetchTap {
     return this.pass(exchange, head, refusal);
   }
 
-  /** Sends the client its range out of a part that is not stored. A link may be valid for only one request. */
+  /** Sends the client its range out of a part that is not stored. A link or a cookie may be valid for only one request. */
   #trim(exchange: Exchange, head: ResponseHead, part: ContentRange, refusal: CacheReason): TapVerdict {
     const { fetch, services } = this;
-    const ranges = parseRanges(fetch.conditions?.get('range') ?? '', part.length);
-    const [range] = ranges === 'ignored' ? [] : ranges;
-    if (!range) return this.#giveUp(exchange, head, refusal);
+    const { conditions = new FieldList() } = fetch;
+    const nowMs = services.now();
+    const { length: total } = part;
+    const version = {
+      length: total,
+      etag: head.fields.get('etag'),
+      lastModified: head.fields.get('last-modified'),
+      dateMs: dateOf(head.fields, nowMs),
+    };
+    const ranges = rangesOf(version, { conditions, nowMs }, 'GET');
+    const [range, ...others] = ranges ?? [{ first: 0, last: total - 1 }];
+    const slices = range && !contains(part, range) ? this.#slicesAround(part, range, version) : undefined;
+    if (!range || others.length > 0 || !(slices || contains(part, range)))
+      return this.#giveUp(exchange, head, refusal);
     this.#host.stopSlicing(fetch.request);
     this.decline(exchange, head, refusal);
     if (fetch.hasNoClient || this.respondsNotModified(exchange, head)) {
@@ -164,19 +187,36 @@ export class RangeTap extends FetchTap {
     }
     const length = range.last - range.first + 1;
     const fields = head.fields.toList();
-    fields.set('content-range', `bytes ${range.first}-${range.last}/${part.length}`);
+    if (ranges) fields.set('content-range', `bytes ${range.first}-${range.last}/${total}`);
+    else fields.remove('content-range');
+    new FieldList([...(this.#terms.outcome?.ownFields ?? [])]).forEach((name, value) => {
+      if (!head.fields.has(name)) fields.add(name, value);
+    });
     fields.set('content-length', String(length));
     const span = new Span(fetch, services, exchange, {
       range: part,
       slices: undefined,
       onWithdrawn: () => undefined,
     });
-    const origins = { slices: undefined, span, ownsSpan: true, continueWith: () => undefined };
+    const continueWith = (rest: ByteRange): ResponseSource | undefined =>
+      slices && this.#host.continuationOf(exchange, slices, rest);
+    const origins = { slices, span, ownsSpan: true, continueWith };
     new SlicedBodySource(exchange, origins, {
-      head: new PlainResponseHead(206, fields, length),
+      head: new PlainResponseHead(ranges ? 206 : 200, fields, length),
       parts: [range],
     }).resume();
     return SWALLOW;
+  }
+
+  /** The stored slices that the client was permitted, if they are of this version and hold the rest of its range. */
+  #slicesAround(part: ByteRange, range: ByteRange, version: Version): StoredSlices | undefined {
+    const { known, outcome } = this.#terms;
+    if (!known || !outcome) return undefined;
+    const slices = new StoredSlices(this.fetch.request, wholeOf(known.response));
+    const missing = slices.missingOf(range);
+    return versionOf(slices.whole) === versionOf(version) && (!missing || contains(part, missing))
+      ? slices
+      : undefined;
   }
 
   /** The response is of no use to the store or the client. */
@@ -189,6 +229,10 @@ export class RangeTap extends FetchTap {
     else this.#host.startOver(fetch);
     return SWALLOW;
   }
+}
+
+function contains(outer: ByteRange, inner: ByteRange): boolean {
+  return outer.first <= inner.first && inner.last <= outer.last;
 }
 
 export function rangeFieldOf({ first, last }: ByteRange): string {

@@ -26,7 +26,7 @@ import type { HitOutcome } from '../hits/hit.js';
 import { RecentKeys } from '../keys/recent-keys.js';
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { isNotModified } from '../semantics/conditional.js';
-import type { ServePermit } from '../sharing/gate.js';
+import { isAnonymousRequest, type ServePermit } from '../sharing/gate.js';
 import type { StoredResponse } from '../stored-response.js';
 import type { StoredObject } from '../stores/cache-store.js';
 import { rangeFieldOf, RangeTap, type SliceHost } from './range-tap.js';
@@ -258,6 +258,10 @@ export class SliceServer implements RangeFetcher, SliceHost {
     return isCovered && this.#respond(reading, span, true);
   }
 
+  continuationOf(exchange: Exchange, { whole }: StoredSlices, rest: ByteRange): ResumedDownload | undefined {
+    return ResumedDownload.of(exchange, this.#services.background, whole, rest);
+  }
+
   startOver({ request, conditions }: Pick<Fetch, 'request' | 'conditions'>): void {
     this.#forwarded.add(request.exchange);
     this.#services.startOver(request, conditions);
@@ -276,7 +280,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
   ): true {
     const { exchange } = request;
     const { method } = exchange.request;
-    const { background, now } = this.#services;
+    const { now } = this.#services;
     const { whole } = slices;
     const hit = hitOf(request, permit, outcome, { conditions, nowMs: now() });
     const layout = conditionalResponse(this.#heads, whole, hit, method) ?? {
@@ -284,7 +288,7 @@ export class SliceServer implements RangeFetcher, SliceHost {
       parts: method === 'HEAD' ? [] : [{ first: 0, last: whole.length - 1 }],
     };
     const continueWith = (rest: ByteRange): ResumedDownload | undefined =>
-      ResumedDownload.of(exchange, background, whole, rest);
+      this.continuationOf(exchange, slices, rest);
     exchange.cacheResult = outcome.status;
     new SlicedBodySource(exchange, { slices, span, ownsSpan, continueWith }, layout).resume();
     return true;
@@ -310,13 +314,13 @@ export class SliceServer implements RangeFetcher, SliceHost {
   }
 }
 
-/** After a 304, a missing slice takes a second request, which a backend refuses if the user's cookie is valid only once. */
+/** After a 304, a missing slice takes a second request, which a backend refuses if the user's cookie or token is valid only once. */
 function needsPartAtOnce(
   { request, isBackground }: Fetch,
   stale: StoredObject,
   range: ByteRange | undefined,
 ): boolean {
-  if (!range || isBackground || !request.requester.isPersonal) return false;
+  if (!range || isBackground || isAnonymousRequest(request, request.exchange.request.fields)) return false;
   return new StoredSlices(request, wholeOf(stale.response)).missingOf(range) !== undefined;
 }
 

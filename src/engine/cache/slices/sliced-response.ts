@@ -7,7 +7,7 @@
  */
 import type { ByteRange } from '../semantics/byte-ranges.js';
 import { parseHttpDate } from '../semantics/http-date.js';
-import type { Description, StoredResponse } from '../stored-response.js';
+import type { StoredResponse, Version } from '../stored-response.js';
 import { type CacheKey, cacheKeyOf } from '../stores/cache-key.js';
 import type { CacheStore, StoredObject } from '../stores/cache-store.js';
 
@@ -54,7 +54,11 @@ export function wholeOf(sliced: StoredResponse): StoredResponse {
  * Returns undefined without a strong validator, in which case parts of two responses cannot safely be combined (RFC
  * 9110 §15.3.7.3, §8.8.2.2).
  */
-export function strongValidatorOf({ etag, lastModified, dateMs }: Description): string | undefined {
+export function strongValidatorOf({
+  etag,
+  lastModified,
+  dateMs,
+}: Omit<Version, 'length'>): string | undefined {
   if (etag !== undefined) return etag.startsWith('W/') ? undefined : etag;
   if (lastModified === undefined) return undefined;
   const modifiedMs = parseHttpDate(lastModified, dateMs);
@@ -62,7 +66,7 @@ export function strongValidatorOf({ etag, lastModified, dateMs }: Description): 
 }
 
 /** Two responses with the same version have interchangeable slices. */
-export function versionOf(whole: StoredResponse): string {
+export function versionOf(whole: Version): string {
   return `${whole.length}/${strongValidatorOf(whole) ?? ''}`;
 }
 

@@ -67,7 +67,9 @@ export class Span implements ResponseTap, ProgressHandler {
     this.#openedAtMs = now();
     this.#watch = new ProgressWatch(timers, this, plan.policy.collapseWaitMs);
     this.#memory = new MemoryLease('ranges', plan.namespace);
-    this.#next = this.#wanted = terms.range.first;
+    this.#next = terms.range.first;
+    // A slice that is not stored would be lost if it arrived before its reader needs it.
+    this.#wanted = terms.slices ? this.#next : -1;
     this.#watch.progress();
     exchange.tap = this;
     exchange.separateFetch();

@@ -167,6 +167,8 @@ export interface Exchange extends PipelineExchange, Omit<ExchangeRecord, keyof P
 
   /** Sends the request to the backend although the cache returned `TAKEN`. */
   forward(): void;
+  /** Starts the route's request timeout again, at most once, because the cache has spent the time in vain. */
+  restartTimeout(): void;
 
   /** Set if the backend's queue turned the request away: the `fields` for every client that waited for its response. */
   readonly shedFields?: readonly string[] | undefined;

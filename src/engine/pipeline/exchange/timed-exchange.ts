@@ -70,6 +70,8 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   #idleWatch: IdleWatch | undefined = undefined;
   /** The request is a gRPC call, whose caller sets the deadline. */
   #mayBeQuiet = false;
+  /** When the request timeout was restarted, or 0. */
+  #restartedAt = 0;
 
   constructor(services: ExchangeServices, stream: DownstreamStream, request: RequestHead, first: BodyChunk) {
     this.services = services;
@@ -144,7 +146,11 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
   protected timeLeftMs(): number {
     const { attempt = 0, head = 0 } = this.#deadlines ?? {};
     const requestMs = this.rule?.requestMs ?? 0;
-    const deadlines = [attempt, head, requestMs > 0 ? this.startedAt + requestMs : 0].filter((at) => at > 0);
+    const deadlines = [
+      attempt,
+      head,
+      requestMs > 0 ? (this.#restartedAt || this.startedAt) + requestMs : 0,
+    ].filter((at) => at > 0);
     return Math.min(...deadlines) - performance.now();
   }
 
@@ -189,6 +195,14 @@ export abstract class TimedExchange implements ExchangeRecord, DeadlineOwner, Ca
     const deadlines = this.#awaited();
     deadlines.request = this.startedAt + ms;
     this.services.deadlines.arm(deadlines, this.startedAt);
+  }
+
+  restartTimeout(): void {
+    const deadlines = this.#deadlines;
+    if (!deadlines || deadlines.request === 0 || this.#restartedAt > 0 || this.#mayBeQuiet) return;
+    this.#restartedAt = performance.now();
+    deadlines.request += this.#restartedAt - this.startedAt;
+    this.services.deadlines.arm(deadlines, this.#restartedAt);
   }
 
   protected awaitRetry(now: number, ms: number): void {

@@ -66,6 +66,7 @@ export function pass(client: Pick<ClientQuery, 'exchange' | 'plan'>, reason: str
 /** Like `pass`, for a request that has been waiting. */
 export function forwardUncached(client: ClientQuery, reason: string): void {
   pass(client, reason);
+  client.exchange.restartTimeout();
   client.exchange.forward();
 }
 

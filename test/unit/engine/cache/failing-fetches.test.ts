@@ -208,3 +208,60 @@ describe('a safe method', () => {
       expect(harness.send().body).to.equal('new');
     });
 });
+
+describe('a body that breaks off', () => {
+  const BROKEN = { ...FRESH, breaks: 'within' } as const;
+
+  it('gives the other clients the stale response, with a growing backoff', () => {
+    const harness = new CacheHarness();
+    harness.sendRequest({}, MAY_BE_STALE);
+    harness.pass(2_000);
+    harness.send();
+    const waiting = harness.send();
+    harness.reply(BROKEN);
+    expect([waiting.body, harness.send().body]).to.deep.equal(['old', 'old']);
+    harness.pass(1_100);
+    harness.sendRequest({}, BROKEN);
+    harness.pass(1_100);
+    expect([harness.send().body, harness.fetches]).to.deep.equal(['old', 3]);
+    harness.pass(1_000);
+    expect(harness.sendRequest({}, FRESH).body).to.equal('new');
+  });
+
+  it('in the background starts the backoff', () => {
+    const harness = new CacheHarness({ policy: { staleWhileRevalidateMs: 60_000 } });
+    harness.sendRequest({}, MAY_BE_STALE);
+    harness.pass(2_000);
+    for (let sent = 0; sent < 5; sent++) expect(harness.sendRequest({}, BROKEN).body).to.equal('old');
+    expect(harness.fetches).to.equal(2);
+  });
+});
+
+describe('a request that is repeated because its 304 lacks a header', () => {
+  for (const refusal of [{ status: 401, body: 'replayed' }, { breaks: 'before' }] as const)
+    it(`gets the confirmed body if the repeat fails: ${JSON.stringify(refusal)}`, async () => {
+      const harness = new CacheHarness();
+      const headers = { etag: '"1"' };
+      harness.sendRequest(
+        { headers: { 'x-nonce': '1' } },
+        { headers: { ...headers, 'x-user': 'ann' }, body: 'ok' },
+      );
+      const exchange = harness.sendRequest({ headers: { 'x-nonce': '2' } }, { status: 304, headers });
+      await until(() => harness.pending.length > 0);
+      harness.reply(refusal);
+      expect([exchange.status, exchange.body, exchange.sent['x-user']]).to.deep.equal([200, 'ok', undefined]);
+    });
+});
+
+describe('the timeout of a waiting request', () => {
+  it('starts again if the response cannot be shared, but not if the backend fails', () => {
+    const restarts = [{ headers: { 'cache-control': 'private' } }, { status: 503 }].map((response) => {
+      const harness = new CacheHarness();
+      harness.send();
+      const waiting = harness.send();
+      harness.reply(response);
+      return waiting.timeoutRestarts;
+    });
+    expect(restarts).to.deep.equal([1, 0]);
+  });
+});

@@ -18,6 +18,9 @@ class Cinema {
   readonly harness: CacheHarness;
   version = 0;
   bytes = 0;
+  /** Refuses a range that ends after the film. */
+  isStrict = false;
+  readonly #usedCookies = new Set<string>();
 
   readonly target: string;
 
@@ -42,12 +45,27 @@ class Cinema {
 
   #reply(): void {
     const requests = this.harness.pending[0]!.requests.fields;
-    const headers = { 'cache-control': 'max-age=60', etag: `"${this.version}"` };
+    const cookie = requests.get('cookie') ?? '';
+    const isRotated = cookie.startsWith('rotated=');
+    if (isRotated && this.#usedCookies.has(cookie)) {
+      this.harness.reply({ status: 401 });
+      return;
+    }
+    this.#usedCookies.add(cookie);
+    const headers = {
+      'cache-control': 'max-age=60',
+      etag: `"${this.version}"`,
+      ...(isRotated && { 'set-cookie': `${cookie}x` }),
+    };
     if (requests.get('if-none-match') === headers.etag) {
       this.harness.reply({ status: 304, headers });
       return;
     }
     const [, from, to] = /^bytes=(\d+)-(\d*)$/.exec(requests.get('range') ?? '') ?? [];
+    if (this.isStrict && Number(to) >= LENGTH) {
+      this.harness.reply({ status: 416, headers: { 'content-range': `bytes */${LENGTH}` } });
+      return;
+    }
     const first = Number(from ?? 0);
     const last = to === undefined || to === '' ? LENGTH - 1 : Math.min(Number(to), LENGTH - 1);
     const body = bytesOf(this.version, first, last);
@@ -96,6 +114,35 @@ describe('slices', () => {
     const { bytes } = cinema;
     checkResponse(await cinema.watch('5-40', { cookie: 'once=3' }), '5-40');
     expect([cinema.harness.fetches, cinema.bytes]).to.deep.equal([3, bytes]);
+  });
+
+  it('give a user the range and the new cookie with one backend request, whatever is stored', async () => {
+    const wanted = fc.oneof(range, fc.constant('all'));
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(range, { maxLength: 3 }),
+        wanted,
+        fc.boolean(),
+        async (before, own, isStale) => {
+          const cinema = new Cinema(1);
+          for (const each of before) await cinema.watch(each);
+          if (isStale) cinema.harness.pass(61_000);
+          const { fetches } = cinema.harness;
+          const exchange = await cinema.watch(own === 'all' ? undefined : own, { cookie: 'rotated=1' });
+          checkResponse(exchange, own);
+          expect(exchange.sent['set-cookie']).to.equal(
+            cinema.harness.fetches > fetches ? 'rotated=1x' : undefined,
+          );
+        },
+      ),
+      { numRuns: 300 },
+    );
+  });
+
+  it('give a client its range if the backend refuses the wider one', async () => {
+    const cinema = new Cinema(1);
+    cinema.isStrict = true;
+    checkResponse(await cinema.watch('97-98'), '97-98');
   });
 
   function checkResponse({ status, sent, body, aborted }: FakeExchange, wanted: string): void {
