@@ -167,6 +167,7 @@ export class FetchTap implements ResponseTap, ProgressHandler {
 
   /** Relays a response that is not stored. */
   protected pass(exchange: Exchange, head: ResponseHead, refusal: CacheReason): TapVerdict {
+    if (head.status === 200) this.services.fallback.recordSuccess(this.fetch.request);
     this.decline(exchange, head, refusal);
     this.#isDrained = head.contentLength >= 0 && head.contentLength <= MAX_DRAINED_BYTES;
     this.respondsNotModified(exchange, head);
@@ -179,7 +180,6 @@ export class FetchTap implements ResponseTap, ProgressHandler {
   protected decline(exchange: Exchange, { status, fields }: ResponseHead, refusal: CacheReason): void {
     const { fetch } = this;
     const { reason } = fetch;
-    if (status === 200) this.services.fallback.recordSuccess(fetch.request);
     this.mark(exchange, fields, {
       status: 'kmiss',
       cacheStatus: `fwd=${reason}; fwd-status=${status}; detail=${refusal}`,

@@ -104,16 +104,12 @@ export function permitStoring(
   const refusal = consentRefusal(request, fields, terms);
   if (refusal !== undefined) return refusal;
   const isAnonymous = isNeverFresh(terms) && isAnonymousRequest(request, sent);
-  const known = { ...terms, isAnonymous, isCookieless: !requester.hasCookies };
-  // A response that a cache behind the gateway has let expire gets no stale use from the policy either.
-  if (
-    !isNeverFresh(terms) &&
-    declaredAgeMs(fields) >= terms.lifetimeMs &&
-    !isAnonymousRequest(request, sent)
-  ) {
-    known.staleWhileRevalidateMs ??= 0;
-    known.staleIfErrorMs ??= 0;
-  }
+  const known = {
+    ...terms,
+    ...graceOf(request, { fields, terms }, sent),
+    isAnonymous,
+    isCookieless: !requester.hasCookies,
+  };
   return (
     (isNeverFresh(terms) ? neverFreshRefusal(known, response) : undefined) ??
     ((version ? { ...known, version } : known) as StoringTerms)
@@ -131,6 +127,20 @@ type Lifetime = Pick<ResponseTerms, 'lifetimeMs' | 'alwaysValidate'>;
 
 export function isAnonymousRequest({ requester, plan }: Sender, sent: Fields): boolean {
   return !requester.isPersonal && !mayHaveCredentials(sent, plan.policy);
+}
+
+type Grace = Pick<ResponseTerms, 'staleWhileRevalidateMs' | 'staleIfErrorMs'>;
+
+/** A user's response that has expired in a cache behind the gateway gets no stale use from the policy either. */
+function graceOf(
+  request: Sender,
+  { fields, terms }: { readonly fields: Fields; readonly terms: Lifetime & Grace },
+  sent: Fields,
+): Grace | undefined {
+  if (isNeverFresh(terms) || declaredAgeMs(fields) < terms.lifetimeMs || isAnonymousRequest(request, sent))
+    return undefined;
+  const { staleWhileRevalidateMs = 0, staleIfErrorMs = 0 } = terms;
+  return { staleWhileRevalidateMs, staleIfErrorMs };
 }
 
 /** Refuses the response to a user if it needs the backend's consent to be shared, and lacks it. */

@@ -46,6 +46,15 @@ interface ContentRange extends ByteRange {
   readonly length: number;
 }
 
+/** What a client gets out of a part that is not stored. */
+interface Excerpt {
+  readonly range: ByteRange;
+  /** The client gets a 200. */
+  readonly isWhole: boolean;
+  /** Set if the part lacks some of the range. */
+  readonly slices: StoredSlices | undefined;
+}
+
 /** Receives the response to a request for consecutive slices. Anything but a part or a 304 is handled like any response. */
 export class RangeTap extends FetchTap {
   readonly #host: SliceHost;
@@ -165,20 +174,9 @@ export class RangeTap extends FetchTap {
   /** Sends the client its range out of a part that is not stored. A link or a cookie may be valid for only one request. */
   #trim(exchange: Exchange, head: ResponseHead, part: ContentRange, refusal: CacheReason): TapVerdict {
     const { fetch, services } = this;
-    const { conditions = new FieldList() } = fetch;
-    const nowMs = services.now();
-    const { length: total } = part;
-    const version = {
-      length: total,
-      etag: head.fields.get('etag'),
-      lastModified: head.fields.get('last-modified'),
-      dateMs: dateOf(head.fields, nowMs),
-    };
-    const ranges = rangesOf(version, { conditions, nowMs }, 'GET');
-    const [range, ...others] = ranges ?? [{ first: 0, last: total - 1 }];
-    const slices = range && !contains(part, range) ? this.#slicesAround(part, range, version) : undefined;
-    if (!range || others.length > 0 || !(slices || contains(part, range)))
-      return this.#giveUp(exchange, head, refusal);
+    const excerpt = this.#excerptOf(head, part);
+    if (!excerpt) return this.#giveUp(exchange, head, refusal);
+    const { range, isWhole, slices } = excerpt;
     this.#host.stopSlicing(fetch.request);
     this.decline(exchange, head, refusal);
     if (fetch.hasNoClient || this.respondsNotModified(exchange, head)) {
@@ -187,8 +185,8 @@ export class RangeTap extends FetchTap {
     }
     const length = range.last - range.first + 1;
     const fields = head.fields.toList();
-    if (ranges) fields.set('content-range', `bytes ${range.first}-${range.last}/${total}`);
-    else fields.remove('content-range');
+    if (isWhole) fields.remove('content-range');
+    else fields.set('content-range', `bytes ${range.first}-${range.last}/${part.length}`);
     new FieldList([...(this.#terms.outcome?.ownFields ?? [])]).forEach((name, value) => {
       if (!head.fields.has(name)) fields.add(name, value);
     });
@@ -202,20 +200,37 @@ export class RangeTap extends FetchTap {
       slices && this.#host.continuationOf(exchange, slices, rest);
     const origins = { slices, span, ownsSpan: true, continueWith };
     new SlicedBodySource(exchange, origins, {
-      head: new PlainResponseHead(ranges ? 206 : 200, fields, length),
+      head: new PlainResponseHead(isWhole ? 200 : 206, fields, length),
       parts: [range],
     }).resume();
     return SWALLOW;
   }
 
-  /** The stored slices that the client was permitted, if they are of this version and hold the rest of its range. */
-  #slicesAround(part: ByteRange, range: ByteRange, version: Version): StoredSlices | undefined {
+  /** Returns undefined unless the part, together with the stored slices, has all that the client wants. */
+  #excerptOf({ fields }: ResponseHead, part: ContentRange): Excerpt | undefined {
+    const { conditions = new FieldList() } = this.fetch;
+    const nowMs = this.services.now();
+    const version = {
+      length: part.length,
+      etag: fields.get('etag'),
+      lastModified: fields.get('last-modified'),
+      dateMs: dateOf(fields, nowMs),
+    };
+    const ranges = rangesOf(version, { conditions, nowMs }, 'GET');
+    const [range, ...others] = ranges ?? [{ first: 0, last: part.length - 1 }];
+    if (!range || others.length > 0) return undefined;
+    if (contains(part, range)) return { range, isWhole: !ranges, slices: undefined };
+    const slices = this.#permittedSlices(version);
+    if (!slices) return undefined;
+    return contains(part, slices.missingOf(range) ?? part) ? { range, isWhole: !ranges, slices } : undefined;
+  }
+
+  /** The slices that this fetch was to complete, if they are of this version. */
+  #permittedSlices(version: Version): StoredSlices | undefined {
     const { known, outcome } = this.#terms;
-    if (!known || !outcome) return undefined;
-    const slices = new StoredSlices(this.fetch.request, wholeOf(known.response));
-    const missing = slices.missingOf(range);
-    return versionOf(slices.whole) === versionOf(version) && (!missing || contains(part, missing))
-      ? slices
+    const whole = known && outcome && wholeOf(known.response);
+    return whole && versionOf(whole) === versionOf(version)
+      ? new StoredSlices(this.fetch.request, whole)
       : undefined;
   }
 

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect } from 'chai';
 import fc from 'fast-check';
+import type { Fields } from '../../../../src/engine/pipeline/exchange/message/fields.js';
 import { CacheHarness } from '../../../support/engine/cache-harness.js';
 import type { FakeExchange } from '../../../support/engine/fake-exchange.js';
 import { privateStore } from '../../../support/engine/private-store.js';
@@ -57,6 +58,10 @@ class Cinema {
       etag: `"${this.version}"`,
       ...(isRotated && { 'set-cookie': `${cookie}x` }),
     };
+    this.#replyWith(requests, headers);
+  }
+
+  #replyWith(requests: Fields, headers: { etag: string }): void {
     if (requests.get('if-none-match') === headers.etag) {
       this.harness.reply({ status: 304, headers });
       return;
