@@ -152,9 +152,8 @@ function* cookieRisks(settings: CacheSettings): Generator<Risk> {
   const message = `also caches personal pages that are not marked private; ${ADD_BYPASS}`;
   for (const [setting, field] of LIFETIMES)
     if ((settings[setting] ?? 0) > 0) yield riskOf(settings, setting, field, message);
-  // Set alone, the limit turns the heuristic on.
-  if (settings.heuristicPercent === undefined && (settings.heuristicMaxMs ?? 0) > 0)
-    yield riskOf(settings, 'heuristicMaxMs', 'freshness.heuristicMax', message);
+  if (settings.heuristicPercent !== 0 && settings.heuristicMaxMs !== undefined)
+    yield { field: 'freshness.heuristicMax', isSetBy: setsOnlyHeuristicMax, message };
   if (Object.entries(settings.statusTtls ?? {}).some(([status, ms]) => Number(status) < 400 && ms > 0))
     yield riskOf(settings, 'statusTtls', 'freshness.statusTTLs', message);
   if (settings.vary === 'ignore')
@@ -164,6 +163,11 @@ function* cookieRisks(settings: CacheSettings): Generator<Risk> {
       'key.vary',
       `also ignores Vary: Cookie, so users share personal pages; ${ADD_BYPASS}`,
     );
+}
+
+/** Set alone, the limit turns the heuristic on. */
+function setsOnlyHeuristicMax({ heuristicPercent, heuristicMaxMs = 0 }: CacheSettings): boolean {
+  return heuristicPercent === undefined && heuristicMaxMs > 0;
 }
 
 function* headerRisks(settings: CacheSettings): Generator<Risk> {
