@@ -20,7 +20,7 @@ describe('the rules of spec.authentication', () => {
 
   it('require one method at least, and one source for keys and service', () => {
     expect(problemsOf({})).to.deep.equal([
-      'spec.authentication must have one of clientCertificate, jwt, basic, digest, oidc, service',
+      'spec.authentication must have one of clientCertificate, apiKey, jwt, basic, digest, oidc, service',
     ]);
     expect(problemsOf({ jwt: { keys: {} }, service: {} })).to.deep.equal([
       'spec.authentication.jwt.keys must have one of inline, configMap, secret, backendRef, url',
