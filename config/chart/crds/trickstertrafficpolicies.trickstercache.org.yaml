@@ -1100,6 +1100,21 @@ spec:
                           minLength: 1
                           maxLength: 1024
                           type: string
+                        clientIDFrom:
+                          description: The client ID, from a Secret in the same namespace. Set it or clientID.
+                          type: object
+                          properties:
+                            name:
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                            key:
+                              default: client-id
+                              minLength: 1
+                              maxLength: 253
+                              type: string
+                          required:
+                            - name
                         clientSecret:
                           description: The client secret, from a Secret in the same namespace. A public client has none.
                           type: object
@@ -1279,7 +1294,6 @@ spec:
                           required:
                             - name
                       required:
-                        - clientID
                         - issuer
                     service:
                       description: External authentication, like auth_request in nginx. A 2xx response from the service allows the

@@ -30,7 +30,8 @@ import type { Authentication, Identification } from './config.js';
 import { digestMethod, digestSchema } from './digest/definition.js';
 import { jwtKeys, jwtMethod, jwtSchema } from './jwt/definition.js';
 import type { MethodDefinition } from './method-definition.js';
-import { oidcKeys, oidcMethod, oidcSchema, type OidcSettings } from './oidc/definition.js';
+import { oidcMethod, oidcSchema, type OidcSettings } from './oidc/definition.js';
+import { oidcKeys } from './oidc/options.js';
 import { commonKeys, defined } from './options.js';
 import { identityHeadersOf } from '../../control-plane/snippets/identity-headers.js';
 

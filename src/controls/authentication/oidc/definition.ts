@@ -12,38 +12,21 @@ import {
 import type { FieldProblem } from '../../../control-plane/apis/validation/field-problem.js';
 import { isOpenToAllTenants, toRequirements } from '../../../shared/formats/credentials/claim-checks.js';
 import { providerOrigins } from '../../../shared/formats/credentials/provider-origins.js';
-import { list, named, section, value } from '../../../shared/formats/options/fields.js';
-import {
-  oneOf as readOneOf,
-  type Reader,
-  readName,
-  readText,
-} from '../../../shared/formats/options/readers.js';
 import { SecretBytes } from '../../../shared/util/secret-bytes.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { type References, type ServiceSettings, Unresolved } from '../../control-definition.js';
 import { flag, headersFor, serviceAddress, text, texts } from '../../schema-parts.js';
 import { requiredClaim } from '../jwt/definition.js';
 import type { MethodContext, MethodDefinition } from '../method-definition.js';
-import {
-  addressOption,
-  caOf,
-  defined,
-  durationOption,
-  flagOption,
-  type MethodOptions,
-  nameOption,
-  readAddress,
-  type ReadFile,
-} from '../options.js';
+import { caOf, defined, type MethodOptions, type ReadFile } from '../options.js';
 import type { OidcAuth } from './config.js';
+import { CLIENT_AUTH_METHODS, type oidcKeys } from './options.js';
 
 const patterned = (pattern: string, form: string, description: string) =>
   Type.String({ minLength: 1, maxLength: 1024, pattern, form, description });
 
 const HOST = '[A-Za-z0-9.-]+(:[0-9]{1,5})?';
 const PATH = '/[A-Za-z0-9._~/-]*';
-const CLIENT_AUTH_METHODS = ['client_secret_basic', 'client_secret_post', 'none'] as const;
 /** The gateway sets these parameters, or they would change the flow. */
 const RESERVED_PARAMETERS = new Set([
   ...['client_id', 'redirect_uri', 'scope', 'state', 'nonce', 'code_challenge', 'code_challenge_method'],
@@ -64,7 +47,15 @@ export const oidcSchema = Type.Optional(
         'a URL such as "https://login.example.com"',
         'The issuer URL, from which the endpoints are discovered. http needs backendRef.',
       ),
-      clientID: Type.String({ minLength: 1, maxLength: 1024, description: 'The client ID at the provider.' }),
+      clientID: Type.Optional(
+        Type.String({ minLength: 1, maxLength: 1024, description: 'The client ID at the provider.' }),
+      ),
+      clientIDFrom: Type.Optional(
+        Type.Object(
+          { name: objectName(), key: Type.String({ default: 'client-id', minLength: 1, maxLength: 253 }) },
+          { description: 'The client ID, from a Secret in the same namespace. Set it or clientID.' },
+        ),
+      ),
       clientSecret: Type.Optional(
         Type.Object(
           {
@@ -159,93 +150,13 @@ export const oidcSchema = Type.Optional(
   ),
 );
 
-const readPath: Reader<string> = (given) =>
-  typeof given === 'string' && /^\/[\w.~/-]*$/.test(given)
-    ? { value: given }
-    : { problem: 'must be a path, such as /oauth2/logout' };
-
-const readRedirect: Reader<string> = (given) =>
-  String(given).startsWith('/') ? readPath(given) : readAddress(given);
-
-const oidcSection = section(
-  {
-    issuer: value(readAddress, { meaning: 'The issuer URL, from which the endpoints are discovered.' }),
-    client_id: value(readName, { meaning: 'The client ID at the provider.' }),
-    client_secret_file: nameOption(
-      'A file with the client secret. Reloaded when it changes. A public client has none.',
-    ),
-    client_auth_method: Type.Optional(
-      value(readOneOf(CLIENT_AUTH_METHODS), {
-        meaning:
-          'How the client authenticates at the token endpoint: `client_secret_basic`, `client_secret_post` or `none`.',
-        otherwise: '`client_secret_post` if the provider lists it',
-      }),
-    ),
-    authorization_parameters: Type.Optional(
-      named(value(readText, { meaning: '' }), {
-        named: 'parameter',
-        meaning: 'An additional query parameter of the authorization request.',
-      }),
-    ),
-    scopes: Type.Optional(
-      list(value(readName, { meaning: '' }), {
-        meaning: 'The scopes to request in addition to `openid`.',
-        otherwise: '`[profile, email]`',
-      }),
-    ),
-    redirect_url: Type.Optional(
-      value(readRedirect, {
-        meaning: "The redirect URI, or its path on the request's host.",
-        otherwise: '`/oauth2/callback`',
-      }),
-    ),
-    logout_path: Type.Optional(
-      value(readPath, { meaning: 'The path that ends the session.', otherwise: '`/oauth2/logout`' }),
-    ),
-    back_channel_logout_path: Type.Optional(
-      value(readPath, { meaning: "The path that receives the provider's logout tokens." }),
-    ),
-    logout_url: addressOption(
-      "The URL that a logout redirects to instead of the provider's end-session endpoint.",
-    ),
-    post_logout_url: addressOption('Where users go after logout.'),
-    cookie_domain: nameOption('Shares the session among all hosts in this domain.'),
-    session_lifetime: durationOption('The time after which a user must sign in again.', '`24h`'),
-    leeway: durationOption('The allowed clock skew.', '`60s`'),
-    required_claims: Type.Optional(
-      named(list(value(readText, { meaning: '' }), { meaning: '' }), {
-        named: 'claim',
-        meaning: 'The ID token or UserInfo must have this claim, with one of the listed values.',
-      }),
-    ),
-    claim_headers: Type.Optional(
-      named(value(readName, { meaning: '' }), {
-        named: 'claim',
-        meaning: 'The request header that carries this claim to the backend.',
-      }),
-    ),
-    user_claim: Type.Optional(
-      value(readName, { meaning: 'The claim with the username.', otherwise: '`sub`' }),
-    ),
-    forward_access_token: flagOption('Sends the access token to the backend as a bearer token.', '`false`'),
-    token_origin: addressOption("The origin of the token endpoint, if it is not the issuer's."),
-    user_info_origin: addressOption(
-      "The origin of the UserInfo endpoint, if it is neither the issuer's nor `token_origin`.",
-    ),
-    ca_file: nameOption("CA certificates that verify the provider's certificate."),
-  },
-  (given) => given,
-  {},
-);
-
-export const oidcKeys = { oidc: Type.Optional(oidcSection) };
-
 type Options = MethodOptions<typeof oidcKeys>;
 type Spec = Described<typeof oidcSchema>;
 
 export interface OidcSettings extends Omit<
   Spec,
   | 'clientID'
+  | 'clientIDFrom'
   | 'clientSecret'
   | 'backendRef'
   | 'caFrom'
@@ -265,7 +176,7 @@ export const oidcMethod: MethodDefinition<Spec, OidcSettings, OidcAuth, Options>
   field: 'oidc',
   type: 'oidc',
   problems: oidcProblems,
-  secrets: ({ clientSecret }) => [clientSecret?.name],
+  secrets: ({ clientIDFrom, clientSecret }) => [clientIDFrom?.name, clientSecret?.name],
   resolve: resolveOidc,
   build: toOidc,
   identityHeaders: ({ claimHeaders }) => claimHeaders.map(({ header }) => header),
@@ -277,6 +188,8 @@ function* oidcProblems(spec: Spec): Generator<FieldProblem> {
   const path = 'spec.authentication.oidc';
   const isInsecure = !spec.issuer.startsWith('https:') && !spec.backendRef;
   yield* problemWhen(isInsecure, `${path}.issuer`, 'must be an https URL unless backendRef is set');
+  const isUnclear = (spec.clientID === undefined) === (spec.clientIDFrom === undefined);
+  yield* problemWhen(isUnclear, path, 'must have exactly one of clientID and clientIDFrom');
   for (const [field, message] of contradictionsOf(spec))
     yield* problemWhen(true, `${path}.${field}`, message);
 }
@@ -327,6 +240,7 @@ function resolveOidc(spec: Spec, references: References): OidcSettings {
   const field = 'spec.authentication.oidc';
   const {
     clientID,
+    clientIDFrom,
     clientSecret,
     backendRef,
     caFrom,
@@ -340,6 +254,10 @@ function resolveOidc(spec: Spec, references: References): OidcSettings {
     (url) => url !== undefined && !URL.canParse(url),
   );
   if (invalid !== undefined) throw new Unresolved(`${field}: "${invalid}" is not a valid URL`);
+  const clientId =
+    (clientIDFrom ? references.value('Secret', clientIDFrom, `${field}.clientIDFrom`).trim() : clientID) ??
+    '';
+  if (clientId === '') throw new Unresolved(`${field}: the client ID is empty`);
   const secret = clientSecret && references.value('Secret', clientSecret, `${field}.clientSecret`);
   const addressOf = (url: string, isIssuer: boolean): ServiceSettings =>
     references.service(backendRef && isIssuer ? { backendRef } : { url, ...(caFrom && { caFrom }) }, field);
@@ -349,7 +267,7 @@ function resolveOidc(spec: Spec, references: References): OidcSettings {
       origin,
       address: addressOf(origin, index === 0),
     })),
-    clientId: clientID,
+    clientId,
     // A Secret that was made from a file often ends with a line break.
     ...(secret !== undefined && { clientSecret: new SecretBytes(secret.trim()) }),
     ...(sessionLifetime !== undefined && { sessionLifetimeMs: parseDuration(sessionLifetime) ?? 0 }),
