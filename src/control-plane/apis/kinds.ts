@@ -162,6 +162,7 @@ export const DEFINITIONS = {
     required: false,
     mayBeForbidden: true,
     rules: [ingressPaths],
+    trim: ingress.withoutToolAnnotations,
   }),
   Service: builtIn('services', core.ServiceSchema, {
     rules: [coreRules.nameIsLabel, coreRules.servicePorts],

@@ -4,10 +4,11 @@
  * It takes a snapshot, and adds a class, a Gateway, ListenerSets, routes and policies that are equivalent to the
  * Ingresses, under names that no other object can have. Unchanged objects keep their identity from the previous pass.
  */
-import type { ClusterSnapshot } from '../apis/cluster-snapshot.js';
+import { type ClusterSnapshot, withForeignPolicies } from '../apis/cluster-snapshot.js';
 import type { ConfigMap } from '../apis/core/config-map.js';
 import type { Secret } from '../apis/core/secret.js';
 import type { Service } from '../apis/core/service.js';
+import type { ForeignPolicy } from '../apis/foreign-policy.js';
 import { keyOf } from '../apis/meta.js';
 import { GenerationCache, sameItems, StableValues } from '../graph/memory/memo.js';
 import type { PlannedEvent } from '../planning/events.js';
@@ -15,6 +16,7 @@ import type { SnippetSupport } from '../snippets/vocabulary.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type List, joinLists } from '../../shared/util/collections/list.js';
 import type { KnownNames } from './annotations/dialect.js';
+import { annotationPolicies } from './annotations/unapplied-annotations.js';
 import { withAuthServices } from './auth-services.js';
 import { withCanaries } from './canaries.js';
 import { type ClaimedIngress, ClaimedIngresses } from './claimed-ingresses.js';
@@ -68,6 +70,7 @@ interface Tracked {
 interface Expansion extends Omit<ExpandedCluster, 'cluster'> {
   readonly inputs: readonly unknown[];
   readonly tracked: Tracked;
+  readonly guards: readonly ForeignPolicy[];
 }
 
 const NOTHING = { ingresses: [], implied: [], events: [] } as const;
@@ -103,8 +106,12 @@ export class IngressExpander {
       this.#namespaces.endGeneration();
       this.#others.endGeneration();
     }
-    const { ingresses, implied, events } = this.#last;
-    return { cluster: this.#implied.addTo(cluster, implied), ingresses, implied, events };
+    const { ingresses, implied, events, guards } = this.#last;
+    const guarded =
+      guards.length === 0
+        ? cluster
+        : withForeignPolicies(cluster, [...(cluster.foreignPolicies ?? []), ...guards]);
+    return { cluster: this.#implied.addTo(guarded, implied), ingresses, implied, events };
   }
 
   #expand(
@@ -138,10 +145,12 @@ export class IngressExpander {
         .flatMap((one) => impliedPassthrough(one, settings.httpsPort, services))
         .flatMap(({ listenerSet, route }) => [listenerSet, route]),
     ];
+    const implied = this.#imply(ingresses, shared, { services, configMaps });
     return {
       tracked: { services, secrets, configMaps },
       ingresses,
-      implied: this.#imply(ingresses, shared, { services, configMaps }),
+      implied,
+      guards: annotationPolicies(ingresses, implied),
       events: [...ignoredSettingEvents(settings, configMaps), ...streams.events],
     };
   }

@@ -11,6 +11,7 @@ import {
   portNumber,
   type Described,
 } from '../schema.js';
+import { isOfUnrelatedTool } from './foreign-annotations.js';
 
 /** A Service and a port of it, by number or name; or an object of another kind. */
 export const IngressBackendSchema = Type.Object({
@@ -64,15 +65,14 @@ export const IngressSchema = namespaced(
       { default: {} },
     ),
   },
-  {
-    unread: ['status'],
-    keepAnnotations: [
-      'trickstercache.org/',
-      'kubernetes.io/ingress.class',
-      'nginx.ingress.kubernetes.io/',
-      'acme.cert-manager.io/',
-      'cert-manager.io/',
-    ],
-  },
+  { unread: ['status'], keepAnnotations: [''] },
 );
 export type Ingress = Described<typeof IngressSchema>;
+
+/** Any other annotation may be one of another controller, which must be reported. */
+export function withoutToolAnnotations(ingress: Ingress): Ingress {
+  const { annotations = {} } = ingress.metadata;
+  const kept = Object.entries(annotations).filter(([key]) => !isOfUnrelatedTool(key));
+  if (kept.length === Object.keys(annotations).length) return ingress;
+  return { ...ingress, metadata: { ...ingress.metadata, annotations: Object.fromEntries(kept) } };
+}

@@ -132,6 +132,8 @@ export interface IngressFeatures {
   readonly redirectsWww?: boolean;
   /** The target of the redirect from `/`. */
   readonly appRoot?: string;
+  /** The access annotations of other controllers that the owner has not acknowledged. */
+  readonly foreignGuards?: readonly string[];
   readonly problems?: readonly AnnotationProblem[];
 }
 

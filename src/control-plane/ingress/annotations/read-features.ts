@@ -10,6 +10,7 @@ import {
 import { NGINX_DIALECT } from './nginx/nginx-dialect.js';
 import { uncountedAnnotations } from './nginx/uncounted.js';
 import { TRICKSTER_DIALECT } from './trickster/trickster-dialect.js';
+import { readForeignAnnotations } from './unapplied-annotations.js';
 import type { Dialect, ReadingContext } from './dialect.js';
 
 const NONE: IngressFeatures = {};
@@ -35,10 +36,12 @@ export function readFeatures(
 ): IngressFeatures {
   const uncounted = supportsNginx ? NONE : uncountedAnnotations(ingress, NGINX_DIALECT.prefix);
   const own = new AnnotationReader(TRICKSTER_DIALECT.prefix, ingress.metadata.annotations);
+  const foreign = readForeignAnnotations(ingress, supportsNginx);
   const parts = [
     ...(supportsNginx ? readDialect(NGINX_DIALECT, nginxReader(ingress, context), ingress, context) : []),
     ...(own.isEmpty ? [] : readDialect(TRICKSTER_DIALECT, own, ingress, context)),
     ...(uncounted.problems ? [uncounted] : []),
+    ...(foreign ? [foreign] : []),
   ];
   return parts.length === 0 ? NONE : closedWhereUnguarded(withoutUncheckedTraffic(mergeFeatures(parts)));
 }

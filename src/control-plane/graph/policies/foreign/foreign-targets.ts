@@ -124,12 +124,22 @@ function selectedWorkloads(
 }
 
 /** How the annotation of an object in `namespace` names a policy. */
-export function referenceTo({ kind, metadata }: ForeignPolicy, namespace: string | undefined): string {
-  return `${kind}/${metadata.namespace === namespace ? '' : `${metadata.namespace}/`}${metadata.name}`;
+export function referenceTo(
+  { kind, metadata, annotation }: ForeignPolicy,
+  namespace: string | undefined,
+): string {
+  return (
+    annotation ??
+    `${kind}/${metadata.namespace === namespace ? '' : `${metadata.namespace}/`}${metadata.name}`
+  );
+}
+
+export function ignoredPoliciesOf(object: KubernetesObject | undefined): readonly string[] {
+  return object?.metadata.annotations?.[IGNORE_POLICIES]?.split(/[\s,]+/) ?? [];
 }
 
 export function ignoresPolicy(object: KubernetesObject | undefined, policy: ForeignPolicy): boolean {
-  const listed = object?.metadata.annotations?.[IGNORE_POLICIES]?.split(/[\s,]+/) ?? [];
+  const listed = ignoredPoliciesOf(object);
   return (
     listed.includes(referenceTo(policy, object?.metadata.namespace)) ||
     listed.includes(referenceTo(policy, undefined))

@@ -10,9 +10,10 @@ export const TRICKSTER_DIALECT: Dialect = {
     readCaching,
     readPaths,
     readRequiredPolicies,
-    // The graph reads this one from the implied routes.
+    // The graph reads these from the implied routes.
     (annotations) => {
       annotations.ignore('acme-solver-namespaces');
+      annotations.ignore('ignore-policies');
       return {};
     },
   ],

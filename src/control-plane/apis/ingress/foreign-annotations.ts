@@ -1,0 +1,147 @@
+/** The annotations of other Ingress controllers: whose they are, and whether they restrict access. */
+
+export interface IngressController {
+  readonly title: string;
+  /** Matches `spec.controller` of its IngressClasses, and their usual names. */
+  readonly classes?: RegExp;
+  readonly prefixes: readonly string[];
+  /** These restrict access. The lists have names without a prefix, and a `*` at the end stands for any text. */
+  readonly guards?: string;
+  /** Requests are served differently without these, but to the same clients. */
+  readonly settings?: string;
+  /** These do not concern requests. */
+  readonly irrelevant?: string;
+}
+
+/** `unknown` may restrict access. */
+export type AnnotationEffect = 'guard' | 'setting' | 'irrelevant' | 'unknown';
+
+export const TRAEFIK_PREFIX = 'traefik.ingress.kubernetes.io/';
+export const OLD_NGINX_PREFIX = 'ingress.kubernetes.io/';
+
+const NGINX_GUARDS = `auth-type auth-secret auth-url auth-tls-secret whitelist-source-range allowlist-source-range
+  denylist-source-range blacklist-source-range enable-modsecurity`;
+
+export const TRAEFIK: IngressController = {
+  title: 'Traefik',
+  classes: /traefik/,
+  prefixes: [TRAEFIK_PREFIX],
+  guards:
+    'router.middlewares service.middlewares router.tls.options auth-type auth-secret whitelist-source-range',
+  settings: `router.tls router.tls.certresolver router.tls.domains* service.sticky* service.passhostheader
+    service.nativelb service.nodeportlb service.serversscheme service.serverstransport`,
+  irrelevant: 'router.observability.*',
+};
+
+export const AWS_ALB: IngressController = {
+  title: 'the AWS Load Balancer Controller',
+  classes: /^alb(?:-|$)|ingress\.k8s\.aws|eks\.amazonaws\.com/,
+  prefixes: ['alb.ingress.kubernetes.io/'],
+  guards: `auth-type inbound-cidrs security-groups security-group-prefix-lists mutual-authentication jwt-validation
+    wafv2-acl-arn wafv2-acl-name waf-acl-id web-acl-id conditions.* scheme`,
+  settings: `listen-ports ssl-redirect ssl-policy certificate-arn backend-protocol backend-protocol-version healthcheck-*
+    healthy-threshold-count unhealthy-threshold-count success-codes load-balancer-attributes target-group-attributes
+    ip-address-type group.name subnets shield-advanced-protection`,
+  irrelevant: 'tags target-type load-balancer-name target-node-labels manage-backend-security-group-rules',
+};
+
+const CONTROLLERS: readonly IngressController[] = [
+  TRAEFIK,
+  AWS_ALB,
+  {
+    title: 'HAProxy',
+    classes: /haproxy/,
+    prefixes: ['haproxy.org/', 'haproxy.com/', 'haproxy-ingress.github.io/', 'haproxy.router.openshift.io/'],
+    guards: `${NGINX_GUARDS} oauth waf allow-list deny-list whitelist blacklist ip_whitelist ip_allowlist`,
+    settings: `timeout* check* health-check-* load-balance balance* cookie-persistence* affinity session-cookie-* cors-*
+      ssl-redirect* hsts* forwarded-for pod-maxconn response-set-header path-rewrite rewrite-target server-ssl
+      server-proto backend-protocol`,
+    irrelevant: 'scale-server-slots request-capture*',
+  },
+  {
+    title: 'Kong',
+    classes: /kong/,
+    prefixes: ['konghq.com/'],
+    guards: 'plugins methods headers.* snis',
+    settings: `strip-path preserve-host https-redirect-status-code request-buffering response-buffering protocol path
+      host-header connect-timeout read-timeout write-timeout retries rewrite upstream-policy`,
+    irrelevant: 'tags',
+  },
+  {
+    title: 'ingress-nginx with --annotations-prefix, or of HAProxy',
+    prefixes: [OLD_NGINX_PREFIX],
+    guards: `${NGINX_GUARDS} oauth waf allow-list deny-list whitelist blacklist`,
+    settings:
+      'ssl-redirect force-ssl-redirect proxy-* rewrite-target app-root affinity session-cookie-* cors-* enable-cors hsts*',
+    // The controller of Google Cloud records its resources in these.
+    irrelevant:
+      'backends forwarding-rule https-forwarding-rule target-proxy https-target-proxy url-map redirect-url-map ssl-cert static-ip',
+  },
+  {
+    title: 'NGINX Ingress Controller',
+    classes: /nginx\.org/,
+    prefixes: ['nginx.org/', 'nginx.com/', 'appprotect.f5.com/'],
+  },
+  { title: 'Azure Application Gateway', classes: /azure/, prefixes: ['appgw.ingress.kubernetes.io/'] },
+  { title: 'Contour', classes: /contour/, prefixes: ['projectcontour.io/'] },
+  {
+    title: 'Google Cloud',
+    classes: /^gce(?:-|$)|ingress-gce/,
+    prefixes: ['networking.gke.io/v1beta1.', 'kubernetes.io/ingress.allow-http'],
+  },
+  { title: 'APISIX', classes: /apisix/, prefixes: ['k8s.apisix.apache.org/'] },
+  { title: 'Cilium', classes: /cilium/, prefixes: ['ingress.cilium.io/'] },
+  { title: 'Pomerium', classes: /pomerium/, prefixes: ['ingress.pomerium.io/'] },
+  { title: 'Skipper', classes: /skipper/, prefixes: ['zalando.org/skipper-'] },
+];
+
+/** Tools that route no requests. Some of them change their annotations often. */
+const TOOLS =
+  /^(?:kubectl\.kubernetes\.io|meta\.helm\.sh|helm\.sh|argocd\.argoproj\.io|external-dns\.alpha\.kubernetes\.io|prometheus\.io|(?:[\w.-]+\.)?(?:fluxcd\.io|cattle\.io|k14s\.io|pulumi\.com|config\.kubernetes\.io))\/|^kubernetes\.io\/(?:tls-acme|description|change-cause)$/;
+
+export function isOfUnrelatedTool(key: string): boolean {
+  return TOOLS.test(key);
+}
+
+/** The controller that reads an annotation, if it is a known one other than ingress-nginx. */
+export function controllerOfAnnotation(key: string): IngressController | undefined {
+  return CONTROLLERS.find(({ prefixes }) => prefixes.some((prefix) => key.startsWith(prefix)));
+}
+
+/** Takes `spec.controller` of an IngressClass, or else its name. */
+export function controllerOfClass(name: string): IngressController | undefined {
+  return CONTROLLERS.find(({ classes }) => classes?.test(name));
+}
+
+export function effectOfAnnotation(key: string, value: string): AnnotationEffect {
+  const { guards, settings, irrelevant } = controllerOfAnnotation(key) ?? {};
+  const name = key.slice(key.indexOf('/') + 1).toLowerCase();
+  if (isListed(name, guards)) return isSwitchedOff(name, value.trim()) ? 'irrelevant' : 'guard';
+  if (isListed(name, irrelevant)) return 'irrelevant';
+  return isListed(name, settings) ? 'setting' : 'unknown';
+}
+
+/** ingress-nginx reads its annotations under any prefix that `--annotations-prefix` names. */
+export function isNamedLikeNginxGuard(key: string, value: string): boolean {
+  const name = key.slice(key.indexOf('/') + 1);
+  return isListed(name, NGINX_GUARDS) && !isSwitchedOff(name, value.trim());
+}
+
+export function isDenyList(key: string): boolean {
+  return /\/(?:deny-?list|blacklist)/.test(key);
+}
+
+function isListed(name: string, list = ''): boolean {
+  return list
+    .split(/\s+/)
+    .some((entry) => (entry.endsWith('*') ? name.startsWith(entry.slice(0, -1)) : name === entry));
+}
+
+function isSwitchedOff(name: string, value: string): boolean {
+  if (value === '') return true;
+  if (name === 'scheme') return value === 'internet-facing';
+  if (name === 'enable-modsecurity') return value === 'false';
+  if (name === 'auth-type') return value === 'none';
+  // cert-manager allows every address on the Ingresses of its challenges.
+  return /allow|white|inbound-cidrs/.test(name) && value.split(/[\s,]+/).includes('0.0.0.0/0');
+}

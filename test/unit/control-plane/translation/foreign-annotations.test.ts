@@ -1,0 +1,84 @@
+import { expect } from 'chai';
+
+import {
+  manifest,
+  TranslatedManifests,
+  trafficPolicyManifest,
+} from '../../../support/translation/manifests.js';
+import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
+
+const MIDDLEWARES = 'traefik.ingress.kubernetes.io/router.middlewares';
+const NGINX = 'k8s.io/ingress-nginx';
+
+function serve(
+  annotations: object,
+  controller = CONTROLLER_NAME,
+  ...more: readonly Record<string, unknown>[]
+) {
+  const paths = [
+    { path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { number: 80 } } } },
+  ];
+  const spec = { ingressClassName: 'edge', rules: [{ host: 'shop.test', http: { paths } }] };
+  const served = new TranslatedManifests([
+    manifest('IngressClass networking.k8s.io/v1', 'edge', { controller }),
+    manifest('Service v1', 'shop/web', { ports: [{ port: 80 }] }),
+    manifest('Ingress networking.k8s.io/v1', 'shop/web', spec, { annotations }),
+    ...more,
+  ]);
+  const events = served.translation.events.filter(
+    ({ object, reason }) => object.kind === 'Ingress' && reason !== 'NoEndpoints',
+  );
+  return {
+    server: served.serverOf('http://shop.test/'),
+    events: events.map(({ message }) => message).join('\n'),
+  };
+}
+
+describe('an Ingress with annotations of another controller', () => {
+  for (const [key, value] of Object.entries({
+    [MIDDLEWARES]: 'shop-login@kubernetescrd',
+    'haproxy.org/allow-list': '192.0.2.0/24',
+    'haproxy-ingress.github.io/auth-url': 'https://login.test',
+    'konghq.com/plugins': 'key-auth',
+    'alb.ingress.kubernetes.io/inbound-cidrs': '192.0.2.0/24',
+    'ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24',
+  }))
+    it(`fails closed on ${key} until its owner ignores that`, () => {
+      for (const controller of [CONTROLLER_NAME, NGINX]) {
+        const { server, events } = serve({ [key]: value }, controller);
+        expect(server).to.equal('closed');
+        expect(events).to.include(`trickstercache.org/ignore-policies: ${key}`);
+      }
+      expect(serve({ [key]: value, 'trickstercache.org/ignore-policies': key })).to.deep.equal({
+        server: 'shop/web',
+        events: '',
+      });
+    });
+
+  it('is served once a policy or an applied annotation restricts access instead', () => {
+    const policy = trafficPolicyManifest('shop/office', {
+      targetRefs: [{ group: 'networking.k8s.io', kind: 'Ingress', name: 'web' }],
+      ipACL: { allow: ['192.0.2.0/24'] },
+    });
+    const list = { 'nginx.ingress.kubernetes.io/whitelist-source-range': '192.0.2.0/24' };
+    expect(serve({ [MIDDLEWARES]: 'a' }, CONTROLLER_NAME, policy).server).to.equal('shop/web');
+    expect(serve({ [MIDDLEWARES]: 'a', ...list }, NGINX).server).to.equal('shop/web');
+  });
+
+  it('is served with an Event if the annotation is no known restriction', () => {
+    const { server, events } = serve({ 'haproxy.org/timeout-server': '5s' });
+    expect(server).to.equal('shop/web');
+    expect(events).to.include('haproxy.org/timeout-server"] is an annotation of HAProxy');
+  });
+
+  it('has no Event for what changes nothing', () => {
+    const annotations = {
+      'haproxy.org/timeout-server': '5s',
+      'ingress.kubernetes.io/whitelist-source-range': '0.0.0.0/0,::/0',
+      'ingress.kubernetes.io/ssl-redirect': 'false',
+      'nginx.ingress.kubernetes.io/ssl-redirect': 'false',
+      'example.com/owner': 'shop',
+    };
+    expect(serve(annotations, NGINX)).to.deep.equal({ server: 'shop/web', events: '' });
+  });
+});
