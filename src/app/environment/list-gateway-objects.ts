@@ -28,6 +28,8 @@ const OWN_KINDS: readonly Kind[] = [
   'TricksterCachePolicy',
 ];
 
+const MIDDLEWARES = ['middlewares.traefik.io', 'middlewares.traefik.containo.us'];
+
 /** As `plural.group`. */
 const RESOURCES = [
   ...OWN_KINDS.map((kind) => `${DEFINITIONS[kind].plural}.${DEFINITIONS[kind].group}`),
@@ -35,21 +37,25 @@ const RESOURCES = [
   'backends.gateway.envoyproxy.io',
   'httproutefilters.gateway.envoyproxy.io',
   'envoyproxies.gateway.envoyproxy.io',
-  'middlewares.traefik.io',
-  'middlewares.traefik.containo.us',
+  ...MIDDLEWARES,
 ];
 
 /**
  * The objects of a cluster that `migrate --gateways` reads. Rejects if an installed kind may not be listed, because its
  * objects could be access policies.
  */
-export async function listGatewayObjects(location: KubeConfigLocation): Promise<readonly JsonObject[]> {
+export async function listGatewayObjects(
+  location: KubeConfigLocation,
+  only?: 'middlewares',
+): Promise<readonly JsonObject[]> {
   const authentication = new KubeAuthentication(() => loadKubeConfig(location), systemClock);
   const client = new HttpKubeClient(authentication, `trickster-gateway/${productVersion()}`);
   try {
-    const groups = groupBy(RESOURCES, (resource) => resource.slice(resource.indexOf('.') + 1));
+    const groups = groupBy(only ? MIDDLEWARES : RESOURCES, (resource) =>
+      resource.slice(resource.indexOf('.') + 1),
+    );
     const lists = await Promise.all([
-      list(client, 'v1', 'Namespace', 'namespaces'),
+      ...(only ? [] : [list(client, 'v1', 'Namespace', 'namespaces'), listServices(client)]),
       ...[...groups].map(([group, resources]) => listGroup(client, group, resources)),
     ]);
     const objects = lists.flat();
@@ -59,6 +65,16 @@ export async function listGatewayObjects(location: KubeConfigLocation): Promise<
     return [...objects, ...configMaps.filter(isJsonObject)];
   } finally {
     await client.close();
+  }
+}
+
+/** Their ports tell which backends need TLS. They restrict nothing, so a user may lack the permission. */
+async function listServices(client: KubeClient): Promise<readonly JsonObject[]> {
+  try {
+    return await list(client, 'v1', 'Service', 'services');
+  } catch (error) {
+    if (isStatus(error, 403)) return [];
+    throw error;
   }
 }
 

@@ -51,6 +51,10 @@ function gatewayEvents({ node, accepted, address, listeners }: ResolvedGateway):
     const message = `Annotation ${key} is not put on the Service unless service_annotations of the GatewayClass lists it`;
     events.push(warning(node.ref, 'Rejected', message));
   }
+  for (const key of address.notInherited ?? []) {
+    const message = `Annotation ${key} of the published Service is not inherited, because it may identify one load balancer. If it restricts access, set it in spec.infrastructure.annotations`;
+    events.push(warning(node.ref, 'Rejected', message));
+  }
   if (node.unresolved) events.push(warning(node.ref, 'InvalidCertificate', node.unresolved.message));
   return [...events, ...ignoredFieldEvents(node)];
 }

@@ -4,7 +4,6 @@ import type { ClusterSnapshot } from '../../control-plane/apis/cluster-snapshot.
 import { createLibraries } from '../../app/translation/libraries.js';
 import { configuredNames } from '../../options/configured-names.js';
 import { translateSnapshot } from '../../app/translation/translate-files.js';
-import { withMissingClasses } from '../../control-plane/ingress/migrate/classes-in-files.js';
 import { loadOptions } from '../../options/load-options.js';
 import type { Options } from '../../options/options.js';
 import type { ReadIngresses } from '../../app/environment/read-ingresses.js';
@@ -12,18 +11,32 @@ import { ingressSettings } from '../../app/translation/translation-settings.js';
 import { formatProblem } from '../../control-plane/files/file-problem.js';
 import type { FilesState } from '../../control-plane/files/files-state.js';
 import { readFiles } from '../../control-plane/files/read-files.js';
-import { migrateIngresses } from '../../control-plane/ingress/migrate/migrate-ingresses.js';
+import type { Finding } from '../../control-plane/ingress/migrate/finding.js';
+import {
+  type Migration,
+  migrateIngresses,
+  type PlainObject,
+} from '../../control-plane/ingress/migrate/migrate-ingresses.js';
 import { type IngressSettings, NGINX_CONTROLLER } from '../../control-plane/ingress/settings.js';
 import { loadClientOf } from '../../app/environment/client-library.js';
 import type { IngressOptions } from '../../options/sections/ingress.js';
 import { OperatorError } from '../../shared/util/errors.js';
+import { groupBy } from '../../shared/util/collections/collections.js';
+import { isRecord } from '../../shared/util/is-record.js';
+import { describe, type SourceObject } from '../migrate/conversion.js';
+import { convertForeignIngresses } from '../migrate/foreign-ingresses.js';
+import { withForeignClasses } from '../migrate/ingress-annotations.js';
+import { MIDDLEWARES } from '../migrate/traefik/router-annotations.js';
+import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
 import { servingControllers } from './ingress-faults.js';
 import {
   convertGateways,
   type GatewayFlags,
-  hasConvertibleObjects,
+  conversionSettings,
+  describeLostDefaults,
   readClusterGateways,
+  sourcesOf,
 } from './migrate-gateways-command.js';
 import { describeFindings, describeReadiness, summarize } from './migrate-report.js';
 import { readinessTable } from './readiness-table.js';
@@ -64,15 +77,28 @@ export async function migrateCommand(
 ): Promise<MigrateOutput> {
   const { options: loaded } = loadOptions(options.config);
   const files = paths.length === 0 ? undefined : readFiles(paths, options.standardInput);
-  const hasGateways = files !== undefined && hasConvertibleObjects(files);
-  if (options.gateways ?? (hasGateways && !isSummary(options) && files.cluster.Ingress.size === 0))
+  const hasOnlyGateways = files?.cluster.Ingress.size === 0 && sourcesOf(files).length > 0;
+  if (options.gateways ?? (hasOnlyGateways && !isSummary(options)))
     return fromGateways(files ?? (await readClusterGateways(options.kubeconfig)), loaded, options);
-  const { cluster, problems, knowsSecrets, exitCode } = files
-    ? fromFiles(files)
-    : await fromCluster(options, loaded.kubernetes.ingress);
+  return fromIngresses(files, loaded, options);
+}
+
+async function fromIngresses(
+  files: FilesState | undefined,
+  loaded: Options,
+  options: MigrateOptions,
+): Promise<MigrateOutput> {
+  const {
+    cluster: input,
+    problems,
+    knowsSecrets,
+    exitCode,
+  } = files ? fromFiles(files) : await fromCluster(options, loaded.kubernetes.ingress);
   const libraries = createLibraries(Date.now);
-  const ingress = settingsFor(loaded, cluster, options.class);
-  const migration = migrateIngresses(cluster, {
+  const cluster = withForeignClasses(input);
+  const ingress = settingsFor(loaded, cluster, options.class, input);
+  const sources = files ? sourcesOf(files) : await readMiddlewares(input, options.kubeconfig);
+  const plain = migrateIngresses(cluster, {
     ingress,
     allowsExternalNames: loaded.kubernetes.allowsExternalNames,
     hasFallbackCertificate: loaded.kubernetes.ingress.hasFallbackCertificate,
@@ -83,22 +109,68 @@ export async function migrateCommand(
     gatewayNamespace: options.gatewayNamespace,
     knowsSecrets,
   });
+  const converted = convertForeignIngresses(
+    plain,
+    input,
+    sources,
+    conversionSettings(loaded, { copyClass: options.gatewayClass }),
+  );
+  const defaults = converted.hasTraefik ? describeLostDefaults('Traefik') : '';
+  const hasGateways = sources.some(({ kind }) => kind !== 'Middleware' || input.Gateway.size > 0);
   const read = [...problems, ...(hasGateways ? [GATEWAYS_HINT] : [])]
     .map((problem) => `${problem}\n`)
     .join('');
   if (options.report === true) {
-    const { events } = translateSnapshot(
-      servingControllers(loaded, [...ingress.controllers]),
-      withMissingClasses(cluster),
-    );
-    return { text: readinessTable(migration, events, ingress), report: read, exitCode };
+    const { events } = translateSnapshot(servingControllers(loaded, [...ingress.controllers]), cluster);
+    return { text: readinessTable(converted, events, ingress), report: read, exitCode };
   }
-  if (options.check === true) return { text: describeReadiness(migration), report: read, exitCode };
+  const migration = withFaults(converted, input, loaded);
+  if (options.check === true)
+    return { text: `${describeReadiness(migration)}${defaults && `\n${defaults}`}`, report: read, exitCode };
   return {
     text: print(migration.objects, options.output),
-    report: `${read}${describeFindings(migration)}${summarize(migration)}`,
+    report: `${read}${describeFindings(migration)}${defaults}${summarize(migration)}`,
     exitCode,
   };
+}
+
+async function readMiddlewares(
+  { Ingress }: ClusterSnapshot,
+  kubeconfig: string | undefined,
+): Promise<readonly SourceObject[]> {
+  const isNeeded = [...Ingress.values()].some(({ metadata }) => MIDDLEWARES in (metadata.annotations ?? {}));
+  return isNeeded ? sourcesOf(await readClusterGateways(kubeconfig, 'middlewares')) : [];
+}
+
+/** Adds what the gateway would refuse in the routes and policies of each Ingress that is not known to be closed. */
+function withFaults(migration: Migration, cluster: ClusterSnapshot, options: Options): Migration {
+  const printed = new Map(migration.objects.map((object) => [describe(object), object]));
+  const faults = groupBy(
+    findConvertedFaults(migration.objects, cluster, options).flatMap((fault) =>
+      [fault.object, ...targetsOf(printed.get(fault.object))].map((route) => ({ ...fault, route })),
+    ),
+    ({ route }) => route,
+  );
+  const served = migration.served.map((one) => {
+    if (one.findings.some(({ effect }) => effect === 'closed')) return one;
+    const findings = one.routes
+      .flatMap((route) => faults.get(describe(route)) ?? [])
+      .map(({ object, message }): Finding => ({
+        what: `${object}:`,
+        message,
+        effect: 'closed',
+        isOfMigration: true,
+      }));
+    return { ...one, findings: [...one.findings, ...findings] };
+  });
+  return { ...migration, served };
+}
+
+function targetsOf(policy: PlainObject | undefined): readonly string[] {
+  const refs: unknown = isRecord(policy?.spec) && policy.spec['targetRefs'];
+  return (Array.isArray(refs) ? refs.filter(isRecord) : []).map(
+    ({ kind, name }) => `${String(kind)} ${policy?.metadata.namespace ?? ''}/${String(name)}`,
+  );
 }
 
 function isSummary({ check, report }: MigrateOptions): boolean {
@@ -143,6 +215,7 @@ function settingsFor(
   options: Options,
   { IngressClass }: ClusterSnapshot,
   className: string | undefined,
+  input: ClusterSnapshot,
 ): IngressSettings {
   const settings = ingressSettings(options);
   const { defaultCertificate } = options.tls;
@@ -152,6 +225,9 @@ function settingsFor(
     controllers: new Set([
       ...settings.controllers,
       NGINX_CONTROLLER,
+      ...[...IngressClass].flatMap(([name, { spec }]) =>
+        input.IngressClass.has(name) ? [] : spec.controller,
+      ),
       ...(controller === undefined ? [] : [controller]),
     ]),
     ...(className !== undefined && { className }),

@@ -10,10 +10,19 @@ import { readFiles, STANDARD_INPUT } from '../../control-plane/files/read-files.
 import type { Options } from '../../options/options.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { isRecord } from '../../shared/util/is-record.js';
-import { type ConversionFinding, describe, type Fields, type SourceObject } from '../migrate/conversion.js';
+import {
+  type ConversionFinding,
+  type ConversionSettings,
+  describe,
+  type Fields,
+  type SourceObject,
+} from '../migrate/conversion.js';
 import { type GatewayMigration, migrateGateways } from '../migrate/migrate-gateways.js';
+import { type Implementation, LOST_DEFAULTS } from '../migrate/source-gateway.js';
+import { findConvertedFaults } from './converted-faults.js';
 import { EXIT } from './exit-codes.js';
 import { count } from './left-alone.js';
+import { DEDICATED_SUFFIX } from './missing-resources.js';
 
 export interface GatewayFlags {
   readonly class?: string;
@@ -29,16 +38,31 @@ export interface ConvertedGateways {
 
 const DEDICATED_CLASS = 'trickster-dedicated';
 
-export async function readClusterGateways(kubeconfig: string | undefined): Promise<FilesState> {
+export async function readClusterGateways(
+  kubeconfig: string | undefined,
+  kinds?: 'middlewares',
+): Promise<FilesState> {
   const { listGatewayObjects } = await loadClientOf(
     () => import('../../app/environment/list-gateway-objects.js'),
   );
-  const items = await listGatewayObjects(kubeconfig === undefined ? {} : { kubeconfig });
+  const items = await listGatewayObjects(kubeconfig === undefined ? {} : { kubeconfig }, kinds);
   return readFiles([STANDARD_INPUT], Buffer.from(items.map((item) => JSON.stringify(item)).join('\n---\n')));
 }
 
-export function hasConvertibleObjects(state: FilesState): boolean {
-  return sourcesOf(state).length > 0;
+export function conversionSettings(options: Options, flags: GatewayFlags): ConversionSettings {
+  const gatewayClass = flags.copyClass ?? DEDICATED_CLASS;
+  return {
+    controllerName: options.kubernetes.controllerName,
+    gatewayClass,
+    fromClass: flags.class,
+    listenerSettings: translationSettings(options).listenerSettings,
+    // Namespaces own hostnames only on the shared address.
+    sharesHosts: gatewayClass.endsWith(DEDICATED_SUFFIX) || options.classDefaults.crossNamespacePaths,
+  };
+}
+
+export function describeLostDefaults(implementation: Implementation): string {
+  return LOST_DEFAULTS[implementation].map((message) => `DEFAULT  ${implementation}: ${message}\n`).join('');
 }
 
 export function convertGateways(state: FilesState, options: Options, flags: GatewayFlags): ConvertedGateways {
@@ -51,14 +75,21 @@ export function convertGateways(state: FilesState, options: Options, flags: Gate
       .map(([name]) => `${name} is defined twice: pass the files of one cluster`),
   ];
   if (problems.length > 0) return failure(problems);
-  const migration = migrateGateways(state.cluster, sources, {
-    controllerName: options.kubernetes.controllerName,
-    gatewayClass: flags.copyClass ?? DEDICATED_CLASS,
-    fromClass: flags.class,
-    listenerSettings: translationSettings(options).listenerSettings,
-  });
+  const migration = migrateGateways(state.cluster, sources, conversionSettings(options, flags));
   if (migration.problems.length > 0) return failure(migration.problems);
-  const report = [...migration.findings.map(describeFinding), summarize(migration)].join('');
+  const faults = findConvertedFaults(migration.objects, state.cluster, options).map(
+    ({ object, message }) => ({
+      object: migration.originals.get(object) ?? object,
+      message: `${migration.originals.has(object) ? 'in its copy, ' : ''}${message}`,
+      isClosed: true,
+    }),
+  );
+  const findings = [...faults, ...migration.findings];
+  const report = [
+    ...findings.map(describeFinding),
+    ...migration.implementations.map(describeLostDefaults),
+    summarize({ ...migration, findings }),
+  ].join('');
   return { objects: migration.objects, report, exitCode: EXIT.fine };
 }
 
@@ -68,7 +99,7 @@ function failure(problems: readonly string[]): ConvertedGateways {
   return { objects: [], report: `${lines.join('\n')}\n`, exitCode: EXIT.input };
 }
 
-function sourcesOf({ files }: FilesState): readonly SourceObject[] {
+export function sourcesOf({ files }: FilesState): readonly SourceObject[] {
   return [...files.values()]
     .flatMap(({ foreign }) => foreign)
     .flatMap(({ raw, name, namespace = 'default' }) => {

@@ -6,7 +6,7 @@ const ROUTE_KINDS = ['HTTPRoute', 'GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute
 type RouteKind = (typeof ROUTE_KINDS)[number];
 const CLASS_NAME = 'trickster';
 /** The manifests and the chart install a second class with this suffix and `addressing: service`. */
-const DEDICATED_SUFFIX = '-dedicated';
+export const DEDICATED_SUFFIX = '-dedicated';
 const DEDICATED_PARAMETERS = { namespace: 'trickster-gateway', name: 'trickster-dedicated-class' };
 
 /**

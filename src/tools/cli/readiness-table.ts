@@ -56,18 +56,21 @@ function toRow(
   faults: readonly IngressFault[],
   settings: IngressSettings,
 ): Row {
+  const unreported = findings.filter(({ hasNoEvent }) => hasNoEvent);
   const differences = [
     ...faults.map(({ message }) => shortened(message)),
     ...deliberateDifferences(ingress, settings),
+    ...unreported.map(({ what, message }) => `${what} ${message}`),
   ];
   const ofConversion = findings
-    .filter(({ isOfMigration }) => isOfMigration)
+    .filter(({ isOfMigration, hasNoEvent }) => isOfMigration === true && hasNoEvent !== true)
     .map(({ what, message }) => `only when converted to the Gateway API: ${what} ${message}`);
-  const verdict = faults.some(({ failsRequests }) => failsRequests)
-    ? 'needs action'
-    : differences.length > 0
-      ? 'differs'
-      : 'unchanged';
+  const verdict =
+    faults.some(({ failsRequests }) => failsRequests) || unreported.some(({ effect }) => effect === 'closed')
+      ? 'needs action'
+      : differences.length > 0
+        ? 'differs'
+        : 'unchanged';
   return { name: keyOf(ingress), verdict, details: [...new Set([...differences, ...ofConversion])] };
 }
 

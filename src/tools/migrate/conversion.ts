@@ -41,6 +41,8 @@ export interface ConversionSettings {
   /** Only Gateways of this class are converted. */
   readonly fromClass?: string | undefined;
   readonly listenerSettings: (port: number) => ListenerSettings;
+  /** Whether the routes of several namespaces may share a hostname. */
+  readonly sharesHosts: boolean;
 }
 
 /** The input and the accumulated output of one run. */
@@ -51,11 +53,13 @@ export class Workspace {
   readonly used = new Set<string>();
   readonly cluster: ClusterSnapshot;
   readonly settings: ConversionSettings;
+  readonly sources: readonly SourceObject[];
   readonly #sources: ReadonlyMap<string, SourceObject>;
 
   constructor(cluster: ClusterSnapshot, sources: readonly SourceObject[], settings: ConversionSettings) {
     this.cluster = cluster;
     this.settings = settings;
+    this.sources = sources;
     this.#sources = new Map(
       sources.map((one) => [`${groupOfVersion(one.apiVersion)}/${describe(one)}`, one]),
     );
@@ -63,7 +67,7 @@ export class Workspace {
 
   /** A workspace with the same input, for a conversion whose output may be discarded. */
   trial(): Workspace {
-    return new Workspace(this.cluster, [...this.#sources.values()], this.settings);
+    return new Workspace(this.cluster, this.sources, this.settings);
   }
 
   find(group: string, kind: string, namespace: string, name: string): SourceObject | undefined {
@@ -132,6 +136,11 @@ export class Conversion {
   readonly filters: Fields[] = [];
   /** Directives for `nginx.locationSnippet`. */
   readonly snippets: string[] = [];
+  /**
+   * The policies and filters in the order of their conversion. A snippet is listed as `redirect`, and each rewrite of
+   * the URL as `urlRewrite`.
+   */
+  readonly steps: Fields[] = [];
   /** The objects that could not be converted, and without which the rule must not be served. */
   readonly blockers = new Set<KubernetesObject>();
   requestTimeout: string | undefined;
@@ -141,6 +150,16 @@ export class Conversion {
   constructor(workspace: Workspace, target: Target) {
     this.workspace = workspace;
     this.target = target;
+  }
+
+  addPolicy(part: Fields): void {
+    this.policies.push(part);
+    this.steps.push(part);
+  }
+
+  addFilter(filter: Fields): void {
+    this.filters.push(filter);
+    this.steps.push(filter);
   }
 
   close(source: KubernetesObject, message: string): void {
@@ -177,6 +196,12 @@ export function problemOf(kind: Kind, apiVersion: string, spec: Fields): string 
   const parsed = parseObject(kind, object, 'strict');
   const [problem] = 'problems' in parsed ? parsed.problems : [];
   return problem && `${problem.path} ${problem.message}`;
+}
+
+/** Why the API server would reject a TricksterTrafficPolicy with these fields. */
+export function policyProblemOf(spec: Fields): string | undefined {
+  const targetRefs = [{ kind: 'HTTPRoute', name: 'a' }];
+  return problemOf('TricksterTrafficPolicy', `${POLICY_GROUP}/v1alpha1`, { targetRefs, ...spec });
 }
 
 /**

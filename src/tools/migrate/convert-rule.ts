@@ -4,6 +4,7 @@ import { type ForeignPolicy, groupOfVersion } from '../../control-plane/apis/for
 import type { HttpRouteRule } from '../../control-plane/apis/gateway/http-route.js';
 import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
 import { GATEWAY_GROUP } from '../../control-plane/apis/groups.js';
+import type { KubernetesObject } from '../../control-plane/apis/meta.js';
 import { ignoresPolicy } from '../../control-plane/graph/policies/foreign/foreign-targets.js';
 import { isRequiredPolicyRef } from '../../control-plane/graph/references/filter-ref.js';
 import { isRecord } from '../../shared/util/is-record.js';
@@ -16,17 +17,21 @@ import {
   type Fields,
   nonEmpty,
   problemOf,
+  type SourceObject,
   type Workspace,
 } from './conversion.js';
 import type { ConvertedListener } from './copy-gateways.js';
 import { convertBackend } from './envoy-gateway/backend.js';
 import { effectivePolicies } from './envoy-gateway/effective-policies.js';
+import { withoutVariables } from './envoy-gateway/header-variables.js';
 import { convertRouteFilter } from './envoy-gateway/route-filter.js';
 import { convertPolicy, POLICY_KINDS, type SharedPolicies } from './envoy-gateway/shared-policies.js';
 import { isPathRewrite } from './regex-snippets.js';
-import { joinModifiers, type RuleContext } from './rule-filters.js';
+import { editsOf, joinModifiers, type RuleContext } from './rule-filters.js';
 import { SpecReader } from './spec-reader.js';
+import { inEnvoyOrder, keepOrder, packPolicies, restricts } from './step-order.js';
 import { convertMiddleware } from './traefik/middleware.js';
+import { needsBackendTls } from './traefik/route-matches.js';
 
 /** What the rules of all kinds of routes have in common. */
 export type Rule = Partial<Pick<HttpRouteRule, 'name' | 'filters' | 'backendRefs' | 'timeouts'>> & {
@@ -39,12 +44,18 @@ export interface RuleEnvironment {
   readonly shared: SharedPolicies;
   readonly route: Route;
   readonly listener: ConvertedListener;
+  /** Those that an annotation names. They precede the rule's filters. */
+  readonly middlewares?: readonly SourceObject[];
 }
 
 export interface ConvertedRule {
   readonly rule: Fields;
-  /** Parts of the spec of the policies for this rule alone. */
+  /** The specs of the policies for this rule alone, without targets. */
   readonly policies: readonly Fields[];
+  /** What may keep a request from the backend, as texts that are equal for equal restrictions. */
+  readonly guards: readonly string[];
+  /** Its rate limits must not count the requests of other rules. */
+  readonly hasOwnCounters?: boolean;
   readonly isClosed: boolean;
 }
 
@@ -74,27 +85,101 @@ export function convertRule(rule: Rule, index: number, environment: RuleEnvironm
   const inherited = applyPolicies(rule, conversion, environment);
   closeForOtherPolicies(rule, conversion, environment);
   const backendRefs = rule.backendRefs?.map((ref) => convertBackendRef(ref, location));
+  if (listener.implementation === 'Traefik' && route.kind === 'HTTPRoute') checkBackendTls(rule, location);
   if (route.kind !== 'HTTPRoute' && route.kind !== 'GRPCRoute')
     return convertStreamRule({ ...rule, backendRefs }, conversion, inherited, route);
 
   const ofPolicies = conversion.filters.splice(0);
+  const ofListener = listener.conversion.filters;
+  const first = [...ofListener, ...inEnvoyOrder([...inherited, ...conversion.steps.splice(0)])];
   const context = applyFilters(rule, location, environment);
   const controls = [...inherited, ...conversion.policies];
   checkClientAddress(controls, conversion, listener);
   checkOrder(ofPolicies, controls, context, location);
-  const { hostname, path } = context.rewrite;
-  const filters = [
-    ...joinFilters(ofPolicies, conversion.filters),
-    ...((hostname ?? path) === undefined ? [] : [{ type: 'URLRewrite', urlRewrite: context.rewrite }]),
-  ];
+  const steps = [...first, ...conversion.steps];
+  const current = reorder(steps, inherited, location);
+  const filters = filtersOf(
+    joinFilters(ofPolicies.map(current), conversion.filters.map(current)),
+    context,
+    location,
+    listener,
+  );
   const { requestTimeout: request, snippets, policies, blockers } = conversion;
   const hasTimeout = request !== undefined && route.kind === 'HTTPRoute';
   const settings = { backendRefs, ...(hasTimeout && { timeouts: { request, ...rule.timeouts } }) };
-  const snippet = snippets.length > 0 ? [{ nginx: { locationSnippet: `${snippets.join('\n')}\n` } }] : [];
+  const finished = finishRule(rule, settings, filters, location);
   return {
-    rule: finishRule(rule, settings, filters, location),
-    policies: [...snippet, ...policies],
+    rule: finished,
+    policies: packPolicies(steps.map(current), policies.map(current), snippets),
+    guards: guardsOf(rule, steps.map(current), conversion),
+    hasOwnCounters: listener.implementation === 'Traefik' && policies.some((part) => 'rateLimits' in part),
     isClosed: blockers.size > 0,
+  };
+}
+
+function filtersOf(
+  joined: readonly Fields[],
+  { rewrite }: RuleContext,
+  { route, conversion }: RuleLocation,
+  { implementation }: ConvertedListener,
+): readonly Fields[] {
+  const literal =
+    implementation === 'Envoy Gateway'
+      ? joined.map((filter) => withoutVariables(filter, route, conversion))
+      : joined;
+  return [
+    ...literal.filter((filter) => !isEmptyModifier(filter)),
+    ...((rewrite.hostname ?? rewrite.path) === undefined
+      ? []
+      : [{ type: 'URLRewrite', urlRewrite: rewrite }]),
+  ];
+}
+
+function guardsOf(
+  { backendRefs = [] }: Rule,
+  steps: readonly Fields[],
+  { blockers }: Conversion,
+): readonly string[] {
+  return [
+    ...steps.filter(restricts).map((step) => JSON.stringify(step)),
+    ...[...blockers].map(describe),
+    ...(backendRefs.length > 0 ? [] : ['no backend']),
+  ];
+}
+
+/** Returns what each step has to be here, and reports the steps that cannot keep their effect. */
+function reorder(
+  steps: readonly Fields[],
+  inherited: readonly Fields[],
+  { route, path, conversion }: RuleLocation,
+): (step: Fields) => Fields {
+  const { replaced, problems } = keepOrder(steps, inherited);
+  for (const { message, isClosed } of problems)
+    if (isClosed) conversion.close(route, `${path} ${message}`);
+    else conversion.workspace.report(route, `${path} ${message}`);
+  return (step) => replaced.get(step) ?? step;
+}
+
+function isEmptyModifier({ requestHeaderModifier: modifier }: Fields): boolean {
+  return modifier !== undefined && editsOf(modifier).length === 0;
+}
+
+/** Closes a rule after its conversion. */
+export function closedBy(converted: ConvertedRule, blocker: KubernetesObject): ConvertedRule {
+  if (converted.isClosed) return converted;
+  const { filters } = converted.rule;
+  const others: readonly unknown[] = Array.isArray(filters) && filters.length < MAX_FILTERS ? filters : [];
+  return {
+    ...converted,
+    rule: { ...converted.rule, filters: [closingFilter(blocker), ...others] },
+    isClosed: true,
+  };
+}
+
+function closingFilter({ apiVersion, kind, metadata }: KubernetesObject): Fields {
+  return {
+    type: 'ExtensionRef',
+    extensionRef: { group: groupOfVersion(apiVersion), kind, name: metadata.name },
   };
 }
 
@@ -107,10 +192,7 @@ function finishRule(
 ): Fields {
   const problem = problemOf(route.kind, route.apiVersion, { rules: [{ ...rule, ...settings, filters }] });
   if (problem !== undefined) conversion.close(route, `${path} is not converted, because ${problem}`);
-  const closing = [...conversion.blockers].slice(0, MAX_FILTERS).map(({ apiVersion, kind, metadata }) => ({
-    type: 'ExtensionRef',
-    extensionRef: { group: groupOfVersion(apiVersion), kind, name: metadata.name },
-  }));
+  const closing = [...conversion.blockers].slice(0, MAX_FILTERS).map(closingFilter);
   if (problem !== undefined || closing.length + filters.length > MAX_FILTERS)
     return { ...rule, filters: closing };
   return { ...rule, ...settings, filters: nonEmpty([...closing, ...filters]) };
@@ -171,24 +253,36 @@ function closeForOtherPolicies(rule: Rule, conversion: Conversion, environment: 
 function applyFilters(
   rule: Rule,
   location: RuleLocation,
-  { workspace, listener }: RuleEnvironment,
+  { workspace, listener, middlewares = [] }: RuleEnvironment,
 ): RuleContext {
-  const { route, path, conversion } = location;
+  const { route, conversion } = location;
   const context: RuleContext = {
     matches: route.kind === 'HTTPRoute' ? (route.spec.rules.find((one) => one === rule)?.matches ?? []) : [],
     backendRefs: rule.backendRefs ?? [],
     rewrite: {},
     detectionProblem: (wanted) => detectionProblem(wanted, workspace, listener),
   };
-  for (const filter of rule.filters ?? []) {
-    if (isRequiredPolicyRef(filter)) conversion.filters.push(filter);
-    else if (filter.extensionRef) applyExtension(filter.extensionRef, context, location);
-    else if (!filter.urlRewrite) conversion.filters.push(filter);
-    else if (filter.urlRewrite.path && context.rewrite.path)
-      conversion.close(route, `${path} rewrites the path twice`);
-    else Object.assign(context.rewrite, filter.urlRewrite);
-  }
+  for (const middleware of middlewares)
+    SpecReader.read(middleware, conversion, (spec) => {
+      convertMiddleware(spec, context);
+    });
+  for (const filter of rule.filters ?? []) applyFilter(filter, context, location);
   return context;
+}
+
+function applyFilter(
+  filter: NonNullable<Rule['filters']>[number],
+  context: RuleContext,
+  location: RuleLocation,
+): void {
+  const { route, path, conversion } = location;
+  if (filter.urlRewrite) conversion.steps.push(filter);
+  if (isRequiredPolicyRef(filter)) conversion.addFilter(filter);
+  else if (filter.extensionRef) applyExtension(filter.extensionRef, context, location);
+  else if (!filter.urlRewrite) conversion.addFilter(filter);
+  else if (filter.urlRewrite.path && context.rewrite.path)
+    conversion.close(route, `${path} rewrites the path twice`);
+  else Object.assign(context.rewrite, filter.urlRewrite);
 }
 
 function applyExtension(
@@ -271,6 +365,15 @@ function checkOrder(
     );
 }
 
+function checkBackendTls({ backendRefs = [] }: Rule, { route, path, conversion }: RuleLocation): void {
+  for (const { kind, name, port, namespace = route.metadata.namespace } of backendRefs)
+    if (kind === 'Service' && needsBackendTls(conversion.workspace.cluster, { namespace, name, port }))
+      conversion.close(
+        route,
+        `${path} would send plain HTTP to Service ${namespace}/${name}, for which Traefik uses TLS: add a BackendTLSPolicy`,
+      );
+}
+
 function convertBackendRef(
   ref: NonNullable<Rule['backendRefs']>[number],
   { route, path, conversion }: RuleLocation,
@@ -311,5 +414,5 @@ function convertStreamRule(
       route,
       'its BackendTrafficPolicy is not converted: set backends in a policy on its Service',
     );
-  return { rule, policies: [], isClosed: conversion.blockers.size > 0 };
+  return { rule, policies: [], guards: [], isClosed: conversion.blockers.size > 0 };
 }

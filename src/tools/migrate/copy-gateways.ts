@@ -2,7 +2,7 @@
 
 import { HTTP3_ANNOTATION, type Gateway } from '../../control-plane/apis/gateway/gateway.js';
 import type { LocalObjectReference } from '../../control-plane/apis/gateway/references.js';
-import { isInherited } from '../../control-plane/graph/addresses/service-template.js';
+import { makesPrivate, roleOfKey } from '../../control-plane/graph/addresses/load-balancer-keys.js';
 import { groupBy } from '../../shared/util/collections/collections.js';
 import { type Attachments, copyName, type OwnedListener, type Parent } from './attachments.js';
 import {
@@ -18,15 +18,17 @@ import {
   type ListenerConversion,
 } from './envoy-gateway/client-traffic-policy.js';
 import { withoutTargets } from './envoy-gateway/effective-policies.js';
+import { type Implementation, implementationOf } from './source-gateway.js';
 import { SpecReader } from './spec-reader.js';
 
 export interface ConvertedListener extends OwnedListener, ListenerConversion {
   /** The filters and blockers for every rule on the listener. */
   readonly conversion: Conversion;
   readonly policy: SourceObject | undefined;
+  readonly implementation: Implementation | undefined;
 }
 
-const WITHOUT_POLICY: ListenerConversion = { tlsOptions: {}, hasHttp3: false, detection: {} };
+export const WITHOUT_POLICY: ListenerConversion = { tlsOptions: {}, hasHttp3: false, detection: {} };
 
 export function copyGateways(workspace: Workspace, attachments: Attachments): readonly ConvertedListener[] {
   const converted = attachments.listeners.map((owned): ConvertedListener => {
@@ -40,7 +42,13 @@ export function copyGateways(workspace: Workspace, attachments: Attachments): re
           convertClientTrafficPolicy(spec, owned.listener),
         )
       : WITHOUT_POLICY;
-    return { ...owned, ...settings, conversion, policy };
+    return {
+      ...owned,
+      ...settings,
+      conversion,
+      policy,
+      implementation: implementationOf(owned.gateway, workspace),
+    };
   });
   for (const [gateway, listeners] of groupBy(converted, (one) => one.gateway)) {
     copyGateway(workspace, gateway, listeners);
@@ -147,14 +155,7 @@ function infrastructureOf(workspace: Workspace, gateway: Gateway): Fields | unde
     conversion.close(gateway, what);
     return [];
   });
-  const all = [...inherited, ...Object.entries(given)];
-  for (const [key] of all)
-    if (!isInherited(key))
-      workspace.report(
-        gateway,
-        `the Service annotation ${key} is not copied, because it belongs to the old Service`,
-      );
-  const kept = all.filter(([key]) => isInherited(key));
+  const kept = copiedAnnotations(workspace, gateway, [...inherited, ...Object.entries(given)]);
   const blocker = conversion.blockers.size > 0 ? refs.at(-1) : undefined;
   if (blocker)
     workspace.report(
@@ -168,6 +169,30 @@ function infrastructureOf(workspace: Workspace, gateway: Gateway): Fields | unde
     annotations: kept.length > 0 ? Object.fromEntries(kept) : undefined,
     parametersRef: blocker && { group: blocker.group, kind: blocker.kind, name: blocker.name },
   };
+}
+
+function copiedAnnotations(
+  workspace: Workspace,
+  gateway: Gateway,
+  all: readonly (readonly [string, string])[],
+): readonly (readonly [string, string])[] {
+  const kept = all.filter(([key]) => roleOfKey(key) === 'setting');
+  const advice = kept.some((entry) => makesPrivate(...entry))
+    ? ''
+    : '. If it kept the load balancer private, the copy is not';
+  for (const [key] of all) {
+    const role = roleOfKey(key);
+    if (role === 'setting') continue;
+    const reason =
+      role === 'unclear'
+        ? 'is unknown, and may identify the old load balancer'
+        : 'belongs to the old Service';
+    workspace.report(
+      gateway,
+      `the Service annotation ${key} is not copied, because it ${reason}${role === 'bookkeeping' ? '' : advice}`,
+    );
+  }
+  return kept;
 }
 
 /** Those of the Gateway come last, because they override those of its class. */

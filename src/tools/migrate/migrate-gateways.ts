@@ -19,15 +19,17 @@ import {
   type ConversionSettings,
   describe,
   type Fields,
-  joinPolicies,
   type NamespacedObject,
   nonEmpty,
   type SourceObject,
   Workspace,
 } from './conversion.js';
-import { type ConvertedRule, convertRule, type Rule, type RuleEnvironment } from './convert-rule.js';
+import { convertRule, type Rule, type RuleEnvironment } from './convert-rule.js';
 import { type ConvertedListener, copyGateways } from './copy-gateways.js';
 import { convertSharedPolicies } from './envoy-gateway/shared-policies.js';
+import { addRulePolicies } from './rule-policies.js';
+import { type Implementation, implementationOf } from './source-gateway.js';
+import { rankRoutes, type Variant } from './traefik/rank-routes.js';
 
 export interface GatewayMigration {
   /** In the order in which to apply them. Empty if `problems` is not. */
@@ -37,6 +39,9 @@ export interface GatewayMigration {
   readonly problems: readonly string[];
   readonly gateways: number;
   readonly routes: number;
+  readonly implementations: readonly Implementation[];
+  /** The original of each copy, both as `Kind namespace/name`. */
+  readonly originals: ReadonlyMap<string, string>;
 }
 
 type RouteEnvironment = Omit<RuleEnvironment, 'listener'> & {
@@ -60,11 +65,10 @@ export function migrateGateways(
       .filter(([, attached]) => attached.length > 0),
   );
   const shared = convertSharedPolicies(workspace, attachments, routes);
-  const copies = new Map<string, readonly string[]>(
-    listeners.map(({ owner }) => [describe(owner), [copyName(owner)]]),
-  );
-  for (const [route, attached] of routes)
-    copies.set(describe(route), copyRoute(attached, { workspace, attachments, shared, route, listeners }));
+  const copies = new Map<string, readonly string[]>([
+    ...listeners.map(({ owner }) => [describe(owner), [copyName(owner)]] as const),
+    ...copyRoutes(routes, { workspace, attachments, shared, listeners }),
+  ]);
   copyOwnPolicies(workspace, copies);
   for (const source of sources)
     if (!workspace.used.has(describe(source)))
@@ -92,6 +96,12 @@ export function migrateGateways(
     problems,
     gateways: attachments.gateways.length,
     routes: routes.size,
+    implementations: [...new Set(listeners.flatMap(({ implementation }) => implementation ?? []))].sort(),
+    originals: new Map(
+      [...copies].flatMap(([original, names]) =>
+        names.map((name) => [original.slice(0, original.indexOf('/') + 1) + name, original]),
+      ),
+    ),
   };
 }
 
@@ -111,20 +121,48 @@ function attach(route: Route, workspace: Workspace, attachments: Attachments): r
   return attached;
 }
 
-/** Writes one copy for each group of listeners on which the route behaves alike. Returns their names. */
-function copyRoute(attached: readonly RouteAttachment[], environment: RouteEnvironment): readonly string[] {
-  const { workspace, route, listeners } = environment;
+/** Returns the names of each route's copies. Traefik's precedence depends on all rules, so they are converted first. */
+function copyRoutes(
+  routes: ReadonlyMap<Route, readonly RouteAttachment[]>,
+  environment: Omit<RouteEnvironment, 'route'>,
+): ReadonlyMap<string, readonly string[]> {
+  const { workspace } = environment;
+  const variants = [...routes].flatMap(([route, attached]) =>
+    variantsOf(attached, { ...environment, route }),
+  );
+  const ranked = rankRoutes(
+    variants.filter(({ attachment }) => implementationOf(attachment.gateway, workspace) === 'Traefik'),
+    workspace,
+  );
+  const final = variants.map((variant) => ({ ...variant, rules: ranked.get(variant) ?? variant.rules }));
+  return new Map(
+    [...groupBy(final, ({ route }) => route)].map(([route, own]) => [
+      describe(route),
+      copyRoute(own, { ...environment, route }),
+    ]),
+  );
+}
+
+function variantsOf(attached: readonly RouteAttachment[], environment: RouteEnvironment): readonly Variant[] {
+  const { route, listeners } = environment;
   const rules: readonly Rule[] = route.spec.rules ?? [];
-  const variants = attached.flatMap((attachment) =>
+  return attached.flatMap((attachment) =>
     listeners
       .filter(
         ({ owner, listener }) => owner === attachment.owner && listener.name === attachment.listener.name,
       )
       .map((listener) => ({
+        route,
         attachment,
         rules: rules.map((rule, index) => convertRule(rule, index, { ...environment, listener })),
       })),
   );
+}
+
+/** Writes one copy for each group of listeners on which the route behaves alike. Returns their names. */
+function copyRoute(variants: readonly Variant[], environment: RouteEnvironment): readonly string[] {
+  const { workspace, route } = environment;
+  const attached = variants.map(({ attachment }) => attachment);
   const isHttp = route.kind === 'HTTPRoute' || route.kind === 'GRPCRoute';
   return [...groupBy(variants, (variant) => JSON.stringify(variant.rules)).values()].flatMap((group) => {
     const converted = group[0]?.rules ?? [];
@@ -178,31 +216,6 @@ function ignoredPolicies(
     .filter(({ apiVersion, targetSelectors }) => isConvertedGroup(apiVersion) && targetSelectors.length > 0)
     .map((policy) => referenceTo(policy, route.metadata.namespace));
   return names.length > 0 ? { annotations: { [IGNORE_POLICIES]: [...new Set(names)].join(', ') } } : {};
-}
-
-/** Adds the policies of the rules, and returns the rules with the names that those policies refer to. */
-function addRulePolicies(
-  converted: readonly ConvertedRule[],
-  { kind, metadata }: NamespacedObject,
-  workspace: Workspace,
-): readonly Fields[] {
-  const taken = new Set(converted.map(({ rule }) => rule['name']));
-  const names = converted.map(({ rule: { name } }, index) => {
-    let free = `rule-${String(index)}`;
-    while (taken.has(free)) free += '-x';
-    return typeof name === 'string' ? name : free;
-  });
-  const groups = groupBy(converted.entries(), ([, { policies }]) => JSON.stringify(policies));
-  const target = { kind, name: metadata.name };
-  for (const group of groups.values()) {
-    const targetRefs =
-      groups.size === 1 ? [target] : group.map(([index]) => ({ ...target, sectionName: names[index] }));
-    for (const spec of joinPolicies(group[0]?.[1].policies ?? []))
-      workspace.addPolicy(metadata.namespace, metadata.name, { targetRefs, ...spec });
-  }
-  return converted.map(({ rule, policies }, index) =>
-    groups.size > 1 && policies.length > 0 ? { name: names[index], ...rule } : rule,
-  );
 }
 
 /** Policies of this gateway that already name an original must apply to its copies too. */

@@ -15,13 +15,14 @@ const UNSUPPORTED =
   'is converted only if the pattern starts with ^, and the replacement has only text and numbered groups';
 
 export function rewritePath(reader: SpecReader, substitution: Substitution): void {
-  const { snippets } = reader.conversion;
+  const { snippets, steps } = reader.conversion;
   const parts = toNginx(substitution);
   if (!parts || !/^[/$][^?]*$/.test(parts.replacement)) {
     reader.reject('', UNSUPPORTED);
     return;
   }
   snippets.push(`rewrite ${quote(parts.pattern)} ${quote(parts.replacement)} break;`);
+  steps.push({ urlRewrite: { path: parts } });
   reader.differs('', 'becomes an nginx rewrite, which matches the decoded path and forwards %2F as /');
 }
 
@@ -32,12 +33,15 @@ export function redirectUrl(reader: SpecReader, substitution: Substitution, stat
     reader.reject('', UNSUPPORTED);
     return;
   }
-  reader.conversion.snippets.push(
-    'set $old_url "$scheme://$http_host$request_uri";',
-    'set $new_url $old_url;',
-    `if ($old_url ~ ${quote(parts.pattern)}) { set $new_url ${quote(parts.replacement)}; }`,
-    `if ($new_url != $old_url) { return ${String(status)} $new_url; }`,
-  );
+  reader.conversion.steps.push({ redirect: parts });
+  // Traefik merges slashes first. The second form also catches `//admin`, and the first keeps the escapes of other URLs.
+  for (const target of ['$request_uri', '$uri$is_args$args'])
+    reader.conversion.snippets.push(
+      `set $old_url "$scheme://$http_host${target}";`,
+      'set $new_url $old_url;',
+      `if ($old_url ~ ${quote(parts.pattern)}) { set $new_url ${quote(parts.replacement)}; }`,
+      `if ($new_url != $old_url) { return ${String(status)} $new_url; }`,
+    );
 }
 
 export function isPathRewrite(directive: string): boolean {
@@ -46,6 +50,21 @@ export function isPathRewrite(directive: string): boolean {
 
 export function escapeRegex(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+}
+
+/** The pattern that matches a whole text wherever `pattern` matches a part of it. */
+export function toWholeText(pattern: string, anyText = '.*'): string {
+  const structure = structureOf(pattern);
+  if (hasTopLevelAlternatives(structure) || /\(\?[a-zA-Z-]+\)/.test(structure))
+    return `${anyText}(?:${pattern})${anyText}`;
+  const start = structure.startsWith('^') || structure.startsWith(anyText) ? '' : anyText;
+  return `${start}${pattern}${structure.endsWith('$') || structure.endsWith(anyText) ? '' : anyText}`;
+}
+
+/** A text with which everything starts that a whole-text pattern matches. */
+export function literalStartOf(pattern: string): string {
+  if (hasTopLevelAlternatives(structureOf(pattern))) return '';
+  return /^\^?((?:[\w/-](?![*?{]))*)/.exec(pattern)?.[1] ?? '';
 }
 
 /**

@@ -7,6 +7,17 @@ import type { ClientDetection } from './client-address.js';
 
 export type HeaderSide = 'request' | 'response';
 
+/** An authentication service gets these whatever the old gateway's list of headers says. */
+export const FORWARDED_HEADERS = ['X-Forwarded-For', 'X-Forwarded-Host', 'X-Forwarded-Proto'];
+
+const OPERATIONS = ['set', 'add', 'remove'] as const;
+
+export interface HeaderEdit {
+  readonly operation: (typeof OPERATIONS)[number];
+  readonly name: string;
+  readonly value: string;
+}
+
 /** What the converter of an extension filter knows and changes of its rule. */
 export interface RuleContext {
   readonly matches: HttpRouteRule['matches'];
@@ -47,17 +58,48 @@ function typeOf(side: HeaderSide): string {
   return side === 'request' ? 'RequestHeaderModifier' : 'ResponseHeaderModifier';
 }
 
+/** A second `add` cannot be listed, so the values are joined as RFC 9110 §5.3 allows for all headers but `Set-Cookie`. */
 function join(modifiers: readonly Fields[]): Fields {
-  const last = new Map<string, { readonly operation: string; readonly entry: unknown }>();
-  for (const modifier of modifiers)
-    for (const [operation, entries] of Object.entries(modifier)) {
-      const list: readonly unknown[] = Array.isArray(entries) ? entries : [];
-      for (const entry of list)
-        last.set(String(isRecord(entry) ? entry['name'] : entry).toLowerCase(), { operation, entry });
-    }
-  const of = (wanted: string) =>
-    nonEmpty([...last.values()].filter(({ operation }) => operation === wanted).map(({ entry }) => entry));
-  return { set: of('set'), add: of('add'), remove: of('remove') };
+  const results = new Map<string, readonly HeaderEdit[]>();
+  for (const edit of modifiers.flatMap(editsOf)) {
+    const key = edit.name.toLowerCase();
+    const [before] = results.get(key) ?? [];
+    if (!before || edit.operation !== 'add') results.set(key, [edit]);
+    else if (before.operation === 'remove') results.set(key, [{ ...edit, operation: 'set' }]);
+    else if (key === 'set-cookie') results.set(key, [before, edit]);
+    else
+      results.set(key, [
+        { ...before, value: `${before.value}${key === 'cookie' ? ';' : ','} ${edit.value}` },
+      ]);
+  }
+  return modifierOf([...results.values()].flat());
+}
+
+export function editsOf(modifier: unknown): readonly HeaderEdit[] {
+  return OPERATIONS.flatMap((operation) => {
+    const entries: unknown = isRecord(modifier) && modifier[operation];
+    return (Array.isArray(entries) ? entries : []).map((entry: unknown) =>
+      isRecord(entry)
+        ? { operation, name: String(entry['name']), value: String(entry['value']) }
+        : { operation, name: String(entry), value: '' },
+    );
+  });
+}
+
+function modifierOf(edits: readonly HeaderEdit[]): Fields {
+  const of = (wanted: string) => edits.filter(({ operation }) => operation === wanted);
+  const entriesOf = (wanted: string) => nonEmpty(of(wanted).map(({ name, value }) => ({ name, value })));
+  return {
+    set: entriesOf('set'),
+    add: entriesOf('add'),
+    remove: nonEmpty(of('remove').map(({ name }) => name)),
+  };
+}
+
+/** A RequestHeaderModifier without its edits of one header, whose name is in lower case. */
+export function withoutHeader(filter: Fields, name: string): Fields {
+  const edits = editsOf(filter['requestHeaderModifier']);
+  return modifierFilter('request', modifierOf(edits.filter((edit) => edit.name.toLowerCase() !== name)));
 }
 
 /** The path of a rule that has a single prefix match, without a trailing slash. Only such a rule can replace its prefix. */

@@ -9,7 +9,7 @@ import {
   compact,
   type Conversion,
   type Fields,
-  POLICY_GROUP,
+  policyProblemOf,
   problemOf,
   type SourceObject,
 } from './conversion.js';
@@ -132,9 +132,8 @@ export class SpecReader {
 
   /** Adds fields of a TricksterTrafficPolicy, if they are valid there. */
   addPolicy(spec: Fields): void {
-    const targetRefs = [{ kind: 'HTTPRoute', name: 'a' }];
-    const problem = problemOf('TricksterTrafficPolicy', `${POLICY_GROUP}/v1alpha1`, { targetRefs, ...spec });
-    if (problem === undefined) this.conversion.policies.push(compact(spec));
+    const problem = policyProblemOf(spec);
+    if (problem === undefined) this.conversion.addPolicy(compact(spec));
     else this.reject('', `is not converted, because in a TricksterTrafficPolicy ${problem}`);
   }
 
@@ -143,7 +142,7 @@ export class SpecReader {
     const { routeKind } = this.conversion.target;
     const kind = routeKind === 'GRPCRoute' ? routeKind : 'HTTPRoute';
     const problem = problemOf(kind, `${GATEWAY_GROUP}/v1`, { rules: [{ filters: [filter] }] });
-    if (problem === undefined) this.conversion.filters.push(compact(filter));
+    if (problem === undefined) this.conversion.addFilter(compact(filter));
     else this.reject('', `is not converted, because in a ${kind} ${problem}`);
   }
 

@@ -100,7 +100,7 @@ describe('the converted objects of Envoy Gateway', () => {
           ...base,
           hopPolicy(),
           secretManifest('shop/users', { '.htpasswd': HTPASSWD }),
-          secretManifest('shop/client', { 'client-secret': 'abc' }),
+          secretManifest('shop/client', { 'client-id': 'shop\n', 'client-secret': 'abc' }),
           {
             apiVersion: 'v1',
             kind: 'ConfigMap',
@@ -160,7 +160,7 @@ describe('the converted objects of Envoy Gateway', () => {
           ...secured('sso', {
             oidc: {
               provider: { issuer: 'http://login.test', backendRefs: [{ name: 'login', port: 80 }] },
-              clientID: 'shop',
+              clientIDRef: { name: 'client' },
               clientSecret: { name: 'client' },
               scopes: ['email'],
               redirectURL: '%REQ(x-forwarded-proto)%://%REQ(:authority)%/back',

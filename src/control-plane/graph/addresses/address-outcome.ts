@@ -24,6 +24,8 @@ export interface AddressOutcome {
   readonly isReserved?: true;
   /** The Gateway's own Service. */
   readonly service?: OwnService;
+  /** The unknown annotations of the published Service that this Service does not get. */
+  readonly notInherited?: readonly string[];
 }
 
 export interface StatusAddress {

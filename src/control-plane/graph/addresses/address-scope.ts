@@ -9,18 +9,13 @@ import type { Graph } from '../graph.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import type { AddressOutcome } from './address-outcome.js';
 import { isClusterInternal } from './address-requests.js';
+import { configuresLoadBalancer, makesPrivate } from './load-balancer-keys.js';
 import { portKeyOf } from './socket.js';
 
 /** From the narrowest to the widest. `shared` is the address of the published Service. */
 export const ADDRESS_SCOPES = ['cluster', 'private', 'dedicated', 'shared'] as const;
 export type AddressScope = (typeof ADDRESS_SCOPES)[number];
 
-/** The keys with which cloud providers and bare-metal load balancers configure a Service. */
-const LOAD_BALANCER_KEY =
-  /load-?balanc|lb-?ipam|metallb|purelb|loxilb|kube-vip|tailscale|(^|[./_-])[aens]?lb([./_-]|$)|^(service\.(beta\.)?kubernetes\.io|networking\.gke\.io|cloud\.google\.com)\//i;
-const PRIVATE_WORD = /internal|private|intranet/i;
-/** These name DNS records, certificates and tools, whatever their values are. */
-const UNRELATED_KEY = /^(external-dns\.|cert-manager\.io\/|argocd\.|prometheus\.io\/|meta\.helm\.sh\/)/;
 const PRIVATE_ADDRESS =
   /^(10\.|127\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|f[cd][\da-f]{2}:|::1$)/i;
 
@@ -28,13 +23,7 @@ type Annotation = readonly [key: string, value: string];
 
 /** The entries of `spec.infrastructure.annotations` that choose or configure a load balancer. */
 export function loadBalancerAnnotations({ infrastructure }: GatewayNode): readonly Annotation[] {
-  return Object.entries(infrastructure.annotations).filter(
-    (entry) => !UNRELATED_KEY.test(entry[0]) && (LOAD_BALANCER_KEY.test(entry[0]) || isPrivate(entry)),
-  );
-}
-
-function isPrivate([key, value]: Annotation): boolean {
-  return /^(internal|private|intranet)$/i.test(value) || (value === 'true' && PRIVATE_WORD.test(key));
+  return Object.entries(infrastructure.annotations).filter((entry) => configuresLoadBalancer(...entry));
 }
 
 /** What a Gateway's own Service still lacks to be as private as the Gateway requests. */
@@ -42,7 +31,7 @@ export function findMissingPrivacy(node: GatewayNode, { metadata, spec }: Servic
   if (isClusterInternal(node)) return spec.type === 'ClusterIP' ? undefined : 'the type ClusterIP';
   const [key] =
     loadBalancerAnnotations(node).find(
-      (entry) => isPrivate(entry) && metadata.annotations?.[entry[0]] !== entry[1],
+      (entry) => makesPrivate(...entry) && metadata.annotations?.[entry[0]] !== entry[1],
     ) ?? [];
   return key && `the annotation ${key}`;
 }
@@ -53,7 +42,7 @@ export function scopeOfAddress(node: GatewayNode, address: AddressOutcome): Addr
   if (node.parameters.addressing === 'shared' && address.bind.length > 0) return 'shared';
   const addresses = [...node.requestedAddresses, ...address.addresses].flatMap(({ value }) => value ?? []);
   const isInternal =
-    loadBalancerAnnotations(node).some((entry) => isPrivate(entry) || PRIVATE_ADDRESS.test(entry[1])) ||
+    loadBalancerAnnotations(node).some((entry) => makesPrivate(...entry) || PRIVATE_ADDRESS.test(entry[1])) ||
     (addresses.length > 0 && addresses.every((value) => PRIVATE_ADDRESS.test(value)));
   return isInternal ? 'private' : 'dedicated';
 }

@@ -1,6 +1,7 @@
 import type { Service } from '../../apis/core/service.js';
 import type { GatewayNode } from '../nodes/gateway-node.js';
 import { isClusterInternal } from './address-requests.js';
+import { EXTERNAL_DNS, isOverridable, roleOfKey } from './load-balancer-keys.js';
 
 /** What the Service of a Gateway has besides its selector and ports. */
 export interface ServiceTemplate {
@@ -16,24 +17,6 @@ export interface ServiceTemplate {
     | 'loadBalancerSourceRanges'
   >;
 }
-
-const EXTERNAL_DNS = 'external-dns.alpha.kubernetes.io/';
-
-/** Annotations that tools and cloud controllers keep about one Service. */
-const BOOKKEEPING = [
-  EXTERNAL_DNS,
-  'argocd.argoproj.io/',
-  'cloud.google.com/neg-status',
-  'meta.helm.sh/',
-  'prometheus.io/',
-  'service.kubernetes.io/',
-  'trickstercache.org/',
-];
-
-/** Endings of annotations that name one load balancer or its address, which two Services cannot share. */
-const IDENTITIES =
-  `balancer-id balancer-name hostname /name /id /ips /ipv4 /ipv6 loadbalancerips balancer-ipv4
-  balancer-ipv6 -addresses pip-name dns-label-name eip-allocations ip-allocated-from-pool`.split(/\s+/);
 
 /** The operator's restrictions on the published Service apply to the Service of each Gateway too. */
 export function serviceTemplateOf(
@@ -76,19 +59,20 @@ function isAllowed(
   if (value === inherited) return true;
   const matches = (pattern: string): boolean =>
     pattern.endsWith('*') ? key.startsWith(pattern.slice(0, -1)) : key === pattern;
-  return parameters.serviceAnnotations?.some(matches) ?? inherited === undefined;
-}
-
-/** Whether a second Service can have the same annotation. */
-export function isInherited(key: string): boolean {
   return (
-    !BOOKKEEPING.some((prefix) => key.startsWith(prefix)) &&
-    !IDENTITIES.some((ending) => key.toLowerCase().endsWith(ending))
+    parameters.serviceAnnotations?.some(matches) ?? (inherited === undefined || isOverridable(key, inherited))
   );
 }
 
+/** The annotations of the published Service that are unknown, and that the Services of Gateways do not get. */
+export function unclearAnnotations({ metadata }: Service): readonly string[] {
+  return Object.keys(metadata.annotations ?? {}).filter((key) => roleOfKey(key) === 'unclear');
+}
+
 function inheritedAnnotations({ metadata }: Service): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(metadata.annotations ?? {}).filter(([key]) => isInherited(key)));
+  return Object.fromEntries(
+    Object.entries(metadata.annotations ?? {}).filter(([key]) => roleOfKey(key) === 'setting'),
+  );
 }
 
 function loadBalancerSpec({ spec }: Service, existing: Service | undefined): ServiceTemplate['spec'] {

@@ -4,7 +4,7 @@ import { NGINX_CONTROLLER } from '../settings.js';
 
 const LEGACY_ANNOTATION = 'kubernetes.io/ingress.class';
 const DEFAULT_ANNOTATION = 'ingressclass.kubernetes.io/is-default-class';
-const USUAL_CLASS = 'nginx';
+export const USUAL_CLASS = 'nginx';
 
 /**
  * The IngressClasses that Ingresses name and that are not there: an application's own files have none. By default each counts as

@@ -10,4 +10,6 @@ export interface Finding {
   readonly effect: 'closed' | 'different' | 'none';
   /** Set if only the migrated objects are affected, not the Ingress as the gateway serves it. */
   readonly isOfMigration?: boolean;
+  /** Set if it also affects the Ingress as the gateway serves it, and no Event says so. */
+  readonly hasNoEvent?: boolean;
 }

@@ -86,6 +86,12 @@ export interface Migration {
 
 export interface MigratedIngress {
   readonly ingress: Ingress;
+  readonly className: string;
+  readonly supportsNginx: boolean;
+  /** Whether its own annotations require authentication or restrict addresses. */
+  readonly isProtected: boolean;
+  /** Its HTTPRoutes among the objects. */
+  readonly routes: readonly PlainObject[];
   readonly findings: readonly Finding[];
 }
 
@@ -143,8 +149,6 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
     const key = `${route.metadata.namespace}/${ingressOfRoute(route.metadata.name)?.name ?? ''}`;
     routes.set(key, [...(routes.get(key) ?? []), toPlain(route)]);
   }
-  const namesOf = ({ metadata: { namespace, name } }: Ingress): readonly string[] =>
-    (routes.get(`${namespace}/${name}`) ?? []).map(({ metadata }) => metadata.name);
   const others = KINDS.filter(({ kind }) => !FIRST.includes(kind) && kind !== 'GatewayClass').flatMap(
     ({ kind }) => implied.filter((one) => one.kind === kind),
   );
@@ -158,11 +162,12 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
       ...others.flatMap((object) => retarget(object, routes)).map(toPlain),
     ],
     served: ingresses.map((served) => ({
-      ingress: served.ingress,
+      ...factsOf(served),
+      routes: routes.get(keyOf(served.ingress)) ?? [],
       findings: [
         ...assessIngress(served, given.Service, settings.allowsExternalNames),
         ...authorities.assess(served),
-        ...lostPolicies(served.ingress, namesOf(served.ingress), given),
+        ...lostPolicies(served.ingress, routes.get(keyOf(served.ingress)) ?? [], given),
       ],
     })),
     others: notServed(given, ingresses),
@@ -172,6 +177,16 @@ export function migrateIngresses(given: ClusterSnapshot, settings: MigrationSett
         : [],
     events,
   };
+}
+
+function factsOf({
+  ingress,
+  className,
+  supportsNginx,
+  features: { traffic },
+}: ClaimedIngress): Omit<MigratedIngress, 'routes' | 'findings'> {
+  const isProtected = (traffic?.authentication ?? traffic?.ipACL?.allow) !== undefined;
+  return { ingress, className, supportsNginx, isProtected };
 }
 
 /** Makes a policy for an Ingress target the routes that replace it. */
@@ -222,7 +237,7 @@ function notServed({ Ingress }: ClusterSnapshot, served: readonly ServedIngress[
 /** Users' policies that target an Ingress must also name the routes that replace it. */
 function lostPolicies(
   { metadata: { namespace, name } }: Ingress,
-  routes: readonly string[],
+  routes: readonly PlainObject[],
   cluster: ClusterSnapshot,
 ): readonly Finding[] {
   const { TricksterCachePolicy, TricksterTrafficPolicy } = cluster;
@@ -237,7 +252,7 @@ function lostPolicies(
     )
     .map((policy) => ({
       what: `${policy.kind} ${policy.metadata.name}`,
-      message: `targets this Ingress: add to its spec.targetRefs ${routes.map((route) => `{ kind: HTTPRoute, name: ${route} }`).join(', ')}`,
+      message: `targets this Ingress: add to its spec.targetRefs ${routes.map((route) => `{ kind: HTTPRoute, name: ${route.metadata.name} }`).join(', ')}`,
       effect: 'different',
       isOfMigration: true,
     }));

@@ -3,7 +3,7 @@
 import { GATEWAY_GROUP } from '../../../control-plane/apis/groups.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
 import { compact, ENVOY_GROUP, type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
-import { corsList } from '../rule-filters.js';
+import { corsList, FORWARDED_HEADERS } from '../rule-filters.js';
 import type { SpecReader } from '../spec-reader.js';
 import { convertAuthorization, type TokenRequirement } from './authorization.js';
 import { type BackendReference, convertBackend } from './backend.js';
@@ -34,32 +34,65 @@ function convertAuthentication(spec: SpecReader, required: TokenRequirement | un
     );
   basicAuth?.addPolicy({ authentication: { basic: basicOf(basicAuth) } });
   const tokens = jwt && tokensOf(jwt, providers, required);
-  if (oidc) convertLogin(oidc, tokens);
+  if (oidc) convertLogin(oidc, jwt, tokens);
   else if (tokens) jwt.addPolicy({ authentication: { jwt: tokens } });
 }
 
-/** The usual way to check claims after a login is a JWT provider that reads the cookie with the ID token. */
-function convertLogin(oidc: SpecReader, tokens: Tokens | undefined): void {
+/**
+ * Envoy checks the claims of a login with a JWT provider that reads the ID token or the access token. Here the login checks
+ * them itself. A provider that reads neither only verifies the bearer tokens that bypass the login.
+ */
+function convertLogin(oidc: SpecReader, jwt: SpecReader | undefined, tokens: Tokens | undefined): void {
+  // A request without a token must sign in anyway.
+  jwt?.skip('optional');
   const login = loginOf(oidc);
-  const cookie = `cookie:${oidc.section('cookieNames').restricts(false).text('idToken') ?? ''}`;
-  const {
-    tokenFrom: locations = [],
-    issuer,
-    requiredClaims,
-    claimHeaders,
-    ...rest
-  }: Partial<Tokens> = tokens ?? {};
-  const readsIdToken = locations.includes(cookie) && issuer === login['issuer'];
-  if (tokens && (!readsIdToken || (rest['additionalIssuers'] ?? rest['requiredScopes']) !== undefined)) {
-    oidc.reject(
-      '',
-      'is converted beside jwt only if one provider of the same issuer reads cookieNames.idToken',
-    );
+  const { requiredClaims, claimHeaders }: Partial<Tokens> = tokens ?? {};
+  const problem = tokens && sessionProblem(oidc, login, tokens);
+  if (problem !== undefined) {
+    oidc.reject('', `is converted beside jwt only if ${problem}`);
     return;
   }
   oidc.addPolicy({
     authentication: { oidc: { ...login, requiredClaims, claimHeaders }, ...bearerAlternative(oidc, tokens) },
   });
+}
+
+/** Returns the condition that is not met, if the login would admit users whom the JWT provider denies. */
+function sessionProblem(oidc: SpecReader, login: Fields, tokens: Tokens): string | undefined {
+  if (tokens['requiredScopes'] !== undefined) return 'no scopes are required';
+  const token = tokenReadFrom(oidc, tokens.tokenFrom);
+  if (token === undefined)
+    return oidc.flag('passThroughAuthHeader')
+      ? undefined
+      : 'a provider reads the ID token or the access token, or with passThroughAuthHeader';
+  const [own, other] = [login['issuer'], tokens.issuer ?? login['issuer']].map((url) =>
+    String(url).replace(/\/$/, ''),
+  );
+  if (own !== other) return 'the first provider has the same issuer';
+  if (token === 'access' && (tokens['requiredClaims'] ?? tokens.claimHeaders) !== undefined)
+    oidc.differs('', 'reads claims from the ID token and UserInfo instead of the access token');
+  return tokens.audiences && audienceProblem(oidc, tokens.audiences);
+}
+
+function tokenReadFrom(oidc: SpecReader, locations: readonly string[]): 'id' | 'access' | undefined {
+  const cookies = oidc.section('cookieNames').restricts(false);
+  const [readsIdCookie, readsAccessCookie] = ['idToken', 'accessToken'].map((key) =>
+    locations.includes(`cookie:${cookies.text(key) ?? ''}`),
+  );
+  if (readsIdCookie) return 'id';
+  const readsHeader = locations.some((location) => location.toLowerCase() === 'header:authorization');
+  return readsAccessCookie === true || (readsHeader && oidc.flag('forwardAccessToken'))
+    ? 'access'
+    : undefined;
+}
+
+/** The audience of an ID token is the client. */
+function audienceProblem(oidc: SpecReader, audiences: readonly string[]): string | undefined {
+  const clientId = oidc.text('clientID');
+  if (clientId !== undefined)
+    return audiences.includes(clientId) ? undefined : 'the audiences include clientID';
+  oidc.differs('', 'requires the client ID as the audience of a login, instead of the audiences of jwt');
+  return undefined;
 }
 
 function bearerAlternative(oidc: SpecReader, tokens: Tokens | undefined): Fields {
@@ -102,6 +135,7 @@ function secretOf(ref: SpecReader | undefined): string | undefined {
 
 interface Tokens extends Fields {
   readonly issuer: string | undefined;
+  readonly audiences: readonly string[] | undefined;
   readonly tokenFrom: readonly string[];
   readonly claimHeaders: Fields | undefined;
 }
@@ -204,12 +238,13 @@ function loginOf(oidc: SpecReader): Fields {
   provider.drop('authorizationEndpoint', 'endSessionEndpoint', 'backendSettings');
   oidc.drop('cookieConfig', 'denyRedirect', 'defaultTokenTTL', 'defaultRefreshTokenTTL', 'csrfTokenTTL');
   oidc.drop('codeVerifierTTL', 'disableTokenEncryption', 'resources', 'postLogoutRedirect');
-  oidc.skip('refreshToken');
-  if (oidc.has('clientIDRef')) oidc.reject('clientIDRef', 'is not converted: write the ID into clientID');
+  oidc.skip('refreshToken', 'cookieNames');
+  const idSecret = secretOf(oidc.child('clientIDRef'));
   oidc.differs('', 'has new session cookies, so users sign in again, and backends get no token cookies');
   return compact({
     issuer,
     clientID: oidc.text('clientID'),
+    clientIDFrom: idSecret === undefined ? undefined : { name: idSecret, key: 'client-id' },
     clientSecret: { name: secretOf(oidc.child('clientSecret')), key: 'client-secret' },
     scopes: oidc.texts('scopes').filter((scope) => scope !== 'openid'),
     redirectURL: oidc.text('redirectURL')?.replace(OWN_ORIGIN, ''),
@@ -240,7 +275,7 @@ function convertExtAuth(extAuth: SpecReader): void {
     const settings = {
       backendRef: serviceOf(http, 'TricksterTrafficPolicy'),
       path: http.text('pathOverride'),
-      requestHeaders: [...new Set(['Authorization', ...(allowedHeaders ?? [])])],
+      requestHeaders: [...new Set(['Authorization', ...FORWARDED_HEADERS, ...(allowedHeaders ?? [])])],
       responseHeaders,
       timeout: extAuth.text('timeout'),
       failOpen: extAuth.flag('failOpen') || undefined,

@@ -14,6 +14,7 @@ import {
   type Workspace,
 } from '../conversion.js';
 import { SpecReader } from '../spec-reader.js';
+import { inEnvoyOrder, keepOrder } from '../step-order.js';
 import { convertBackendTrafficPolicy } from './backend-traffic-policy.js';
 import { effectivePolicies, withoutTargets } from './effective-policies.js';
 import { convertSecurityPolicy } from './security-policy.js';
@@ -72,7 +73,11 @@ function needsRules(
   targetRefs: readonly Fields[] = [],
 ): boolean {
   const isOnListener = targetRefs.some((ref) => 'sectionName' in ref);
-  return filters.length + blockers.size > 0 || (isOnListener && policies.some((one) => 'backends' in one));
+  const { replaced, problems } = keepOrder(inEnvoyOrder(policies));
+  return (
+    filters.length + blockers.size + replaced.size + problems.length > 0 ||
+    (isOnListener && policies.some((one) => 'backends' in one))
+  );
 }
 
 /** `replaced` has the policies that are overridden or merged for at least one rule or listener. */

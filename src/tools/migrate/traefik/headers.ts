@@ -29,8 +29,14 @@ export function convertHeaders(headers: SpecReader): void {
   if (response.length > 0) headers.addFilter(headerFilter('response', response));
 
   const maxAge = headers.number('accessControlMaxAge') ?? 0;
+  const origins = headers.texts('accessControlAllowOriginList');
+  if (origins.some(isPattern))
+    headers.differs(
+      'accessControlAllowOriginList',
+      'is converted without its wildcards, which match no origin in Traefik',
+    );
   const cors = {
-    allowOrigins: corsList(headers.texts('accessControlAllowOriginList')),
+    allowOrigins: corsList(origins.filter((origin) => !isPattern(origin))),
     allowMethods: corsList(headers.texts('accessControlAllowMethods')),
     allowHeaders: corsList(headers.texts('accessControlAllowHeaders')),
     exposeHeaders: corsList(headers.texts('accessControlExposeHeaders')),
@@ -48,6 +54,10 @@ export function convertHeaders(headers: SpecReader): void {
   if (cors.allowOrigins) headers.addFilter({ type: 'CORS', cors });
   else if (Object.values(cors).some((value) => value !== undefined))
     headers.differs('', 'has CORS settings without accessControlAllowOriginList, which are not converted');
+}
+
+function isPattern(origin: string): boolean {
+  return origin !== '*' && origin.includes('*');
 }
 
 function securityHeaders(headers: SpecReader): readonly Header[] {

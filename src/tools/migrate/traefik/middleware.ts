@@ -3,9 +3,9 @@
 import { groupOfVersion } from '../../../control-plane/apis/foreign-policy.js';
 import { printDuration } from '../../../control-plane/ingress/annotations/nginx/print-duration.js';
 import { parseDuration } from '../../../shared/util/text/duration.js';
-import { type Conversion, type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
-import { escapeRegex, isPathRewrite, redirectUrl, rewritePath } from '../regex-snippets.js';
-import { headerFilter, onlyPrefix, type RuleContext } from '../rule-filters.js';
+import { type Fields, nonEmpty, POLICY_GROUP } from '../conversion.js';
+import { escapeRegex, redirectUrl, rewritePath } from '../regex-snippets.js';
+import { FORWARDED_HEADERS, headerFilter, onlyPrefix, type RuleContext } from '../rule-filters.js';
 import { SpecReader } from '../spec-reader.js';
 import { convertHeaders } from './headers.js';
 
@@ -46,13 +46,7 @@ export function convertMiddleware(spec: SpecReader, rule: RuleContext, depth = 0
   spec.drop('circuitBreaker', 'contentType', 'errors', 'tap');
   for (const [key, convert] of Object.entries({ ...ACCESS_CONTROLS, ...OTHERS })) {
     const reader = spec.child(key);
-    if (!reader) continue;
-    if (key === 'forwardAuth' && changesRequest(spec.conversion, rule))
-      reader.differs(
-        '',
-        'sees the request as the client sent it, without the changes of earlier Middlewares',
-      );
-    convert(reader, rule);
+    if (reader) convert(reader, rule);
   }
   convertChain(spec, rule, depth, seen);
 }
@@ -73,14 +67,6 @@ function convertChain(spec: SpecReader, rule: RuleContext, depth: number, seen: 
         convertMiddleware(chained, rule, depth + 1, seen);
       });
   }
-}
-
-function changesRequest({ filters, snippets }: Conversion, { rewrite }: RuleContext): boolean {
-  return (
-    snippets.some(isPathRewrite) ||
-    rewrite.path !== undefined ||
-    filters.some((one) => 'requestHeaderModifier' in one)
-  );
 }
 
 /** Without a strategy, Traefik reads the address of the connection, whatever proxies it trusts. */
@@ -119,10 +105,11 @@ function convertForwardAuth(auth: SpecReader): void {
   auth.skip('addAuthCookiesToResponse');
   auth.differs('', 'passes all cookies that the service sets to the client');
   const url = URL.parse(auth.text('address') ?? '');
+  const listed = auth.texts('authRequestHeaders');
   const service = {
     ...(url && destinationOf(auth, url)),
     insecureSkipVerify: auth.section('tls').flag('insecureSkipVerify') || undefined,
-    requestHeaders: nonEmpty(auth.texts('authRequestHeaders')),
+    requestHeaders: listed.length > 0 ? [...new Set([...listed, ...FORWARDED_HEADERS])] : undefined,
     responseHeaders: nonEmpty(auth.texts('authResponseHeaders')),
     userHeader: auth.text('headerField'),
     signIn: signIn === undefined ? undefined : { url: signIn },
@@ -200,6 +187,7 @@ function convertRedirectScheme(redirect: SpecReader): void {
     return;
   }
   const suffix = ['', scheme === 'https' ? '443' : '80'].includes(port) ? '' : `:${port}`;
+  redirect.conversion.steps.push({ redirect: 'scheme' });
   redirect.conversion.snippets.push(
     `if ($scheme != ${scheme}) { return ${String(redirectStatus(redirect))} ${scheme}://$host${suffix}$request_uri; }`,
   );
@@ -221,8 +209,13 @@ function currentPrefix(rule: RuleContext): string | undefined {
   return typeof replacement === 'string' ? replacement.replace(/\/$/, '') : undefined;
 }
 
-function replacePrefix(rule: RuleContext, prefix: string): void {
-  rule.rewrite.path = { type: 'ReplacePrefixMatch', replacePrefixMatch: prefix === '' ? '/' : prefix };
+function setPath(reader: SpecReader, rule: RuleContext, path: Fields): void {
+  rule.rewrite.path = path;
+  reader.conversion.steps.push({ urlRewrite: { path } });
+}
+
+function replacePrefix(reader: SpecReader, rule: RuleContext, prefix: string): void {
+  setPath(reader, rule, { type: 'ReplacePrefixMatch', replacePrefixMatch: prefix === '' ? '/' : prefix });
 }
 
 function convertStripPrefix(strip: SpecReader, rule: RuleContext): void {
@@ -235,7 +228,7 @@ function convertStripPrefix(strip: SpecReader, rule: RuleContext): void {
   );
   const bare = first?.replace(/\/$/, '') ?? '';
   if (first !== undefined && current !== undefined && `${current}/`.startsWith(`${bare}/`)) {
-    replacePrefix(rule, current.slice(bare.length));
+    replacePrefix(strip, rule, current.slice(bare.length));
     strip.addFilter(headerFilter('request', [['X-Forwarded-Prefix', first]]));
   } else if (prefixes.length > 0) {
     const pattern = `^(?:${prefixes.map(escapeRegex).join('|')})/?(.*)$`;
@@ -249,11 +242,11 @@ function convertAddPrefix(add: SpecReader, rule: RuleContext): void {
   const current = currentPrefix(rule);
   if (current === undefined)
     rewritePath(add, { pattern: '^(.*)$', replacement: `${prefix}\${1}`, syntax: 'go' });
-  else replacePrefix(rule, current === '' ? `${prefix}/` : prefix + current);
+  else replacePrefix(add, rule, current === '' ? `${prefix}/` : prefix + current);
 }
 
 function convertReplacePath(replace: SpecReader, rule: RuleContext): void {
-  rule.rewrite.path = { type: 'ReplaceFullPath', replaceFullPath: replace.text('path') };
+  setPath(replace, rule, { type: 'ReplaceFullPath', replaceFullPath: replace.text('path') });
   replace.differs('', 'sends no X-Replaced-Path');
 }
 

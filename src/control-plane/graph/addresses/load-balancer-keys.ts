@@ -1,0 +1,125 @@
+/**
+ * What the annotations of a Service mean to its load balancer. Inheritance, migration and conditions all read this table.
+ * A key that is not in it may restrict access, so it is passed on, or its loss is reported.
+ */
+
+const AWS = 'service.beta.kubernetes.io/aws-load-balancer-';
+const BETA = 'service.beta.kubernetes.io/';
+const SERVICE = 'service.kubernetes.io/';
+
+const is =
+  (...wanted: readonly string[]) =>
+  (value: string): boolean =>
+    wanted.includes(value.trim().toLowerCase());
+const isNotOff = (value: string): boolean => !is('', 'false')(value);
+
+/** The keys that make a load balancer private, each with a test for the values that do. */
+const PRIVATE = new Map<string, (value: string) => boolean>([
+  [`${AWS}internal`, isNotOff],
+  [`${AWS}scheme`, is('internal')],
+  [`${BETA}azure-load-balancer-internal`, is('true')],
+  ['cloud.google.com/load-balancer-type', is('internal')],
+  ['networking.gke.io/load-balancer-type', is('internal')],
+  [`${SERVICE}ibm-load-balancer-cloud-provider-ip-type`, is('private')],
+  [`${SERVICE}qcloud-loadbalancer-internal-subnetid`, isNotOff],
+  [`${BETA}alibaba-cloud-loadbalancer-address-type`, is('intranet')],
+  [`${BETA}alicloud-loadbalancer-address-type`, is('intranet')],
+  [`${BETA}cce-load-balancer-internal-vpc`, is('true')],
+  [`${BETA}oci-load-balancer-internal`, is('true')],
+  ['oci-network-load-balancer.oraclecloud.com/internal', is('true')],
+  [`${BETA}openstack-internal-load-balancer`, is('true')],
+  [`${BETA}do-loadbalancer-network`, is('internal')],
+  [`${BETA}scw-loadbalancer-private`, is('true')],
+  ['load-balancer.hetzner.cloud/disable-public-network', is('true')],
+  ['yandex.cloud/load-balancer-type', is('internal')],
+  ['kubernetes.io/elb.autocreate', (value) => /"type"\s*:\s*"inner"/.test(value)],
+]);
+
+/** The keys that name one load balancer, its address or its DNS name, which two Services cannot share. */
+const IDENTITIES: ReadonlySet<string> = new Set(
+  Object.entries({
+    [AWS]: 'name eip-allocations private-ipv4-addresses ipv6-addresses',
+    [`${BETA}azure-`]:
+      'load-balancer-ipv4 load-balancer-ipv6 pip-name pip-name-ipv6 dns-label-name pls-name pls-ip-configuration-ip-address',
+    [BETA]: `alibaba-cloud-loadbalancer-id alibaba-cloud-loadbalancer-name alibaba-cloud-loadbalancer-ip
+      alibaba-cloud-loadbalancer-hostname alicloud-loadbalancer-id alicloud-loadbalancer-name cce-load-balancer-id
+      do-loadbalancer-name do-loadbalancer-hostname scw-loadbalancer-id scw-loadbalancer-ip-ids
+      exoscale-loadbalancer-id exoscale-loadbalancer-name linode-loadbalancer-nodebalancer-id vultr-loadbalancer-id
+      vultr-loadbalancer-label vultr-loadbalancer-hostname`,
+    [SERVICE]: `loadbalance-id tke-existed-lbid qcloud-loadbalancer-vip ibm-load-balancer-cloud-provider-vpc-lb-name
+      ibm-ingress-controller-public ibm-ingress-controller-private`,
+    'networking.gke.io/': 'load-balancer-ip-addresses',
+    'kubernetes.io/': 'elb.id elb.eip-id',
+    'kubernetes.digitalocean.com/': 'load-balancer-id',
+    'kubernetes.civo.com/': 'loadbalancer-id loadbalancer-name ipv4-address',
+    'loadbalancer.openstack.org/': 'load-balancer-id load-balancer-address port-id hostname',
+    'load-balancer.hetzner.cloud/': 'id name hostname ipv4 ipv6 private-ipv4 ipv4-rdns ipv6-rdns',
+    'oci.oraclecloud.com/': 'reserved-ips',
+    'metallb.io/': 'loadBalancerIPs ip-allocated-from-pool',
+    'metallb.universe.tf/': 'loadBalancerIPs ip-allocated-from-pool',
+    'lbipam.cilium.io/': 'ips',
+    'io.cilium/': 'lb-ipam-ips',
+    'kube-vip.io/': 'loadbalancerIPs loadbalancerHostname vipHost hwaddr requestedIP',
+    'purelb.io/': 'addresses allocated-from',
+    'tailscale.com/': 'hostname',
+  }).flatMap(([prefix, names]) => names.split(/\s+/).map((name) => prefix + name)),
+);
+
+export const EXTERNAL_DNS = 'external-dns.alpha.kubernetes.io/';
+
+/** Tools that configure no load balancer. Each owns all keys with its prefix. */
+const TOOLS = [EXTERNAL_DNS, 'argocd.argoproj.io/', 'meta.helm.sh/', 'prometheus.io/', 'trickstercache.org/'];
+
+/** What controllers record about one Service. */
+const RECORDS: ReadonlySet<string> = new Set([
+  'cloud.google.com/neg-status',
+  ...`backend-service firewall-rule firewall-rule-ipv6 firewall-rule-for-hc firewall-rule-for-hc-ipv6 healthcheck
+    tcp-forwarding-rule tcp-forwarding-rule-ipv6 udp-forwarding-rule udp-forwarding-rule-ipv6 l3-forwarding-rule
+    l3-forwarding-rule-ipv6 topology-mode topology-aware-hints`
+    .split(/\s+/)
+    .map((name) => SERVICE + name),
+]);
+
+/** Copying the identity of an unknown provider could take over the first Service's load balancer. */
+const LIKELY_IDENTITY =
+  /(?:balancer-(?:id|name|ipv[46])|hostname|\/(?:name|id|ips|ipv[46])|loadbalancerips|-addresses|pip-name|dns-label-name|eip-allocations|ip-allocated-from-pool)$/i;
+
+/** The keys of providers that the table may lack. */
+const LIKELY_SETTING =
+  /load-?balanc|lb-?ipam|metallb|purelb|loxilb|kube-vip|tailscale|(^|[./_-])[aens]?lb([./_-]|$)|^(service\.(beta\.)?kubernetes\.io|networking\.gke\.io|cloud\.google\.com)\//i;
+
+/**
+ * - `setting`: a second Service can have it too. So can every unknown key that does not look like an identity.
+ * - `identity`, `bookkeeping`: it belongs to one Service
+ * - `unclear`: it is unknown and looks like an identity, so it is not copied, and that must be reported
+ */
+export function roleOfKey(key: string): 'setting' | 'identity' | 'bookkeeping' | 'unclear' {
+  if (PRIVATE.has(key)) return 'setting';
+  if (IDENTITIES.has(key)) return 'identity';
+  if (RECORDS.has(key) || isOfTool(key)) return 'bookkeeping';
+  return LIKELY_IDENTITY.test(key) ? 'unclear' : 'setting';
+}
+
+/** An unknown key counts as private if its name or its value says so. */
+export function makesPrivate(key: string, value: string): boolean {
+  return (
+    PRIVATE.get(key)?.(value) ??
+    (is('internal', 'private', 'intranet')(value) ||
+      (value === 'true' && /internal|private|intranet/i.test(key)))
+  );
+}
+
+/** Whether an annotation chooses or configures a load balancer. */
+export function configuresLoadBalancer(key: string, value: string): boolean {
+  if (isOfTool(key) || key.startsWith('cert-manager.io/')) return false;
+  return PRIVATE.has(key) || IDENTITIES.has(key) || LIKELY_SETTING.test(key) || makesPrivate(key, value);
+}
+
+/** Gateways have always been free to choose these values, as long as a private load balancer stays private. */
+export function isOverridable(key: string, inherited: string): boolean {
+  return key.startsWith(SERVICE) && !makesPrivate(key, inherited);
+}
+
+function isOfTool(key: string): boolean {
+  return TOOLS.some((prefix) => key.startsWith(prefix));
+}

@@ -1,0 +1,41 @@
+/** Tells which implementation serves a Gateway, and what that one does although no object says so. */
+
+import { groupOfVersion } from '../../control-plane/apis/foreign-policy.js';
+import type { Gateway } from '../../control-plane/apis/gateway/gateway.js';
+import { ENVOY_GROUP, type Workspace } from './conversion.js';
+
+export type Implementation = 'Traefik' | 'Envoy Gateway';
+
+const SEVERAL_DENIALS = 'a request that several access controls deny may get the status of another of them';
+
+export const LOST_DEFAULTS: Readonly<Record<Implementation, readonly string[]>> = {
+  Traefik: [
+    'Middlewares and TLS options of entry points, and the TLSOption named default, are not read: if they restrict access, add a policy',
+    'backends get no X-Real-Ip, X-Forwarded-Port or X-Forwarded-Server: if one trusts X-Real-Ip, set it with requestRewriter',
+    'repeated slashes are forwarded, and patterns see escapes such as %20 undecoded',
+    'matches see repeated headers as one list, and only the first of repeated query parameters',
+    'response headers of a Middleware are also set on the responses of earlier Middlewares',
+    SEVERAL_DENIALS,
+  ],
+  'Envoy Gateway': [
+    'requests have no timeout of 15 s: set timeouts.request',
+    'gRPC-Web is not translated to gRPC',
+    'repeated slashes are forwarded, and a path with %2F is not redirected',
+    'headers with an underscore in their name are not refused: set nginx.dropUnderscoreHeaders to remove them',
+    'backends get no X-Request-Id or X-Envoy-External-Address: if one trusts them, set them with requestRewriter',
+    SEVERAL_DENIALS,
+  ],
+};
+
+/** An application's files rarely contain the GatewayClass, so its name and the other objects count too. */
+export function implementationOf(
+  { spec: { gatewayClassName: name } }: Gateway,
+  { cluster, sources }: Workspace,
+): Implementation | undefined {
+  const controller = cluster.GatewayClass.get(name)?.spec.controllerName;
+  if ((controller ?? name).includes('traefik')) return 'Traefik';
+  if (/envoy|^eg$/.test(controller ?? name)) return 'Envoy Gateway';
+  if (controller !== undefined) return undefined;
+  if (sources.some(({ apiVersion }) => groupOfVersion(apiVersion) === ENVOY_GROUP)) return 'Envoy Gateway';
+  return sources.length > 0 ? 'Traefik' : undefined;
+}

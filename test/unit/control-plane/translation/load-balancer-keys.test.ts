@@ -1,0 +1,68 @@
+import { expect } from 'chai';
+
+import { gatewayManifest, manifest, TranslatedManifests } from '../../../support/translation/manifests.js';
+import { CONTROLLER_NAME } from '../../../support/translation/settings.js';
+
+const IBM = 'service.kubernetes.io/ibm-load-balancer-cloud-provider-ip-type';
+
+function dedicated(published: object, own: object = {}) {
+  const { translation } = new TranslatedManifests([
+    manifest('GatewayClass', 'own', {
+      controllerName: CONTROLLER_NAME,
+      parametersRef: { group: '', kind: 'ConfigMap', namespace: 'infra', name: 'own' },
+    }),
+    {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { namespace: 'infra', name: 'own' },
+      data: { addressing: 'service' },
+    },
+    manifest(
+      'Service v1',
+      'system/edge',
+      { type: 'LoadBalancer', selector: { app: 'edge' }, ports: [{ port: 80 }] },
+      { annotations: published },
+    ),
+    gatewayManifest('infra/web', { gatewayClassName: 'own', infrastructure: { annotations: own } }),
+  ]);
+  return { service: JSON.stringify(translation.infrastructure), events: JSON.stringify(translation.events) };
+}
+
+describe("the annotations of a Gateway's own Service", () => {
+  for (const key of [
+    IBM,
+    'service.kubernetes.io/qcloud-loadbalancer-internal-subnetid',
+    'service.kubernetes.io/future',
+    'example.com/tier',
+  ])
+    it(`include ${key} of the published Service`, () => {
+      expect(dedicated({ [key]: 'private' }).service).to.include(`"${key}":"private"`);
+    });
+
+  for (const key of [
+    'kubernetes.io/elb.id',
+    'service.beta.kubernetes.io/azure-pls-name',
+    'loadbalancer.openstack.org/port-id',
+    'load-balancer.hetzner.cloud/private-ipv4',
+    'service.kubernetes.io/tke-existed-lbid',
+    'service.kubernetes.io/tcp-forwarding-rule',
+  ])
+    it(`lack ${key}, which belongs to one load balancer`, () => {
+      const { service, events } = dedicated({ [key]: 'a', team: 'ops' });
+      expect(service).to.include('"team":"ops"').and.not.to.include(key);
+      expect(events).not.to.include(key);
+    });
+
+  it('lack an unknown key only with an Event', () => {
+    const { service, events } = dedicated({ 'cloud.example.com/id': 'a' });
+    expect(service).not.to.include('cloud.example.com/id');
+    expect(events).to.include('Annotation cloud.example.com/id of the published Service is not inherited');
+  });
+
+  it('can make a public load balancer private, but not the reverse', () => {
+    expect(dedicated({ [IBM]: 'public' }, { [IBM]: 'private' }).service).to.include(`"${IBM}":"private"`);
+    expect(dedicated({ [IBM]: 'private' }, { [IBM]: 'public' }).events).to.include(
+      'must be listed in service_annotations',
+    );
+  });
+});
