@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# install-tool.sh helm3|helm4|actionlint…: installs each tool into build/tools once, and prints its path.
+# install-tool.sh helm3|helm4|actionlint|traefik…: installs each tool into build/tools once, and prints its path.
 # conda-forge's build takes seconds. Without micromamba, Go compiles the tool, which takes minutes.
 set -euo pipefail
 tools=$(cd "$(dirname "$0")/.." && pwd)/build/tools
@@ -9,6 +9,7 @@ for tool; do
     helm3) version=3.19.0 package=kubernetes-helm module=helm.sh/helm/v3/cmd/helm ;;
     helm4) version=4.2.0 package=kubernetes-helm module=helm.sh/helm/v4/cmd/helm ;;
     actionlint) version=1.7.12 package=actionlint module=github.com/rhysd/actionlint/cmd/actionlint ;;
+    traefik) version=3.7.1 package=traefik module=github.com/traefik/traefik/v3/cmd/traefik ;;
     *) echo "unknown tool: $tool" >&2; exit 2 ;;
   esac
   prefix=$tools/$tool-$version
@@ -16,6 +17,10 @@ for tool; do
   if [ ! -x "$program" ]; then
     if command -v micromamba >/dev/null; then
       micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "$package=$version" >&2
+    elif [ "$tool" = traefik ]; then
+      # Its go.mod has replace directives, which `go install` refuses.
+      echo "traefik is installed from conda-forge, which needs micromamba" >&2
+      exit 1
     else
       GOBIN=$prefix/bin go install "$module@v$version" >&2
     fi
